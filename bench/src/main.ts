@@ -96,6 +96,7 @@ type Outcome = Promise<Report | undefined>;
  */
 async function reportOf(workload: Reported, { flags }: Invocation, plan: BenchPlan, processes: Processes): Outcome {
   const sized = { ...plan, links: flags.links, packages: join(resolve(flags.data), 'packages') };
+  const served = { ...sized, loaded: flags.loaded, settings: flags.set, loadShare: flags['load-percent'] / 100 };
   switch (workload) {
     case 'profile':
       return profileNode(plan, processes);
@@ -116,7 +117,7 @@ async function reportOf(workload: Reported, { flags }: Invocation, plan: BenchPl
     case 'load':
       return benchLoad({ ...sized, loaded: flags.loaded, settings: flags.set });
     case 'scale':
-      return scale({ ...sized, loaded: flags.loaded, settings: flags.set }, processes);
+      return scale(served, processes);
     case 'size':
       return size({ ...sized, hasRealUrls: flags['real-urls'], sealBytes: flags['seal-bytes'] }, processes);
     case 'search':
@@ -126,7 +127,7 @@ async function reportOf(workload: Reported, { flags }: Invocation, plan: BenchPl
     case 'import':
       return benchImport({ ...sized, nodes: flags.nodes, settings: flags.set }, processes);
     case 'split':
-      return benchSplit({ ...sized, loaded: flags.loaded, nodes: flags.nodes, settings: flags.set }, processes);
+      return benchSplit({ ...served, nodes: flags.nodes }, processes);
     case 'regions':
       return benchRegions({ ...plan, roundTripMs: flags['round-trip'] }, processes);
     case 'tiers':

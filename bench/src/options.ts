@@ -95,6 +95,13 @@ const flags = {
     default: '',
     help: 'Directory that keeps the loaded links, so that later runs copy them (workloads: load, scale, everyday, split).',
   },
+  'load-percent': {
+    kind: 'int',
+    default: 100,
+    min: 1,
+    max: 1000,
+    help: 'Scale the fixed rates of creates and redirects, for a machine that they would saturate (workloads: scale, split).',
+  },
   urls: {
     kind: 'string',
     default: '',

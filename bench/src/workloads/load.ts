@@ -14,6 +14,12 @@ export interface LoadPlan extends BenchPlan {
   readonly settings: readonly string[];
 }
 
+/** The plan of a workload that serves the loaded links. */
+export interface ServedPlan extends LoadPlan {
+  /** The factor for the workload's fixed request rates. */
+  readonly loadShare: number;
+}
+
 export async function benchLoad(plan: LoadPlan): Promise<LoadedStore & { readonly text: string }> {
   const store = await numberedStore(plan);
   return { ...store, text: renderLoad(store) };

@@ -4,10 +4,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@shortlink/client';
 import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
-import type { LoadPlan } from './load.ts';
+import type { ServedPlan } from './load.ts';
 
 export interface Subject {
-  readonly plan: LoadPlan;
+  readonly plan: ServedPlan;
   readonly cluster: TestCluster;
 }
 

@@ -18,7 +18,6 @@ import type { Phase, Subject } from './scale-phase.ts';
 
 const seed = 69;
 const verifyClients = 16;
-const everydayRates = { createsPerSecond: 228, redirectsPerSecond: 3508 };
 const everydayMs = 60_000;
 /** wrk holds its codes in memory. This many still cover every block of a far larger cluster. */
 const wrkCodesMax = 10_000_000;
@@ -42,8 +41,10 @@ export async function verifySample({ plan, cluster }: Subject): ReturnType<Phase
   return [`${whole(plan.codes)} random links redirect to their URLs`];
 }
 
-export async function everydayLoad({ plan: { links, connections }, cluster }: Subject): ReturnType<Phase> {
-  const load = { ...everydayRates, links, codeOf, connections, warmUpMs: everydayMs, measureMs: everydayMs };
+export async function everydayLoad({ plan, cluster }: Subject): ReturnType<Phase> {
+  const { links, connections, loadShare } = plan;
+  const rates = { createsPerSecond: 228 * loadShare, redirectsPerSecond: 3508 * loadShare };
+  const load = { ...rates, links, codeOf, connections, warmUpMs: everydayMs, measureMs: everydayMs };
   const { nodes, missRate, droppedClicks, ...latencies } = await runEverydayLoad(cluster, load);
   const rows = Object.entries(latencies).map(([name, { p50Ms, p99Ms, failures }]) => [
     name,
@@ -52,6 +53,7 @@ export async function everydayLoad({ plan: { links, connections }, cluster }: Su
     JSON.stringify(failures),
   ]);
   const lines = [
+    `${whole(rates.createsPerSecond)} creates/s and ${whole(rates.redirectsPerSecond)} redirects/s`,
     renderTable(['operation', 'p50 ms', 'p99 ms', 'failures'], rows),
     `cores: ${nodes.map(({ cores }) => cores.toFixed(2)).join(' + ')}; link cache misses: ${whole(missRate * 100)}%; clicks dropped: ${droppedClicks}`,
   ];

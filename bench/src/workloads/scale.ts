@@ -12,7 +12,7 @@ import { renderMachine } from '../report/text.ts';
 import { hasAllCopies, openRebuilt, rebuildFrom } from '../shortlink/loaded-store.ts';
 import { gauge } from '../shortlink/uploads.ts';
 import { numberedStore } from './load.ts';
-import type { LoadPlan } from './load.ts';
+import type { ServedPlan } from './load.ts';
 import { stopwatch, until, whole } from './scale-phase.ts';
 import type { Phase, Subject } from './scale-phase.ts';
 import { consoleRequests, exportLinks, searchLimit } from './scale-queries.ts';
@@ -39,7 +39,7 @@ const phases: Readonly<Record<string, Phase>> = {
 };
 const sampleMs = 1000;
 
-export async function benchScale(plan: LoadPlan, processes: Processes): Promise<ScaleReport> {
+export async function benchScale(plan: ServedPlan, processes: Processes): Promise<ScaleReport> {
   const { directory, basePort } = plan;
   const store = await numberedStore(plan);
   const backups = [`backup.url=${pathToFileURL(join(directory, 'backups')).href}`, 'backup.intervalMs=0'];

@@ -20,18 +20,18 @@ import { hasAllCopies, openRebuilt, rebuildFrom } from '../shortlink/loaded-stor
 import { codeOf, urlOf } from '../shortlink/numbered-links.ts';
 import { createTarget } from '../shortlink/targets.ts';
 import { numberedStore } from './load.ts';
-import type { LoadPlan } from './load.ts';
+import type { ServedPlan } from './load.ts';
 
-interface SplitPlan extends LoadPlan {
+interface SplitPlan extends ServedPlan {
   readonly nodes: number;
 }
 
-const rates = { creates: 300, redirects: 1000 } as const;
-type Operations = Readonly<Record<keyof typeof rates, Operation>>;
+type Operations = Readonly<Record<'creates' | 'redirects', Operation>>;
 
 interface Load extends Pick<SplitPlan, 'note'> {
   readonly cluster: TestCluster;
   readonly operations: Operations;
+  readonly rates: Readonly<Record<keyof Operations, number>>;
 }
 
 /** Redirects request this many links, which are cached first. Another sample of this size is requested once, after the split. */
@@ -62,7 +62,8 @@ export async function benchSplit(plan: SplitPlan, processes: Processes): Promise
     creates: async () => session.operate(creates++),
     redirects: async (i) => visit(anyOf(sample), i),
   };
-  const traffic = { cluster, operations, note: plan.note };
+  const rates = { creates: Math.round(300 * plan.loadShare), redirects: Math.round(1000 * plan.loadShare) };
+  const traffic = { cluster, operations, rates, note: plan.note };
   try {
     for (let link = 0; link < sample; link++)
       await Promise.all(pools.map(async (_, node) => visit(link, link * nodes + node)));
@@ -112,7 +113,7 @@ async function split(plan: SplitPlan, cluster: TestCluster): Promise<string[][]>
 }
 
 /** Sends the load in one-second intervals until `work` completes. Returns the cells of a table row. */
-async function underLoad({ cluster, operations, note }: Load, work: () => Promise<void>): Promise<string[]> {
+async function underLoad({ cluster, operations, rates, note }: Load, work: () => Promise<void>): Promise<string[]> {
   const cpu = (): number => cpuSeconds(cluster.pids()) ?? Number.NaN;
   const [startMs, startCpu] = [performance.now(), cpu()];
   const latencies = { creates: new LatencyHistogram(), redirects: new LatencyHistogram() };
