@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Randomly chooses the chunk settings of a simulation, such as the timing of uploads and the number of copies.
 import type { RetentionWindow } from '../../src/core/backup/retention-window.ts';
+import { bytesOf } from '../../src/core/lifecycle/choose-merge.ts';
 import { defaultChunkFormat } from '../../src/core/lifecycle/default-format.ts';
+import type { ChunkRecord } from '../../src/core/lifecycle/types.ts';
 import type { ChunkWorkSettings } from '../../src/engine/cold/open-chunk-work.ts';
 import type { ChunkPromises } from '../checkers/chunk-invariants.ts';
 import type { ColdCaches } from '../process/chunk-world.ts';
@@ -66,4 +68,13 @@ function windowOf(random: SimRandom): RetentionWindow | undefined {
 export function promisesOf(profile: ChunkProfile | undefined): ChunkPromises {
   const { redundancy, collector } = profile?.settings ?? { redundancy: 0, collector: { minAgeMs: 0 } };
   return { redundancy, minAgeUs: (collector.minAgeMs * 1000) / clockRateMax };
+}
+
+/**
+ * Extends the time limit of work that reads every chunk in proportion to their size, beyond that of a usual run. At the
+ * lowest `bytesPerSecond`, reading the chunks of a long run once takes minutes.
+ */
+export function scaledByChunks(limitUs: number, chunks: readonly ChunkRecord[]): number {
+  const usualBytes = 500_000;
+  return limitUs * Math.max(1, bytesOf({ chunks }) / usualBytes);
 }

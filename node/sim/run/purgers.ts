@@ -10,6 +10,7 @@ import type { Violations } from '../checkers/violations.ts';
 import type { Gateway } from '../process/gateway.ts';
 import { simCodec } from '../process/sim-codec.ts';
 import type { SimRandom } from '../world/sim-random.ts';
+import { scaledByChunks } from './chunk-profile.ts';
 import type { Cluster } from './cluster.ts';
 
 export interface PurgersOptions {
@@ -48,7 +49,8 @@ export class Purgers {
   /** Waits until no chunk of a serving shard has a purged link or its history. All rows must be in chunks. */
   async checkErasure(): Promise<void> {
     const { cluster, violations } = this.#options;
-    for (const endUs = cluster.world.nowUs + erasureUs; this.#purged.size > 0; await cluster.world.sleep(5 * second)) {
+    const limitUs = scaledByChunks(erasureUs, cluster.chunks.members());
+    for (const endUs = cluster.world.nowUs + limitUs; this.#purged.size > 0; await cluster.world.sleep(5 * second)) {
       const urls = await Promise.all(cluster.chunks.members().map(async ({ object }) => this.#urlsIn(object)));
       const kept = urls.flat().find((url) => this.#purged.has(url));
       if (kept === undefined) return;

@@ -3,6 +3,7 @@ import { equalBytes } from '@shortlink/common/bytes.ts';
 import type { ScrubFinding } from '../../src/ports/chunk-maintenance.ts';
 import type { Violations } from '../checkers/violations.ts';
 import type { SimRandom } from '../world/sim-random.ts';
+import { scaledByChunks } from './chunk-profile.ts';
 import type { Cluster } from './cluster.ts';
 
 const second = 1_000_000;
@@ -56,12 +57,13 @@ async function scrub(cluster: Cluster, random: SimRandom, repair: boolean): Prom
   const maintenance = node.process?.maintenance;
   if (maintenance === undefined) return `${node.name} has no chunk driver`;
   await maintenance.start({ kind: 'scrub', repair });
-  for (const untilUs = world.nowUs + scrubUs; world.nowUs < untilUs;) {
+  const limitUs = scaledByChunks(scrubUs, cluster.chunks.members());
+  for (const untilUs = world.nowUs + limitUs; world.nowUs < untilUs;) {
     await world.sleep(second);
     const state = (await maintenance.job())?.state;
     if (state?.kind === 'failed') return `a scrub on ${node.name} failed: ${state.message}`;
     if (state?.kind !== 'done' || state.report.kind !== 'scrub') continue;
     return state.report.shards.flatMap(({ findings }) => findings);
   }
-  return `a scrub on ${node.name} did not finish within ${scrubUs / second} simulated seconds`;
+  return `a scrub on ${node.name} did not finish within ${Math.round(limitUs / second)} simulated seconds`;
 }
