@@ -118,7 +118,7 @@ export function extendedStages(): Stage[] {
     vitest('source-build', ['platforms'], 'source.platform.ts'),
     onKind(vitest('arm64', ['platforms'], 'arm64.platform.ts')),
     vitest('large-export', ['bundles'], files.largeExport),
-    bench('large-cluster', 'scale', '--links=100000000'),
+    bench('large-cluster', 'scale', '--links=100000000', '--load-percent=25'),
     bench('soak-memory', 'soak', '--rate=100', '--minutes=93'),
     { ...limits, command: ['env', 'MEMORY_SECONDS=180', ...limits.command] },
     onKind(vitest('soak-kind', ['kubernetes'], 'scenarios/soak/'), 'soak'),
