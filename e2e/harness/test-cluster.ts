@@ -117,7 +117,8 @@ export class TestCluster implements AsyncDisposable {
       // After startup, ignore the exit code of `shortlink dev`. That command exits with an error if a test kills all
       // nodes before the command has seen them become ready.
       if (!this.#hasStarted && (this.#dev?.exitCode ?? 0) !== 0) throw new Error('shortlink dev failed');
-      return (await Promise.all(nodes.map(async (node) => node.isWritable()))).every(Boolean);
+      for (const node of nodes) if (!(await node.isWritable())) return false;
+      return true;
     };
     try {
       await eventually('all nodes to accept writes', areWritable, timeoutMs);

@@ -12,9 +12,11 @@ export async function eventually(
 ): Promise<void> {
   const deadlineMs = performance.now() + timeoutMs;
   for (;;) {
+    const startMs = performance.now();
     if (await check()) return;
     if (performance.now() > deadlineMs) throw new Error(`timed out after ${timeoutMs} ms waiting for ${what}`);
-    await sleep(50);
+    // Pause longer after a slow check, so that polling leaves CPU time for the nodes.
+    await sleep(Math.min(Math.max(50, 2 * (performance.now() - startMs)), 250));
   }
 }
 

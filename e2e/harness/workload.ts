@@ -37,6 +37,9 @@ export interface WorkloadOptions {
   readonly apiReads?: number;
 }
 
+/** For scenarios that mostly wait for the cluster to change. At the default pace, the clients saturate two cores. */
+export const moderatePace: WorkloadOptions = { pauseMs: 60, createPauseMs: 60 };
+
 /** An operation that received no response in any attempt. */
 export interface Unanswered {
   readonly kind: 'redirect' | 'write';

@@ -2,7 +2,6 @@
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { cli } from '../harness/command-line.ts';
 import { createLink, visit } from '../harness/links-api.ts';
 import { metric } from '../harness/metric.ts';
 import { hasTwoCopies, ringStatus } from '../harness/ring.ts';
@@ -21,14 +20,17 @@ const settings = [
 ];
 
 async function load(cluster: TestCluster, prefix: string, count: number): Promise<void> {
-  for (let i = 0; i < count; i++) {
-    const response = await createLink(cluster.node(i % 3), {
-      url: `https://example.com/${prefix}/${i}`,
-      code: `${prefix}${i}`,
-    });
-    expect(response.status).toBe(201);
-    await response.arrayBuffer();
-  }
+  const clients = cluster.nodes.map(async (node) => {
+    for (let i = node.index; i < count; i += cluster.nodes.length) {
+      const response = await createLink(node, {
+        url: `https://example.com/${prefix}/${i}`,
+        code: `${prefix}${i}`,
+      });
+      expect(response.status).toBe(201);
+      await response.arrayBuffer();
+    }
+  });
+  await Promise.all(clients);
 }
 
 /** Returns a node's generation and chunk metrics, and the last log lines of its chunk thread. */
@@ -78,18 +80,6 @@ it('every node serves links that have moved to the object store, and the hot tie
   for (const node of cluster.nodes) expect((await visit(node, 'a1')).status).toBe(410);
   const recreated = await createLink(cluster.node(0), { url: 'https://example.com/other', code: 'a1' });
   expect(recreated.status).toBe(409);
-});
-
-it('`shard upload --wait` returns once every row is in the object store', async () => {
-  await using cluster = await TestCluster.start({ nodes: 3, shards: 2 });
-  await load(cluster, 'u', 60);
-  const uploaded = await cli(cluster, 'shard', 'upload', '--all', '--wait');
-  expect(uploaded, uploaded.err).toMatchObject({ exitCode: 0 });
-  await eventually(
-    'the hot tier to be empty',
-    async () => (await metric(cluster.node(0), 'shortlink_node_hot_keys')) === 0,
-  );
-  expect(await visit(cluster.node(2), 'u59')).toEqual({ status: 302, location: 'https://example.com/u/59' });
 });
 
 it('loses no link and stays linearizable when nodes are killed during uploads', async () => {

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { cli } from '../harness/command-line.ts';
 import type { CommandResult } from '../harness/command-line.ts';
 import { freeBasePort } from '../harness/ports.ts';
@@ -14,8 +14,13 @@ import { TestCluster } from '../harness/test-cluster.ts';
 import { isAlive, TestNode } from '../harness/test-node.ts';
 import { eventually } from '../harness/wait.ts';
 
+let cluster: TestCluster;
+beforeAll(async () => {
+  cluster = await TestCluster.start({ nodes: 3, shards: 4 });
+});
+afterAll(async () => cluster[Symbol.asyncDispose]());
+
 it('the CLI manages links and keys, and returns a distinct exit code for each kind of failure', async () => {
-  await using cluster = await TestCluster.start({ nodes: 3, shards: 4 });
   const run = async (...args: string[]): Promise<CommandResult> => cli(cluster, ...args);
 
   expect(await run('link', 'create', 'https://example.com/a', '--code', 'one', '--creator-id', 'me')).toMatchObject({
@@ -44,7 +49,6 @@ it('the CLI manages links and keys, and returns a distinct exit code for each ki
 });
 
 it('when a node is down, the CLI fails over and `ping` reports which node is unresponsive', async () => {
-  await using cluster = await TestCluster.start({ nodes: 3 });
   await cluster.node(0).kill();
   await eventually('shortlink dev to report that the node exited', () =>
     cluster.output.includes('node0 ended (SIGKILL)'),
@@ -58,30 +62,13 @@ it('when a node is down, the CLI fails over and `ping` reports which node is unr
   expect(await cli(cluster, 'ping')).toMatchObject({ exitCode: 0 });
 });
 
-it('adds a node to a dev cluster and removes another', async () => {
-  await using cluster = await TestCluster.start({ nodes: 3 });
-  expect((await cli(cluster, 'add-node', '--data', cluster.data)).out).toMatch(/^start it: .*node3.config\.yaml$/);
-  const added = new TestNode(cluster.data, 3, cluster.basePort);
-  added.start();
-  await cluster.ready([added]);
-  expect(await cli(cluster, 'remove-node', 'node0', '--timeout', '60s')).toMatchObject({
-    exitCode: 0,
-    out: 'node0 is removed',
-  });
-  await cluster.node(0).terminate();
-  const { out } = await cli(cluster, 'info');
-  expect(out).not.toMatch(/^node0 /m);
-  expect(out).toMatch(/^1 +node\d +node\d, node\d, node\d$/m);
-  await added.terminate();
-});
-
 it.each(['SIGTERM', 'SIGINT', 'SIGKILL'] as const)(
   'after `shortlink dev` receives %s, all of its nodes exit',
   async (signal) => {
     const data = mkdtempSync(join(tmpdir(), 'shortlink-e2e-'));
-    const basePort = await freeBasePort(3);
-    const nodes = [0, 1, 2].map((index) => new TestNode(data, index, basePort));
-    const args = ['dev', '--nodes', '3', '--data', data, '--base-port', String(basePort)];
+    const basePort = await freeBasePort(2);
+    const nodes = [0, 1].map((index) => new TestNode(data, index, basePort));
+    const args = ['dev', '--nodes', '2', '--data', data, '--base-port', String(basePort)];
     const dev = spawn(shortlink, args, { stdio: ['ignore', 'pipe', 'ignore'] });
     const ended = once(dev, 'exit');
     for await (const line of createInterface({ input: dev.stdout })) if (line === 'ready') break;

@@ -6,7 +6,7 @@ import { createLink } from '../harness/links-api.ts';
 import { TestCluster, clusterStatus } from '../harness/test-cluster.ts';
 import type { TestNode } from '../harness/test-node.ts';
 import { eventually } from '../harness/wait.ts';
-import { Workload } from '../harness/workload.ts';
+import { moderatePace, Workload } from '../harness/workload.ts';
 
 /** Simulates a disk replacement by deleting everything except the configuration and the log. */
 function wipe(node: TestNode): void {
@@ -43,7 +43,7 @@ async function idOf(cluster: TestCluster, node: TestNode): Promise<string> {
 
 it('if a node loses its disk, a new node with the same name replaces it and no write is lost', async () => {
   await using cluster = await TestCluster.start({ nodes: 3 });
-  await using workload = new Workload(cluster.nodes);
+  await using workload = new Workload(cluster.nodes, moderatePace);
   await workload.awaitWrites(100);
   const victim = cluster.node(2);
   const lostId = await idOf(cluster, victim);
@@ -88,8 +88,8 @@ it('a node with a corrupt write-ahead log exits with an error, and rejoins after
 });
 
 it('a node fails to start if its database directory has been deleted', async () => {
-  await using cluster = await TestCluster.start({ nodes: 3 });
-  const victim = cluster.node(1);
+  await using cluster = await TestCluster.start({ nodes: 1 });
+  const victim = cluster.node(0);
   await victim.kill();
   rmSync(join(victim.folder, 'store'), { recursive: true });
   victim.start();

@@ -22,14 +22,17 @@ const settings = [
 const concurrentVisits = 30;
 
 async function load(cluster: TestCluster, prefix: string, count: number): Promise<void> {
-  for (let i = 0; i < count; i++) {
-    const response = await createLink(cluster.node(i % 3), {
-      url: `https://example.com/${prefix}/${i}`,
-      code: `${prefix}${i}`,
-    });
-    expect(response.status).toBe(201);
-    await response.arrayBuffer();
-  }
+  const clients = cluster.nodes.map(async (node) => {
+    for (let i = node.index; i < count; i += cluster.nodes.length) {
+      const response = await createLink(node, {
+        url: `https://example.com/${prefix}/${i}`,
+        code: `${prefix}${i}`,
+      });
+      expect(response.status).toBe(201);
+      await response.arrayBuffer();
+    }
+  });
+  await Promise.all(clients);
 }
 
 /**

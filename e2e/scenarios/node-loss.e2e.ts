@@ -7,7 +7,7 @@ import { hasten, ringStatus, stateOf } from '../harness/ring.ts';
 import { TestCluster, clusterStatus } from '../harness/test-cluster.ts';
 import type { TestNode } from '../harness/test-node.ts';
 import { eventually, staysTrueFor } from '../harness/wait.ts';
-import { Workload } from '../harness/workload.ts';
+import { moderatePace, Workload } from '../harness/workload.ts';
 
 /** Short timeouts that still tolerate a two-second stall on a busy machine. */
 const shortTimes = ['ring.suspectAfterMs=2000', 'ring.downAfterMs=4000', 'ring.outAfterMs=8000'];
@@ -32,7 +32,7 @@ it(
   limit,
   async () => {
     await using cluster = await TestCluster.start({ nodes: 5, shards: 3, set: shortTimes });
-    await using workload = new Workload(cluster.nodes);
+    await using workload = new Workload(cluster.nodes, moderatePace);
     await workload.awaitWrites(50);
     const lost: TestNode[] = [];
     for (let round = 0; round < 2; round++) {

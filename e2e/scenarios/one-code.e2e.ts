@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-import { expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createLink } from '../harness/links-api.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 
+let cluster: TestCluster;
+beforeAll(async () => {
+  cluster = await TestCluster.start({ nodes: 3, shards: 4 });
+});
+afterAll(async () => cluster[Symbol.asyncDispose]());
+
 it('if 1,000 clients create the same code concurrently through three nodes, exactly one succeeds', async () => {
-  await using cluster = await TestCluster.start({ nodes: 3 });
   const statuses = await Promise.all(
     Array.from({ length: 1000 }, async (_, i) => {
       const response = await createLink(cluster.node(i % 3), { url: `https://example.com/${i}`, code: 'wanted' });
@@ -17,7 +22,6 @@ it('if 1,000 clients create the same code concurrently through three nodes, exac
 });
 
 it('retrying a create request with the same idempotency key returns the same generated code on every node', async () => {
-  await using cluster = await TestCluster.start({ nodes: 3, shards: 4 });
   const responses = [];
   for (const node of cluster.nodes) {
     const response = await createLink(node, { url: 'https://example.com/once' }, { 'idempotency-key': 'order-77' });

@@ -2,11 +2,11 @@
 import { expect, it } from 'vitest';
 import { TestCluster } from '../harness/test-cluster.ts';
 import { eventually } from '../harness/wait.ts';
-import { Workload } from '../harness/workload.ts';
+import { moderatePace, Workload } from '../harness/workload.ts';
 
 it('a graceful rolling restart under load loses no write', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, shards: 4, set: ['shutdown.lameDuckMs=500'] });
-  await using workload = new Workload(cluster.nodes);
+  await using workload = new Workload(cluster.nodes, moderatePace);
   await workload.awaitWrites(50);
   for (const node of cluster.nodes) {
     const ended = node.terminate();

@@ -52,10 +52,11 @@ export async function expectCodes(page: Page, codes: readonly string[]): Promise
   await expect.poll(listed, { timeout: 30_000 }).toEqual(codes);
 }
 
-/** Runs axe-core with all of its default rules, and checks that the page does not scroll horizontally. */
-export async function expectAccessible(page: Page): Promise<void> {
+/** Runs axe-core with its default rules or only the given ones, and checks that the page does not scroll horizontally. */
+export async function expectAccessible(page: Page, runOnly?: readonly string[]): Promise<void> {
   if (await page.evaluate('window.axe === undefined')) await page.evaluate(axe.source);
-  const { violations } = await page.evaluate<axe.AxeResults>(`axe.run({ resultTypes: ['violations'] })`);
+  const options = JSON.stringify({ resultTypes: ['violations'], runOnly });
+  const { violations } = await page.evaluate<axe.AxeResults>(`axe.run(${options})`);
   const found = violations.flatMap(({ id, nodes }) =>
     nodes.map((node) => `${id}: ${node.html} ${node.failureSummary}`),
   );
@@ -65,6 +66,8 @@ export async function expectAccessible(page: Page): Promise<void> {
     .toBeLessThanOrEqual(0);
 }
 
+/** The themes differ only in their colours, so the other rules need to run in only one theme. */
+const colorRules = ['color-contrast', 'link-in-text-block'];
 const viewports = { phone: { width: 390, height: 844 }, desktop: { width: 1280, height: 800 } };
 
 /** Checks the page at two widths in both themes, and saves screenshots to .reports/console. */
@@ -82,7 +85,7 @@ export async function capture(page: Page, name: string, expectedText: string | R
         path: `.reports/console/${name}-${width}-${colorScheme}.png`,
         caret: 'initial',
       });
-      await expectAccessible(page);
+      await expectAccessible(page, colorScheme === 'dark' ? colorRules : undefined);
     }
   }
 }
