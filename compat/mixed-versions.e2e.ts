@@ -28,16 +28,17 @@ const minutes = Number(process.env['MIXED_MINUTES'] ?? 0);
 /** The timeout includes time to install the release on the first run. */
 const timeout = (minutes + 20) * 60_000;
 const retryMs = 60_000;
-const pace = { retryMs, pauseMs: 30, createPauseMs: 50 };
+/** Up to 35 writes per second, which leaves CPU time for a starting node and still compacts the log during a restart. */
+const pace = { retryMs, pauseMs: 200, createPauseMs: 150 };
 
 /**
  * These settings make the nodes compare state hashes often and merge chunks early. They also keep the Raft log so short
  * that a restarted node needs a snapshot.
  */
 const set = [
-  'stateHash.intervalEntries=100',
+  'stateHash.intervalEntries=50',
   'chunks.maxCandidates=2',
-  'raft.compactEntries=50',
+  'raft.compactEntries=25',
   'shutdown.lameDuckMs=500',
 ];
 
@@ -80,14 +81,17 @@ describe.for(releases)('compatibility with release $version', ({ version, tags, 
         expect(now).toMatchObject([...answers]);
       };
       const visits = level >= recordLevel ? new CountedVisits(cluster.nodes) : undefined;
-      const write = async (): Promise<void> => {
+      const writeAndKill = async (leader: TestNode): Promise<void> => {
         await records.write(level);
         await visits?.visitEveryNode();
+        // Replicas of both versions must produce identical chunks.
+        expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0, err: '' });
+        await killAsLeader(leader, scene);
       };
       const endMs = performance.now() + minutes * 60_000;
       do {
-        await rollTo(shortlink, scene, write);
-        await rollTo(released, scene, write);
+        await rollTo(shortlink, scene, writeAndKill);
+        await rollTo(released, scene, writeAndKill);
       } while (performance.now() < endMs);
       await rollTo(shortlink, scene, expectSameAnswers);
 
@@ -264,26 +268,32 @@ async function start(cluster: TestCluster, node: TestNode, program = node.progra
 }
 
 /**
- * Restarts the nodes with `program`, one at a time. After each restart that leaves the cluster with mixed versions, the
- * function calls `whileMixed` and then kills the leader. The first leader that it kills runs `program`, and the second
- * runs the previous program.
+ * Restarts the nodes with `program`, one at a time, and calls `whileMixed` after each restart that leaves the cluster
+ * with mixed versions. Its argument is the node whose version is in the minority: first a node that runs `program`, and
+ * then one that runs the previous program.
  */
-async function rollTo(program: string, { cluster, workload }: Scene, whileMixed: () => Promise<void>): Promise<void> {
+async function rollTo(
+  program: string,
+  { cluster, workload }: Scene,
+  whileMixed: (minority: TestNode) => Promise<void>,
+): Promise<void> {
   for (const [i, node] of cluster.nodes.entries()) {
     await node.terminate();
     await start(cluster, node, program);
     await workload.awaitWrites(20);
-    const leader = i === 0 ? node : cluster.nodes[i + 1];
-    if (leader === undefined) continue;
-    await whileMixed();
-    // Replicas of both versions must produce identical chunks.
-    expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0, err: '' });
-    await makeLeader(leader, [1]);
-    await leader.kill();
-    await workload.awaitWrites(20);
-    await start(cluster, leader);
+    const minority = i === 0 ? node : cluster.nodes[i + 1];
+    if (minority === undefined) continue;
+    await whileMixed(minority);
     await expectEqualStateHashes(cluster);
   }
+}
+
+/** Makes a node the leader and kills it. Restarts it after the other nodes have acknowledged writes. */
+async function killAsLeader(node: TestNode, { cluster, workload }: Scene): Promise<void> {
+  await makeLeader(node, [1]);
+  await node.kill();
+  await workload.awaitWrites(20);
+  await start(cluster, node);
 }
 
 /** Restarts a node with a program that must reject the node's volume. Returns what the program logged. */

@@ -12,7 +12,7 @@ import { waitForNewestLevel, raiseLevel } from './tools/levels.ts';
 import { openVolumes } from './tools/open-volumes.ts';
 import { runQueries } from './tools/questions.ts';
 import type { QueryResult } from './tools/questions.ts';
-import { unpackVolumes } from './tools/recorded-volumes.ts';
+import { defaultChunkRate, unpackVolumes } from './tools/recorded-volumes.ts';
 import { levelOf, releasedVersions } from './tools/releases.ts';
 
 const options = { timeout: 10 * 60_000 };
@@ -52,13 +52,13 @@ it.each(releasedVersions)(
     const { data, nodes, env, clockMs, answers } = unpackVolumes(version);
     const basePort = await freeBasePort(nodes);
     const startedAtMs = Date.now();
-    const start = async (): Promise<TestCluster> =>
-      openVolumes({ data, nodes, basePort, env }, clockMs + Date.now() - startedAtMs);
+    const start = async (more: Readonly<Record<string, string>> = {}): Promise<TestCluster> =>
+      openVolumes({ data, nodes, basePort, env: { ...env, ...more } }, clockMs + Date.now() - startedAtMs);
     await using upgraded = await start();
     await expectResponses(upgraded, answers);
     await raiseLevel(upgraded.nodes);
     await upgraded.kill();
-    await using restarted = await start();
+    await using restarted = await start(defaultChunkRate);
     await expectResponses(restarted, answers);
     await waitForNewestLevel(restarted.nodes);
     if (levelOf(version) >= recordLevel) await expectMixedClicks(restarted, clockMs);

@@ -8,7 +8,7 @@ import { clusterOf } from './tools/leaders.ts';
 import { raiseLevel } from './tools/levels.ts';
 import { openVolumes } from './tools/open-volumes.ts';
 import { runQueries } from './tools/questions.ts';
-import { unpackVolumes } from './tools/recorded-volumes.ts';
+import { defaultChunkRate, unpackVolumes } from './tools/recorded-volumes.ts';
 import { levelOf, releasedVersions } from './tools/releases.ts';
 
 it.each(releasedVersions)(
@@ -18,7 +18,10 @@ it.each(releasedVersions)(
     const { data, nodes, env, clockMs, answers: all } = unpackVolumes(version);
     // Skip the recorded cluster view, because it lists the original shards.
     const answers = all.filter(({ question }) => !('view' in question));
-    await using cluster = await openVolumes({ data, nodes, env, basePort: await freeBasePort(nodes) }, clockMs);
+    await using cluster = await openVolumes(
+      { data, nodes, env: { ...env, ...defaultChunkRate }, basePort: await freeBasePort(nodes) },
+      clockMs,
+    );
     const shard = async (...args: readonly string[]) =>
       runProgram(['shard', ...args, '--wait', '--api', cluster.node(0).api, '--token', adminToken]);
     const shardIds = async (): Promise<string[]> =>

@@ -7,6 +7,9 @@ import { backupEnv } from './backup.ts';
 import type { RecordedResponses } from './questions.ts';
 import type { ReleasedVersion } from './releases.ts';
 
+/** Restores the default rate of chunk I/O. The recorded configuration limits it to 64 KiB/s, to prolong merges. */
+export const defaultChunkRate = { SHORTLINK_CHUNKS_BYTES_PER_SECOND: '33554432' } as const;
+
 export interface RecordedVolumes extends RecordedResponses {
   /** A new temporary directory with the volumes and their object stores. */
   readonly data: string;
