@@ -1,15 +1,57 @@
 // SPDX-License-Identifier: Apache-2.0
 import { execFile } from 'node:child_process';
-import { globSync } from 'node:fs';
+import { globSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { root } from '../harness/program.ts';
 import { findPrometheus } from '../harness/prometheus-programs.ts';
 
 const found = await findPrometheus();
 const promtool = 'programs' in found ? found.programs.promtool : '';
 const files = globSync('e2e/monitoring/rules/*.yaml', { cwd: root }).toSorted();
+const rulesFile = 'charts/shortlink-operator/rules/shortlink.yaml';
+
+interface RuleFile {
+  readonly groups: readonly {
+    readonly name: string;
+    readonly rules: readonly { readonly alert?: string; readonly record?: string; readonly expr: string }[];
+  }[];
+}
+
+interface TestFile {
+  readonly tests: readonly { readonly alert_rule_test: readonly { readonly alertname: string }[] }[];
+}
+
+/**
+ * Writes each case of a test file to `directory`, with only the alerts that it checks and the recording rules that they
+ * read, because promtool evaluates every loaded rule for every simulated minute. Returns the paths of the cases.
+ */
+function splitCases(file: string, directory: string): string[] {
+  const { groups } = parse(readFileSync(join(root, rulesFile), 'utf8')) as RuleFile;
+  const suite = parse(readFileSync(join(root, file), 'utf8')) as TestFile;
+  const write = (name: string, content: unknown): string => {
+    const path = join(directory, name);
+    writeFileSync(path, JSON.stringify(content));
+    return path;
+  };
+  const all = groups.flatMap(({ rules }) => rules);
+  return suite.tests.map((test, i) => {
+    const needed = new Set(
+      all.filter(({ alert }) => test.alert_rule_test.some(({ alertname }) => alertname === alert)),
+    );
+    for (const { expr } of needed)
+      for (const rule of all) if (rule.record !== undefined && expr.includes(rule.record)) needed.add(rule);
+    const kept = groups.map((group) => ({ ...group, rules: group.rules.filter((rule) => needed.has(rule)) }));
+    return write(`case-${i}.json`, {
+      ...suite,
+      rule_files: [write(`rules-${i}.json`, { groups: kept })],
+      tests: [test],
+    });
+  });
+}
 
 /** Runs promtool and returns its exit code and output. */
 async function run(...args: readonly string[]): Promise<{ readonly exitCode: number; readonly text: string }> {
@@ -28,12 +70,13 @@ async function run(...args: readonly string[]): Promise<{ readonly exitCode: num
 
 describe.skipIf('why' in found)(`the alerts${'why' in found ? ` (${found.why})` : ''}`, () => {
   it('are valid Prometheus rules', async () => {
-    expect(await run('check', 'rules', 'charts/shortlink-operator/rules/shortlink.yaml')).toMatchObject({
+    expect(await run('check', 'rules', rulesFile)).toMatchObject({
       exitCode: 0,
     });
   });
 
   it.concurrent.each(files)('fire exactly as specified in the promtool test file %s', async (file) => {
-    expect(await run('test', 'rules', join(root, file))).toMatchObject({ exitCode: 0 });
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'shortlink-rules-'));
+    expect(await run('test', 'rules', ...splitCases(file, folder.path))).toMatchObject({ exitCode: 0 });
   });
 });
