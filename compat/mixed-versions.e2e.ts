@@ -28,7 +28,7 @@ const minutes = Number(process.env['MIXED_MINUTES'] ?? 0);
 /** The timeout includes time to install the release on the first run. */
 const timeout = (minutes + 20) * 60_000;
 const retryMs = 60_000;
-/** Up to 35 writes per second, which leaves CPU time for a starting node and still compacts the log during a restart. */
+/** About 35 writes per second leave CPU time for a starting node, and still compact the log during a restart. */
 const pace = { retryMs, pauseMs: 200, createPauseMs: 150 };
 
 /**
