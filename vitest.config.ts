@@ -2,6 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
+import { ExclusiveLast } from './tools/ci/exclusive-last.ts';
 
 /** The levels of the Kubernetes scenarios. Each level includes the scenarios of the levels before it. */
 const levels = ['smoke', 'full', 'soak'];
@@ -47,6 +48,11 @@ const withProcesses = {
   testTimeout: 180_000,
   hookTimeout: 120_000,
 };
+const onKubernetes = {
+  globalSetup: ['e2e/kubernetes/global-setup.ts'],
+  // Scenarios spend most of their time waiting. They can overlap unless they share a namespace.
+  maxWorkers: process.env['E2E_NAMESPACE'] === undefined ? 2 : 1,
+};
 /** Tests that replace modules with `vi.mock`, or read their global state, need a module registry of their own. */
 const isolated = '{client,node}/**/*.isolated.test.ts';
 
@@ -55,6 +61,7 @@ const isolated = '{client,node}/**/*.isolated.test.ts';
 // so that tests do not compete for CPU. `kubernetes` runs its scenarios on a real Kubernetes cluster.
 export default defineConfig({
   test: {
+    sequence: { sequencer: ExclusiveLast },
     projects: [
       {
         test: {
@@ -144,8 +151,7 @@ export default defineConfig({
         test: {
           name: 'kubernetes',
           include: scenariosOf(level),
-          globalSetup: ['e2e/kubernetes/global-setup.ts'],
-          fileParallelism: false,
+          ...onKubernetes,
         },
       },
       {
@@ -153,8 +159,7 @@ export default defineConfig({
           // The global setup recognizes this name, and creates machines without zone labels.
           name: 'kubernetes-plain',
           include: scenariosOf(level, 'scenarios/plain'),
-          globalSetup: ['e2e/kubernetes/global-setup.ts'],
-          fileParallelism: false,
+          ...onKubernetes,
         },
       },
     ],

@@ -9,8 +9,10 @@ const firstBase = 21_000;
 // All ports stay below 32,768, which is the start of Linux's ephemeral port range.
 const bases = 8;
 const stepPorts = 700;
-/** Two Vitest workers use separate ranges, because a port is also free while its node is starting or stopped. */
-const workerBase = firstBase + (Number(process.env['VITEST_POOL_ID'] ?? 0) % 2) * bases * stepPorts;
+/** 0 or 1, because at most two Vitest workers run scenarios. */
+export const workerIndex: number = Number(process.env['VITEST_POOL_ID'] ?? 0) % 2;
+/** The workers use separate ranges, because a port is also free while its node is starting or stopped. */
+const workerBase = firstBase + workerIndex * bases * stepPorts;
 
 let given = 0;
 

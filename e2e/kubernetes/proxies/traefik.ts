@@ -10,18 +10,16 @@ import { moduleDirectory } from '../../charts/testing/neighbour-crds.ts';
 import { installed } from '../contract/installed.ts';
 import { docker } from '../providers/kind/docker.ts';
 import { KindCluster } from '../providers/kind/kind-cluster.ts';
-import { mappedPorts } from '../providers/kubectl/node-ports.ts';
+import { proxyPorts } from '../providers/kubectl/node-ports.ts';
 import type { World } from '../world/world.ts';
 import { proxyImage } from './proxy-images.ts';
 
 const gatewayApi = 'sigs.k8s.io/gateway-api@v1.5.1';
 const name = 'traefik';
-/** Uses the last two mapped ports, because other scenarios take the first free ports. */
-const nodePorts = { ingress: mappedPorts[6], gateway: mappedPorts[7] };
 
 export interface Traefik extends AsyncDisposable {
   /** Ports on the loopback interface. */
-  readonly ports: Readonly<Record<keyof typeof nodePorts, number>>;
+  readonly ports: Readonly<Record<keyof typeof proxyPorts, number>>;
 }
 
 /**
@@ -58,7 +56,7 @@ export async function startTraefik({ provider, namespace }: World, hosts: readon
 
   const published = async (nodePort: number): Promise<number> =>
     Number((await docker('port', `${kind.name}-control-plane`, `${nodePort}/tcp`)).split(':').at(-1));
-  const ports = { ingress: await published(nodePorts.ingress), gateway: await published(nodePorts.gateway) };
+  const ports = { ingress: await published(proxyPorts.ingress), gateway: await published(proxyPorts.gateway) };
   const owned = stack.move();
   return { ports, [Symbol.asyncDispose]: async () => owned.disposeAsync() };
 }
@@ -87,7 +85,7 @@ function permissions(namespace: string): object[] {
 function workload(image: string): object[] {
   const labels = { app: name };
   const args = [
-    ...Object.entries(nodePorts).map(([entryPoint, port]) => `--entryPoints.${entryPoint}.address=:${port}`),
+    ...Object.entries(proxyPorts).map(([entryPoint, port]) => `--entryPoints.${entryPoint}.address=:${port}`),
     // An Ingress that specifies no entry point must not be served on the Gateway's port.
     '--entryPoints.ingress.asDefault=true',
     // This matches the `websecure` entry point of Traefik's Helm chart.
@@ -106,7 +104,7 @@ function workload(image: string): object[] {
     seccompProfile: { type: 'RuntimeDefault' },
   };
   const containers = [{ name, image, imagePullPolicy: 'Never', args, securityContext }];
-  const ports = Object.entries(nodePorts).map(([entryPoint, port]) => ({ name: entryPoint, port, nodePort: port }));
+  const ports = Object.entries(proxyPorts).map(([entryPoint, port]) => ({ name: entryPoint, port, nodePort: port }));
   return [
     { ...object('v1', 'Pod', name), metadata: { name, labels }, spec: { serviceAccountName: name, containers } },
     object('v1', 'Service', name, { spec: { type: 'NodePort', selector: labels, ports } }),
@@ -119,7 +117,7 @@ function classes(hosts: readonly string[]): object[] {
     name: i === 0 ? 'https' : hostname,
     hostname,
     protocol: 'HTTPS',
-    port: nodePorts.gateway,
+    port: proxyPorts.gateway,
     tls: { certificateRefs: [{ name: hostname }] },
   }));
   return [

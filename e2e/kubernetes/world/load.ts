@@ -42,7 +42,7 @@ export class Load implements AsyncDisposable {
   readonly #agent = new Agent({ keepAlive: false });
   #visits = 0;
 
-  private constructor(target: LinksTarget, { visitors = 3, pauseMs = 40 }: LoadOptions) {
+  private constructor(target: LinksTarget, { visitors = 3, pauseMs = 200 }: LoadOptions) {
     this.#target = target;
     const targets = [target, target];
     this.#workload = new Workload(targets, { clients: 4, pauseMs, createPauseMs: pauseMs, retryMs });

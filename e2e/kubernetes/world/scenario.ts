@@ -6,17 +6,22 @@ import { root } from '../../harness/program.ts';
 import type { Capability, Provider } from '../contract/provider.ts';
 import { chosenProvider } from '../providers/chosen-provider.ts';
 import { keepArtifacts } from './artifacts.ts';
+import { lockKubernetes } from './scenario-lock.ts';
 import { World } from './world.ts';
 
 export interface ScenarioOptions {
   /** The scenario's timeout. Set it generously. */
   readonly limitMs: number;
   readonly needs?: readonly Capability[];
+  /** Runs the scenario alone. Set this if it disrupts the operator, a machine, the API server or the object store. */
+  readonly isExclusive?: boolean;
 }
 
 /** The extra time allowed for saving artifacts and deleting objects. */
 const cleanUpMs = 180_000;
 const providerLimitMs = 120_000;
+/** Longer than any other scenario can hold the lock. */
+const lockLimitMs = 4 * 3_600_000;
 export const reports = join(root, '.reports', 'kubernetes');
 
 /**
@@ -25,6 +30,10 @@ export const reports = join(root, '.reports', 'kubernetes');
  */
 export function scenario(title: string, options: ScenarioOptions, body: (world: World) => Promise<void>): void {
   let provider: Provider | undefined;
+  beforeAll(async () => {
+    const lock = await lockKubernetes(options.isExclusive === true);
+    return async () => lock[Symbol.asyncDispose]();
+  }, lockLimitMs);
   beforeAll(async () => {
     provider = await chosenProvider();
   }, providerLimitMs);

@@ -2,13 +2,17 @@
 import { createConnection } from 'node:net';
 import { ports, selector } from '../../../../operator/src/desired/names.ts';
 import type { KubeObject } from '../../../../operator/src/ports/kube-api.ts';
+import { workerIndex } from '../../../harness/ports.ts';
 import { eventually } from '../../../harness/wait.ts';
 import type { ClusterName, Exposed } from '../../contract/provider.ts';
 import { kinds } from '../../world/objects.ts';
 import type { Objects } from '../../world/objects.ts';
 
+/** Each of the two Vitest workers uses every other port. */
+const servicePorts = Array.from({ length: 12 }, (_, i) => 30_480 + i);
+export const proxyPorts = { ingress: 30_492, gateway: 30_493 } as const;
 /** The node ports that a test cluster must map from the host to its control plane. */
-export const mappedPorts = [30_480, 30_481, 30_482, 30_483, 30_484, 30_485, 30_486, 30_487] as const;
+export const mappedPorts: readonly number[] = [...servicePorts, ...Object.values(proxyPorts)];
 
 /**
  * The node ports respond only after a pod is ready. This timeout allows 180 s for a new cluster to start, plus 60 s for
@@ -30,8 +34,9 @@ export async function exposeNodePorts(
   route: Route,
 ): Promise<Exposed> {
   const taken = await takenPorts(objects);
-  const [api, redirect] = mappedPorts.filter((port) => !taken.has(port));
-  if (api === undefined || redirect === undefined) throw new Error(`the ports ${mappedPorts.join(', ')} are all taken`);
+  const own = servicePorts.filter((port) => port % 2 === workerIndex);
+  const [api, redirect] = own.filter((port) => !taken.has(port));
+  if (api === undefined || redirect === undefined) throw new Error(`the ports ${own.join(', ')} are all taken`);
   const service = { namespace, name: `${name}-e2e` };
   await objects.apply(kinds.services, {
     apiVersion: 'v1',

@@ -8,7 +8,7 @@ const outageMs = 35_000;
 
 scenario(
   'redirects and writes continue during an API server outage, and the operator recovers afterwards',
-  { limitMs: 600_000, needs: ['apiServer'] },
+  { limitMs: 600_000, needs: ['apiServer'], isExclusive: true },
   async (world) => {
     const cluster = await world.cluster();
     await using load = await world.load(cluster);

@@ -7,7 +7,7 @@ import type { World } from '../../world/world.ts';
 
 scenario(
   'when two machines are drained, the second pod cannot be evicted until the first pod is ready again',
-  { limitMs: 600_000 },
+  { limitMs: 600_000, isExclusive: true },
   async (world) => {
     const cluster = await world.cluster();
     await using load = await world.load(cluster);

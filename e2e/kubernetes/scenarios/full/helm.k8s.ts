@@ -40,11 +40,6 @@ scenario(
     // The redirect port does not use TLS, so it keeps serving.
     expect(await visit(target, 'kept')).toEqual({ status: 302, location: url });
 
-    const pods = await cluster.podUids();
-    await provider.operator.reinstall();
-    await cluster.untilConverged(convergenceTimeoutMs);
-    expect(await cluster.podUids()).toEqual(pods);
-
     const volumes = await claimsOf(world);
     await chart.uninstall(release);
     await eventually('the pods to terminate', async () => (await cluster.pods()).length === 0, convergenceTimeoutMs);

@@ -19,7 +19,7 @@ const url = 'https://example.com/docs';
 
 scenario(
   'the operator syncs a ShortLink from another namespace, and syncs 1,000 ShortLinks during a rolling restart',
-  { limitMs: 900_000, needs: ['namespaces'] },
+  { limitMs: 900_000, needs: ['namespaces'], isExclusive: true },
   async (world) => {
     const web = await world.sibling('web');
     const cluster = await world.cluster({ links: { publicUrl: 'https://go.example.com' } });

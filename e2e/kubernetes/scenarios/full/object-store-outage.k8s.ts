@@ -9,7 +9,7 @@ const watchedMs = 20_000;
 
 scenario(
   'during an object store outage, a cluster keeps serving and reports that its uploads are failing',
-  { limitMs: 600_000, needs: ['objectStoreOutage'] },
+  { limitMs: 600_000, needs: ['objectStoreOutage'], isExclusive: true },
   async (world) => {
     const { store, spec } = await world.objectStoreSpec();
     const cluster = await world.cluster({ objectStore: spec });

@@ -3,8 +3,8 @@ import { expect } from 'vitest';
 import { scenario } from '../../world/scenario.ts';
 
 scenario(
-  'while the operator is down, a cluster keeps serving and recovers a pod, but spec changes are deferred',
-  { limitMs: 600_000 },
+  'while the operator is down or reinstalled, a cluster keeps serving and recovers a pod, but spec changes are deferred',
+  { limitMs: 600_000, isExclusive: true },
   async (world) => {
     const cluster = await world.cluster();
     const ids = await cluster.nodeIds();
@@ -23,6 +23,10 @@ scenario(
       await operator.start();
     }
     await world.timed('scale-up after the operator restarts', async () => cluster.untilConverged(240_000));
+    const pods = await cluster.podUids();
+    await operator.reinstall();
+    await cluster.untilConverged(240_000);
+    expect(await cluster.podUids()).toEqual(pods);
     await load.waitForProgress();
     const now = await cluster.nodeIds();
     for (const [pod, id] of ids) expect(now.get(pod)).toBe(id);

@@ -12,7 +12,7 @@ const convergenceTimeoutMs = 420_000;
 
 scenario(
   'scaling and upgrades complete even if the operator is killed between the steps of its plan',
-  { limitMs: 1_200_000 },
+  { limitMs: 1_200_000, isExclusive: true },
   async (world) => {
     const cluster = await world.cluster();
     const ids = await cluster.nodeIds();

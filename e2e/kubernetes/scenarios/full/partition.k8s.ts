@@ -4,7 +4,7 @@ import { scenario } from '../../world/scenario.ts';
 
 scenario(
   'a cluster keeps serving and stays linearizable while a node is partitioned, and the node rejoins afterwards',
-  { limitMs: 600_000, needs: ['partition'] },
+  { limitMs: 600_000, needs: ['partition'], isExclusive: true },
   async (world) => {
     const cluster = await world.cluster({ ring: { outAfter: '10m' } });
     const ids = await cluster.nodeIds();

@@ -174,7 +174,7 @@ async function loseHome({ first, other, eu, spec }: Regions, us: TestedCluster):
 
 scenario(
   'a second region can be added and removed, and can restore the cluster if the first region is lost',
-  { limitMs: 3_000_000, needs: ['namespaces', 'objectStore'] },
+  { limitMs: 3_000_000, needs: ['namespaces', 'objectStore'], isExclusive: true },
   async (world) => {
     const other = await world.sibling('us');
     await world.separateOperators();

@@ -15,7 +15,7 @@ const stepMs = 300_000;
 
 scenario(
   'a cluster can be upgraded from the latest release under load, without a failed request or a lost link or click',
-  { limitMs: 1_800_000, needs: ['release', 'objectStore'] },
+  { limitMs: 1_800_000, needs: ['release', 'objectStore'], isExclusive: true },
   async (world) => {
     await using operator = await world.provider.installRelease(release);
     const cluster = await world.cluster({ objectStore: (await world.objectStoreSpec()).spec });

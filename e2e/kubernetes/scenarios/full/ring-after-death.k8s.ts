@@ -4,7 +4,7 @@ import { scenario } from '../../world/scenario.ts';
 
 scenario(
   'the chunks of an OUT node are replicated to other nodes, and the node rejoins when its machine returns',
-  { limitMs: 780_000, needs: ['power', 'objectStore'] },
+  { limitMs: 780_000, needs: ['power', 'objectStore'], isExclusive: true },
   async (world) => {
     const { spec } = await world.objectStoreSpec();
     const cluster = await world.cluster({ objectStore: spec, ring: { outAfter: '30s' } });

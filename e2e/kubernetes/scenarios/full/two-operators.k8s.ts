@@ -5,7 +5,7 @@ import { scenario } from '../../world/scenario.ts';
 
 scenario(
   'only one of two operators is active, even if their lease is deleted or both operators are killed',
-  { limitMs: 600_000 },
+  { limitMs: 600_000, isExclusive: true },
   async (world) => {
     const { operator } = world.provider;
     const cluster = await world.cluster();

@@ -10,7 +10,7 @@ const startLimitMs = 180_000;
 
 scenario(
   'a cluster with a minimal spec serves its first redirect after a fresh installation',
-  { limitMs: 420_000 },
+  { limitMs: 420_000, isExclusive: true },
   async (world) => {
     const { provider } = world;
     await world.timed('installation by Helm', async () => provider.operator.reinstall());

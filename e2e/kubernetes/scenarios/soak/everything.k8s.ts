@@ -35,7 +35,7 @@ const events: Readonly<Record<string, Event>> = {
 
 scenario(
   'a cluster survives hours of random lifecycle events, and requests fail only when a pod is killed',
-  { limitMs: soakMs + 2 * convergenceTimeoutMs, needs: ['objectStore'] },
+  { limitMs: soakMs + 2 * convergenceTimeoutMs, needs: ['objectStore'], isExclusive: true },
   async (world) => {
     const { spec } = await world.objectStoreSpec();
     const cluster = await world.cluster({ objectStore: spec });

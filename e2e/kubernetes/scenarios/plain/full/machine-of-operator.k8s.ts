@@ -12,7 +12,7 @@ const convergenceTimeoutMs = 300_000;
 
 scenario(
   'if the machine of the operator is power-cycled, links are served, the status shows a warning, and its node rejoins',
-  { limitMs: 1_200_000, needs: ['power'] },
+  { limitMs: 1_200_000, needs: ['power'], isExclusive: true },
   async (world) => {
     const { namespace, provider } = world;
     const cluster = await world.cluster({ ring: { outAfter: '30m' } });

@@ -3,29 +3,22 @@ import { expect } from 'vitest';
 import { eventually } from '../../../../harness/wait.ts';
 import { scenario } from '../../../world/scenario.ts';
 import { condition } from '../../../world/tested-cluster.ts';
+import type { TestedCluster } from '../../../world/tested-cluster.ts';
 
 const stepMs = 300_000;
+const scheduling = { zoneLabel: 'example.com/no-zone' };
 
 scenario(
-  'if a machine failure stops two of five pods, both nodes are reported as lost and the ring is repaired',
-  { limitMs: 1_500_000, needs: ['power', 'objectStore'] },
+  'if a machine failure stops two of five pods, every shard keeps its quorum, both are reported as lost, and the ring is repaired',
+  { limitMs: 1_500_000, needs: ['power', 'objectStore'], isExclusive: true },
   async (world) => {
     const { namespace, provider } = world;
     const { spec: objectStore } = await world.objectStoreSpec();
-    const cluster = await world.createWithoutWaiting({
-      replicas: 5,
-      objectStore,
-      scheduling: { zoneLabel: 'example.com/no-zone' },
-    });
-    await cluster.untilConverged(stepMs);
-    await using load = await world.load(cluster, { visitors: 1, pauseMs: 200 });
+    const cluster = await world.cluster({ objectStore, shards: { initial: 4 }, scheduling });
+    await using load = await world.load(cluster);
+    await scaleToFive(cluster);
     await cluster.requestUpload();
     await cluster.untilUploaded(stepMs);
-    await cluster.until(
-      'every shard to have one voter on each machine',
-      (seen) => condition(seen, 'PodsSpread')?.message.includes('quorum is lost') === false,
-      stepMs,
-    );
 
     // Choose a machine that does not run the operator, because the operator must keep updating the status.
     const operators = await provider.kubectl('get', 'pods', '-n', 'shortlink-system', '-o', 'jsonpath={..nodeName}');
@@ -57,6 +50,7 @@ scenario(
       expect(await provider.kubectl('get', 'slc', '-n', namespace)).toMatch(
         /^links +True +3\/5 +Degraded: 2 nodes down/m,
       );
+      await load.waitForProgress(stepMs);
       await ring('release', first);
 
       await untilBoth('OUT');
@@ -88,3 +82,19 @@ scenario(
     world.measure('load', load.summary);
   },
 );
+
+async function scaleToFive(cluster: TestedCluster): Promise<void> {
+  await cluster.apply({ replicas: 5 });
+  await cluster.untilConverged(stepMs);
+  await cluster.until(
+    'the new nodes to take over shards',
+    ({ status }) =>
+      status?.nodes?.every(({ shardsLed = 0 }) => shardsLed <= 1) === true &&
+      status.shards?.every(({ voters, learners }) => voters === 3 && learners === 0) === true,
+    stepMs,
+  );
+  // The PodsSpread condition reports whether any shard would lose its quorum if one machine failed.
+  const spread = (await cluster.condition('PodsSpread'))?.message;
+  expect(spread).toContain('every shard keeps quorum');
+  expect(spread).not.toContain('quorum is lost');
+}

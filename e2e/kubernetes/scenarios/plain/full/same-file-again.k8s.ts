@@ -16,6 +16,7 @@ scenario(
     const { namespace, provider } = world;
     const { spec } = await world.objectStoreSpec();
     const cluster = await world.cluster({ objectStore: spec });
+    const id = (await cluster.read())?.status?.clusterID;
     await using load = await world.load(cluster);
     await load.waitForProgress();
     await load.stop();
@@ -43,6 +44,7 @@ scenario(
       await again.apply({ bootstrap: { fromObjectStore: {} } });
       await again.untilConverged(300_000);
     });
+    expect((await again.read())?.status?.clusterID).not.toBe(id);
     expect(await load.verdict()).toEqual([]);
     world.measure('load', load.summary);
   },
