@@ -13,25 +13,15 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage:
-          [
-            slow-unit,
-            conformance,
-            mutants,
-            sim,
-            processes,
-            memory-limits,
-            mixed-versions,
-            package,
-            compose,
-            release,
-            kind,
-          ]
+        stage: [mutants, sim, kind, processes, memory-limits, mixed-versions, package, compose, conformance, slow-unit]
         tier: [full]
         include:
           - { tier: extended, stage: source-build }
           - { tier: extended, stage: arm64 }
+          - { tier: extended, stage: release }
           - { tier: extended, stage: large-export }
+          - { tier: extended, stage: soak-sim }
+          - { tier: extended, stage: soak-faults }
     steps:
       - uses: actions/checkout@v7
         with:

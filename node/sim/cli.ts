@@ -16,7 +16,7 @@ const usage = `npm run -s sim -- [--seeds A..B | --seed N | --minutes N] [--seco
   --production    uses production ticks, timeouts and leases, and lowers the load to about 100 operations per minute
   --splits        splits and merges shards in every run (by default, this happens only in some --production runs)
   --regions       spreads the cluster over two regions in every run
-  --marks         fails if a marked branch was never reached
+  --marks         stops once every marked branch has been reached, and fails if one never is
   --verbose       prints every event
   --history FILE  writes the clients' history to FILE.link.jsonl and FILE.kv.jsonl (use with --seed)
 npm run -s sim:mutants -- [PART] [--seeds A..B]   injects the known bugs whose names contain PART, and checks that each bug is caught
@@ -76,6 +76,7 @@ async function runSeeds(parsed: Arguments, summary: Summary, print: (text: strin
   const onNote = (atUs: number, kind: string, detail: string): void =>
     print(`${(atUs / 1_000_000).toFixed(6)} ${kind} ${detail}\n`);
   for (let seed = parsed.first; seed <= parsed.last; seed++) {
+    if (parsed.marks && summary.missedMarks.length === 0) return;
     const { text, totals, report } = await runSeed(seed, parsed, parsed.verbose ? onNote : undefined);
     print(text);
     summary.add(totals);

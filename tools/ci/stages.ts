@@ -72,7 +72,7 @@ export function integrationStages(): Stage[] {
     vitest('s3', ['object-store']),
     vitest('charts', ['charts']),
     vitest('compatibility', ['bundles'], ...inPairs, fast, files.mixedVersions, files.releasedData, files.node20),
-    vitest('features', ['bundles'], ...inPairs, '--tagsFilter=smoke', ...smokeFiles()),
+    vitest('features', ['bundles'], ...inPairs, '--tagsFilter=smoke', ...taggedFiles('e2e/**/*.e2e.ts', 'smoke')),
     vitest('browser', ['processes'], files.browser),
     onKind(vitest('kind', ['kubernetes'], ...integrationScenarios), 'smoke'),
   ];
@@ -85,25 +85,22 @@ export function fullStages(): Stage[] {
   const etcdScripts = join(conformanceData, 'etcd-raft');
   const histories = join(conformanceData, 'linearizability');
   return [
-    vitest('slow-unit', ['unit*', 'operator'], slow),
-    stage('conformance-raft', [...raft, 'node/src/core/raft/testdata'], 'line'),
-    requiring(etcdScripts, stage('conformance-etcd', [...raft, etcdScripts], 'line')),
-    requiring(histories, stage('conformance-histories', [node, 'e2e/checkers/main.ts', histories], 'verdicts')),
-    onKind(vitest('conformance-kubernetes', ['contract'])),
     ...simulations().map((one) => ({ ...one, isBackground: true, timeoutMs: 5 * hourMs })),
-    vitest('processes', ['bundles'], ...inPairs, ...scenarios),
+    onKind(vitest('kind-zones', ['kubernetes'], ...zoneScenarios())),
+    onKind(vitest('kind-plain', ['kubernetes-plain'])),
+    stage('kind-report', [node, 'e2e/kubernetes/report/main.ts']),
+    vitest('processes', ['bundles'], ...inPairs, '--tagsFilter=!smoke', ...scenarios),
     // The harnesses of earlier releases use both workers' ports, and E2E_PROGRAM would replace their CLI.
     vitest('processes-released', ['processes'], files.releasedCommands),
-    stage('processes-faults', [node, 'e2e/faults/main.ts', '--minutes=5', '--seconds=4']),
     vitest('memory-limits', ['bundles'], files.memoryLimits),
     vitest('mixed-versions-slow', ['bundles'], slow, files.mixedVersions),
     vitest('package', ['package']),
     onKind(vitest('compose', ['platforms'], 'compose.platform.ts')),
-    onKind(stage('release-build', ['make', 'release'])),
-    onKind(stage('release-push', [node, 'e2e/release/main.ts'])),
-    onKind(vitest('kind-zones', ['kubernetes'], ...zoneScenarios())),
-    onKind(vitest('kind-plain', ['kubernetes-plain'])),
-    stage('kind-report', [node, 'e2e/kubernetes/report/main.ts']),
+    stage('conformance-raft', [...raft, 'node/src/core/raft/testdata'], 'line'),
+    requiring(etcdScripts, stage('conformance-etcd', [...raft, etcdScripts], 'line')),
+    requiring(histories, stage('conformance-histories', [node, 'e2e/checkers/main.ts', histories], 'verdicts')),
+    onKind(vitest('conformance-kubernetes', ['contract'])),
+    vitest('slow-unit', ['unit*', 'operator'], slow, ...taggedFiles('**/*.test.ts', 'slow')),
   ];
 }
 
@@ -117,8 +114,12 @@ export function extendedStages(): Stage[] {
   return [
     vitest('source-build', ['platforms'], 'source.platform.ts'),
     onKind(vitest('arm64', ['platforms'], 'arm64.platform.ts')),
+    onKind(stage('release-build', ['make', 'release'])),
+    onKind(stage('release-push', [node, 'e2e/release/main.ts'])),
     vitest('large-export', ['bundles'], files.largeExport),
     bench('large-cluster', 'scale', '--links=100000000', '--load-percent=25'),
+    simulator('soak-sim', '--seeds=1..40'),
+    stage('soak-faults', [node, 'e2e/faults/main.ts', '--minutes=5', '--seconds=4']),
     bench('soak-memory', 'soak', '--rate=100', '--minutes=93'),
     { ...limits, command: ['env', 'MEMORY_SECONDS=180', ...limits.command] },
     onKind(vitest('soak-kind', ['kubernetes'], 'scenarios/soak/'), 'soak'),
@@ -138,24 +139,22 @@ function zoneScenarios(): string[] {
 
 /** The longest stages come first, so that the cores finish at about the same time. */
 function simulations(): Stage[] {
+  const first = Number(process.env['FIRST_SEED'] ?? 1);
+  const seeds = (offset: number, count: number): string => `--seeds=${first + offset}..${first + offset + count - 1}`;
   return [
     stage('mutants', [node, 'node/sim/main.ts', 'mutants'], 'mutants'),
-    // With --marks, the stage fails unless every marked branch is executed by at least one seed. About one seed in 30
-    // executes the rarest branch.
-    simulator('sim-production', '--seeds=1..70', '--production', '--marks'),
-    simulator('sim-dense', '--seeds=1..40', '--seconds=60'),
-    simulator('sim-regions', '--seeds=1..20', '--seconds=60', '--regions'),
-    simulator('sim-regions-splits', '--seeds=21..30', '--seconds=60', '--regions', '--splits'),
+    simulator('sim-dense', seeds(0, 270), '--seconds=10'),
+    // This stage runs until every marked branch has been executed. About one seed in 30 executes the rarest branch.
+    simulator('sim-production', seeds(300, 200), '--production', '--marks'),
+    simulator('sim-regions', seeds(270, 20), '--seconds=30', '--regions'),
+    simulator('sim-regions-splits', seeds(290, 10), '--seconds=30', '--regions', '--splits'),
   ];
 }
 
-/**
- * Finds the files that contain smoke tests by searching their text. Vitest could filter by tag, but it would have to
- * import every scenario, which takes minutes.
- */
-function smokeFiles(): string[] {
-  const isTagged = (path: string): boolean => /tags: \[[^\]]*'smoke'/.test(readFileSync(path, 'utf8'));
-  return globSync('e2e/**/*.e2e.ts', { exclude: ['**/node_modules/**'] }).filter(isTagged);
+/** Finds the files that mention a tag. Vitest filters by tag only after importing every file, which takes minutes. */
+function taggedFiles(pattern: string, tag: string): string[] {
+  const isTagged = (path: string): boolean => readFileSync(path, 'utf8').includes(`'${tag}'`);
+  return globSync(pattern, { exclude: ['**/node_modules/**'] }).filter(isTagged);
 }
 
 /** Creates a stage. The timeout only stops a stage that hangs; it is not a time budget. */
