@@ -15,7 +15,11 @@ function scenariosOf(last: string, folder = 'scenarios'): string[] {
 const tags = [{ name: 'slow', description: 'Runs in `make test-full` only.', timeout: 900_000 }];
 const smoke = {
   name: 'smoke',
-  description: 'The scenario of a major feature that also runs in `make test-integration`.',
+  description: 'The scenario of a major feature that runs in `make test-integration`.',
+};
+const prerequisite = {
+  name: 'prerequisite',
+  description: 'A smoke scenario that `make test-full` repeats, because later tests in its file use its data.',
 };
 
 const withoutProcesses = {
@@ -41,7 +45,7 @@ const alerts = 'e2e/monitoring/{rules,health-tiles}.e2e.ts';
 const withProcesses = {
   include: ['{e2e,compat}/**/*.e2e.ts'],
   exclude: ['**/node_modules/**', alerts],
-  tags: [...tags, smoke],
+  tags: [...tags, smoke, prerequisite],
   setupFiles,
   chaiConfig,
   fileParallelism: false,

@@ -98,7 +98,7 @@ it('behind nginx with TLS and a path prefix, a browser can sign in, but other or
 
 it(
   'revoking an API key closes its watches, and the key stays revoked after all nodes are killed',
-  { tags: ['smoke'] },
+  { tags: ['smoke', 'prerequisite'] },
   async () => {
     const kept = await newMember('dee');
     const grants = ['read prefix=', 'write prefix='];

@@ -28,7 +28,7 @@ describe('caches in a three-node cluster', { timeout }, () => {
   }, timeout);
   afterAll(async () => cluster[Symbol.asyncDispose](), timeout);
 
-  it('the examples in docs/caches.md work', { tags: ['smoke'] }, async () => {
+  it('the examples in docs/caches.md work', { tags: ['smoke', 'prerequisite'] }, async () => {
     const page = readFileSync(join(root, 'docs/caches.md'), 'utf8');
     const [, commands = '', program = ''] = /```sh\n([^]*?)```[^]*?```js\n([^]*?)```/.exec(page) ?? [];
     const outputs: string[] = [];

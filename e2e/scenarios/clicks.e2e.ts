@@ -51,7 +51,7 @@ async function expectTotal(code: string, total: number, index = 0): Promise<void
 
 test(
   'a new cluster counts and classifies visits on all nodes, and stores no IP addresses',
-  { tags: ['smoke'] },
+  { tags: ['smoke', 'prerequisite'] },
   async () => {
     await create('team/wiki');
     const headers = {

@@ -89,7 +89,7 @@ export function fullStages(): Stage[] {
     onKind(vitest('kind-zones', ['kubernetes'], ...zoneScenarios())),
     onKind(vitest('kind-plain', ['kubernetes-plain'])),
     stage('kind-report', [node, 'e2e/kubernetes/report/main.ts']),
-    vitest('processes', ['bundles'], ...inPairs, '--tagsFilter=!smoke', ...scenarios),
+    vitest('processes', ['bundles'], ...inPairs, '--tagsFilter=!smoke or prerequisite', ...scenarios),
     // The harnesses of earlier releases use both workers' ports, and E2E_PROGRAM would replace their CLI.
     vitest('processes-released', ['processes'], files.releasedCommands),
     vitest('memory-limits', ['bundles'], files.memoryLimits),

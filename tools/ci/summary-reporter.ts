@@ -23,7 +23,9 @@ export default class SummaryReporter implements Reporter {
  */
 function isInThisTier({ project, tags }: TestCase): boolean {
   const filters = project.globalConfig.tagsFilter ?? [];
-  return !filters.includes(tags.includes('slow') ? '!slow' : 'slow');
+  const matches = (term: string): boolean =>
+    term.startsWith('!') ? !tags.includes(term.slice(1)) : tags.includes(term);
+  return filters.every((filter) => filter.split(' or ').some(matches));
 }
 
 function failuresIn(file: TestModule): string[] {
