@@ -56,6 +56,8 @@ const onKubernetes = {
   globalSetup: ['e2e/kubernetes/global-setup.ts'],
   // Scenarios spend most of their time waiting. They can overlap unless they share a namespace.
   maxWorkers: process.env['E2E_NAMESPACE'] === undefined ? 2 : 1,
+  // Importing the Kubernetes client takes seconds.
+  isolate: false,
 };
 /** Tests that replace modules with `vi.mock`, or read their global state, need a module registry of their own. */
 const isolated = '{client,node}/**/*.isolated.test.ts';

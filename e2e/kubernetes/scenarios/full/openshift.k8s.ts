@@ -11,7 +11,7 @@ scenario(
     const rule = openShiftRule(world.namespace);
     for (const [resource, object] of rule) await world.objects.apply(resource, object);
     try {
-      const cluster = await world.createWithoutWaiting();
+      const cluster = await world.createWithoutWaiting({ replicas: 1 });
       await cluster.until(
         'the status to report the user ID violation',
         (seen) => condition(seen, 'Degraded')?.message?.includes('must be in the ranges') === true,

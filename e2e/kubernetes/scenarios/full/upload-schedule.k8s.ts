@@ -7,7 +7,7 @@ scenario(
   { limitMs: 480_000, needs: ['objectStore'] },
   async (world) => {
     const { spec } = await world.objectStoreSpec();
-    const cluster = await world.cluster({ objectStore: spec, chunks: { uploadSchedule: '* * * * *' } });
+    const cluster = await world.cluster({ replicas: 1, objectStore: spec, chunks: { uploadSchedule: '* * * * *' } });
     await using load = await world.load(cluster);
     await world.timed('first scheduled upload', async () =>
       cluster.until(
