@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { connect } from '@shortlink/client';
 import { cli } from './command-line.ts';
 import type { CommandTarget, CommandResult } from './command-line.ts';
 import type { TestCluster } from './test-cluster.ts';
@@ -28,9 +29,14 @@ export async function ringStatus(cluster: CommandTarget): Promise<RingView | und
   return result.exitCode === 0 ? (JSON.parse(result.out) as RingView) : undefined;
 }
 
-/** Returns the state of a node in the ring: ALIVE, SUSPECT, DOWN or OUT. */
+/** Returns the state of a node in the ring: ALIVE, SUSPECT, DOWN or OUT. Tests poll it, so it does not start the CLI. */
 export async function stateOf(cluster: TestCluster, node: TestNode): Promise<string | undefined> {
-  return (await ringStatus(cluster))?.nodes.find(({ name }) => name === `node${node.index}`)?.state;
+  const others = cluster.nodes.filter((other) => other !== node).map(({ api }) => api);
+  const view = await connect({ nodes: others })
+    .api.getCluster()
+    .catch(() => undefined);
+  const nodeId = view?.nodes.find(({ name }) => name === `node${node.index}`)?.id;
+  return view?.ring?.nodes.find(({ id }) => id === nodeId)?.state;
 }
 
 /**
