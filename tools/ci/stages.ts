@@ -56,7 +56,7 @@ export function quickStages(): Stage[] {
   return [
     ...staticStages(),
     vitest('unit', ['unit*', 'operator'], fast),
-    simulator('sim', '--seeds=1..3', '--seconds=30'),
+    { ...simulator('sim', '--seeds=1..3', '--seconds=30'), isBackground: true },
     vitest('three-nodes', ['processes'], files.threeNodes),
   ];
 }
