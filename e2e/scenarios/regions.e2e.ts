@@ -21,7 +21,7 @@ import { eventually } from '../harness/wait.ts';
 
 const url = 'https://example.com/';
 const token = 'admin-test-token';
-const partitionMs = 1000 * Number(process.env['REGION_PARTITION_S'] ?? 300);
+const partitionMs = 1000 * Number(process.env['REGION_PARTITION_S'] ?? 70);
 /** How long a node keeps accepting an API key that it cannot revalidate, plus a safety margin. */
 const keyGraceMs = 65_000;
 const pollOptions = { timeout: 60_000, interval: 500 };

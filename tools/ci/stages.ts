@@ -110,7 +110,10 @@ export function extendedStages(): Stage[] {
     ...stage(name, [node, 'bench/src/main.ts', ...args]),
     timeoutMs: 5 * hourMs,
   });
-  const limits = vitest('soak-memory-limits', ['bundles'], files.memoryLimits);
+  const longer = (name: string, duration: string, ...args: readonly string[]): Stage => {
+    const inner = vitest(name, ['bundles'], ...args);
+    return { ...inner, command: ['env', duration, ...inner.command] };
+  };
   return [
     vitest('source-build', ['platforms'], 'source.platform.ts'),
     onKind(vitest('arm64', ['platforms'], 'arm64.platform.ts')),
@@ -121,7 +124,8 @@ export function extendedStages(): Stage[] {
     simulator('soak-sim', '--seeds=1..40'),
     stage('soak-faults', [node, 'e2e/faults/main.ts', '--minutes=5', '--seconds=4']),
     bench('soak-memory', 'soak', '--rate=100', '--minutes=93'),
-    { ...limits, command: ['env', 'MEMORY_SECONDS=180', ...limits.command] },
+    longer('soak-memory-limits', 'MEMORY_SECONDS=180', files.memoryLimits),
+    longer('soak-partition', 'REGION_PARTITION_S=300', 'e2e/scenarios/regions.e2e.ts'),
     onKind(vitest('soak-kind', ['kubernetes'], 'scenarios/soak/'), 'soak'),
   ];
 }
