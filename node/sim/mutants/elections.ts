@@ -19,6 +19,7 @@ export const electionMutants: readonly Mutant[] = [
   },
   {
     name: 'a candidate does not store its own vote',
+    likelySeed: 5,
     knownFrom: 'NebulaGraph #3415: after a crash, a candidate could take part in the same election again',
     breaks: 'durable term',
     source: [
@@ -32,6 +33,7 @@ export const electionMutants: readonly Mutant[] = [
   },
   {
     name: 'a replica votes for an outdated log',
+    likelySeed: 3,
     knownFrom: 'Raft thesis, section 3.6.1: a candidate without all committed entries must not win',
     breaks: 'state machine safety',
     source: [
@@ -45,6 +47,7 @@ export const electionMutants: readonly Mutant[] = [
   },
   {
     name: 'one vote too few elects a leader',
+    likelySeed: 2,
     knownFrom: 'xraft #27: a candidate counted more votes than it had received',
     breaks: 'election safety',
     source: [
@@ -58,6 +61,7 @@ export const electionMutants: readonly Mutant[] = [
   },
   {
     name: 'a replica votes twice in a term',
+    likelySeed: 4,
     knownFrom: 'NebulaGraph #2405, CCF #8094: a replica forgot its vote, and two candidates won the same term',
     breaks: 'one vote per term',
     source: [

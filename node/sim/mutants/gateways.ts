@@ -10,6 +10,7 @@ import { errorPayload } from '../../src/engine/wire/respond.ts';
 import { decodeList, encodeList } from '../../src/engine/wire/shard-payload.ts';
 import type { ProcessParts } from '../process/process-parts.ts';
 import type { Mutant } from '../run/mutant.ts';
+import { busyShard } from './base/profiles.ts';
 import { changedEngine } from './changed-engine.ts';
 
 /** Serves linearizable reads without confirming that this replica is up to date. */
@@ -77,7 +78,7 @@ export const gatewayMutants: readonly Mutant[] = [
     name: 'new key for each attempt',
     knownFrom: 'invariant S-I5: a repeated request gets the original response and has no second effect',
     breaks: 'batches',
-    mutation: { engineFor: newKeyForEachAttempt },
+    mutation: { engineFor: newKeyForEachAttempt, profile: busyShard(['crash in a turn'], { faultEveryUs: 700_000 }) },
   },
   {
     name: 'a retry does not wait for all replicas',

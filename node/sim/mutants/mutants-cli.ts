@@ -6,7 +6,7 @@ import { hunt } from './hunt.ts';
 import type { Outcome } from './hunt.ts';
 
 /**
- * Mutants have no fixed seeds, because any change to production code changes the run that a seed produces. About one
+ * A change to production code can change the run that a seed produces, so a mutant's likely seed may miss it. About one
  * seed in 20 catches the hardest mutant.
  */
 const lastSeed = 100;
@@ -49,9 +49,9 @@ export async function runMutants(args: readonly string[], { print, nowMs }: Term
 
 /** Runs a mutant until a seed catches it. */
 async function catchOne(mutant: Mutant, { print, nowMs }: Terminal): Promise<boolean> {
-  const { name, knownFrom, breaks } = mutant;
+  const { name, knownFrom, breaks, likelySeed = 1 } = mutant;
   const startMs = nowMs();
-  for await (const outcome of hunt(mutant, range(1, lastSeed))) {
+  for await (const outcome of hunt(mutant, new Set([likelySeed, ...range(1, lastSeed)]))) {
     if (!outcome.isCaught) continue;
     const took = ((nowMs() - startMs) / 1000).toFixed(1);
     print(

@@ -6,6 +6,7 @@ import { busyShard, popularLinks } from './base/profiles.ts';
 export const requestMutants: readonly Mutant[] = [
   {
     name: 'a new leader serves reads before its first commit',
+    likelySeed: 8,
     knownFrom: 'etcd #7331: a new leader did not yet know what the previous leader had committed',
     breaks: 'linearizability',
     source: [
@@ -28,6 +29,7 @@ export const requestMutants: readonly Mutant[] = [
   },
   {
     name: 'the ids of forwarded requests start at 1 after each restart',
+    likelySeed: 2,
     knownFrom: 'invariant H-I16: in release 0.1, a reply from before a restart could complete a new request',
     breaks: 'linearizability',
     source: [
@@ -64,6 +66,7 @@ export const requestMutants: readonly Mutant[] = [
   },
   {
     name: 'a leader change is reported as a client error',
+    likelySeed: 3,
     knownFrom: 'invariant H-I9: a transient failure is reported as retryable',
     breaks: 'responses',
     source: [

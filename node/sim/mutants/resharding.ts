@@ -84,6 +84,7 @@ export const reshardingMutants: readonly Mutant[] = [
   },
   {
     name: 'the map of a completed split is published before the target shards have checkpoints',
+    likelySeed: 15,
     knownFrom: 'invariant SP-I5: a rebuild must not find empty shards',
     breaks: 'durability',
     alsoAccepts: ['linearizability', 'batches', 'rebuild'],
@@ -111,6 +112,7 @@ export const reshardingMutants: readonly Mutant[] = [
   },
   {
     name: 'a division does not copy hot tombstones',
+    likelySeed: 4,
     knownFrom: 'a row that was deleted in the hot tier must stay hidden in the adopted chunks',
     ...lostRows,
     source: [
@@ -124,6 +126,7 @@ export const reshardingMutants: readonly Mutant[] = [
   },
   {
     name: 'a later pass of a division drops tombstones',
+    likelySeed: 9,
     knownFrom: 'invariant CL-I12: the chunks of an earlier pass may still hold the key',
     ...lostRows,
     source: [

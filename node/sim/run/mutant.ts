@@ -61,6 +61,8 @@ export interface Mutant {
    * one of these.
    */
   readonly alsoAccepts?: readonly Invariant[] | undefined;
+  /** A seed that has caught the mutant. It is tried first, which only saves time. */
+  readonly likelySeed?: number | undefined;
   /** Replacements applied to the production source at load time. */
   readonly source?: readonly SourceChange[] | undefined;
   readonly mutation: Mutation;
