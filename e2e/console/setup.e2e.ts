@@ -3,7 +3,9 @@ import { expect, test } from 'vitest';
 import { useSite } from './testing/site.ts';
 import { expectAccessible, expectCodes, expectText, press } from './testing/steps.ts';
 
-const site = useSite({ authentication: false, set: ['links.publicUrl=https://go.example.com'] });
+// This file is not a country database, so that step must remain.
+const set = ['links.publicUrl=https://go.example.com', `redirect.countryFile=${import.meta.filename}`];
+const site = useSite({ authentication: false, set });
 
 test('the setup checklist follows the state of the cluster, and stays hidden once dismissed', async () => {
   const page = await site.open();

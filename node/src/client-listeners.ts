@@ -6,6 +6,7 @@ import { widenServerWindows } from './adapters/peers/server-window.ts';
 import { dataDirPaths, removeSearchIndex } from './adapters/system/data-dir.ts';
 import { systemClock } from './adapters/system/system-clock.ts';
 import { systemTimers } from './adapters/system/system-timers.ts';
+import { countryFileCheck } from './adapters/visitors/country-file-check.ts';
 import { newApiServers } from './api-servers.ts';
 import type { ListeningApi } from './api-servers.ts';
 import { visitorConnections } from './config/component-limits.ts';
@@ -290,13 +291,14 @@ function apiMemory(config: Config) {
 }
 
 function newConsoleSite({ links, redirect }: Config): ConsoleSite {
-  return new ConsoleSite(loadConsoleBundle, {
+  const hasCountryDatabase = countryFileCheck(redirect.countryFile);
+  return new ConsoleSite(loadConsoleBundle, () => ({
     shortUrlBase: shortUrlBase(links.publicUrl, redirect.address),
     historyDays: links.historyDays,
     fetchesTitles: links.fetchTitles,
-    hasCountryDatabase: redirect.countryFile !== '',
+    hasCountryDatabase: hasCountryDatabase(),
     goLinkDomains: [...goLinkDomainSet(redirect.goLinkDomains)],
-  });
+  }));
 }
 
 function startJobs(services: ReturnType<typeof newServices>, { metrics, onError }: ListenerDependencies) {

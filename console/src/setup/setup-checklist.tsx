@@ -88,7 +88,7 @@ function stepsOf(hasLinks: boolean, hasBackup: boolean | undefined): readonly St
     },
     {
       title: 'Count clicks by country',
-      advice: 'Set redirect.countryFile to a database in MMDB format.',
+      advice: 'Set redirect.countryFile to an unpacked database in MMDB format.',
       isDone: nodeSettings.hasCountryDatabase,
     },
     {

@@ -11,7 +11,10 @@ const settings = {
   hasCountryDatabase: false,
   fetchesTitles: false,
 };
-const site = new ConsoleSite(async () => bundle, settings);
+const site = new ConsoleSite(
+  async () => bundle,
+  () => settings,
+);
 const get = async (path: string, headers = {}, from = site) => from.respond(path, { method: 'GET', headers });
 
 test('serves the page with the encoded settings and a strict Content-Security-Policy', async () => {
@@ -34,13 +37,15 @@ test.each([
 });
 
 test('responds 304 until the content changes', async () => {
+  let current = settings;
+  const changing = new ConsoleSite(
+    async () => bundle,
+    () => current,
+  );
   const condition = { 'if-none-match': (await get('/console/'))?.headers['etag'] };
-  expect(await get('/console/', condition)).toMatchObject({ status: 304 });
-  expect(
-    await get('/console/', condition, new ConsoleSite(async () => bundle, { ...settings, historyDays: 0 })),
-  ).toMatchObject({
-    status: 200,
-  });
+  expect(await get('/console/', condition, changing)).toMatchObject({ status: 304 });
+  current = { ...settings, hasCountryDatabase: true };
+  expect(await get('/console/', condition, changing)).toMatchObject({ status: 200 });
 });
 
 test.each(['../package.json', 'constructor', 'src/main.tsx'])('does not serve %s', async (name) => {
@@ -62,7 +67,7 @@ test('rejects a POST request with 405', async () => {
 
 test('loads the bundle on first use, retries after a failure, and then caches the files', async () => {
   const load = vi.fn<() => Promise<typeof bundle>>(async () => bundle).mockRejectedValueOnce(new Error('build failed'));
-  const lazy = new ConsoleSite(load, settings);
+  const lazy = new ConsoleSite(load, () => settings);
   expect(load).not.toHaveBeenCalled();
   await expect(get('/console/', {}, lazy)).rejects.toThrow('build failed');
   await Promise.all([get('/console/', {}, lazy), get('/console/console.js', {}, lazy)]);

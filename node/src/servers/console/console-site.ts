@@ -70,13 +70,14 @@ export function shortUrlBase(publicUrl: string, redirectAddress: string): string
   return isWildcard(host) ? `:${port}` : `http://${redirectAddress}`;
 }
 
-/** Loads the files on the first request, so the console adds nothing to node startup. */
+/** Loads the files on the first request, so the console adds nothing to node startup, and again if a setting changes. */
 export class ConsoleSite {
   readonly #loadBundle: () => Promise<ConsoleBundle>;
-  readonly #settings: ConsoleSettings;
+  readonly #settings: () => ConsoleSettings;
+  #loadedSettings = '';
   #assets: Promise<ReadonlyMap<string, Asset>> | undefined;
 
-  constructor(loadBundle: () => Promise<ConsoleBundle>, settings: ConsoleSettings) {
+  constructor(loadBundle: () => Promise<ConsoleBundle>, settings: () => ConsoleSettings) {
     this.#loadBundle = loadBundle;
     this.#settings = settings;
   }
@@ -89,7 +90,10 @@ export class ConsoleSite {
     if (request.method !== 'GET' && request.method !== 'HEAD') return { status: 405, headers: { allow: 'GET, HEAD' } };
     // Use a relative location, so that the redirect preserves any path prefix added by a proxy.
     if (path === '/console') return { status: 308, headers: { location: 'console/' } };
-    this.#assets ??= this.#load().catch((error: unknown) => {
+    const settings = JSON.stringify(this.#settings());
+    if (settings !== this.#loadedSettings) this.#assets = undefined;
+    this.#loadedSettings = settings;
+    this.#assets ??= this.#load(settings).catch((error: unknown) => {
       this.#assets = undefined;
       throw error;
     });
@@ -104,10 +108,10 @@ export class ConsoleSite {
       : { status: 200, headers, bytes: asset.plain };
   }
 
-  async #load(): Promise<ReadonlyMap<string, Asset>> {
+  async #load(settings: string): Promise<ReadonlyMap<string, Asset>> {
     const assets = new Map<string, Asset>();
     for (const [name, text] of Object.entries(await this.#loadBundle())) {
-      const plain = Buffer.from(text.replace('%SETTINGS%', encodeURIComponent(JSON.stringify(this.#settings))));
+      const plain = Buffer.from(text.replace('%SETTINGS%', encodeURIComponent(settings)));
       assets.set(name, {
         plain,
         gzipped: await promisify(gzip)(plain),

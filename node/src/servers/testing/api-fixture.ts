@@ -63,7 +63,7 @@ import { FakeMaintenance } from './fake-maintenance.ts';
 const fixedPolicy = {
   destinations: { schemes: new Set(['http', 'https']), ownHosts: new Set(['go.example.com']) },
   codeLength: 8,
-  lacksCountryDatabase: true,
+  hasCountryDatabase: () => false,
   historyMs: 30 * 86_400_000,
   eraseWithinMs: 30 * 86_400_000,
   backupKeepMs: 10 * 86_400_000,

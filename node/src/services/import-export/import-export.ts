@@ -28,10 +28,11 @@ export interface ImportExportService {
 export function newImportExportService(dependencies: ServiceDependencies, policy: LinkPolicy): ImportExportService {
   const importLinks = newImportLinks({ ...dependencies, policy });
   return {
-    import: async (links, options) =>
-      (await importLinks(links, options)).map((result, i) =>
-        policy.lacksCountryDatabase === true ? withCountryWarning(result, links[i]) : result,
-      ),
+    import: async (links, options) => {
+      const results = await importLinks(links, options);
+      if (policy.hasCountryDatabase?.() !== false) return results;
+      return results.map((result, i) => withCountryWarning(result, links[i]));
+    },
     export: async (after, options) => exportPage({ ...dependencies, policy }, after, options),
     exportMatches: async (search, query, options) => exportMatches(dependencies, search, query, options),
     usedVisits: async (links, options) => usedVisits(dependencies.shards, links, options),

@@ -26,8 +26,8 @@ export interface LinkPolicy extends LinkRetention {
   readonly codeLength: number;
   /** The domains on which lower-case codes match in any case. */
   readonly goLinkDomains?: ReadonlySet<string> | undefined;
-  /** Whether rules with countries cannot match. */
-  readonly lacksCountryDatabase?: boolean | undefined;
+  /** Whether rules with countries can match. */
+  readonly hasCountryDatabase?: (() => boolean) | undefined;
   /** How long a purged link can stay in the object store. Undefined without an object store. */
   readonly eraseWithinMs?: number | undefined;
   /** How long a backup is kept; undefined without a backup bucket. */

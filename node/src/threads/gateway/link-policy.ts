@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Derives the rules for new links from a node's options and the cluster map.
 import { hostsOf } from '@shortlink/common/domains.ts';
+import { countryFileCheck } from '../../adapters/visitors/country-file-check.ts';
 import type { Config } from '../../config/options.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { Shards } from '../../ports/shards.ts';
@@ -30,7 +31,7 @@ export function linkPolicy(
   const destinations = withBannedHosts(shards, { schemes, ownHosts, domainHosts }, { allowed, blocked });
   return {
     destinations,
-    lacksCountryDatabase: config.redirect.countryFile === '',
+    hasCountryDatabase: countryFileCheck(config.redirect.countryFile),
     codeLength: config.links.codeLength,
     goLinkDomains: goLinkDomainSet(config.redirect.goLinkDomains),
     ...retentionOf(config.links),
