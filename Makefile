@@ -21,7 +21,7 @@ test: binding ## Run static checks, unit tests and a three-node cluster; STAGE=n
 test-integration: binding ## Test with S3 servers, Helm, earlier releases, Chromium and kind; STAGE=name
 	@$(NODE) tools/run-tests.ts integration $(stage)
 
-test-full: binding ## Run the remaining tests of a release, which takes hours; STAGE=name, RESUME=1 skips those that have passed
+test-full: binding ## Run the remaining tests of a release; STAGE=name, FIRST_SEED=1, RESUME=1 skips those that have passed
 	@$(NODE) tools/run-tests.ts full $(stage)
 
 test-extended: binding ## Run soak tests, source and emulated builds, and very large data sets; STAGE=name
@@ -40,7 +40,7 @@ e2e: $(STAMP) ## Run the Kubernetes scenarios on kind; LEVEL=smoke, full or soak
 processes: binding ## Run the scenarios on local node processes
 	@$(NODE) tools/run-tests.ts full processes
 
-sim: $(STAMP) ## Run the long simulations and the mutants
+sim: $(STAMP) ## Run the full tier's simulations and the mutants
 	@$(NODE) tools/run-tests.ts full sim
 	@$(NODE) tools/run-tests.ts full mutants
 
