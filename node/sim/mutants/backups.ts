@@ -124,6 +124,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'the formation guard detects only clusters whose ids begin with a digit',
+    likelySeed: 2,
     knownFrom:
       'docs/spec/formation.md: a new cluster does not form if the object store has a manifest of another cluster',
     breaks: 'formation guard',

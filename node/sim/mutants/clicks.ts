@@ -12,6 +12,7 @@ const profile = busyShard(['isolate', 'cut one way', 'break streams'], {
 export const clickMutants: readonly Mutant[] = [
   {
     name: 'a fold is applied although another has advanced the series',
+    likelySeed: 3,
     knownFrom: 'invariant CK-I1: a fold takes effect only at the position that its proposer read',
     breaks: 'clicks once',
     source: [

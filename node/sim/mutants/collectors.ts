@@ -67,6 +67,7 @@ export const collectorMutants: readonly Mutant[] = [
   },
   {
     name: 'an object without a record is deleted as an orphan because of its age alone',
+    likelySeed: 2,
     knownFrom: 'SlateDB #1707, #1758, #1822 (RFC-0029): an uploaded object was deleted before it was published',
     breaks: 'referenced objects are retained',
     alsoAccepts: ['referenced objects exist'],
@@ -77,12 +78,14 @@ export const collectorMutants: readonly Mutant[] = [
   },
   {
     name: 'deletes before the manifest is published',
+    likelySeed: 6,
     knownFrom: 'Redpanda #10099: objects were deleted while the uploaded manifest still referenced them',
     breaks: 'manifest first',
     mutation: { chunkPorts: publishesLazily },
   },
   {
     name: 'an unreferenced object is deleted without a grace period',
+    likelySeed: 18,
     knownFrom: 'SlateDB #984: an object was deleted while readers of older versions still used it',
     breaks: 'garbage grace period',
     mutation: { chunkSettings: withoutAge },

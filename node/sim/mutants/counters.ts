@@ -12,6 +12,7 @@ const profile = busyShard(['isolate', 'cut one way', 'break streams'], {
 export const counterMutants: readonly Mutant[] = [
   {
     name: 'a retried batch of counts is applied again',
+    likelySeed: 2,
     knownFrom: 'invariant N-I1: a shard ignores a batch whose number it has already applied',
     breaks: 'counts once',
     source: [
@@ -25,6 +26,7 @@ export const counterMutants: readonly Mutant[] = [
   },
   {
     name: 'a read adds pending counts that are already applied',
+    likelySeed: 2,
     knownFrom: 'invariant N-I3: a read adds an in-flight batch only if the stored rows do not already include it',
     breaks: 'counts once',
     source: [{ file: 'services/series/series-reader.ts', from: "inclusionOf(item, page) === 'missing'", to: 'true' }],
@@ -32,6 +34,7 @@ export const counterMutants: readonly Mutant[] = [
   },
   {
     name: 'a batch of counts is discarded after a failed flush',
+    likelySeed: 7,
     knownFrom: 'invariant N-I2: a batch is retried until it is acknowledged',
     breaks: 'counts converge',
     source: [{ file: 'services/series/batch-buffer.ts', from: '      return false;', to: '      return true;' }],

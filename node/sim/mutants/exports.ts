@@ -162,6 +162,7 @@ function countsCopiesEarly({ files, ...ports }: ChunkWorkPorts): ChunkWorkPorts 
 export const exportMutants: readonly Mutant[] = [
   {
     name: 'a conflict is treated as success',
+    likelySeed: 3,
     knownFrom: 'opendal #6741, arrow-rs-object-store #852: HTTP 409 was treated as "the object exists"',
     breaks: 'referenced objects exist',
     mutation: { objectStore: conflictIsSuccess },
@@ -183,6 +184,7 @@ export const exportMutants: readonly Mutant[] = [
   },
   {
     name: 'exports lack rows',
+    likelySeed: 2,
     knownFrom: 'Quickwit #1987: lost splits; Bufstream 0.1.0 (Jepsen): acknowledged writes lost in healthy clusters',
     breaks: 'rows survive',
     mutation: { chunkPorts: missesTheLastRow },

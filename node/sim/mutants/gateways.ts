@@ -82,6 +82,7 @@ export const gatewayMutants: readonly Mutant[] = [
   },
   {
     name: 'a retry does not wait for all replicas',
+    likelySeed: 16,
     knownFrom: 'invariant H-I30: a stored result does not show which replicas have applied the write',
     breaks: 'acknowledgements',
     source: [

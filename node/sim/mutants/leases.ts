@@ -135,6 +135,7 @@ export const leaseMutants: readonly Mutant[] = [
   },
   {
     name: 'serving threads check expiry with their own clock',
+    likelySeed: 2,
     knownFrom: 'invariant L-I9: link expiry uses the trusted time of the engine',
     breaks: 'expiry',
     source: [

@@ -97,6 +97,7 @@ function sweepsNothing(machine: ShardMachine): void {
 export const readMutants: readonly Mutant[] = [
   {
     name: 'an unavailable tier is treated as empty',
+    likelySeed: 3,
     knownFrom:
       'Bufstream 0.1.0 (Jepsen): storage failures were returned as empty results; Neon #5635: an indexed layer was missing',
     breaks: 'durability',
@@ -105,6 +106,7 @@ export const readMutants: readonly Mutant[] = [
   },
   {
     name: 'the oldest of overlapping chunks serves the read',
+    likelySeed: 18,
     knownFrom: 'Redpanda #10688, #17839: segments overlapped, and merges used stale manifests',
     breaks: 'linearizability',
     mutation: { coldReader: oldestFirst },

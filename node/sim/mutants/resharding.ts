@@ -77,6 +77,7 @@ export const reshardingMutants: readonly Mutant[] = [
   },
   {
     name: 'read leases outlive the close of their shard',
+    likelySeed: 16,
     knownFrom: 'invariant SP-I3, and cockroach#89886: follower reads across a split',
     breaks: 'linearizability',
     source: [{ file: 'engine/machines/shard-machine.ts', from: 'return closesShard(data);', to: 'return false;' }],

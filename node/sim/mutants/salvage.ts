@@ -21,6 +21,7 @@ export const salvageMutants: readonly Mutant[] = [
   },
   {
     name: 'a rebuild compares salvaged logs by index alone',
+    likelySeed: 2,
     knownFrom: 'invariant SV-I2: a rebuild takes the copy with the highest term, and uses the index to break ties',
     breaks: 'durability',
     source: [

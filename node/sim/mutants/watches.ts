@@ -45,12 +45,14 @@ const watched = (profile: Profile): Profile => ({ ...profile, watchers: 4 });
 export const watchMutants: readonly Mutant[] = [
   {
     name: 'a bookmark is sent without a second read',
+    likelySeed: 2,
     knownFrom: 'invariant W-I1: rows that changed during a read are sent before the bookmark',
     breaks: 'watches',
     mutation: { watchedShards: changesFirst, profile: watched },
   },
   {
     name: 'a change is reported before its rows are in the store',
+    likelySeed: 2,
     knownFrom:
       'invariant W-I1: after a change notification, a watch reads rows that are at least as recent as the notification',
     breaks: 'watches',
