@@ -53,6 +53,8 @@ test('an administrator adds a domain, creates a link on it, searches for the lin
   await expectText(page, 'Domain removed');
   expect(await page.getByRole('link', { name: 'Open', exact: true }).count()).toBe(0);
   await navigate(page, 'Links');
+  // A phone shows the short URL only once the form is in use.
+  await field(page, 'Long URL').click();
   await page.getByRole('group', { name: 'Short URL' }).getByText('go.example.com').waitFor();
   expect(await shorten(page, 'https://example.com/')).toMatch(/^https:\/\/go\.example\.com\//);
 });
