@@ -54,8 +54,8 @@ const withProcesses = {
 };
 const onKubernetes = {
   globalSetup: ['e2e/kubernetes/global-setup.ts'],
-  // Scenarios spend most of their time waiting. They can overlap unless they share a namespace.
-  maxWorkers: process.env['E2E_NAMESPACE'] === undefined ? 2 : 1,
+  // Scenarios spend most of their time waiting. They can overlap unless they share a namespace or take hours.
+  maxWorkers: process.env['E2E_NAMESPACE'] === undefined && level !== 'soak' ? 2 : 1,
   // Importing the Kubernetes client takes seconds.
   isolate: false,
 };

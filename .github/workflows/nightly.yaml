@@ -22,6 +22,7 @@ jobs:
           - { tier: extended, stage: large-export }
           - { tier: extended, stage: soak-sim }
           - { tier: extended, stage: soak-faults }
+          - { tier: extended, stage: soak-partition }
     steps:
       - uses: actions/checkout@v7
         with:

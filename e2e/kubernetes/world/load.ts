@@ -8,6 +8,8 @@ import { eventually } from '../../harness/wait.ts';
 import { Workload } from '../../harness/workload.ts';
 import type { Unanswered } from '../../harness/workload.ts';
 
+/** Each visit uses a new connection, as if it came from a different user. */
+const visitors = 3;
 const visitTimeoutMs = 10_000;
 /**
  * How long clients keep retrying. This is longer than any planned interruption, such as an election, a pod shutdown or
@@ -20,10 +22,6 @@ const reachLimitMs = 30_000;
 const visitorHeaders = { 'user-agent': userAgents.iPhone };
 
 export interface LoadOptions {
-  /**
-   * The number of visitors that follow links. Each visit uses a new connection, as if it came from a different user.
-   */
-  readonly visitors?: number;
   readonly pauseMs?: number;
 }
 
@@ -42,7 +40,7 @@ export class Load implements AsyncDisposable {
   readonly #agent = new Agent({ keepAlive: false });
   #visits = 0;
 
-  private constructor(target: LinksTarget, { visitors = 3, pauseMs = 200 }: LoadOptions) {
+  private constructor(target: LinksTarget, { pauseMs = 200 }: LoadOptions) {
     this.#target = target;
     const targets = [target, target];
     this.#workload = new Workload(targets, { clients: 4, pauseMs, createPauseMs: pauseMs, retryMs });

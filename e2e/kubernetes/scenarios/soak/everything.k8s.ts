@@ -39,7 +39,7 @@ scenario(
   async (world) => {
     const { spec } = await world.objectStoreSpec();
     const cluster = await world.cluster({ objectStore: spec });
-    await using load = await world.load(cluster);
+    await using load = await world.load(cluster, { pauseMs: 40 });
     const untilMs = performance.now() + soakMs;
     let happened = 0;
     while (performance.now() < untilMs) {
