@@ -64,6 +64,17 @@ it('shard upload reports an object store outage, and completes once the store is
   expect(done).toMatchObject({ exitCode: 0, out: expect.stringMatching(/^1 +in the object store$/m) });
 });
 
+it('after the first upload, even a node without a copy starts its cold thread before any read needs it', async () => {
+  await using cluster = await TestCluster.start({ nodes: 3, set: [...set, 'chunks.redundancy=1'] });
+  await create(cluster, 'a');
+  expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
+  for (const { ops } of cluster.nodes) {
+    const hasThread = async (): Promise<boolean> =>
+      (await (await fetch(`${ops}/metrics`)).text()).includes('thread="cold"');
+    await eventually('the metrics of the cold thread', hasThread);
+  }
+});
+
 it('shard upload is rejected with a reason if no object store is configured', async () => {
   await using cluster = await TestCluster.start({ nodes: 1, set: ['objectStore.url='] });
   const rejected = await cli(cluster, 'shard', 'upload', '--all');

@@ -12,10 +12,11 @@ import { SystemRandom } from '../../adapters/system/system-random.ts';
 import { systemTimers } from '../../adapters/system/system-timers.ts';
 import { lowerThreadPriority } from '../../adapters/system/thread-priority.ts';
 import { zlibChunkCodec } from '../../adapters/system/zlib-chunk-codec.ts';
+import { heldObjects } from '../../core/lifecycle/plan-holdings.ts';
 import { serveCalls } from '../../engine/client/calls.ts';
 import type { Channel } from '../../engine/client/channel.ts';
 import { RemoteEngine } from '../../engine/client/remote-engine.ts';
-import type { ChunkContext } from '../../engine/cold/base/chunk-context.ts';
+import type { ChunkContext, ChunkObserver } from '../../engine/cold/base/chunk-context.ts';
 import { ObjectStoreHealth } from '../../engine/cold/object-store/object-store-health.ts';
 import { openChunkWork } from '../../engine/cold/open-chunk-work.ts';
 import type { ChunkWorkPorts } from '../../engine/cold/open-chunk-work.ts';
@@ -56,6 +57,20 @@ async function openGate(
   storeHealth.closed(undefined);
 }
 
+/** Starts the cold thread with an empty batch once the cluster has a chunk, because this node may never get a copy. */
+function announcingChunks(observer: ChunkObserver, copies: Channel<CopyNotice, CorruptCopy>): ChunkObserver {
+  let isAnnounced = false;
+  return {
+    ...observer,
+    round: (round) => {
+      observer.round(round);
+      if (isAnnounced || round.shards.every(({ records }) => heldObjects(records).length === 0)) return;
+      isAnnounced = true;
+      copies.post([]);
+    },
+  };
+}
+
 root.run(async () => {
   const paths = dataDirPaths(config.data.dir);
   const objects = await openOwnStore(config.objectStore, paths.objectStoreFile);
@@ -86,7 +101,7 @@ root.run(async () => {
     clock: systemClock,
     timers: systemTimers,
     random: new SystemRandom(),
-    observer: meters.observer,
+    observer: announcingChunks(meters.observer, copies),
     onSuperseded: (message) => {
       meters.onSuperseded(message);
       root.report({ type: 'notice', message });

@@ -75,14 +75,20 @@ afterEach(async () => {
   if (failure !== undefined) throw new Error(failure);
 });
 
+function addReplica(): void {
+  const batch = kv.batch();
+  putReplicaRecord({ ...scope, replicaId: 1, highestReplicaId: 1 }, batch);
+  kv.write(batch, { sync: true });
+}
+
 function openCold(): void {
   const data = { config: settings(), handle: kv.handle, nodeId: 'n', copies: copies.port1 };
   const events = { onMetrics: () => {}, onFatal: (message: string) => void fatal.push(message) };
   cold = new ColdWorker(data, () => new MessageChannel().port1, events);
 }
 
-function query({ key }: ChunkRow): Call {
-  const needs: ColdNeed[] = [{ kind: 'row', namespace: namespaces.link, suffix: key.subarray(1) }];
+function query({ key }: ChunkRow, kind: 'row' | 'free' = 'row'): Call {
+  const needs: ColdNeed[] = [{ kind, namespace: namespaces.link, suffix: key.subarray(1) }];
   return { id: 1, method: 'query', args: [{ ...scope, version: 1, needs }, 60_000] };
 }
 
@@ -148,9 +154,7 @@ it(
 );
 
 it('preloads the large filters and indexes of its replicas', { tags: ['slow'] }, async () => {
-  const batch = kv.batch();
-  putReplicaRecord({ ...scope, replicaId: 1, highestReplicaId: 1 }, batch);
-  kv.write(batch, { sync: true });
+  addReplica();
   const files = await DiskChunkFiles.open(dataDirPaths(directory).chunks);
   // Only the object store has the tail, and only during startup.
   await makeCopy(files, bytes.subarray(0, -summary.tailBytes));
@@ -161,6 +165,17 @@ it('preloads the large filters and indexes of its replicas', { tags: ['slow'] },
   port.postMessage([query(rowAt(0))]);
   expect((await once(port, 'message'))[0]).toMatchObject(found(rowAt(0)));
   await files.close();
+  port.close();
+});
+
+it('preloads the filters of its replicas even if it has no copy of their chunks', { tags: ['slow'] }, async () => {
+  addReplica();
+  openCold();
+  await cold.preloaded();
+  await objects.delete(name, { timeoutMs: 10_000 });
+  const port = cold.connect();
+  port.postMessage([query(rowAt(0), 'free')]);
+  expect((await once(port, 'message'))[0]).toMatchObject([{ value: { found: [{ kind: 'free', isFree: false }] } }]);
   port.close();
 });
 

@@ -1,18 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
-// Starts the cold thread when this node receives its first chunk copy or its first cold query. Until then, the main
-// thread holds the cold thread's end of every channel. A node that already has chunks on disk starts the thread
-// immediately, so that no read has to wait for the thread to start.
+// Starts the cold thread as soon as there are chunks, so that no read has to wait for the thread to start, or else on
+// the first cold query. Until then, the main thread holds the cold thread's end of every channel.
 import { existsSync, readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MessageChannel } from 'node:worker_threads';
 import type { MessagePort } from 'node:worker_threads';
+import { metaShardId } from '@shortlink/common/ids.ts';
+import { attachReader } from '../../adapters/rocksdb/rocks-kv-engine.ts';
 import { dataDirPaths } from '../../adapters/system/data-dir.ts';
 import type { Call } from '../../engine/client/calls.ts';
+import { chunkSetVersionOf } from '../../engine/cold/read/chunk-sets.ts';
+import { readReplicaRecords } from '../../engine/storage/directory.ts';
 import type { ChunkThreadData, ColdReport, ColdThreadCommand } from '../shared/messages.ts';
 import { WorkerThread } from '../shared/worker-thread.ts';
 import type { WorkerEvents } from '../shared/worker-thread.ts';
 
 const preloadWaitMs = 20_000;
+
+/** Whether the node stores chunk data, or replicates a shard whose chunks may all be on other nodes. */
+function hasChunks({ config, handle }: Pick<ChunkThreadData, 'config' | 'handle'>): boolean {
+  const { chunks, cache } = dataDirPaths(config.data.dir);
+  if ([chunks, cache].some((dir) => existsSync(dir) && readdirSync(dir).length > 0)) return true;
+  const reader = attachReader(handle);
+  return readReplicaRecords(reader).some(
+    (scope) => scope.shard !== metaShardId && (chunkSetVersionOf(reader, scope) ?? 0) > 0,
+  );
+}
 
 /** The main thread's handle on cold-thread.ts. */
 export class ColdWorker {
@@ -28,9 +41,8 @@ export class ColdWorker {
     this.#data = data;
     this.#connectEngine = connectEngine;
     this.#events = events;
-    const { chunks, cache } = dataDirPaths(data.config.data.dir);
-    if ([chunks, cache].some((dir) => existsSync(dir) && readdirSync(dir).length > 0)) this.#start();
-    // Start the thread when the first `CopyNotice` arrives. The thread never receives that notice, which is harmless
+    if (hasChunks(data)) this.#start();
+    // Start the thread on the chunk thread's first message. The thread never receives that message, which is harmless
     // because notices only invalidate the thread's caches.
     else data.copies.once('message', () => this.#start());
   }

@@ -43,9 +43,13 @@ export class ChunkSets {
     return runs;
   }
 
-  /** Returns the current version, or undefined if the slot no longer exists. */
   version(scope: ShardScope): number | undefined {
-    const row = this.#reader.get('state', shardStateKey(scope));
-    return row === undefined ? undefined : decodeShardState(row).chunkSetVersion;
+    return chunkSetVersionOf(this.#reader, scope);
   }
+}
+
+/** Returns the current version of a replica's chunk set, or undefined if the slot no longer exists. */
+export function chunkSetVersionOf(reader: KvReader, scope: ShardScope): number | undefined {
+  const row = reader.get('state', shardStateKey(scope));
+  return row === undefined ? undefined : decodeShardState(row).chunkSetVersion;
 }
