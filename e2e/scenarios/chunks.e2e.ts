@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { createLink, visit } from '../harness/links-api.ts';
+import { loadLinks } from '../harness/load-links.ts';
 import { metric } from '../harness/metric.ts';
 import { hasTwoCopies, ringStatus } from '../harness/ring.ts';
 import type { RingView } from '../harness/ring.ts';
@@ -18,20 +19,6 @@ const settings = [
   'ring.suspectAfterMs=2000',
   'ring.downAfterMs=4000',
 ];
-
-async function load(cluster: TestCluster, prefix: string, count: number): Promise<void> {
-  const clients = cluster.nodes.map(async (node) => {
-    for (let i = node.index; i < count; i += cluster.nodes.length) {
-      const response = await createLink(node, {
-        url: `https://example.com/${prefix}/${i}`,
-        code: `${prefix}${i}`,
-      });
-      expect(response.status).toBe(201);
-      await response.arrayBuffer();
-    }
-  });
-  await Promise.all(clients);
-}
 
 /** Returns a node's generation and chunk metrics, and the last log lines of its chunk thread. */
 async function chunkStateOf(node: TestNode): Promise<string> {
@@ -56,7 +43,7 @@ async function retired(cluster: TestCluster, atLeast: number): Promise<void> {
 
 it('every node serves links that have moved to the object store, and the hot tier stays bounded', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, set: settings });
-  await load(cluster, 'a', 1500);
+  await loadLinks(cluster, 'a', 1500);
   await retired(cluster, 2);
   for (const node of cluster.nodes) {
     expect(await metric(node, 'shortlink_node_hot_keys')).toBeLessThan(1000);
@@ -100,7 +87,7 @@ it('loses no link and stays linearizable when nodes are killed during uploads', 
 
 it('serves every link when the chunk copies on the nodes are damaged or missing', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, set: settings });
-  await load(cluster, 'b', 800);
+  await loadLinks(cluster, 'b', 800);
   await retired(cluster, 1);
   await eventually(
     'all chunk moves to finish',

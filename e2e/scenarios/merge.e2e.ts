@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { cli } from '../harness/command-line.ts';
 import { createLink, visit } from '../harness/links-api.ts';
+import { loadLinks } from '../harness/load-links.ts';
 import { metric } from '../harness/metric.ts';
 import { chunkObjectsOf } from '../harness/object-stores.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
@@ -20,20 +21,6 @@ const settings = [
 ];
 
 const concurrentVisits = 30;
-
-async function load(cluster: TestCluster, prefix: string, count: number): Promise<void> {
-  const clients = cluster.nodes.map(async (node) => {
-    for (let i = node.index; i < count; i += cluster.nodes.length) {
-      const response = await createLink(node, {
-        url: `https://example.com/${prefix}/${i}`,
-        code: `${prefix}${i}`,
-      });
-      expect(response.status).toBe(201);
-      await response.arrayBuffer();
-    }
-  });
-  await Promise.all(clients);
-}
 
 /**
  * Uploads all rows, then waits until no key lookup has to consider more than `candidates` chunks and the object store
@@ -66,7 +53,7 @@ async function events(cluster: TestCluster, event: string): Promise<number> {
 
 it('merges small chunks, deletes the merge inputs, and serves every link', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, set: settings });
-  await load(cluster, 'a', 3000);
+  await loadLinks(cluster, 'a', 3000);
   const chunks = await settled(cluster, 4);
   const exported = await events(cluster, 'exported');
   expect(exported).toBeGreaterThan(5);
@@ -86,12 +73,12 @@ it('merges small chunks, deletes the merge inputs, and serves every link', async
 
 it('rejects reuse of a deleted code after its tombstone is merged into the oldest chunk', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, set: [...settings, 'chunks.maxCandidates=2'] });
-  await load(cluster, 'dead', 3);
-  await load(cluster, 'x', 300);
+  await loadLinks(cluster, 'dead', 3);
+  await loadLinks(cluster, 'x', 300);
   await cli(cluster, 'shard', 'upload', '--all', '--wait');
   const deleted = await fetch(`${cluster.node(2).api}/api/v1/links/dead1`, { method: 'DELETE' });
   expect(deleted.status).toBe(204);
-  await load(cluster, 'y', 300);
+  await loadLinks(cluster, 'y', 300);
   await settled(cluster, 1);
   expect(await events(cluster, 'merged')).toBeGreaterThan(0);
   for (const node of cluster.nodes) {
