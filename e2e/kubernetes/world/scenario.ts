@@ -13,7 +13,10 @@ export interface ScenarioOptions {
   /** The scenario's timeout. Set it generously. */
   readonly limitMs: number;
   readonly needs?: readonly Capability[];
-  /** Runs the scenario alone. Set this if it disrupts the operator, a machine, the API server or the object store. */
+  /**
+   * Runs the scenario alone. Set this if it disrupts the operator, a machine, the API server or the object store. Also
+   * set it if no request may fail while pods start or stop: on two cores, a second cluster delays them for seconds.
+   */
   readonly isExclusive?: boolean;
 }
 

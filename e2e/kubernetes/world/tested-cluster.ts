@@ -23,8 +23,6 @@ export const baseSpec: Fields = {
   storage: { size: '1Gi' },
   ring: { suspectAfter: '3s', downAfter: '8s', outAfter: '60s' },
   resources: { requests: { cpu: '50m', memory: '256Mi' } },
-  // With two clusters on two cores, a Service takes over five seconds to stop routing to a deleted pod.
-  shutdown: { lameDuck: '5s' },
 };
 
 /** Drives one ShortLinkCluster as a user would, by applying specs and waiting for its status. */

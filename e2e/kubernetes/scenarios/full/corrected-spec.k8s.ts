@@ -8,7 +8,7 @@ const convergenceTimeoutMs = 240_000;
 
 scenario(
   'if a spec requests a nonexistent image or too many nodes, the cluster recovers once the spec is corrected',
-  { limitMs: 900_000 },
+  { limitMs: 900_000, isExclusive: true },
   async (world) => {
     const { images } = world.provider;
     const cluster = await world.createWithoutWaiting({ image: images.bad, scheduling: { hostSpread: 'Required' } });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect } from 'vitest';
-import { createLink, visit } from '../../../harness/links-api.ts';
+import { createLink, visit, visitWithRetry } from '../../../harness/links-api.ts';
 import { eventually } from '../../../harness/wait.ts';
 import { asTarget } from '../../contract/provider.ts';
 import { kinds } from '../../world/objects.ts';
@@ -47,7 +47,8 @@ scenario(
 
     await chart.install(release, baseSpec);
     await cluster.untilConverged(convergenceTimeoutMs);
-    expect(await visit(target, 'kept')).toEqual({ status: 302, location: url });
+    // The Service has no endpoints until kube-proxy learns of the new pods.
+    expect(await visitWithRetry(target, 'kept')).toEqual({ status: 302, location: url });
     expect(await claimsOf(world)).toEqual(volumes);
   },
 );

@@ -13,7 +13,7 @@ const nodeCount = 4;
 
 scenario(
   'the kubectl shortlink commands work on a real cluster without causing any request to fail',
-  { limitMs: 900_000, needs: ['objectStore'] },
+  { limitMs: 900_000, needs: ['objectStore'], isExclusive: true },
   async (world) => {
     const { namespace, provider } = world;
     const { store, spec } = await world.objectStoreSpec();

@@ -19,6 +19,8 @@ const limitMs = 600_000;
 const tls = { mode: 'Secret', secretRef: { name: 'peers' } };
 const validity = { notBeforeMs: Date.now() - 3_600_000, notAfterMs: Date.now() + 90 * 86_400_000 };
 const peerCIDRs = ['10.0.0.0/8'];
+/** With two regions on two cores, a Service takes up to five seconds to stop routing to a deleted pod. */
+const shutdown = { lameDuck: '5s' };
 
 interface Regions {
   readonly first: World;
@@ -178,7 +180,7 @@ scenario(
     await world.separateOperators();
     const { spec: objectStore } = await world.objectStoreSpec();
     await other.objectStoreSpec();
-    const eu = await world.cluster({ objectStore, shards: { initial: 2 } });
+    const eu = await world.cluster({ objectStore, shutdown, shards: { initial: 2 } });
     const home = asTarget(await world.expose(eu), await eu.token());
     await using load = await Load.start(home);
     await createLink(home, { code: 'cold', url: 'https://example.com/cold' });

@@ -18,8 +18,7 @@ scenario(
   { limitMs: 1_800_000, needs: ['release', 'objectStore'], isExclusive: true },
   async (world) => {
     await using operator = await world.provider.installRelease(release);
-    // This scenario runs alone, so it can check that the default shutdown settings suffice.
-    const cluster = await world.cluster({ objectStore: (await world.objectStoreSpec()).spec, shutdown: undefined });
+    const cluster = await world.cluster({ objectStore: (await world.objectStoreSpec()).spec });
     await cluster.until(
       'the cluster to report the released feature level',
       ({ status }) => status?.level?.current === releasedLevel,

@@ -4,7 +4,7 @@ import { scenario } from '../../world/scenario.ts';
 
 scenario(
   'a scale-down can be cancelled while a node is draining, and the node remains a member',
-  { limitMs: 600_000 },
+  { limitMs: 600_000, isExclusive: true },
   async (world) => {
     const cluster = await world.cluster({ replicas: 5 });
     const ids = await cluster.nodeIds();

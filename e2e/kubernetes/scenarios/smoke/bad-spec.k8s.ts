@@ -10,7 +10,7 @@ const watchedMs = 20_000;
 
 scenario(
   'an invalid spec is rejected, and a rolling update to a nonexistent image stops at the first pod',
-  { limitMs: 420_000 },
+  { limitMs: 420_000, isExclusive: true },
   async (world) => {
     const cluster = await world.cluster();
     const uids = await cluster.podUids();

@@ -5,7 +5,7 @@ import { scenario } from '../../world/scenario.ts';
 
 scenario(
   'a rolling update replaces one pod at a time, and no redirect or write fails',
-  { limitMs: 420_000 },
+  { limitMs: 420_000, isExclusive: true },
   async (world) => {
     const cluster = await world.cluster();
     const [ids, uids] = [await cluster.nodeIds(), await cluster.podUids()];

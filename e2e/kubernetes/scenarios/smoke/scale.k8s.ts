@@ -7,7 +7,7 @@ import { scenario } from '../../world/scenario.ts';
 
 scenario(
   'a cluster scales from three nodes to five and back under load, without a failed request or a leftover volume',
-  { limitMs: 600_000 },
+  { limitMs: 600_000, isExclusive: true },
   async (world) => {
     const cluster = await world.cluster();
     const ids = await cluster.nodeIds();

@@ -13,7 +13,7 @@ const clientsPerPort = 32;
 
 scenario(
   'a scale-down causes no errors for clients that use keep-alive connections',
-  { limitMs: 900_000 },
+  { limitMs: 900_000, isExclusive: true },
   async (world) => {
     const cluster = await world.createWithoutWaiting({
       replicas: 4,

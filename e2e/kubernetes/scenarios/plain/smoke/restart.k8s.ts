@@ -6,7 +6,7 @@ import { clusterName } from '../../../world/world.ts';
 
 scenario(
   'kubectl wait returns only after a rolling restart has replaced the last pod, and no request fails',
-  { limitMs: 420_000 },
+  { limitMs: 420_000, isExclusive: true },
   async (world) => {
     const { namespace, provider } = world;
     const cluster = await world.cluster();
