@@ -346,6 +346,7 @@ async function recover(run: Run, isSettled: () => boolean): Promise<void> {
   const { cluster } = run;
   const isDividing = (): boolean => cluster.newestMap()?.succession?.dividesChunks === true;
   await reach(run, 'recovery', healingUs, () => isServing(cluster) && (isSettled() || isDividing()));
+  void run.splitter.cancelIfSlow(run.clusterOptions.profile.chunks);
   await reach(run, 'end of the split', divisionUs, () => !isDividing());
   await reach(run, 'recovery', healingUs, () => isServing(cluster) && isSettled());
 }

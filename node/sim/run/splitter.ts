@@ -5,9 +5,12 @@ import { shardOf } from '../../src/core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../src/core/cluster/cluster-map.ts';
 import type { ReshardingPlan } from '../../src/core/cluster/meta-commands.ts';
 import { encodeCommand } from '../../src/core/statemachine/command-codec.ts';
+import { chunkSetVersionOf } from '../../src/engine/cold/read/chunk-sets.ts';
 import { encodeList } from '../../src/engine/wire/shard-payload.ts';
 import type { AdminRequest } from '../../src/ports/admin.ts';
 import type { SimRandom } from '../world/sim-random.ts';
+import { dividesSlowly } from './chunk-profile.ts';
+import type { ChunkProfile } from './chunk-profile.ts';
 import type { Cluster } from './cluster.ts';
 
 export interface SplitterOptions {
@@ -18,6 +21,7 @@ export interface SplitterOptions {
 }
 
 const second = 1_000_000;
+const patienceUs = 240 * second;
 const shardsMax = 5;
 /**
  * Split points. They fall between generated codes, between streams, or between keys that `KeyWriters` writes in one
@@ -60,6 +64,28 @@ export class Splitter {
     this.#begin();
     await Promise.race([closed, world.sleep(20 * second)]);
     await world.sleep(this.#random.int(2 * second));
+  }
+
+  /**
+   * With settings under which a split can take hours, cancels one that is still advancing after `patienceUs`. A stalled
+   * split is left for the liveness check to report.
+   */
+  async cancelIfSlow(chunks: ChunkProfile | undefined): Promise<void> {
+    const { cluster } = this.#options;
+    const split = cluster.newestMap()?.succession;
+    if (split?.dividesChunks !== true || chunks === undefined || !dividesSlowly(chunks)) return;
+    await cluster.world.sleep(patienceUs);
+    const progress = (): number => split.into.reduce((sum, { id }) => sum + this.#chunkSetVersion(id), 0);
+    for (const before = progress(); cluster.newestMap()?.succession?.id === split.id; await cluster.world.sleep(second))
+      if (progress() > before) this.#send({ type: 'cancelSuccession' });
+  }
+
+  #chunkSetVersion(shard: number): number {
+    const versions = this.#options.cluster.live.map(({ process }) => {
+      const replica = process?.engine.host.replicasByShard.get(shard);
+      return (process && replica && chunkSetVersionOf(process.store, { shard, slot: replica.machine.slot })) ?? 0;
+    });
+    return Math.max(0, ...versions);
   }
 
   /** Requests a split or merge. The cluster may reject the request. */
