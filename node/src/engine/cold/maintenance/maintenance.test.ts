@@ -8,6 +8,7 @@ import { create, engineAt, read, write } from '../../testing/engine-client.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
 import type { ChunkClusterOptions, ChunkNode } from '../testing/chunk-cluster.ts';
 import { MaintenanceJobs } from './maintenance-jobs.ts';
+import { repairObject } from './repair-object.ts';
 import { storeContents } from './store-contents.ts';
 
 const links = 60;
@@ -236,6 +237,39 @@ describe('a scrub', () => {
       new Set(['unreadable undefined']),
     );
     expect(nodeOf(chunks).events).not.toContain('corrupt');
+  });
+});
+
+describe('a repair does not report a chunk as lost', () => {
+  it('if a merge has replaced it since the scrub read its record', async () => {
+    const merges = { maxCandidates: 2, targetBytes: 1e6 };
+    const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9, merges });
+    const upload = async (code: string): Promise<void> => {
+      await write(chunks.cluster, engineAt(chunks.cluster, 0), create(code, 'https://example.com/'));
+      await retire(chunks);
+    };
+    await upload('a');
+    const record = recordsOf(chunks).chunks[0] ?? expect.fail('no chunk');
+    await upload('b');
+    const { context, files } = nodeOf(chunks);
+    await chunks.until('the copy to be dropped', () => !files.files.has(record.object.name));
+    expect(await chunks.atRest(repairObject(context, 1, { kind: 'chunk', object: record.object, record }))).toBe(
+      'repaired',
+    );
+  });
+
+  it('if its copies have moved to other nodes since the scrub read its record', async () => {
+    const chunks = await clusterWithChunks();
+    const current = recordsOf(chunks).chunks[0] ?? expect.fail('no chunk');
+    const { context } =
+      chunks.nodes.find((node) => !node.files.files.has(current.object.name)) ?? expect.fail('no node');
+    const record = { ...current, holders: [context.self] };
+    let outcome: string | undefined;
+    void repairObject(context, 1, { kind: 'chunk', object: record.object, record }).then(
+      (result) => (outcome = result),
+    );
+    await chunks.until('the end of the repair', () => outcome !== undefined, 2000);
+    expect(outcome).toBe('repaired');
   });
 });
 

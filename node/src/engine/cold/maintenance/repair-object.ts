@@ -64,7 +64,7 @@ export async function referenceNow(
 
 async function rewriteChunk(context: ChunkContext, shard: ShardId, chunk: ChunkRecord): Promise<RepairOutcome> {
   const { object } = chunk;
-  if (!(await hasCopy(context, chunk))) return 'lost';
+  if (await isLost(context, shard, chunk)) return 'lost';
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
     // Another merge of the shard may run first, and may include this chunk.
     const view = await waitUntilNoMerge(context, shard);
@@ -80,12 +80,17 @@ async function rewriteChunk(context: ChunkContext, shard: ShardId, chunk: ChunkR
   return 'failed';
 }
 
-/** Returns whether any node has an undamaged copy. */
-async function hasCopy(context: ChunkContext, chunk: ChunkRecord): Promise<boolean> {
-  for (const node of [context.self, ...chunk.holders.filter((holder) => holder !== context.self)]) {
-    if (await passes(verifyObject(context, chunk.object, copySource(context, chunk.object, node)))) return true;
+/** Returns whether the shard still needs the chunk, and no node has an undamaged copy. */
+async function isLost(context: ChunkContext, shard: ShardId, { object, holders }: ChunkRecord): Promise<boolean> {
+  const nodes = new Set([context.self, ...holders]);
+  for (const node of nodes) {
+    if (await passes(verifyObject(context, object, copySource(context, object, node)))) return false;
+    // The node may have dropped its copy because a merge replaced the chunk, or because the copy moved.
+    const current = await referenceNow(context, shard, object.name);
+    if (current?.kind !== 'chunk') return false;
+    for (const holder of current.record.holders) nodes.add(holder);
   }
-  return false;
+  return true;
 }
 
 /** Waits until no merge is in progress, and returns the lifecycle. Returns undefined on timeout. */
