@@ -12,10 +12,11 @@ test('the script of the first screen is at most 150 KB compressed, and needs no 
 });
 
 // During a rolling upgrade, a script that loads later can come from another release.
-test('the parsers are separate scripts that import nothing from the first one', () => {
-  const lazy = Array.from(files['console.js']?.matchAll(/import\(["`]\.\/(.*?)["`]\)/g) ?? [], ([, name = '']) => name);
-  expect(lazy).toHaveLength(3);
-  for (const name of lazy) expect(files[name]).not.toContain('./console.js');
+test('a later script either imports nothing or has a hash in its name', () => {
+  const later = Object.keys(files).filter((name) => /^console-.*\.js$/.test(name));
+  const parsers = later.filter((name) => !/\.[\w-]{8}\.js$/.test(name));
+  expect(parsers).toHaveLength(3);
+  for (const name of parsers) expect(files[name]).not.toContain('./console');
 });
 
 test('the page references only bundled files and uses relative URLs', () => {

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'rolldown';
+import type { PreRenderedChunk } from 'rolldown';
 import { pictureModules, readPictures } from './pictures.ts';
 
 interface BundledConsole {
@@ -18,7 +19,7 @@ export async function bundleConsole(): Promise<BundledConsole> {
     platform: 'browser',
     tsconfig: 'tsconfig.json',
     write: false,
-    output: { format: 'esm', minify: true, entryFileNames: 'console.js', chunkFileNames: 'console-[name].js' },
+    output: { format: 'esm', minify: true, entryFileNames: 'console.js', chunkFileNames },
   });
   const scripts = output.filter((file) => file.type === 'chunk');
   const modules = [...scripts.flatMap(({ moduleIds }) => moduleIds), ...pictureModules];
@@ -30,6 +31,14 @@ export async function bundleConsole(): Promise<BundledConsole> {
     'licenses.txt': licensesOf(modules),
   };
   return { files, modules };
+}
+
+/**
+ * During a rolling upgrade, a script that loads later can be requested from a node of another release. A library works
+ * with any release. The console's own code imports minified names from the first script, so its file name has a hash.
+ */
+function chunkFileNames({ facadeModuleId }: PreRenderedChunk): string {
+  return facadeModuleId?.includes('/node_modules/') ? 'console-[name].js' : 'console-[name].[hash].js';
 }
 
 /** Alphabetical order is also the cascade order of the stylesheets. */

@@ -23,7 +23,7 @@ async function destinationsOf(code: string): Promise<readonly (string | undefine
 
 test('UTM values reach every destination, and survive a new destination and a duplicate', async () => {
   const page = await open();
-  await press(page, 'UTM');
+  await press(page, 'Campaign');
   await field(page, 'Source').fill('poster');
   await field(page, 'Campaign').fill('spring');
   await field(page, 'Long URL').fill(`${url}en`);
@@ -64,7 +64,7 @@ test('offers to add the UTM values to a rule that lacks them', async () => {
 
 test('creates a link for each channel, including a preset of another user, and keeps a channel that failed', async () => {
   const author = await open();
-  await press(author, 'UTM');
+  await press(author, 'Campaign');
   await field(author, 'Source').fill('radio');
   await field(author, 'Medium').fill('audio');
   await press(author, 'Save as preset');
@@ -76,7 +76,7 @@ test('creates a link for each channel, including a preset of another user, and k
   const page = await open();
   await field(page, 'Long URL').fill(`${url}fair?utm_campaign=fair`);
   await field(page, 'Custom code').fill('fair');
-  for (const name of ['UTM', 'Facebook', 'Morning show', 'Newsletter', 'Create 3 links']) await press(page, name);
+  for (const name of ['Campaign', 'Facebook', 'Morning show', 'Newsletter', 'Create 3 links']) await press(page, name);
   await expectText(page, '2 links are copied');
   await expectText(page, 'Could not create /fair-facebook');
   await expectAccessible(page);

@@ -46,6 +46,9 @@ test('if the form is prefilled with a domain that has no go links, the code keep
   await site.api.putDomain({ domain: 'brand.example', body: {} });
   const page = await site.open('/?code=Sale&domain=brand.example&url=https://example.com/');
   await signIn(page, adminToken);
+  await press(page, 'Options');
+  await expectText(page, 'Access and schedule');
+  expect(await page.getByText('Paths and templates').count()).toBe(0);
   await press(page, 'Shorten');
   await expectText(page, 'copied');
   expect(await site.api.getLink({ code: 'Sale@brand.example' })).toMatchObject({ url: 'https://example.com/' });
@@ -67,9 +70,8 @@ test('changes and removes the template of a link', async () => {
 });
 
 test('the bookmarklet opens the form with the URL and title of a page', async () => {
-  const page = await site.open();
+  const page = await site.open('/transfer');
   await signIn(page, adminToken);
-  await press(page, 'Options');
   const bookmarklet = await page.getByRole('link', { name: 'Shorten this page' }).getAttribute('href');
   const other = await page.context().newPage();
   const url = 'https://news.example/a?b=1&c=%2B#top';

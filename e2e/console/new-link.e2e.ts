@@ -9,7 +9,7 @@ const url = 'https://example.com/';
 test('creates a link for each pasted URL, and keeps the rejected URLs in the input field', async () => {
   const page = await site.open();
   await field(page, 'Long URL').fill(`${url}c\r\nftp://example.com/\n\nexample.com/d?utm_source=old&id=1\n`);
-  await press(page, 'UTM');
+  await press(page, 'Campaign');
   expect(await field(page, 'Source').getAttribute('placeholder')).toBe('Differs by URL');
   await field(page, 'Source').pressSequentially('r&d mail');
   await press(page, 'Shorten 3 URLs');

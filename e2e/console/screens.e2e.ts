@@ -116,14 +116,14 @@ test('the screens that a member sees on their first visit pass the accessibility
   await site.api.setTeam({ name: 'growth', body: { groups: ['growth'] } });
   const page = await openAs('ann');
   await capture(page, 'empty', 'No links yet');
-  await press(page, 'UTM');
+  await press(page, 'Campaign');
   await press(page, 'Options');
   await capture(page, 'new-link', 'Access and schedule');
   await shorten(page, 'https://example.com/pricing');
   await capture(page, 'created', '1–1 of 1');
   await field(page, 'Long URL').fill('https://example.com/sale?utm_campaign=spring');
   await field(page, 'Custom code').fill('sale');
-  for (const name of ['UTM', 'Newsletter', 'Facebook']) await press(page, name);
+  for (const name of ['Campaign', 'Newsletter', 'Facebook']) await press(page, name);
   await capture(page, 'channels', 'sale-facebook');
   await navigate(page, 'Personal keys');
   await press(page, 'New key');

@@ -1,17 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// Connects the client's import and export to the browser's files.
+// Connects the client's import to the browser's files.
 import { csvLine } from '@shortlink/client/import-export/csv.ts';
-import { exportLinks } from '@shortlink/client/import-export/export-links.ts';
-import type { ExportFilter, ExportFormat } from '@shortlink/client/import-export/export-links.ts';
 import { openImport } from '@shortlink/client/import-export/open-import.ts';
 import type { OpenImport } from '@shortlink/client/import-export/open-import.ts';
 import { rejectedRowsCsv } from '@shortlink/client/import-export/rejected-rows.ts';
 import type { RowReport } from '@shortlink/client/import-export/run-import.ts';
 import type { ImportFile, Parsers, ReadOptions } from '@shortlink/client/import-export/source.ts';
 import { shortUrl } from '../addresses/short-url.ts';
-import { api } from '../state/api.ts';
 import { saveCsvFile, saveFile } from '../state/save-file.ts';
-import { plural } from '../text/format.ts';
 
 const partBytes = 64 * 1024;
 
@@ -50,32 +46,4 @@ export function downloadShortUrls(file: File, links: readonly ShortLink[]): void
 
 export async function downloadRejected(file: File, opened: OpenImport, reports: readonly RowReport[]): Promise<void> {
   saveFile(`${stemOf(file)}-rejected.csv`, [await rejectedRowsCsv(sourceOf(file), opened, reports)]);
-}
-
-/** Returns a summary of the export. */
-export async function downloadLinks(
-  format: ExportFormat,
-  filter: ExportFilter,
-  onProgress: (summary: string) => void,
-): Promise<string> {
-  const parts: Blob[] = [];
-  let [links, omitted, withoutHash, simplified] = [0, 0, 0, 0];
-  for await (const page of exportLinks(api, format, filter, shortUrl(''))) {
-    parts.push(new Blob([page.text]));
-    omitted += page.omitted.length;
-    links += page.links;
-    withoutHash += page.withoutHash;
-    simplified += page.simplified;
-    onProgress(`Exporting: ${plural(links, 'link')} so far`);
-  }
-  saveFile({ ndjson: 'links.ndjson', csv: 'links.csv', 'shlink-csv': 'links-shlink.csv' }[format], parts);
-  return [
-    `Exported ${plural(links, 'link')}.`,
-    omitted > 0 && `Omitted ${plural(omitted, 'link')}, which Shlink would make public or alter.`,
-    simplified > 0 && `The rules, template or forwarding of ${plural(simplified, 'link')} were left out.`,
-    withoutHash > 0 &&
-      `Only an administrator can export passwords, so an import will disable ${plural(withoutHash, 'link')}.`,
-  ]
-    .filter(Boolean)
-    .join(' ');
 }

@@ -2,13 +2,14 @@
 import type { ExportFormat } from '@shortlink/client/import-export/export-links.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { Bookmarklet } from '../new-link/bookmarklet.tsx';
 import { canEdit } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { formatBytes } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Icon } from '../ui/icon.tsx';
 import { Card, PageHeader } from '../ui/layout.tsx';
-import { downloadLinks } from './files.ts';
+import { downloadLinks } from './download-links.ts';
 import { ImportForm } from './import-form.tsx';
 import { chooseFile, importSession, isImporting } from './import-session.ts';
 
@@ -21,6 +22,7 @@ export function ImportExportPage(): VNode {
       />
       {canEdit() && <ImportCard />}
       <ExportCard />
+      {canEdit() && <Bookmarklet />}
     </>
   );
 }

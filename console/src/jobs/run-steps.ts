@@ -9,6 +9,7 @@ import { team } from '../state/team.ts';
 import { refreshQueries } from '../state/use-query.ts';
 import { errorText } from '../text/error-text.ts';
 import { plural } from '../text/format.ts';
+import { linkName } from '../text/link-name.ts';
 import { showToast } from '../ui/toasts.ts';
 import { hasHistory } from './has-history.ts';
 import { setJob } from './jobs.ts';
@@ -63,9 +64,11 @@ export async function runSteps(
   const remaining = steps.length - done.length - failures.length;
   const [code, reason] = failures[0] ?? [];
   const text = [
-    done.length > 0 && `${verb} ${done.length === 1 ? `/${done[0]}` : plural(done.length, 'link')}${suffix}`,
+    done.length > 0 &&
+      `${verb} ${done[0] && done.length === 1 ? linkName(done[0]) : plural(done.length, 'link')}${suffix}`,
     remaining > 0 && `Stopped with ${plural(remaining, 'link')} left`,
-    code && `Could not change ${failures.length > 1 ? `${failures.length} links, including ` : ''}/${code}: ${reason}`,
+    code &&
+      `Could not change ${failures.length > 1 ? `${failures.length} links, including ` : ''}${linkName(code)}: ${reason}`,
   ]
     .filter(Boolean)
     .join('. ');

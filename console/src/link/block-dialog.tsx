@@ -2,6 +2,7 @@
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { api } from '../state/api.ts';
+import { linkName } from '../text/link-name.ts';
 import { Dialog } from '../ui/dialog.tsx';
 import { showToast } from '../ui/toasts.ts';
 
@@ -11,10 +12,11 @@ export function BlockDialog({ link, onClose }: { readonly link: Api.Link; readon
   const label = blocked ? 'Unblock' : 'Block';
   const run = async (): Promise<void> => {
     const { warnings } = await (blocked ? api.unblockLink : api.blockLink)({ body: { code } });
-    if (warnings !== undefined) showToast({ text: `Unblocked /${code}: ${warnings.join('; ')}`, isError: true });
+    if (warnings !== undefined)
+      showToast({ text: `Unblocked ${linkName(code)}: ${warnings.join('; ')}`, isError: true });
   };
   return (
-    <Dialog title={`${label} /${code}?`} action={{ label, isDangerous: !blocked, run }} onClose={onClose}>
+    <Dialog title={`${label} ${linkName(code)}?`} action={{ label, isDangerous: !blocked, run }} onClose={onClose}>
       <p class="muted">
         {blocked
           ? 'The link returns to its previous state, and its owner can change it again.'

@@ -3,6 +3,7 @@ import type { Api } from '@shortlink/client';
 import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { fromLocalInput, plural, toLocalInput } from '../text/format.ts';
+import { linkName } from '../text/link-name.ts';
 import { Dialog } from '../ui/dialog.tsx';
 import { LinkExpiryField, suggestedExpiry } from './expiry-field.tsx';
 import { hasExpired, setExpiry } from './link-actions.ts';
@@ -27,7 +28,7 @@ export function ExpiryDialog({ links, onStart, onClose, children }: ExpiryProps)
   };
   return (
     <Dialog
-      title={`Change the expiry of ${only ? `/${only.code}` : plural(links.length, 'link')}`}
+      title={`Change the expiry of ${only ? linkName(only.code) : plural(links.length, 'link')}`}
       action={{ label: expiry === '' ? 'Remove expiry' : 'Save expiry', run }}
       onClose={onClose}
     >

@@ -7,6 +7,7 @@ import type { Step } from '../jobs/run-steps.ts';
 import { api, hasStatus } from '../state/api.ts';
 import { errorText } from '../text/error-text.ts';
 import { plural } from '../text/format.ts';
+import { linkName } from '../text/link-name.ts';
 import { showToast } from '../ui/toasts.ts';
 import { lastRemoval } from './link-state.ts';
 
@@ -88,7 +89,7 @@ export async function setExpiry(links: readonly Api.Link[], expiresAt: string | 
 /** Unlike `updateLinks`, throws on failure, so that the form can show the error. */
 export async function saveLink(link: Api.Link, body: Api.LinkChanges): Promise<Api.Link> {
   const saved = await api.updateLink({ code: link.code, ifRevision: link.revision, body });
-  const text = [`Saved /${link.code}`, ...(saved.warnings ?? [])].join(', but ');
+  const text = [`Saved ${linkName(link.code)}`, ...(saved.warnings ?? [])].join(', but ');
   showToast({ text, undo: await undoAction(hasExpired(link) ? [] : [revertStep(link, saved)]) });
   return saved;
 }

@@ -25,12 +25,12 @@ const isAccessField = (name: OptionField): boolean => !['forwardPath', 'urlTempl
 
 /** A section starts expanded if any of its options is set. */
 export function OptionFields(props: OptionProps): VNode {
-  const { bind, code } = props;
+  const { bind, code, link } = props;
   return (
     <>
       <RuleFields {...bind('rules')} />
       <AccessFields {...props} />
-      <PathFields bind={bind} code={code}>
+      <PathFields bind={bind} code={code} isNew={link === undefined}>
         <BooleanOption {...bind('forwardPath')} hint={booleanOptions.forwardPath.description} />
       </PathFields>
     </>

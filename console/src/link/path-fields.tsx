@@ -1,18 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-import { splitCode } from '@shortlink/client/codes.ts';
+import { defaultDomain, splitCode } from '@shortlink/client/codes.ts';
 import type { ComponentChildren, VNode } from 'preact';
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { shortUrl, withoutScheme } from '../addresses/short-url.ts';
 import { Disclosure } from '../ui/disclosure.tsx';
 import { Field } from '../ui/field.tsx';
 import type { FieldProps } from '../ui/field.tsx';
 import { Notice } from '../ui/states.tsx';
+import { isGoLinkDomain } from './go-link-domains.ts';
 import { pathExample } from './path-example.ts';
 
 interface PathProps {
   readonly bind: (name: 'url' | 'forwardPath' | 'urlTemplate') => FieldProps;
   /** The full code that the example shows. */
   readonly code: string;
+  /** The form for a new link offers these options only on a go-link domain, or if they are set. */
+  readonly isNew: boolean;
   /** The checkbox for `forwardPath`. */
   readonly children: ComponentChildren;
 }
@@ -23,10 +26,14 @@ function ignoreEnter(event: KeyboardEvent): void {
 }
 
 /** The options for a path after the code, with an example that follows every keystroke. */
-export function PathFields({ bind, code, children }: PathProps): VNode {
+export function PathFields({ bind, code, isNew, children }: PathProps): VNode | null {
   const [path, setPath] = useState('ABC-1');
   const template = bind('urlTemplate');
   const isOn = bind('forwardPath').value !== '' || template.value.trim() !== '';
+  // Clearing the template must not remove the field that has the focus.
+  const wasOn = useRef(false);
+  wasOn.current ||= isOn;
+  if (isNew && !wasOn.current && !isGoLinkDomain(splitCode(code).domain ?? defaultDomain)) return null;
   const example = pathExample({ url: bind('url').value, urlTemplate: template.value }, path);
   return (
     <Disclosure title="Paths and templates" hint="Pass on a path after the code, as in /jira/ABC-1" startsOpen={isOn}>

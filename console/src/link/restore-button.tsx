@@ -4,6 +4,7 @@ import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { fromLocalInput, plural } from '../text/format.ts';
+import { linkName } from '../text/link-name.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { LinkExpiryField, suggestedExpiry } from './expiry-field.tsx';
@@ -38,7 +39,7 @@ export function RestoreButton({ links, label = 'Restore', onStart }: RestoreProp
       </Button>
       {expiry !== undefined && (
         <Dialog
-          title={`Restore ${links.length === 1 ? `/${first?.code}` : plural(links.length, 'link')}?`}
+          title={`Restore ${first && links.length === 1 ? linkName(first.code) : plural(links.length, 'link')}?`}
           action={{ label: expiry === '' ? 'Restore without expiry' : 'Restore with this expiry', run }}
           onClose={() => setExpiry(undefined)}
         >

@@ -16,6 +16,7 @@ import { QrDialog } from '../qr/qr-dialog.tsx';
 import { isDomainRemoved } from '../state/domains.ts';
 import { canEdit } from '../state/session.ts';
 import { formatDate, formatTime, plural } from '../text/format.ts';
+import { linkName } from '../text/link-name.ts';
 import { Button } from '../ui/button.tsx';
 import { CopyButton, copyOrThrow } from '../ui/copy-button.tsx';
 import { Icon } from '../ui/icon.tsx';
@@ -148,12 +149,14 @@ function RowActions({ link, selection }: RowProps): VNode {
   return (
     <div class="row-actions">
       <span class="wide-only">
-        <Button variant="quiet" icon="qr" label={`QR code for /${code}`} tabIndex={-1} onClick={showQr} />
-        {mayEdit && <Button variant="quiet" icon="edit" label={`Edit /${code}`} tabIndex={-1} onClick={edit} />}
+        <Button variant="quiet" icon="qr" label={`QR code for ${linkName(code)}`} tabIndex={-1} onClick={showQr} />
+        {mayEdit && (
+          <Button variant="quiet" icon="edit" label={`Edit ${linkName(code)}`} tabIndex={-1} onClick={edit} />
+        )}
       </span>
       <Menu
         variant="quiet"
-        label={`Actions for /${code}`}
+        label={`Actions for ${linkName(code)}`}
         items={[
           mayEdit && { label: 'Edit', icon: 'edit', onSelect: edit },
           { label: 'Copy short URL', icon: 'copy', onSelect: copy },

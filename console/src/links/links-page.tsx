@@ -2,7 +2,7 @@
 import type { Api } from '@shortlink/client';
 import type { ExportFilter, ExportFormat } from '@shortlink/client/import-export/export-links.ts';
 import type { VNode } from 'preact';
-import { downloadLinks } from '../import-export/files.ts';
+import { downloadLinks } from '../import-export/download-links.ts';
 import { ShortenForm } from '../new-link/shorten-form.tsx';
 import { SetupChecklist } from '../setup/setup-checklist.tsx';
 import { useDomains } from '../state/domains.ts';

@@ -2,6 +2,7 @@
 import type { VNode } from 'preact';
 import { api } from '../state/api.ts';
 import { formatTime } from '../text/format.ts';
+import { linkName } from '../text/link-name.ts';
 import { Dialog } from '../ui/dialog.tsx';
 import { showToast } from '../ui/toasts.ts';
 
@@ -9,10 +10,14 @@ export function PurgeDialog({ code, onClose }: { readonly code: string; readonly
   const run = async (): Promise<void> => {
     const { objectStoreUntil, backupsUntil = objectStoreUntil } = await api.purgeLink({ body: { code } });
     const copies = backupsUntil ? ` Copies in storage and backups remain until ${formatTime(backupsUntil)}.` : '';
-    showToast({ text: `Purged /${code}.${copies}` });
+    showToast({ text: `Purged ${linkName(code)}.${copies}` });
   };
   return (
-    <Dialog title={`Purge /${code}?`} action={{ label: 'Purge link', isDangerous: true, run }} onClose={onClose}>
+    <Dialog
+      title={`Purge ${linkName(code)}?`}
+      action={{ label: 'Purge link', isDangerous: true, run }}
+      onClose={onClose}
+    >
       <p class="muted">Its destination, history and clicks are erased. This cannot be undone.</p>
     </Dialog>
   );

@@ -3,6 +3,7 @@
 import type { Api } from '@shortlink/client';
 import type { ComponentChildren, VNode } from 'preact';
 import { useRef, useState } from 'preact/hooks';
+import { linkName } from '../text/link-name.ts';
 import { Button } from '../ui/button.tsx';
 import { totalMax } from './find-links.ts';
 
@@ -49,7 +50,7 @@ export function RowCheckbox({ link, selection }: { readonly link: Link; readonly
   return (
     <input
       type="checkbox"
-      aria-label={`Select /${link.code}`}
+      aria-label={`Select ${linkName(link.code)}`}
       checked={selection.has(link)}
       onClick={(event) => selection.toggle(link, event.shiftKey)}
     />

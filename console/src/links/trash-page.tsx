@@ -14,6 +14,7 @@ import { session } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { invalidField } from '../text/error-text.ts';
 import { formatTime, plural } from '../text/format.ts';
+import { linkName } from '../text/link-name.ts';
 import { Button } from '../ui/button.tsx';
 import { PageHeader } from '../ui/layout.tsx';
 import { focusInRows } from '../ui/roving-focus.ts';
@@ -141,9 +142,9 @@ function TrashRow({ link, selection }: { readonly link: Api.FoundLink; readonly 
       </small>
       <div class="badges">{keptUntil !== undefined && <TimeLeft until={keptUntil} />}</div>
       <div class="row-actions">
-        {isEditable(link) && <RestoreButton links={[link]} label={`Restore /${code}`} onStart={deselect} />}
+        {isEditable(link) && <RestoreButton links={[link]} label={`Restore ${linkName(code)}`} onStart={deselect} />}
         {session.value.user?.role === 'admin' && (
-          <Button variant="quiet" icon="trash" label={`Purge /${code}`} onClick={() => setPurging(true)} />
+          <Button variant="quiet" icon="trash" label={`Purge ${linkName(code)}`} onClick={() => setPurging(true)} />
         )}
       </div>
       {isPurging && <PurgeDialog code={code} onClose={closePurge} />}

@@ -7,6 +7,7 @@ import { shortUrl, withoutScheme } from '../addresses/short-url.ts';
 import { CampaignChips, DestinationText } from '../link/destination.tsx';
 import { QrDialog } from '../qr/qr-dialog.tsx';
 import { canAdminister } from '../state/session.ts';
+import { linkName } from '../text/link-name.ts';
 import { Button } from '../ui/button.tsx';
 import { CopyButton, copyText } from '../ui/copy-button.tsx';
 import { Notice } from '../ui/states.tsx';
@@ -63,14 +64,19 @@ export function CreatedLinks({ links, isCopied, lacksConfirmation }: Created): V
             <div key={link.code}>
               <span class="truncate">
                 <span class="wide-only">{withoutScheme(shortUrl(link.code))}</span>
-                <span class="narrow-only">/{link.code}</span>
+                <span class="narrow-only">{linkName(link.code)}</span>
               </span>
               <CampaignChips url={link.url} only={['source']} />
               <span class="grow wide-only">
                 <DestinationText url={link.url} />
               </span>
               <CopyButton text={shortUrl(link.code)} isCompact />
-              <Button variant="quiet" icon="qr" label={`QR code of /${link.code}`} onClick={() => setQrLink(link)} />
+              <Button
+                variant="quiet"
+                icon="qr"
+                label={`QR code of ${linkName(link.code)}`}
+                onClick={() => setQrLink(link)}
+              />
             </div>
           ))}
         </div>

@@ -5,6 +5,7 @@ import { editableDraft } from '../link/draft.ts';
 import { hasExpired } from '../link/link-actions.ts';
 import { route } from '../state/route.ts';
 import { Store } from '../state/store.ts';
+import { linkName } from '../text/link-name.ts';
 import { showToast } from '../ui/toasts.ts';
 import { blank, newLinkDraft } from './create-links.ts';
 
@@ -20,7 +21,7 @@ export function duplicateLink(link: Api.Link): void {
   if (route.value.path !== '/') location.assign('#/');
   const omitted = [link.hasPassword && 'password', hasExpired(link) && 'expiry'].filter(Boolean).join(' and ');
   showToast({
-    text: `Copied the settings of /${link.code} into the form${omitted && `, except its ${omitted}`}`,
+    text: `Copied the settings of ${linkName(link.code)} into the form${omitted && `, except its ${omitted}`}`,
     isError: link.hasPassword === true,
     undo: async () => newLinkDraft.set(before),
   });

@@ -13,6 +13,7 @@ import { api, hasStatus } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
 import { errorText } from '../text/error-text.ts';
 import { fromLocalInput } from '../text/format.ts';
+import { linkName } from '../text/link-name.ts';
 import { readableUrl } from '../text/readable-url.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
@@ -61,7 +62,7 @@ export function RestoreOffer({ code, values, error, onRestored }: OfferProps): V
       </Notice>
       {expiry !== undefined && (
         <Dialog
-          title={`Restore /${code}?`}
+          title={`Restore ${linkName(code)}?`}
           action={{ label: expiry === '' ? 'Restore without expiry' : 'Restore with this expiry', run: restore }}
           onClose={() => setExpiry(undefined)}
         >

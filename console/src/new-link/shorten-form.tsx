@@ -4,12 +4,12 @@ import { joinCode } from '@shortlink/client/codes.ts';
 import type { VNode } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { withoutUtmValues, withTypedCampaign } from '../link/campaign.ts';
-import { CampaignChips, DestinationIcon } from '../link/destination.tsx';
+import { CampaignChips } from '../link/destination.tsx';
 import { draftFields } from '../link/draft.ts';
 import { LinkExpiryField } from '../link/expiry-field.tsx';
 import { OptionFields } from '../link/option-fields.tsx';
 import { TagsField } from '../link/tags-field.tsx';
-import { completeUrl, splitUrls } from '../link/typed-urls.ts';
+import { splitUrls } from '../link/typed-urls.ts';
 import { utmNames, utmPairsOf } from '../link/utm.ts';
 import { useStore } from '../state/store.ts';
 import { usePageEvent } from '../state/use-page-event.ts';
@@ -24,7 +24,6 @@ import { blank, codeOf, plannedLinks } from './create-links.ts';
 import { CreatedLinks } from './created-links.tsx';
 import { isFormRequested } from './duplicate.ts';
 import { LinkPreview } from './link-preview.tsx';
-import { Bookmarklet } from './prefill.tsx';
 import { RestoreOffer } from './restore-offer.tsx';
 import { ShortUrlField } from './short-url-field.tsx';
 import { useNewLink } from './use-new-link.ts';
@@ -66,7 +65,7 @@ export function ShortenForm({ domains }: { readonly domains: readonly Api.Domain
         <CodeField form={form} domains={domains} />
         <Toggle
           icon="campaign"
-          label="UTM"
+          label="Campaign"
           count={utmPairsOf(withTypedCampaign(values).utm).length + values.channels.length}
           isOn={hasUtm}
           onChange={setUtm}
@@ -81,11 +80,9 @@ export function ShortenForm({ domains }: { readonly domains: readonly Api.Domain
       </div>
       {isOpen && (
         <div class="shorten-panels">
-          <div>
-            {hasUtm && <CampaignPanel form={form} />}
-            {hasOptions && <OptionsPanel form={form} />}
-          </div>
-          <LinkPreview links={plannedLinks(values, domain)} domain={domain} />
+          {hasUtm && <CampaignPanel form={form} />}
+          {hasOptions && <OptionsPanel form={form} />}
+          <LinkPreview links={plannedLinks(values, domain)} />
         </div>
       )}
       <ErrorNotice error={form.error} />
@@ -127,7 +124,6 @@ function OptionsPanel({ form: { bind, values, domain } }: { readonly form: NewLi
         <LinkExpiryField {...bind('expiresAt')} />
       </div>
       <OptionFields bind={bind} code={joinCode(codeOf(values, domain) || 'code', domain)} />
-      <Bookmarklet />
     </div>
   );
 }
@@ -136,7 +132,6 @@ function UrlBar({ form, onTouch }: { readonly form: NewLinkForm; readonly onTouc
   const { value, error, onChange } = form.bind('url');
   const { channels } = form.values;
   const urls = splitUrls(value);
-  const first = completeUrl(urls[0] ?? '');
   const focus = (options?: FocusOptions): void => form.ref.current?.querySelector('textarea')?.focus(options);
   useLayoutEffect(() => {
     // On a touch screen, the keyboard would cover the list.
@@ -149,7 +144,7 @@ function UrlBar({ form, onTouch }: { readonly form: NewLinkForm; readonly onTouc
   });
   return (
     <div class="shorten-bar">
-      {URL.canParse(first) ? <DestinationIcon url={first} /> : <Icon name="link" />}
+      <Icon name="link" />
       <WrappingInput
         class="autofocused"
         aria-label="Long URL"

@@ -20,7 +20,7 @@ import { blank, codeOf, createLinks, newLinkDraft, valuesOf } from './create-lin
 import type { Planned, Typed, Values } from './create-links.ts';
 import { copyCreated } from './created-links.tsx';
 import type { Created } from './created-links.tsx';
-import { usePrefill } from './prefill.tsx';
+import { usePrefill } from './prefill.ts';
 
 export interface NewLinkForm {
   readonly ref: RefObject<HTMLFormElement | null>;

@@ -7,6 +7,7 @@ import type { Step } from '../jobs/run-steps.ts';
 import { api } from '../state/api.ts';
 import { session } from '../state/session.ts';
 import { plural } from '../text/format.ts';
+import { linkName } from '../text/link-name.ts';
 import { Dialog } from '../ui/dialog.tsx';
 import { useOwnerNames } from './owner-names.ts';
 import { OwnerPicker } from './owner-picker.tsx';
@@ -27,7 +28,7 @@ export function TransferDialog({ links, onStart, onClose }: TransferDialogProps)
   const owners = useOwners().filter(
     ({ value, isOwn }) => (isEditor || isOwn) && links.some((link) => link.creatorId !== value),
   );
-  const subject = links.length === 1 ? `/${links[0]?.code}` : plural(links.length, 'link');
+  const subject = links[0] && links.length === 1 ? linkName(links[0].code) : plural(links.length, 'link');
   const run = async (): Promise<void> => {
     const creatorId = to.trim();
     if (creatorId === '') throw new Error('choose the new owner');

@@ -5,7 +5,7 @@ import type { VNode } from 'preact';
 import { useEffect, useId, useMemo, useRef, useState } from 'preact/hooks';
 import { AddressWarning } from '../addresses/address-warning.tsx';
 import { shortUrl, withoutScheme } from '../addresses/short-url.ts';
-import { DestinationIcon, DestinationText } from '../link/destination.tsx';
+import { DestinationText } from '../link/destination.tsx';
 import { hasExpired } from '../link/link-actions.ts';
 import { audienceOf, canShare, sharingTeam } from '../owners/sharing.ts';
 import { saveFile } from '../state/save-file.ts';
@@ -56,12 +56,12 @@ export function QrDialog({ link, onClose }: { readonly link: Api.Link; readonly 
   const savePng = async (): Promise<void> => saveFile(`${name}.png`, [await pngOf(url, design)]);
   const saveSvg = (): void => saveFile(`${name}.svg`, [svgOf(url, design)]);
   return (
-    <Dialog title="QR code" onClose={onClose}>
+    <Dialog title="QR code" hasPrimaryButton onClose={onClose}>
       <Subject link={link} />
       <div class="qr-designer" aria-busy={isLoading}>
         <div class="qr-result">
           <Preview url={url} design={design} />
-          <Button icon="download" label="Download PNG" disabled={isLoading} onClick={savePng}>
+          <Button variant="primary" icon="download" label="Download PNG" disabled={isLoading} onClick={savePng}>
             PNG
           </Button>
           <Button icon="download" label="Download SVG" disabled={isLoading} onClick={saveSvg}>
@@ -83,7 +83,6 @@ function Subject({ link }: { readonly link: Api.Link }): VNode {
   const { code, url, expiresAt, disabled, blocked } = link;
   return (
     <div class="qr-subject">
-      <DestinationIcon url={url} />
       <div class="grow">
         <strong class="truncate">{withoutScheme(shortUrl(code))}</strong>
         <DestinationText url={url} />

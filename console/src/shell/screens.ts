@@ -9,12 +9,12 @@ import { BansPage } from '../bans/bans-page.tsx';
 import { OverviewPage } from '../clicks/overview-page.tsx';
 import { ClusterPage } from '../cluster/cluster-page.tsx';
 import { DomainsPage } from '../domains/domains-page.tsx';
-import { ImportExportPage } from '../import-export/import-export-page.tsx';
 import { LinksPage } from '../links/links-page.tsx';
 import { TrashPage } from '../links/trash-page.tsx';
 import { PeoplePage } from '../people/people-page.tsx';
 import { TeamsPage } from '../teams/teams-page.tsx';
 import type { IconName } from '../ui/icon.tsx';
+import { onDemand } from '../ui/on-demand.tsx';
 import { WebhooksPage } from '../webhooks/webhooks-page.tsx';
 
 export interface Screen {
@@ -25,6 +25,10 @@ export interface Screen {
   readonly Page: (props: { readonly user: Api.Session }) => VNode;
   readonly isAllowed?: (user: Api.Session) => boolean;
 }
+
+const ImportExportPage = onDemand(
+  async () => (await import('../import-export/import-export-page.tsx')).ImportExportPage,
+);
 
 const isAdmin = (user: Api.Session): boolean => user.role === 'admin';
 const mayAudit = (user: Api.Session): boolean => isAdmin(user) || user.role === 'auditor';

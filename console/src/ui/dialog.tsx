@@ -11,12 +11,14 @@ interface DialogProps {
   readonly title: string;
   /** The dialog closes when the action succeeds. Without an action it only has a Done button. */
   readonly action?: { readonly label: string; readonly isDangerous?: boolean; readonly run: () => Promise<unknown> };
+  /** The content has the primary button, so Done is an ordinary one. */
+  readonly hasPrimaryButton?: boolean;
   readonly onClose: () => void;
   readonly children: ComponentChildren;
 }
 
 /** A modal form. The native element traps and restores focus, and closes on Escape. */
-export function Dialog({ title, action, onClose, children }: DialogProps): VNode {
+export function Dialog({ title, action, hasPrimaryButton, onClose, children }: DialogProps): VNode {
   const ref = useRef<HTMLDialogElement>(null);
   const { status } = useStore(session);
   useLayoutEffect(() => {
@@ -48,7 +50,7 @@ export function Dialog({ title, action, onClose, children }: DialogProps): VNode
               Cancel
             </Button>
           )}
-          <Button variant={action?.isDangerous ? 'danger' : 'primary'} isBusy={isBusy}>
+          <Button variant={action?.isDangerous ? 'danger' : hasPrimaryButton ? undefined : 'primary'} isBusy={isBusy}>
             {action?.label ?? 'Done'}
           </Button>
         </div>
