@@ -178,6 +178,10 @@ spec:
                         type: string
                         description: The destination for these visitors.
                         maxLength: 8192
+                redirectStatus:
+                  type: integer
+                  description: The HTTP status of the redirect. It cannot be combined with rules, forwarding or a template. Requires feature level 7.
+                  enum: [301, 302, 303, 307, 308]
                 deletionPolicy:
                   type: string
                   description: >-

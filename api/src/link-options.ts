@@ -30,7 +30,7 @@ const rule = z
   })
   .meta({ id: 'RedirectRule', description: 'A visitor must match one value of each list that is present.' });
 
-const { validFromMs, maxVisits: visitLimit } = optionAttributes;
+const { validFromMs, maxVisits: visitLimit, redirectStatus } = optionAttributes;
 const maxVisits = z.int().meta({ minimum: 1, maximum: visitLimit.max });
 const rules = boundedArray(rule, maxRules);
 const rulesDescription = 'The first rule that matches the visitor replaces the destination.';
@@ -48,6 +48,7 @@ export const optionFields = {
   maxVisits: maxVisits.optional().describe(visitLimit.description),
   ...mapBooleanOptions((name) => z.boolean().optional().describe(booleanOptions[name].description)),
   rules: rules.optional().describe(rulesDescription),
+  redirectStatus: z.int().optional().describe(redirectStatus.description),
 };
 
 /** In requests, null removes an option. */
@@ -62,6 +63,7 @@ export const optionChangeFields = {
   maxVisits: maxVisits.nullish().describe(visitLimit.description),
   ...mapBooleanOptions((name) => z.boolean().nullish().describe(booleanOptions[name].description)),
   rules: rules.nullish().describe(rulesDescription),
+  redirectStatus: z.int().nullish().describe(redirectStatus.description),
 };
 
 /** What exports and imports carry in addition, so that a link stays protected. */

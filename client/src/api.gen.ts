@@ -1230,6 +1230,8 @@ export interface Change {
     readonly confirmVisit?: boolean | null;
     /** The first rule that matches the visitor replaces the destination. */
     readonly rules?: ReadonlyArray<RedirectRule> | null;
+    /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options. */
+    readonly redirectStatus?: number | null;
     /** The required revision. */
     readonly ifRevision?: number;
   };
@@ -1741,6 +1743,8 @@ export interface ExportedLink {
   readonly confirmVisit?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
+  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options. */
+  readonly redirectStatus?: number;
   /** Only administrators export it. A link with hasPassword but no hash is imported as disabled. */
   readonly passwordHash?: string;
   /** The visits that already count towards maxVisits. */
@@ -1786,6 +1790,8 @@ export interface ExportedVersion {
   readonly confirmVisit?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
+  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options. */
+  readonly redirectStatus?: number;
   /** Only administrators export it. A link with hasPassword but no hash is imported as disabled. */
   readonly passwordHash?: string;
   /** The visits that already count towards maxVisits. */
@@ -1837,6 +1843,8 @@ export interface FoundLink {
   readonly confirmVisit?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
+  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options. */
+  readonly redirectStatus?: number;
   /** The visits that count towards maxVisits, if any. Omitted by writes, lists and stale reads. */
   readonly usedVisits?: number;
   /** Why the link may not work as intended. Only in the response to a write. */
@@ -1946,6 +1954,8 @@ export interface ImportedLink {
   readonly confirmVisit?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
+  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options. */
+  readonly redirectStatus?: number;
   /** Only administrators export it. A link with hasPassword but no hash is imported as disabled. */
   readonly passwordHash?: string;
   /** The visits that already count towards maxVisits. */
@@ -1989,6 +1999,8 @@ export interface ImportedVersion {
   readonly confirmVisit?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
+  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options. */
+  readonly redirectStatus?: number;
   /** Only administrators export it. A link with hasPassword but no hash is imported as disabled. */
   readonly passwordHash?: string;
   /** The visits that already count towards maxVisits. */
@@ -2100,6 +2112,8 @@ export interface Link {
   readonly confirmVisit?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
+  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options. */
+  readonly redirectStatus?: number;
   /** The visits that count towards maxVisits, if any. Omitted by writes, lists and stale reads. */
   readonly usedVisits?: number;
   /** Why the link may not work as intended. Only in the response to a write. */
@@ -2145,6 +2159,8 @@ export interface LinkChanges {
   readonly confirmVisit?: boolean | null;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule> | null;
+  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options. */
+  readonly redirectStatus?: number | null;
 }
 
 export interface LinkClicks {
@@ -2345,6 +2361,8 @@ export interface NewLink {
   readonly confirmVisit?: boolean | null;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule> | null;
+  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options. */
+  readonly redirectStatus?: number | null;
 }
 
 export interface NewLinks {
@@ -3112,6 +3130,8 @@ export interface TrashedLink {
   readonly confirmVisit?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
+  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options. */
+  readonly redirectStatus?: number;
   /** The visits that count towards maxVisits, if any. Omitted by writes, lists and stale reads. */
   readonly usedVisits?: number;
   /** Why the link may not work as intended. Only in the response to a write. */

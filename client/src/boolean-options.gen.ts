@@ -22,7 +22,7 @@ export type BooleanOptionName = keyof typeof booleanOptions;
 export const booleanOptionNames = Object.keys(booleanOptions) as readonly BooleanOptionName[];
 
 /** The options of every kind that a request can set or remove. */
-export const settableOptionNames = ["validFrom","expiredUrl","urlTemplate","password","maxVisits","forwardQuery","forwardPath","confirmVisit","rules"] as const;
+export const settableOptionNames = ["validFrom","expiredUrl","urlTemplate","password","maxVisits","forwardQuery","forwardPath","confirmVisit","rules","redirectStatus"] as const;
 
 /** Returns whether a boolean option that withholds the destination is on. */
 export function hasBooleanRestriction(link: { readonly [Name in BooleanOptionName]?: boolean | undefined }): boolean {

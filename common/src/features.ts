@@ -21,6 +21,7 @@ import {
   presetLevel,
   recordIndexLevel,
   recordLevel,
+  redirectSettingLevel,
   regionLevel,
   releaseFor,
   reshardingLevel,
@@ -141,6 +142,11 @@ export const features = {
     level: managedLevel,
     feature: 'managed domains',
     page: 'operations/link-resources.md#declare-domains',
+  },
+  redirectStatuses: {
+    level: redirectSettingLevel,
+    feature: 'redirect statuses per link',
+    page: 'link-options.md#redirect-status',
   },
   scimGroups: { level: scimGroupLevel, feature: 'SCIM groups', page: 'sign-in.md#deactivate-people-with-scim' },
   scimIndexes: {

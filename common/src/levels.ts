@@ -162,6 +162,9 @@ export const divisionLevel = 6;
 /** From this level on, the verifier of a chunk merge records its progress. */
 export const verifierProgressLevel = 7;
 
+/** From this level on, a link may have its own redirect status, and a domain may ignore case or serve previews. */
+export const redirectSettingLevel = 7;
+
 /** From this level on, API keys and domains can be marked as managed by the Kubernetes operator. */
 export const managedLevel = 7;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The optional fields of a link. Storage, validation, history, API fields and CLI flags are derived from these tables.
 import { fitsUtf8, utf8 } from './bytes.ts';
-import { recordLevel, rulePercentLevel, teamLevel, visitOptionLevel } from './levels.ts';
+import { recordLevel, redirectSettingLevel, rulePercentLevel, teamLevel, visitOptionLevel } from './levels.ts';
 import { hasPercent, normalizeRule, rulesBytes, rulesProblem } from './redirect-rules.ts';
 import type { RedirectRule } from './redirect-rules.ts';
 
@@ -126,6 +126,10 @@ export const textOptions = {
   },
 } as const satisfies Record<string, TextOptionSpec>;
 
+export const redirectStatuses = [301, 302, 303, 307, 308] as const;
+export type RedirectStatus = (typeof redirectStatuses)[number];
+export const redirectStatusRule = `redirectStatus must be one of ${redirectStatuses.join(', ')}`;
+
 /**
  * The attributes that change the response to a visit. An attribute has an `apiName` if the APIs do not use its stored
  * name.
@@ -152,6 +156,13 @@ export const optionAttributes = {
   rules: { tag: 10, level: recordLevel, kind: 'rules' },
   /** The visits that counted towards `maxVisits` before the link was imported. */
   importedVisits: { tag: 11, level: recordLevel, kind: 'number', max: 1_000_000_000, apiName: 'usedVisits' },
+  redirectStatus: {
+    tag: 17,
+    level: redirectSettingLevel,
+    kind: 'number',
+    max: 308,
+    description: 'The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options.',
+  },
   ...textOptions,
   ...booleanOptions,
 } as const satisfies Record<string, StoredSpec>;
@@ -196,6 +207,7 @@ export const settableOptionNames = [
   'maxVisits',
   ...booleanOptionNames,
   'rules',
+  'redirectStatus',
 ] as const;
 
 /** Returns an object with one property for each boolean option. */
@@ -253,9 +265,28 @@ export function requiredLevelOf(
   attributes: LinkAttributes,
 ): { readonly level: number; readonly field: string } | undefined {
   if (!hasAnyAttribute(attributes)) return undefined;
-  if (hasPercent(attributes.rules)) return { level: rulePercentLevel, field: 'rules[].percent' };
   const name = linkAttributeNames.findLast((one) => attributes[one] !== undefined);
-  return name && { level: linkAttributes[name].level, field: apiNameOf(name) };
+  if (name === undefined) return undefined;
+  const { level } = linkAttributes[name];
+  if (level < rulePercentLevel && hasPercent(attributes.rules))
+    return { level: rulePercentLevel, field: 'rules[].percent' };
+  return { level, field: apiNameOf(name) };
+}
+
+/**
+ * Returns the API name of an option that the link combines with a redirect status. Options need 302 and 303: browsers
+ * would cache a 301 and skip them, and a 307 after a form would send the password to the destination.
+ */
+export function statusConflictOf(link: LinkOptions): string | undefined {
+  if (!link.redirectStatus) return undefined;
+  const name = optionNames.find(
+    (one) => one !== 'redirectStatus' && one !== 'importedVisits' && !isEmptyValue(link[one] ?? ''),
+  );
+  return name && apiNameOf(name);
+}
+
+export function isRedirectStatus(value: unknown): value is RedirectStatus {
+  return redirectStatuses.includes(value as RedirectStatus);
 }
 
 /** Returns the attributes that are set and not empty; undefined if there are none. */
@@ -318,6 +349,7 @@ const forbidden = {
 
 /** Returns why a normalized value is invalid, or undefined. */
 export function attributeProblem(name: LinkAttributeName, value: AttributeValue): string | undefined {
+  if (name === 'redirectStatus') return value === 0 || isRedirectStatus(value) ? undefined : redirectStatusRule;
   const spec = linkAttributes[name];
   if (spec.kind === 'flag') return undefined;
   if (spec.kind === 'rules') return rulesProblem(value as AttributeValues['rules']);

@@ -65,6 +65,7 @@ const csvColumns: Readonly<
     const root = domain === undefined ? base?.replace(/\/+$/, '') : `https://${domain}`;
     return root && `${root}/${path}`;
   },
+  redirect_status: ({ redirectStatus }) => redirectStatus,
 };
 const csvCells = Object.values(csvColumns);
 

@@ -25,6 +25,7 @@ const synonyms = {
   creatorId: 'creatorid creator owner',
   status: 'status',
   httpStatus: 'statuscode httpcode httpstatus actioncode redirecttype',
+  redirectStatus: 'redirectstatus',
   regex: 'regex isregex regexp',
   disabled: 'disabled isdisabled inactive',
   enabled: 'enabled isenabled active isactive aktiv actif activo ativo attivo actief',

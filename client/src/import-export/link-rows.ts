@@ -141,6 +141,7 @@ function linkOf(fields: Fields, reading: Reading): LinkFields {
     usedVisits: usedVisits ?? (maxVisits === undefined ? undefined : clicks),
     urlTemplate: templateIn(fields.urlTemplate, reading),
     rules: rulesOf(fields, reading),
+    redirectStatus: redirectStatusIn(fields.redirectStatus, reading),
     removalReason,
     removedAt: removalReason && restriction(fields.removedAt, 'removal date'),
     history: listIn(fields.history, () => reading.warn('the field history was ignored: it is not a JSON array')),
@@ -160,6 +161,14 @@ function withoutUndefined(fields: LinkFields): ImportedLink {
 function furtherUrlIn(text: string | undefined, reading: Reading): string | undefined {
   const url = isSet(text) ? destinationOf(text, reading) : undefined;
   return url?.startsWith('/') === true ? reading.reject(relativeProblem(url)) : url;
+}
+
+/** The number may be followed by its name, as in "301 Moved Permanently". */
+function redirectStatusIn(text: string | undefined, { reject }: Reading): number | undefined {
+  if (text === undefined || isNull(text)) return undefined;
+  const [, status] = /^(30[12378])(?:\.0)?\D*$/.exec(text.normalize('NFKC').trim()) ?? [];
+  const problem = `the redirect status ${excerpt(text)} is not 301, 302, 303, 307 or 308`;
+  return status ? Number(status) : reject(`${problem}; pass --columns redirectStatus= to ignore the column`);
 }
 
 function templateIn(text: string | undefined, reading: Reading): string | undefined {

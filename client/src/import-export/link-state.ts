@@ -33,7 +33,7 @@ export function stateOf(fields: Fields): LinkState {
     status === wanted || enabled === wanted || flags.some(isSet);
   if (is('expired', fields.expired)) return { status: 'skipped', message: 'the link is expired' };
   if (is('deleted', fields.deleted, fields.removedAt)) return { status: 'skipped', message: 'the link is deleted' };
-  const { httpStatus = '' } = fields;
+  const { httpStatus = fields.redirectStatus ?? '' } = fields;
   if (isHttpStatus(httpStatus) && !/^30[12378]/.test(httpStatus))
     return { status: 'skipped', message: `the status ${httpStatus} is not a redirect` };
   if (status === undefined || enabled === undefined) {

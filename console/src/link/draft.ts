@@ -23,6 +23,7 @@ export const fieldLabels = {
   ...mapBooleanOptions((name) => booleanOptions[name].label),
   urlTemplate: 'URL template',
   rules: 'Rules',
+  redirectStatus: 'Redirect status',
 } as const;
 export type DraftField = keyof typeof fieldLabels;
 export type Draft = Readonly<Record<DraftField, string>>;
@@ -54,6 +55,7 @@ export function draftOf(link: Partial<Api.Link>): Draft {
     ...mapBooleanOptions((name) => (link[name] ? 'Yes' : '')),
     urlTemplate: link.urlTemplate ?? '',
     rules: rulesText(link.rules ?? []),
+    redirectStatus: String(link.redirectStatus ?? ''),
   };
 }
 
@@ -110,7 +112,7 @@ export function conflictingFields(edits: Edits, latest: Draft): readonly DraftFi
 
 /** Includes only what the edits change, so that concurrent changes to other fields are kept. */
 export function changesOf(edits: Edits, link: Api.Link): Api.LinkChanges {
-  const { title, tags, expiresAt, notes, validFrom, password, maxVisits } = edits;
+  const { title, tags, expiresAt, notes, validFrom, password, maxVisits, redirectStatus } = edits;
   return {
     ...(destinationFields.some((field) => field in edits) && changedDestinations(edits, link)),
     ...(title && { title: title.to.trim() }),
@@ -120,6 +122,7 @@ export function changesOf(edits: Edits, link: Api.Link): Api.LinkChanges {
     ...(validFrom && { validFrom: fromLocalInput(validFrom.to) }),
     ...(password && { password: password.to || null }),
     ...(maxVisits && { maxVisits: maxVisits.to === '' ? null : Number(maxVisits.to) }),
+    ...(redirectStatus && { redirectStatus: Number(redirectStatus.to) || null }),
     ...Object.fromEntries(booleanOptionNames.flatMap((name) => (edits[name] ? [[name, edits[name].to !== '']] : []))),
   };
 }
@@ -137,7 +140,7 @@ function changedDestinations(edits: Edits, link: Api.Link): Api.LinkChanges {
 
 /** Returns the fields that are set in the form for a new link with one URL. @throws InputError */
 export function newLinkOf(draft: Draft): Api.NewLink {
-  const { title, tags, expiresAt, notes, validFrom, password, maxVisits } = draft;
+  const { title, tags, expiresAt, notes, validFrom, password, maxVisits, redirectStatus } = draft;
   return {
     ...destinationsOf(draft),
     ...(title.trim() && { title: title.trim() }),
@@ -147,6 +150,7 @@ export function newLinkOf(draft: Draft): Api.NewLink {
     ...(validFrom && { validFrom: new Date(validFrom).toISOString() }),
     ...(password && { password }),
     ...(maxVisits && { maxVisits: Number(maxVisits) }),
+    ...(redirectStatus && { redirectStatus: Number(redirectStatus) }),
     ...Object.fromEntries(booleanOptionNames.filter((name) => draft[name]).map((name) => [name, true])),
   };
 }

@@ -54,8 +54,10 @@ export function grpcLinkApi(callNode: Call): LinkApi {
       }
     },
     async create(code, creatorId, { disabled, ...fields }, signal) {
+      // A start time excludes a redirect status, so a pending link gets its status from the update that completes it.
+      const initial = setFields(disabled ? { ...fields, redirectStatus: 0 } : fields);
       const pending = disabled ? { validFrom: timestampFromMs(pendingUntilMs) } : {};
-      const request = create(CreateLinkRequestSchema, { link: { ...setFields(fields), ...pending, code, creatorId } });
+      const request = create(CreateLinkRequestSchema, { link: { ...initial, ...pending, code, creatorId } });
       return storedLink(await call(signal, async (client, options) => client.createLink(request, options)));
     },
     async update({ code, revision, isPending }, { disabled, ...changes }, signal) {

@@ -41,6 +41,11 @@ export interface ShortLinkSpec {
   /** Redirect rules. The first rule that matches the visitor replaces the destination. */
   readonly rules?: readonly RulesItemSpec[];
   /**
+   * The HTTP status of the redirect. It cannot be combined with rules, forwarding or a template. Requires feature level
+   * 7.
+   */
+  readonly redirectStatus?: 301 | 302 | 303 | 307 | 308;
+  /**
    * What happens to the link when this resource is deleted. Disable keeps the code for a resource with the same name.
    * Retain leaves the link unchanged. Delete deletes the link, whose code cannot be reused by default.
    */

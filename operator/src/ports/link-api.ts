@@ -13,6 +13,7 @@ export interface LinkFields {
   readonly forwardPath: boolean;
   readonly urlTemplate: string;
   readonly rules: readonly RedirectRule[];
+  readonly redirectStatus: number;
 }
 
 export interface StoredLink extends LinkFields {

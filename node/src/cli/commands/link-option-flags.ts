@@ -17,7 +17,7 @@ import { maxRules } from '@shortlink/common/redirect-rules.ts';
 import { parseRule } from '../output/rule-text.ts';
 
 const removal = "Pass '' to remove.";
-const { validFromMs, maxVisits } = optionAttributes;
+const { validFromMs, maxVisits, redirectStatus } = optionAttributes;
 
 type BooleanFlag = (typeof booleanOptions)[BooleanOptionName]['flag'];
 interface BooleanFlagSpec {
@@ -62,6 +62,7 @@ export const optionFlags = {
     maxItems: maxRules,
     help: `Conditions and a destination, such as 'device=ios language=de,fr country=CH URL', or 'percent=50 URL' for an A/B test. Repeat the flag; the first match wins, and the list is replaced as a whole. ${removal}`,
   },
+  'redirect-status': { kind: 'string', unit: 'STATUS', help: `${redirectStatus.description} ${removal}` },
 } as const;
 
 export const optionRemovalFlags = {
@@ -70,7 +71,7 @@ export const optionRemovalFlags = {
 } as const;
 
 type OptionFlags = Readonly<
-  Record<'valid-from' | 'password' | 'password-file' | 'max-visits' | TextFlag, string | undefined> &
+  Record<'valid-from' | 'password' | 'password-file' | 'max-visits' | 'redirect-status' | TextFlag, string | undefined> &
     Partial<Record<BooleanFlag | keyof typeof optionRemovalFlags, boolean>> & { rule: readonly string[] }
 >;
 type Options = { readonly [Name in (typeof settableOptionNames)[number]]: LinkChanges[Name] | undefined };
@@ -82,7 +83,8 @@ export async function optionsOfFlags(flags: OptionFlags): Promise<Options> {
     validFrom: orRemoval(flags['valid-from'], (text) => text),
     ...mapTextOptions((name) => orRemoval(flags[textOptions[name].flag], (text) => text)),
     password: await passwordOf(flags),
-    maxVisits: orRemoval(flags['max-visits'], visitsOf),
+    maxVisits: orRemoval(flags['max-visits'], (text) => wholeNumberOf('max-visits', text)),
+    redirectStatus: orRemoval(flags['redirect-status'], (text) => wholeNumberOf('redirect-status', text)),
     ...mapBooleanOptions((name) => booleanOf(flags, booleanOptions[name].flag)),
     rules: rules.length === 0 ? undefined : rules.filter((text) => text.trim() !== '').map(parseRule),
   };
@@ -98,9 +100,9 @@ function orRemoval<T>(text: string | undefined, parse: (text: string) => T): T |
   return text === undefined ? undefined : text === '' ? null : parse(text);
 }
 
-function visitsOf(text: string): number {
+function wholeNumberOf(flag: string, text: string): number {
   if (/^\d+$/.test(text)) return Number(text);
-  throw new CliError('usage', `--max-visits must be a whole number, got "${text}"`);
+  throw new CliError('usage', `--${flag} must be a whole number, got "${text}"`);
 }
 
 async function passwordOf(flags: OptionFlags): Promise<string | null | undefined> {

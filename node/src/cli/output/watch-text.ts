@@ -72,6 +72,7 @@ function linkJson(link: Link): Readonly<Record<string, unknown>> {
     maxVisits: link.maxVisits || undefined,
     ...mapBooleanOptions((name) => link[name] || undefined),
     rules: link.rules.length === 0 ? undefined : link.rules.map(normalizeRule),
+    redirectStatus: link.redirectStatus || undefined,
   };
 }
 

@@ -67,6 +67,7 @@ export function reportsChange(result: CommandResult, isChanged: (code: string) =
     case 'deleted':
     case 'notFound':
     case 'versionNotFound':
+    case 'statusConflict':
     case 'blocked':
     case 'gone':
     case 'revisionMismatch':

@@ -54,13 +54,14 @@ export function changesOf(request: UpdateLinkRequest): LinkChanges {
 }
 
 function optionsOfRequest(request: NewLinkMessage | UpdateLinkRequest): LinkOptions & Pick<NewLink, 'password'> {
-  const { validFrom, password, maxVisits } = request;
+  const { validFrom, password, maxVisits, redirectStatus } = request;
   const rules = request.rules.length === 0 ? undefined : request.rules;
   return {
     validFromMs: millisecondsOf(validFrom, 'valid_from'),
     password,
     maxVisits,
     rules,
+    redirectStatus,
     ...mapTextOptions((name) => request[name]),
     ...mapBooleanOptions((name) => request[name]),
   };
@@ -113,13 +114,14 @@ export function optionFieldsOf(link: SavedLink): Partial<LinkMessage> | undefine
   const options = optionsOf(link);
   const warnings = link.warnings && { warnings: [...link.warnings] };
   if (options === undefined) return blocked ? { blocked } : warnings;
-  const { validFromMs, passwordHash, maxVisits = 0, rules = [] } = options;
+  const { validFromMs, passwordHash, maxVisits = 0, rules = [], redirectStatus = 0 } = options;
   return {
     ...(validFromMs === undefined ? {} : { validFrom: timestampOf(validFromMs) }),
     blocked,
     ...warnings,
     hasPassword: passwordHash !== undefined,
     maxVisits,
+    redirectStatus,
     ...mapTextOptions((name) => options[name] ?? ''),
     ...mapBooleanOptions((name) => options[name] ?? false),
     rules: rules.map(({ devices = [], languages = [], countries = [], percent, url }) =>

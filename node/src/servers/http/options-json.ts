@@ -14,7 +14,7 @@ type OptionsJson = { readonly [Name in keyof typeof optionFields]?: Json<(typeof
 export function optionsJson(link: LinkOptions): OptionsJson | undefined {
   const options = optionsOf(link);
   if (options === undefined) return undefined;
-  const { validFromMs, passwordHash, maxVisits, rules } = options;
+  const { validFromMs, passwordHash, maxVisits, rules, redirectStatus } = options;
   const validFrom = validFromMs === undefined ? undefined : formatTimestamp(validFromMs);
   const hasPassword = passwordHash === undefined ? undefined : true;
   return {
@@ -24,5 +24,6 @@ export function optionsJson(link: LinkOptions): OptionsJson | undefined {
     maxVisits,
     ...mapBooleanOptions((name) => options[name]),
     rules,
+    redirectStatus,
   };
 }

@@ -66,8 +66,8 @@ const restrictions = [
   ...booleanOptionNames.filter((name) => booleanOptions[name].isRestriction),
 ];
 
-/** An import below feature level 5 omits these, so a repeated import reports that they are missing. */
-const pathOptions = ['forwardPath', 'urlTemplate'] as const;
+/** An import by an earlier release omits these, so a repeated import reports that they are missing. */
+const newerOptions = ['forwardPath', 'urlTemplate', 'redirectStatus'] as const;
 
 /** The number of derived codes to try after the first. */
 const alternativesMax = 3;
@@ -246,7 +246,7 @@ function planOf(row: Candidate, codes: Iterable<string>, taken: Holders, tried: 
       };
     if (typeof holder === 'object' && holder.block !== undefined && link?.block === undefined)
       return { status: 'conflict', code, message: 'the existing link is blocked, and was not changed' };
-    const lacking = pathOptions.find((name) => typeof holder === 'object' && link?.[name] && !holder[name]);
+    const lacking = newerOptions.find((name) => typeof holder === 'object' && link?.[name] && !holder[name]);
     if (lacking !== undefined) notes.push(`the existing link lacks the ${lacking} of this row, and was not changed`);
     if (holder !== undefined) return { status: 'exists', code, message: notes.join('; ') || undefined };
     taken.set(code, link ?? 'removed');

@@ -23,6 +23,8 @@ export function failureOf(result: CommandResult): ServiceError {
         'linkBlocked',
         'the link is blocked, and cannot be changed until an administrator unblocks it',
       );
+    case 'statusConflict':
+      return statusConflict(result.option);
     case 'gone':
       return gone(result.reason);
     case 'revisionMismatch':
@@ -44,6 +46,11 @@ export function failureOf(result: CommandResult): ServiceError {
 
 export function notFound(): ServiceError {
   return new ServiceError('notFound', 'link not found');
+}
+
+export function statusConflict(option: string): ServiceError {
+  const message = `redirectStatus cannot be combined with ${option}, which needs a temporary redirect; remove one of them`;
+  return new ServiceError('invalid', message, { field: 'redirectStatus' });
 }
 
 export function foreignLink(): ServiceError {

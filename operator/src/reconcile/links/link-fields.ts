@@ -11,8 +11,8 @@ const attributeNames = ['title', 'tags', 'notes', 'forwardQuery', 'forwardPath',
 
 export function desiredFields(spec: ShortLinkSpec): LinkFields {
   const { url, disabled = false, title = '', tags = [], notes = '', rules = [] } = spec;
-  const { forwardQuery = false, forwardPath = false, urlTemplate = '' } = spec;
-  return { url, disabled, title, tags, notes, forwardQuery, forwardPath, urlTemplate, rules };
+  const { forwardQuery = false, forwardPath = false, urlTemplate = '', redirectStatus = 0 } = spec;
+  return { url, disabled, title, tags, notes, forwardQuery, forwardPath, urlTemplate, rules, redirectStatus };
 }
 
 /** Returns the desired values of the fields that differ. */
@@ -34,6 +34,7 @@ function normalized(fields: LinkFields): Readonly<Record<string, unknown>> {
     ...Object.fromEntries(attributeNames.map((name) => [name, normalizeAttribute(name, fields[name])])),
     url: normalizeUrl(fields.url),
     disabled: fields.disabled,
+    redirectStatus: fields.redirectStatus,
     urlTemplate: normalizeTemplate(withOwnPlaceholders(fields.urlTemplate), normalizeUrl),
     rules: fields.rules.map((rule) => normalizeRule({ ...rule, url: normalizeUrl(rule.url) })),
   };

@@ -69,6 +69,8 @@ export type SingleResult =
   | { readonly kind: 'notFound' }
   | { readonly kind: 'versionNotFound' }
   | { readonly kind: 'blocked' }
+  /** The update would combine a redirect status with this option. */
+  | { readonly kind: 'statusConflict'; readonly option: string }
   | { readonly kind: 'gone'; readonly reason: DeadReason }
   | { readonly kind: 'revisionMismatch'; readonly actual: Revision }
   | { readonly kind: 'idempotencyMismatch' }

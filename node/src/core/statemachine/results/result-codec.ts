@@ -49,6 +49,11 @@ const codecs: {
   notFound: withoutFields(5, { kind: 'notFound' }),
   versionNotFound: withoutFields(23, { kind: 'versionNotFound' }),
   blocked: withoutFields(24, { kind: 'blocked' }),
+  statusConflict: {
+    number: 25,
+    write: (writer, { option }) => writer.text(option),
+    read: (reader) => ({ kind: 'statusConflict', option: reader.text() }),
+  },
   gone: {
     number: 6,
     write: (writer, { reason }) => writeDeadReason(writer, reason),

@@ -232,6 +232,7 @@ const singleResult: fc.Arbitrary<SingleResult> = fc.oneof(
     { kind: 'redraw' },
     { kind: 'versionNotFound' },
     { kind: 'blocked' },
+    { kind: 'statusConflict', option: 'password' },
     { kind: 'notFound' },
     { kind: 'idempotencyMismatch' },
     { kind: 'collected' },

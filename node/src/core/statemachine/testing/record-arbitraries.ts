@@ -40,6 +40,7 @@ export const attributes: fc.Arbitrary<LinkAttributes> = fc.record(
     rules: fc.array(rule, { minLength: 1, maxLength: 2 }),
     importedVisits: limit,
     urlTemplate: text,
+    redirectStatus: fc.constantFrom(301, 307),
   },
   { requiredKeys: [] },
 );

@@ -10,7 +10,9 @@ import {
   hasAnyAttribute,
   linkAttributeNames,
   normalizeAttribute,
+  redirectStatusRule,
   requiredLevelOf,
+  statusConflictOf,
 } from '@shortlink/common/link-attributes.ts';
 import type { LinkAttributeChanges, LinkAttributes } from '@shortlink/common/link-attributes.ts';
 import { normalizeTemplate, templateProblem, withOwnPlaceholders } from '@shortlink/common/url-template.ts';
@@ -19,6 +21,7 @@ import type { Link } from '../../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { requireLevel } from '../../shared/require-level.ts';
+import { statusConflict } from '../../shared/result-errors.ts';
 import { checkUrl } from './allowed-urls.ts';
 import type { DestinationPolicy } from './allowed-urls.ts';
 import { isPasswordHash } from './passwords.ts';
@@ -37,6 +40,7 @@ export function checkAttributes(
   // Reject zero, because the stored format uses it for "no limit", which is the opposite of what the caller asked for.
   if (request.maxVisits === 0)
     throw new ServiceError('invalid', 'maxVisits must be at least 1', { field: 'maxVisits' });
+  if (request.redirectStatus === 0) throw new ServiceError('invalid', redirectStatusRule, { field: 'redirectStatus' });
   if (typeof request.passwordHash === 'string' && !isPasswordHash(request.passwordHash))
     throw new ServiceError('invalid', 'passwordHash must be a hash from an export of this service', {
       field: 'passwordHash',
@@ -51,6 +55,8 @@ export function checkAttributes(
     if (problem !== undefined) throw new ServiceError('invalid', problem, { field: apiNameOf(name) });
     attributes = Object.assign(attributes ?? {}, { [name]: value });
   }
+  const option = attributes && statusConflictOf(attributes);
+  if (option !== undefined) throw statusConflict(option);
   return attributes;
 }
 

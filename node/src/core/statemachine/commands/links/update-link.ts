@@ -2,6 +2,7 @@
 // Changes a link's URL, expiry, attributes or disabled flag. Only a new expiry revives an expired link.
 import type { Revision } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { statusConflictOf } from '@shortlink/common/link-attributes.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { withAttributeChanges } from '../../rows/attribute-block.ts';
 import {
@@ -77,8 +78,11 @@ function apply(context: ApplyContext, command: UpdateLink): CommandResult {
   const found = findLinkToChange(context, command);
   if (found.kind !== 'changeable') return found;
   const before = found.link;
+  const after = withAttributeChanges(before, command.attributes);
+  const option = statusConflictOf(after);
+  if (option !== undefined) return { kind: 'statusConflict', option };
   const link = changeLink(context, command, found, {
-    ...withAttributeChanges(before, command.attributes),
+    ...after,
     url: command.url ?? before.url,
     expiresAtMs: command.expiresAtMs === undefined ? before.expiresAtMs : (command.expiresAtMs ?? undefined),
     disabled: command.disabled ?? before.disabled,
