@@ -6,7 +6,20 @@ import { counts, secondsCoarse, secondsFine } from './buckets.ts';
 export const requestMetrics = {
   shortlink_node_redirects_total: {
     type: 'counter',
-    labels: { result: ['found', 'stale', 'notFound', 'gone', 'unavailable', 'refused', 'form', 'rateLimited'] },
+    labels: {
+      result: [
+        'found',
+        'stale',
+        'notFound',
+        'gone',
+        'unavailable',
+        'refused',
+        'form',
+        'rateLimited',
+        'preview',
+        'prefetch',
+      ],
+    },
     help: 'Redirect requests, by result.',
   },
   shortlink_node_leased_redirects_total: {

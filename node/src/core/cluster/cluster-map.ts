@@ -227,6 +227,10 @@ export interface Domain {
   readonly creators?: readonly string[] | undefined;
   /** The first path segments, in lower case, that only administrators can use in codes. */
   readonly reservedCodes?: readonly string[] | undefined;
+  /** Whether lower-case codes match in any case. They always do on a go-link domain. */
+  readonly caseInsensitive?: boolean | undefined;
+  /** Whether `/CODE+` shows the destination of a link. */
+  readonly previewPage?: boolean | undefined;
   /** True if the Kubernetes operator declares the domain. Any other write clears it, until the operator reverts that. */
   readonly managed?: boolean | undefined;
 }

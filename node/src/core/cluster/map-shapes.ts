@@ -71,6 +71,8 @@ const isDomain = hasFields<Domain>({
   notFoundUrl: isOptional(isText),
   creators: isOptional(isListOf(isText)),
   reservedCodes: isOptional(isListOf(isText)),
+  caseInsensitive: isOptional(isFlag),
+  previewPage: isOptional(isFlag),
   managed: isOptional(isFlag),
 });
 const isBan = hasFields<Ban>({ kind: isOneOf('host', 'owner'), value: isText });

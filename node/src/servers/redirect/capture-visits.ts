@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { MetricsSink } from '../../telemetry/sink.ts';
-import type { OnVisit } from './connection.ts';
+import type { OnVisit } from './responder.ts';
 import type { VisitQueue } from './visit-queue.ts';
 
 interface CaptureOptions {

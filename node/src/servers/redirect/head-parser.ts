@@ -22,6 +22,8 @@ export type HeadResult =
       readonly hostEnd: number;
       readonly isHead: boolean;
       readonly keepAlive: boolean;
+      /** Whether a browser is loading the link speculatively, without showing the response. */
+      readonly isPrefetch: boolean;
       /** The body of a POST, with one character per byte; absent for other methods. */
       readonly form?: string;
       /** Where the next request starts. */
@@ -35,6 +37,9 @@ const lf = 0x0a;
 const space = 0x20;
 const tab = 0x09;
 const colon = 0x3a;
+
+/** A `Sec-Purpose` value. Chromium adds the parameter `preview` if it shows the page in a preview window. */
+const hiddenPrefetch = /^\s*prefetch\b(?!.*preview)/i;
 
 const incomplete: HeadResult = { kind: 'incomplete' };
 const badRequest: HeadResult = { kind: 'refused', status: 400 };
@@ -97,6 +102,7 @@ export function parseHead(bytes: Buffer, start: number, end: number): HeadResult
       hostEnd,
       isHead,
       keepAlive: minor > 0 && !fields.close,
+      isPrefetch: fields.isPrefetch,
       end: next,
     } as const;
     if (!isPost) return request;
@@ -138,6 +144,7 @@ interface Fields {
   host: number;
   hostEnd: number;
   close: boolean;
+  isPrefetch: boolean;
   /** Infinity if the length is unknown or ambiguous. */
   bodyBytes: number;
 }
@@ -151,7 +158,7 @@ interface FieldsInput {
 
 function readFields(bytes: Buffer, input: FieldsInput, done: (fields: Fields, next: number) => HeadResult): HeadResult {
   const { end, headMaxEnd } = input;
-  const fields: Fields = { hosts: 0, host: 0, hostEnd: 0, close: false, bodyBytes: 0 };
+  const fields: Fields = { hosts: 0, host: 0, hostEnd: 0, close: false, isPrefetch: false, bodyBytes: 0 };
   let at = input.at;
   for (;;) {
     const maxEnd = Math.min(headMaxEnd, at + lineMaxBytes);
@@ -187,8 +194,8 @@ interface FieldSpan {
 }
 
 /**
- * Records the Host field and the fields that determine where a message ends. Returns false if a field is invalid. Name
- * lengths are compared first, which rules out most fields.
+ * Records Host, Sec-Purpose and the fields that determine where a message ends. Returns false if a field is invalid.
+ * Name lengths are compared first, which rules out most fields.
  */
 function recordField(bytes: Buffer, fields: Fields, { name, nameEnd, value, valueEnd }: FieldSpan): boolean {
   switch (nameEnd - name) {
@@ -201,6 +208,10 @@ function recordField(bytes: Buffer, fields: Fields, { name, nameEnd, value, valu
       return true;
     case 10:
       if (equalsText(bytes, name, 'connection')) fields.close ||= hasClose(bytes, value, valueEnd);
+      return true;
+    case 11:
+      if (equalsText(bytes, name, 'sec-purpose'))
+        fields.isPrefetch = hiddenPrefetch.test(bytes.toString('latin1', value, valueEnd));
       return true;
     case 14: {
       if (!equalsText(bytes, name, 'content-length')) return true;

@@ -213,7 +213,7 @@ describe('maxVisits', () => {
   it('does not count previews, bots, prefetches, HEAD requests or wrong passwords as visits', async () => {
     await create({ maxVisits: 1 });
     await create({ code: 'b', maxVisits: 1, password: 'p' });
-    const fields = ['User-Agent: Slackbot 1.0', 'User-Agent: Googlebot/2.1', 'Sec-Purpose: prefetch'];
+    const fields = ['User-Agent: Slackbot 1.0', 'User-Agent: Googlebot/2.1', 'Purpose: prefetch'];
     fields.push('User-Agent: Mozilla/4.0 (compatible; ms-office; MSOffice 16)', 'User-Agent: okhttp/4.12.0');
     const pages = await Promise.all([...fields.map(async (field) => get('/a', field)), send(head('HEAD /a'))]);
     expect([...pages, await post('password=q', '/b')].map(outcome)).toEqual([...Array(6).fill('200'), '403']);

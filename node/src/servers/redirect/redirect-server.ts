@@ -8,6 +8,7 @@
 import { createServer } from 'node:net';
 import type { Server } from 'node:net';
 import type { HostPort } from '@shortlink/common/host-port.ts';
+import type { RedirectStatus } from '@shortlink/common/link-attributes.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Resolver } from '../../services/links/visit/redirect.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
@@ -16,10 +17,10 @@ import { boundAddress, listen } from '../shared/listen.ts';
 import type { RemovalWatch } from '../shared/removal-watch.ts';
 import { CodeBatcher } from './code-batcher.ts';
 import { Connection } from './connection.ts';
-import type { ConnectionContext, ConnectionLimits, OnVisit, RedirectResult } from './connection.ts';
+import type { ConnectionContext, ConnectionLimits } from './connection.ts';
 import type { DomainTable } from './domain-table.ts';
+import type { OnVisit, RedirectResult } from './responder.ts';
 import { Responses } from './responses.ts';
-import type { RedirectStatus } from './responses.ts';
 import { VisitorPages } from './visitor-pages.ts';
 import type { PageSettings } from './visitor-pages.ts';
 
@@ -73,6 +74,8 @@ export class RedirectServer {
     unavailable: 0,
     refused: 0,
     form: 0,
+    preview: 0,
+    prefetch: 0,
     rateLimited: 0,
   };
   #dirty: Connection[] = [];

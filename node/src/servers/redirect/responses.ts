@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the redirects (`redirect.status`, `redirect.maxAgeSeconds`) and error pages that are sent to visitors.
+import type { RedirectStatus } from '@shortlink/common/link-attributes.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { encodeSpaces } from '../../services/links/fields/allowed-urls.ts';
 import { readyTexts } from '../shared/ready-route.ts';
@@ -7,8 +8,7 @@ import { formPages, formPolicy, withFormId } from './form-pages.ts';
 import type { FormName } from './form-pages.ts';
 import type { RenderedPage } from './visitor-pages.ts';
 
-export type RedirectStatus = 301 | 302 | 303 | 307 | 308;
-export type PageStatus = 400 | 404 | 405 | 408 | 410 | 413 | 414 | 429 | 431 | 503 | 505;
+export type PageStatus = 400 | 403 | 404 | 405 | 408 | 410 | 413 | 414 | 429 | 431 | 503 | 505;
 
 const redirectReasons: Readonly<Record<RedirectStatus, string>> = {
   301: 'Moved Permanently',
@@ -22,6 +22,7 @@ const pages: Readonly<
   Record<PageStatus, { readonly reason: string; readonly text: string; readonly fields?: string }>
 > = {
   400: { reason: 'Bad Request', text: 'The request is malformed.' },
+  403: { reason: 'Forbidden', text: 'Short links cannot be prefetched. Reload the page to open this one.' },
   404: { reason: 'Not Found', text: 'This short link does not exist.' },
   405: {
     reason: 'Method Not Allowed',
@@ -80,20 +81,21 @@ export class Responses {
 
   constructor(options: ResponseOptions) {
     this.#options = options;
-    this.#redirectStart = `HTTP/1.1 ${options.status} ${redirectReasons[options.status]}\r\nLocation: `;
+    this.#redirectStart = redirectStart(options.status);
   }
 
   /**
    * Builds a redirect that is not cached beyond the link's expiry. Returns undefined if the URL is unsafe in a header.
    */
-  redirect(url: string, expiresAtMs: number | undefined, close: boolean): string | undefined {
+  redirect(url: string, expiresAtMs: number | undefined, close: boolean, status?: RedirectStatus): string | undefined {
     const location = locationOf(url);
     if (location === undefined) return undefined;
     const nowMs = this.#tick();
     const { maxAgeSeconds } = this.#options;
     const secondsLeft = expiresAtMs === undefined ? maxAgeSeconds : Math.floor((expiresAtMs - nowMs) / 1000);
     const end = secondsLeft >= maxAgeSeconds ? this.#redirectEnd : redirectEnd(secondsLeft, this.#dateField);
-    return `${this.#redirectStart}${location}${end}${close ? closeField : ''}\r\n`;
+    const start = status === undefined ? this.#redirectStart : redirectStart(status);
+    return `${start}${location}${end}${close ? closeField : ''}\r\n`;
   }
 
   /** Builds a redirect from stale data. It is not cacheable, and reports the data's age in the `Age` header. */
@@ -126,6 +128,10 @@ export class Responses {
     const { reason, text, fields = '' } = pages[status];
     const body = `<!doctype html><html lang="en"><meta charset="utf-8"><title>${reason}</title><h1>${status} ${reason}</h1><p>${text}</p></html>\n`;
     return this.#html(`${status} ${reason}\r\n${fields}`, { body, policy: "default-src 'none'" }, response);
+  }
+
+  preview(html: RenderedPage, { isHead, close }: PageResponse): string {
+    return this.#html('200 OK\r\n', html, { isHead, close, html });
   }
 
   readiness(status: keyof typeof readyTexts, response: PageResponse): string {
@@ -167,6 +173,10 @@ function locationOf(url: string): string | undefined {
   if (printableAscii.test(url)) return url;
   const encoded = encodeSpaces(url);
   return printableAscii.test(encoded) ? encoded : undefined;
+}
+
+function redirectStart(status: RedirectStatus): string {
+  return `HTTP/1.1 ${status} ${redirectReasons[status]}\r\nLocation: `;
 }
 
 function redirectEnd(maxAgeSeconds: number, dateField: string): string {

@@ -90,11 +90,11 @@ export class VisitorPages {
     return {
       isHead,
       close,
-      html: isBrowser ? this.#render(typeof page === 'string' ? pages[page] : page, fields) : undefined,
+      html: isBrowser ? this.render(typeof page === 'string' ? pages[page] : page, fields) : undefined,
     };
   }
 
-  #render(page: Page, head: string): RenderedPage {
+  render(page: Page, head: string): RenderedPage {
     const accepted = Array.from(head.matchAll(/\r\naccept-language:([^\r]*)/gi), ([, value]) => value).join();
     const language = bestLanguage(accepted, languages) ?? 'en';
     const body = this.#template.render(page, language, this.#texts[language]);

@@ -20,7 +20,7 @@ export interface Visitor extends UserAgent {
 
 const cachedHeadersMax = 4096;
 const scanRequest = /^\s*\S+ [^\s?]*\?(?:\S*&)?qr=?[& ]/;
-const usedFields = /\r\n(user-agent|accept-language|referer|x-forwarded-for|sec-purpose|purpose):([^\r]*)/gi;
+const usedFields = /\r\n(user-agent|accept-language|referer|x-forwarded-for|(?:sec-|x-)?purpose|x-moz):([^\r]*)/gi;
 
 export class VisitorClassifier {
   readonly #geolocator: Geolocator;
@@ -40,7 +40,7 @@ export class VisitorClassifier {
     const referrer = head.trimStart().startsWith('POST ') ? '' : given;
     const host = referrerHost(referrer);
     return {
-      // A person cannot follow a link with HEAD, and may never open a page that the browser prefetches.
+      // A person cannot follow a link with HEAD, and may never open a page that is prefetched or previewed.
       kind: kind !== 'person' ? kind : isHead ? 'bot' : isPrefetch ? 'preview' : kind,
       device,
       system,
@@ -95,7 +95,7 @@ function fieldsOf(head: string) {
     else if (name === 'accept-language') fields.languages += `,${value}`;
     else if (name === 'referer') fields.referrer = value.trim();
     else if (name === 'x-forwarded-for') fields.forwardedFor += `,${value}`;
-    else fields.isPrefetch ||= value.includes('prefetch');
+    else fields.isPrefetch ||= /prefetch|prerender|preview/i.test(value);
   }
   return fields;
 }

@@ -31,7 +31,7 @@ export const browser = [
 interface Settings extends Pick<RedirectServerOptions, 'branding'> {
   readonly isGoLinkDomain?: boolean;
   readonly apiUrl?: string;
-  readonly domain?: Pick<Domain, 'rootUrl' | 'notFoundUrl'>;
+  readonly domain?: Pick<Domain, 'rootUrl' | 'notFoundUrl' | 'caseInsensitive' | 'previewPage'>;
   readonly missesPerMinute?: number;
 }
 

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// The page at `/CODE+`, which shows where a link leads. It shows only destinations that anyone may visit now, and never
+// the title or notes, which are written for colleagues.
+import { splitCode } from '@shortlink/common/domains.ts';
+import type { Match } from '../../services/links/visit/find-link.ts';
+import { acceptsForm } from '../../services/links/visit/link-gate.ts';
+import type { Resolution } from '../../services/links/visit/redirect.ts';
+import { escapeMarkup } from './page-template.ts';
+import type { Page } from './page-template.ts';
+import type { Slot } from './slot.ts';
+import { rawPathOf } from './target.ts';
+
+/** Returns the path of the link whose preview the request asks for, if its domain has preview pages. */
+export function previewedPath({ path, domain, form }: Slot): string | undefined {
+  return domain?.previewPage === true && form === undefined && path.endsWith('+') ? path.slice(0, -1) : undefined;
+}
+
+/** Returns undefined unless the link is active and unrestricted. */
+export function previewPage({ code, resolution }: Match, head: string): Page | undefined {
+  const urls = publicDestinations(resolution);
+  if (urls.length === 0) return undefined;
+  const href = escapeMarkup(shortUrlOf(code, head));
+  return {
+    icon: 'arrow',
+    title: 'previewTitle',
+    content: (text) =>
+      `<p>${text(urls.length === 1 ? 'preview' : 'previewSeveral')}</p>${urls.map(destinationMarkup).join('')}` +
+      `<a class="button primary" href="${href}" rel="nofollow noreferrer">${text('continue')}</a>`,
+  };
+}
+
+function publicDestinations(link: Resolution): readonly string[] {
+  if (link.kind === 'found' || link.kind === 'stale') return [link.url];
+  if (link.kind !== 'conditional' || link.isEarly || acceptsForm(link)) return [];
+  return [...new Set([link, ...(link.options.rules ?? [])].map(({ url }) => url))];
+}
+
+/** Emphasizes the host. It stays in Punycode, so that it cannot imitate another name. */
+function destinationMarkup(url: string): string {
+  const [, start = '', host = '', rest = url] = /^([^:]+:\/\/(?:[^/?#]*@)?)([^/?#]*)(.*)$/.exec(url) ?? [];
+  return `<p class="url" translate="no">${escapeMarkup(start)}<strong>${escapeMarkup(host)}</strong>${escapeMarkup(rest)}</p>`;
+}
+
+/** Returns the link's URL with the visitor's query. It is relative, because a proxy may have removed a path prefix. */
+function shortUrlOf(code: string, head: string): string {
+  const root = '../'.repeat(rawPathOf(head).split('/').length - 1) || './';
+  const [, query = ''] = /^[^ ]+ [^ ?]*(\?[^ ]*)/.exec(head) ?? [];
+  return root + encodeURI(splitCode(code).path) + Buffer.from(query, 'latin1').toString();
+}

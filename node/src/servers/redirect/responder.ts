@@ -1,0 +1,238 @@
+// SPDX-License-Identifier: Apache-2.0
+// Looks up the link of each request on a connection, and chooses the response.
+import type { Socket } from 'node:net';
+import { joinCode } from '@shortlink/common/domains.ts';
+import { isRedirectStatus, statusConflictOf } from '@shortlink/common/link-attributes.ts';
+import type { ConditionalLink } from '../../core/statemachine/reads/resolution.ts';
+import { isCodePath } from '../../services/links/fields/link-codes.ts';
+import { findLink } from '../../services/links/visit/find-link.ts';
+import type { LinkQuery, Match } from '../../services/links/visit/find-link.ts';
+import { acceptsForm } from '../../services/links/visit/link-gate.ts';
+import type { GateOutcome, LinkGate } from '../../services/links/visit/link-gate.ts';
+import type { Resolution } from '../../services/links/visit/redirect.ts';
+import { readyPath } from '../shared/ready-route.ts';
+import type { SharedReadiness } from '../shared/ready-route.ts';
+import type { CodeBatcher } from './code-batcher.ts';
+import { fieldsOf } from './form-pages.ts';
+import { openSearchPath } from './go-link-pages.ts';
+import type { GoLinks } from './go-link-pages.ts';
+import type { MissLimiter } from './miss-limiter.ts';
+import { previewedPath, previewPage } from './preview-page.ts';
+import type { Responses } from './responses.ts';
+import type { Slot } from './slot.ts';
+import { rawPathOf } from './target.ts';
+import { textOf } from './visit-queue.ts';
+import type { RequestHead, VisitedLink } from './visit-queue.ts';
+import type { VisitorPages } from './visitor-pages.ts';
+
+/** Request results, as labelled in the metrics. */
+export type RedirectResult =
+  | 'found'
+  | 'stale'
+  | 'notFound'
+  | 'gone'
+  | 'unavailable'
+  | 'refused'
+  | 'form'
+  | 'preview'
+  | 'prefetch'
+  | 'rateLimited';
+
+/** Called for each redirect that is sent. */
+export type OnVisit = (code: string, link: VisitedLink, socket: Socket, head: RequestHead) => void;
+
+export interface ResponderContext {
+  readonly batcher: CodeBatcher;
+  readonly goLinks?: GoLinks | undefined;
+  readonly responses: Responses;
+  readonly pages: VisitorPages;
+  readonly count: (result: RedirectResult) => void;
+  readonly onVisit?: OnVisit | undefined;
+  /**
+   * Evaluates link options such as passwords and visit limits. Without a gate, requests for links with options receive
+   * a 503.
+   */
+  readonly gate?: Pick<LinkGate, 'decide'> | undefined;
+  readonly misses?: MissLimiter | undefined;
+  readonly readiness?: SharedReadiness | undefined;
+  readonly onError?: (error: unknown) => void;
+}
+
+type Send = (slot: Slot, response: string) => void;
+
+export class Responder {
+  readonly #socket: Socket;
+  readonly #context: ResponderContext;
+  readonly #send: Send;
+
+  constructor(socket: Socket, context: ResponderContext, send: Send) {
+    this.#socket = socket;
+    this.#context = context;
+    this.#send = send;
+  }
+
+  /**
+   * A browser reuses a successful prefetch, so the visit would never be counted. After an error, it requests the link
+   * again. The status is not 503, which proxies treat as a failure of the node.
+   */
+  declinePrefetch(slot: Slot): void {
+    const { count, responses } = this.#context;
+    count('prefetch');
+    this.#send(slot, responses.page(403, slot));
+  }
+
+  lookUp(slot: Slot): void {
+    const { batcher, misses, readiness, responses } = this.#context;
+    const { path, domain } = slot;
+    if (path === readyPath && readiness !== undefined && slot.form === undefined) {
+      const [, query = ''] = /^[^ ]+ [^ ?]+\?([^ ]*)/.exec(textOf(slot.head)) ?? [];
+      return this.#send(slot, responses.readiness(readiness.status(query), slot));
+    }
+    if (misses !== undefined && this.#rejectIfBlocked(slot)) return;
+    // If case is ignored, a template needs a miss for each spelling. Look them up together, to wait for only one read.
+    if (!isCodePath(path) || (this.#ignoresCase(slot) && path.includes('/'))) return this.#search(slot);
+    const code = joinCode(path, domain?.name);
+    const respond = (resolution: Resolution): void => {
+      if (resolution.kind === 'notFound' || resolution.kind === 'impossibleCode' || resolution.kind === 'unavailable')
+        this.#search(slot, resolution);
+      else this.#respond(slot, code, resolution);
+    };
+    if (!batcher.add(code, respond)) this.#withoutRedirect(slot, { kind: 'unavailable' });
+  }
+
+  #ignoresCase({ domain }: Slot): boolean {
+    return domain?.caseInsensitive === true || this.#context.goLinks?.has(domain) === true;
+  }
+
+  /** Handles a path that may not be the exact code of a link. `exact` is its resolution, if that is already known. */
+  #search(slot: Slot, exact?: Resolution): void {
+    const { batcher, goLinks, responses } = this.#context;
+    const { path, head, domain } = slot;
+    if (goLinks?.has(domain) === true && path === openSearchPath && slot.form === undefined)
+      return this.#send(slot, responses.openSearch(goLinks.openSearch(textOf(head), domain), slot));
+    const rawPath = path.includes('/') ? rawPathOf(textOf(head)) : '';
+    const query = { path, rawPath, domain: domain?.name, ignoresCase: this.#ignoresCase(slot), exact };
+    findLink(batcher, query, (match) => {
+      const previewed = match.resolution.kind === 'notFound' ? previewedPath(slot) : undefined;
+      if (previewed === undefined) this.#respond(slot, match.code, match.resolution, match.remainder);
+      else this.#preview(slot, { ...query, path: previewed, exact: undefined }, match);
+    });
+  }
+
+  /** A link without a preview gets `miss`, which is the result on a domain that has no preview pages. */
+  #preview(slot: Slot, query: LinkQuery, miss: Match): void {
+    const { batcher, count, pages, responses } = this.#context;
+    findLink(batcher, query, (match) => {
+      if (this.#socket.destroyed || this.#rejectIfBlocked(slot)) return;
+      if (match.resolution.kind === 'unavailable') return this.#withoutRedirect(slot, match.resolution);
+      const head = textOf(slot.head);
+      const page = previewPage(match, head);
+      if (page === undefined) return this.#respond(slot, miss.code, miss.resolution);
+      count('preview');
+      this.#send(slot, responses.preview(pages.render(page, head), slot));
+    });
+  }
+
+  #respond(slot: Slot, code: string, resolution: Resolution, remainder?: string): void {
+    if (this.#socket.destroyed) return;
+    const { count, onVisit, responses, misses } = this.#context;
+    // Check the miss limit again, because pipelined requests all pass the check in `lookUp` before any of them is
+    // known to be a miss.
+    if (misses !== undefined && this.#rejectIfBlocked(slot)) return;
+    if ((resolution.kind === 'found' || resolution.kind === 'stale') && slot.form === undefined) {
+      const response =
+        resolution.kind === 'found'
+          ? responses.redirect(resolution.url, resolution.expiresAtMs, slot.close)
+          : responses.staleRedirect(resolution.url, resolution.ageMs, slot.close);
+      if (response !== undefined) {
+        count(resolution.kind);
+        onVisit?.(code, resolution, this.#socket, slot.head);
+        return this.#send(slot, response);
+      }
+    }
+    if (resolution.kind === 'conditional' && (slot.form === undefined || acceptsForm(resolution)))
+      return this.#evaluate(slot, code, resolution, remainder);
+    if (resolution.kind === 'gone' || resolution.kind === 'unavailable') return this.#withoutRedirect(slot, resolution);
+    this.#notFound(slot, resolution.kind === 'notFound' && resolution.reason === 'blocked' ? 'blocked' : undefined);
+  }
+
+  #notFound(slot: Slot, reason?: 'blocked' | 'scheduled'): void {
+    const { count, goLinks, misses, pages, responses } = this.#context;
+    const { path, head, domain } = slot;
+    misses?.countMiss(path, this.#socket, head);
+    count(slot.form === undefined ? 'notFound' : 'refused');
+    if (slot.form !== undefined) return this.#send(slot, responses.page(405, pages.add('notFound', slot)));
+    const rootUrl = path === '' ? domain?.rootUrl : undefined;
+    const specific = reason === 'blocked' ? reason : goLinks?.has(domain) === true ? goLinks.page(slot) : undefined;
+    const page = pages.add(
+      reason === 'scheduled' && !pages.hidesScheduledLinks ? reason : (specific ?? 'notFound'),
+      slot,
+    );
+    const url = rootUrl ?? (specific !== undefined && page.html !== undefined ? undefined : domain?.notFoundUrl);
+    this.#send(slot, (url && responses.temporaryRedirect(url, slot)) ?? responses.page(404, page));
+  }
+
+  #evaluate(slot: Slot, code: string, link: ConditionalLink & { readonly ageMs?: number }, remainder?: string): void {
+    const { gate, count, onVisit, responses, onError } = this.#context;
+    const { ageMs, options } = link;
+    const status = ageMs === undefined && statusConflictOf(options) === undefined ? options.redirectStatus : undefined;
+    const finish = (outcome: GateOutcome): void => {
+      if (outcome.kind !== 'redirect') return this.#withoutRedirect(slot, outcome);
+      const response = isRedirectStatus(status)
+        ? responses.redirect(outcome.url, link.expiresAtMs, slot.close, status)
+        : responses.temporaryRedirect(outcome.url, slot, ageMs);
+      if (response === undefined) return this.#notFound(slot);
+      count(ageMs === undefined ? 'found' : 'stale');
+      if (outcome.isRepeat !== true) onVisit?.(code, { ...link, ruleUrl: outcome.ruleUrl }, this.#socket, slot.head);
+      this.#send(slot, response);
+    };
+    const outcome = gate?.decide(link, {
+      code,
+      remainder,
+      head: textOf(slot.head),
+      peerAddress: options.rules === undefined && slot.form === undefined ? '' : (this.#socket.remoteAddress ?? ''),
+      form: slot.form === undefined ? undefined : fieldsOf(slot.form),
+    });
+    if (!(outcome instanceof Promise)) return finish(outcome ?? { kind: 'unavailable' });
+    outcome.then(finish, (error: unknown) => {
+      onError?.(error);
+      finish({ kind: 'unavailable' });
+    });
+  }
+
+  #withoutRedirect(slot: Slot, outcome: Exclude<GateOutcome, { readonly kind: 'redirect' }>): void {
+    const { count, pages, responses } = this.#context;
+    switch (outcome.kind) {
+      case 'notFound':
+        return this.#notFound(slot);
+      case 'scheduled':
+        return this.#notFound(slot, 'scheduled');
+      case 'gone': {
+        count('gone');
+        const { expiredUrl, reason = 'deleted' } = outcome;
+        const redirect = expiredUrl && responses.temporaryRedirect(expiredUrl, slot);
+        return this.#send(slot, redirect ?? responses.page(410, pages.add(reason, slot)));
+      }
+      case 'unavailable':
+        count('unavailable');
+        return this.#send(slot, responses.page(503, pages.add('unavailable', slot)));
+      case 'tooManyAttempts': {
+        count('rateLimited');
+        const { kind, retryAfterMs, formId } = outcome;
+        return this.#send(slot, responses.form(kind, { ...pages.add(kind, slot), retryAfterMs }, formId));
+      }
+      default:
+        count('form');
+        return this.#send(slot, responses.form(outcome.kind, pages.add(outcome.kind, slot), outcome.formId));
+    }
+  }
+
+  #rejectIfBlocked(slot: Slot): boolean {
+    const { misses, count, pages, responses } = this.#context;
+    const retryAfterMs = misses?.waitMs(this.#socket, slot.head) ?? 0;
+    if (retryAfterMs === 0) return false;
+    count('rateLimited');
+    this.#send(slot, responses.page(429, { ...pages.add('rateLimited', slot), retryAfterMs }));
+    return true;
+  }
+}
