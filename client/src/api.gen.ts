@@ -91,7 +91,7 @@ export interface Methods {
     readonly ack?: HeaderOptions['ack'];
     readonly body: Loose<LinkTransfer>;
   }, options?: CallOptions) => Promise<Link>;
-  /** Block a link. Stops all redirects of a live, deleted or expired link, and rejects changes to it until it is unblocked. */
+  /** Block a link. Stops all redirects of a live, deleted or expired link, and rejects changes to it until it is unblocked. From feature level 7, lifting a ban leaves this block, even if the ban blocked the link first. */
   readonly blockLink: (input: {
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
     readonly ack?: HeaderOptions['ack'];
@@ -119,7 +119,7 @@ export interface Methods {
     /** A host, a pattern such as `*.example.com`, or a creator ID. */
     readonly value: string;
   }, options?: CallOptions) => Promise<void>;
-  /** Block or unblock the links of an owner or a destination host. Scans some of the live, expired and deleted links. Repeat the request with `nextCursor` until that is absent. Unblocking skips links that a ban or a host list rejects. */
+  /** Block or unblock the links of an owner or a destination host. Scans some of the live, expired and deleted links. Repeat the request with `nextCursor` until that is absent. A URL stands for its whole host, so use `dryRun` first. Unblocking skips links that were blocked individually, and those that a ban or a host list rejects. */
   readonly blockMatchingLinks: (input: {
     readonly body: Loose<MatchingLinks>;
   }, options?: CallOptions) => Promise<BlockedLinks>;
@@ -1130,7 +1130,15 @@ export interface BatchResults {
 }
 
 export interface BlockedLinks {
+  /** The creator ID, or the host in canonical form. */
+  readonly value?: string;
   readonly codes: ReadonlyArray<string>;
+  /** The first five links of `codes`. */
+  readonly examples?: ReadonlyArray<MatchingLink>;
+  /** When unblocking, the links whose block predates feature level 7, was imported, or was caused by another ban that has been lifted. */
+  readonly unconfirmed?: ReadonlyArray<MatchingLink>;
+  /** When unblocking, the number of links that stay blocked individually, or because of a ban or a host list. */
+  readonly kept?: number;
   /** The domains whose `rootUrl` or `notFoundUrl` is on the host, if any. The request does not change them. */
   readonly domains?: ReadonlyArray<string>;
   readonly nextCursor?: string;
@@ -2239,6 +2247,12 @@ export interface LinkVersion {
   readonly link: Link;
 }
 
+export interface MatchingLink {
+  readonly code: string;
+  /** The destination that matches. */
+  readonly url: string;
+}
+
 export interface MatchingLinks {
   /** What is banned: a destination host, or the owner of links. */
   readonly kind: "host" | "owner";
@@ -2248,6 +2262,10 @@ export interface MatchingLinks {
   readonly blocked?: boolean;
   /** Report the links without changing them. */
   readonly dryRun?: boolean;
+  /** With `dryRun`, reports what unblocking would do once this ban is lifted. */
+  readonly asIfLifted?: boolean;
+  /** Also unblock the links in `unconfirmed`. The default is false, or true below feature level 7, where no block has a cause. */
+  readonly includeUnconfirmed?: boolean;
   /** The cursor returned with the previous page. */
   readonly cursor?: string;
 }

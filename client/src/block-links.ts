@@ -1,28 +1,44 @@
 // SPDX-License-Identifier: Apache-2.0
 // Bans a host or an owner, and blocks or unblocks the matching links. An interrupted run can simply be repeated.
-import type { Ban, Methods } from './api.gen.ts';
+import type { Ban, MatchingLink, MatchingLinks, Methods } from './api.gen.ts';
+import { examplesMax } from './link-examples.ts';
 
-export interface BlockAll extends Ban {
-  /** False unblocks. */
-  readonly blocked: boolean;
-  readonly dryRun?: boolean;
+export interface BlockAll extends Omit<MatchingLinks, 'cursor'> {
   readonly onProgress?: (count: number) => void;
+  readonly signal?: AbortSignal;
+}
+
+/** The pages of `blockMatchingLinks`, combined. */
+export interface BlockResult {
+  readonly value: string;
+  readonly codes: readonly string[];
+  readonly examples: readonly MatchingLink[];
+  readonly unconfirmed: readonly MatchingLink[];
+  readonly kept: number;
+  readonly domains: readonly string[];
 }
 
 /** Twice the default interval of the heartbeats with which nodes learn of a ban. */
 const spreadMs = 2000;
 
-/** Returns the codes of the links that were changed. */
-export async function blockLinks(api: Methods, { onProgress, ...scan }: BlockAll): Promise<readonly string[]> {
-  const codes: string[] = [];
+export async function blockLinks(api: Methods, { onProgress, signal, ...scan }: BlockAll): Promise<BlockResult> {
+  const all = { codes: [] as string[], examples: [] as MatchingLink[], unconfirmed: [] as MatchingLink[], kept: 0 };
   let cursor: string | undefined;
-  do {
-    const page = await api.blockMatchingLinks({ body: { ...scan, cursor } });
-    codes.push(...page.codes);
-    onProgress?.(codes.length);
+  for (;;) {
+    const page = await api.blockMatchingLinks({ body: { ...scan, cursor } }, { signal });
+    all.codes.push(...page.codes);
+    all.examples = all.examples.concat(page.examples ?? []).slice(0, examplesMax);
+    all.unconfirmed.push(...(page.unconfirmed ?? []));
+    all.kept += page.kept ?? 0;
+    onProgress?.(all.codes.length);
     cursor = page.nextCursor;
-  } while (cursor !== undefined);
-  return codes;
+    if (cursor === undefined) return { ...all, value: page.value ?? scan.value, domains: page.domains ?? [] };
+  }
+}
+
+/** Whether the value of a host ban is the URL of one page. The ban covers the whole host nevertheless. */
+export function namesPage({ kind, value }: Ban): boolean {
+  return kind === 'host' && /[/?#]./.test(value.trim().replace(/^[a-z][\w+.-]*:\/\//i, ''));
 }
 
 /** Adds a ban, and waits until the nodes know it, so that a scan misses no link that is being created. */

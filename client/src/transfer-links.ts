@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Transfers all live and expired links of one owner, and reports the others.
 // Each link moves atomically, so an interrupted run can simply be repeated.
-import type { Link, Methods, TrashPage } from './api.gen.ts';
+import type { Link, MatchingLink, Methods, TrashPage } from './api.gen.ts';
+import { examplesMax } from './link-examples.ts';
 
 export interface TransferProgress {
   readonly transferred: number;
@@ -19,6 +20,8 @@ export interface TransferAll {
   readonly onProgress?: (progress: TransferProgress) => void;
 }
 
+type OwnedLink = Link & { readonly reason?: string };
+
 const concurrency = 16;
 
 export async function transferLinks(
@@ -26,7 +29,7 @@ export async function transferLinks(
   { from, to, isGone, onProgress }: TransferAll,
 ): Promise<TransferProgress> {
   const progress = { transferred: 0, blocked: [] as string[], removed: [] as string[] };
-  const transfer = async ({ code, blocked, reason }: Link & { readonly reason?: string }): Promise<void> => {
+  const transfer = async ({ code, blocked, reason }: OwnedLink): Promise<void> => {
     if (reason === 'deleted') return void progress.removed.push(code);
     if (blocked === true) return void progress.blocked.push(code);
     try {
@@ -43,20 +46,48 @@ export async function transferLinks(
       onProgress?.(progress);
     }
   };
-  const query = { creatorId: from, limit: 20 * concurrency };
+  for await (const links of pagesOf(api, from)) await transferPage(links);
+  return progress;
+}
+
+export interface TransferPreview extends TransferProgress {
+  readonly examples: readonly MatchingLink[];
+}
+
+/** Returns what transferring the links of these owners would do. */
+export async function previewTransfer(
+  api: Methods,
+  owners: readonly string[],
+  signal?: AbortSignal,
+): Promise<TransferPreview> {
+  const preview = { transferred: 0, blocked: [] as string[], removed: [] as string[], examples: [] as MatchingLink[] };
+  const count = ({ code, url, blocked, reason }: OwnedLink): void => {
+    if (reason === 'deleted') preview.removed.push(code);
+    else if (blocked === true) preview.blocked.push(code);
+    else if (++preview.transferred <= examplesMax) preview.examples.push({ code, url });
+  };
+  for (const owner of owners)
+    for await (const links of pagesOf(api, owner)) {
+      signal?.throwIfAborted();
+      links.forEach(count);
+    }
+  return preview;
+}
+
+async function* pagesOf(api: Methods, creatorId: string): AsyncGenerator<readonly OwnedLink[]> {
+  const query = { creatorId, limit: 20 * concurrency };
   let cursor: string | undefined;
   do {
     const page = await api.listLinks({ ...query, cursor });
-    await transferPage(page.links);
+    yield page.links;
     cursor = page.cursor ?? undefined;
   } while (cursor !== undefined);
   // The trash comes last, so that it includes the links that were removed in the meantime.
   do {
     const page: TrashPage = await wholeTrash(api, { ...query, cursor });
-    await transferPage(page.links);
+    yield page.links;
     cursor = page.nextCursor;
   } while (cursor !== undefined);
-  return progress;
 }
 
 /** A node of release 0.4 rejects `includeRetained`. */

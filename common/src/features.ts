@@ -7,6 +7,7 @@ import {
   backupLevel,
   backupLockLevel,
   banLevel,
+  blockCauseLevel,
   cacheLevel,
   clickLevel,
   coldExpiryLevel,
@@ -123,6 +124,7 @@ export const features = {
     feature: 'the creators and reserved codes of domains',
     page: 'domains.md#restrict-creators-and-reserve-codes',
   },
+  blockCauses: { level: blockCauseLevel, feature: 'causes of blocks', page: 'abuse.md#ban-a-host-or-an-owner' },
   scim: { level: scimLevel, feature: 'SCIM requests', page: 'sign-in.md#deactivate-people-with-scim' },
   scimClaim: {
     level: scimLevel,

@@ -102,6 +102,9 @@ export const secretRotationLevel = 6;
 /** From this level on, a webhook records who last changed its URL or rotated its secret. */
 export const webhookAuthorLevel = 7;
 
+/** From this level on, a block records its cause. */
+export const blockCauseLevel = 7;
+
 /** From this level on, submitting a visitor form twice uses one visit. */
 export const submittedFormLevel = 6;
 

@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The optional fields of a link. Storage, validation, history, API fields and CLI flags are derived from these tables.
 import { fitsUtf8, utf8 } from './bytes.ts';
-import { recordLevel, redirectSettingLevel, rulePercentLevel, teamLevel, visitOptionLevel } from './levels.ts';
+import {
+  blockCauseLevel,
+  recordLevel,
+  redirectSettingLevel,
+  rulePercentLevel,
+  teamLevel,
+  visitOptionLevel,
+} from './levels.ts';
 import { hasPercent, normalizeRule, rulesBytes, rulesProblem } from './redirect-rules.ts';
 import type { RedirectRule } from './redirect-rules.ts';
 
@@ -161,7 +168,8 @@ export const optionAttributes = {
     level: redirectSettingLevel,
     kind: 'number',
     max: 308,
-    description: 'The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options.',
+    description:
+      'The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options.',
   },
   ...textOptions,
   ...booleanOptions,
@@ -174,6 +182,7 @@ export const linkAttributes = {
   ...optionAttributes,
   /** See `link-block.ts`. */
   block: { tag: 15, level: teamLevel, kind: 'number', max: 2, apiName: 'blocked' },
+  blockCause: { tag: 18, level: blockCauseLevel, kind: 'line', maxBytes: 320, apiName: 'blocked' },
 } as const satisfies Record<string, StoredSpec>;
 
 /** Stores `rules` instead of their own tag if any rule has a percentage. */

@@ -5,28 +5,41 @@ import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { ManagedService, SyncDomainsRequestSchema } from '@shortlink/proto/managed.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { useSite } from './testing/site.ts';
-import { expectAccessible, expectText, field, navigate, press } from './testing/steps.ts';
+import { capture, expectAccessible, expectText, field, navigate, press } from './testing/steps.ts';
 
 const site = useSite({ authentication: false });
 
-test('an administrator bans a host, which blocks its links, and lifts the ban', async () => {
+test('a ban shows its links first, and lifting it leaves individual blocks', async () => {
+  const url = 'https://shop.example.com/uploads/phish';
+  const links = Array.from({ length: 21 }, (_, i) => ({
+    code: `item-${i}`,
+    url: `https://shop.example.com/products/${i}`,
+  }));
+  // An imported block has no cause, like one from an earlier release.
+  const older = ['old-1', 'old-2'].map((code) => ({ code, url, blocked: true }));
+  await site.api.importLinks({ body: { links: [...links, ...older, { code: 'phish', url }] } });
+  await site.api.blockLink({ body: { code: 'phish' } });
   const page = await site.open();
-  await site.api.createLink({ body: { code: 'pay', url: 'https://phishing.example/pay' } });
   await navigate(page, 'Bans');
   await press(page, 'New ban');
-  await field(page, 'Host').fill('https://Phishing.example/pay');
-  await expectAccessible(page);
-  await page.screenshot({ path: '.reports/console/ban-dialog.png' });
-  await press(page, 'Ban');
-  await expectText(page, 'blocked 1 link');
-  expect(await site.api.getLink({ code: 'pay' })).toMatchObject({ blocked: true });
-  await page.screenshot({ path: '.reports/console/ban-list.png' });
+  await field(page, 'Host').fill(url);
+  await page.keyboard.press('Enter');
+  await expectText(page, 'A ban covers the whole host');
+  await capture(page, 'ban-review', 'Blocks 21 links to shop.example.com');
+  expect([await site.api.listBans(), await site.visit('item-0')]).toEqual([{ bans: [] }, links[0]?.url]);
+  await press(page, 'Ban and block 21 links');
+  await expectText(page, 'Added the ban, and blocked 21 links');
+  expect(await site.visit('item-0')).toBe(404);
 
-  await press(page, 'Lift the ban of phishing.example');
-  await page.getByRole('combobox', { name: 'Blocked links' }).selectOption({ index: 1 });
-  await press(page, 'Lift ban');
-  await expectText(page, 'unblocked 1 link');
+  await press(page, 'Lift the ban of shop.example.com');
+  await field(page, 'Links that this ban blocked').selectOption('Unblock them');
+  await page.getByRole('checkbox', { name: '/old-2' }).check();
+  await capture(page, 'ban-lift', '1 link blocked individually');
+  await press(page, 'Lift and unblock 22 links');
+  await expectText(page, 'unblocked 22 links');
   await expectText(page, 'No bans');
+  const states = ['item-0', 'old-2', 'old-1', 'phish'].map(async (code) => (await site.api.getLink({ code })).blocked);
+  expect(await Promise.all(states)).toEqual([undefined, undefined, true, true]);
 });
 
 test('an administrator restricts a domain', async () => {

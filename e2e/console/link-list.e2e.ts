@@ -53,6 +53,7 @@ test('an expired link in the cold tier can be listed, exported and revived, and 
   await expectText(page, /^37$/);
   await press(page, 'Change expiry');
   await field(page, 'New expiry').fill('2090-01-01');
+  expect(await field(page, 'New expiry at').inputValue()).toBe('23:59');
   await press(page, 'Save expiry');
   await expectText(page, 'Changed the expiry of /sale');
   expect((await site.api.getLink({ code: 'sale' })).expiresAt).toMatch(/^2090-01-0/);
@@ -176,6 +177,8 @@ test('filters by owner, transfers the matching links and undoes the transfer', a
   await press(page, 'Transfer');
   await field(page, 'New owner').selectOption('Another creator ID…');
   await field(page, 'New owner: creator ID').fill('heir');
+  await page.keyboard.press('Enter');
+  await expectText(page, '"heir" matches no person, team or API key');
   await page.keyboard.press('Enter');
   await expectText(page, 'Transferred 2 links to heir');
   await expectText(page, 'No matching links');

@@ -96,6 +96,8 @@ test('selected links can be tagged, disabled and deleted in bulk, and a deleted 
   await page.getByRole('listitem').getByText('Disabled').nth(1).waitFor();
   await field(page, 'Select all').check();
   await press(page, 'Delete');
+  await page.getByRole('list', { name: 'Affected links' }).getByText('/b1').waitFor();
+  await press(page, 'Delete 2 links');
   await expectText(page, 'Deleted 2 links');
   await navigate(page, 'Trash');
   await press(page, 'Restore /b1');
@@ -111,6 +113,7 @@ test.each(['Disable', 'Delete'])(
     const page = await site.open(`/?q=${action}`);
     await field(page, 'Select all').check();
     await press(page, action);
+    if (action === 'Delete') await press(page, 'Delete 2 links');
     await expectText(page, `${action}d 2 links`);
     await site.api.restoreLink({ body: { code: theirs } });
     await update(theirs, { url: `${url}theirs` });

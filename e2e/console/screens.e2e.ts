@@ -188,6 +188,7 @@ test('the import, bulk selection and trash screens pass the accessibility checks
   await field(page, 'Select all').check();
   await capture(page, 'selection', '21 selected');
   await press(page, 'Delete');
+  await press(page, 'Delete 21 links');
   await expectText(page, 'Deleted 21 links');
   await page.goto('console/#/trash?q=stand-1');
   await capture(page, 'trash-and-job', '30 days left');

@@ -2,7 +2,7 @@
 // Operations on bans of destination hosts and owners.
 import { z } from 'zod';
 import { operation } from '../operation.ts';
-import { cursor } from '../schemas.ts';
+import { cursor, natural } from '../schemas.ts';
 import { linkCode } from './links.ts';
 
 const fields = {
@@ -10,6 +10,13 @@ const fields = {
   value: z.string().max(8192).describe('A host, a pattern such as `*.example.com`, or a creator ID.'),
 };
 const ban = z.object(fields).meta({ id: 'Ban' });
+const matchingLinks = z
+  .array(
+    z
+      .object({ code: linkCode, url: z.string().describe('The destination that matches.') })
+      .meta({ id: 'MatchingLink' }),
+  )
+  .optional();
 const byValue = { path: '/api/v1/bans/{kind}/{value}', tag: 'links', parameters: fields, access: 'admin' } as const;
 
 export const banOperations = {
@@ -48,12 +55,22 @@ export const banOperations = {
     tag: 'links',
     summary: 'Block or unblock the links of an owner or a destination host',
     description:
-      'Scans some of the live, expired and deleted links. Repeat the request with `nextCursor` until that is absent. Unblocking skips links that a ban or a host list rejects.',
+      'Scans some of the live, expired and deleted links. Repeat the request with `nextCursor` until that is absent. A URL stands for its whole host, so use `dryRun` first. Unblocking skips links that were blocked individually, and those that a ban or a host list rejects.',
     body: z
       .strictObject({
         ...fields,
         blocked: z.boolean().optional().describe('False unblocks. The default is true.'),
         dryRun: z.boolean().optional().describe('Report the links without changing them.'),
+        asIfLifted: z
+          .boolean()
+          .optional()
+          .describe('With `dryRun`, reports what unblocking would do once this ban is lifted.'),
+        includeUnconfirmed: z
+          .boolean()
+          .optional()
+          .describe(
+            'Also unblock the links in `unconfirmed`. The default is false, or true below feature level 7, where no block has a cause.',
+          ),
         cursor,
       })
       .meta({ id: 'MatchingLinks' }),
@@ -62,7 +79,17 @@ export const banOperations = {
       description: 'The links that this request changed.',
       schema: z
         .object({
+          value: z.string().optional().describe('The creator ID, or the host in canonical form.'),
           codes: z.array(linkCode),
+          examples: matchingLinks.describe('The first five links of `codes`.'),
+          unconfirmed: matchingLinks.describe(
+            'When unblocking, the links whose block predates feature level 7, was imported, or was caused by another ban that has been lifted.',
+          ),
+          kept: natural
+            .optional()
+            .describe(
+              'When unblocking, the number of links that stay blocked individually, or because of a ban or a host list.',
+            ),
           domains: z
             .array(z.string())
             .optional()

@@ -50,7 +50,7 @@ export const linkControlOperations = {
     path: '/api/v1/links:block',
     summary: 'Block a link',
     description:
-      'Stops all redirects of a live, deleted or expired link, and rejects changes to it until it is unblocked.',
+      'Stops all redirects of a live, deleted or expired link, and rejects changes to it until it is unblocked. From feature level 7, lifting a ban leaves this block, even if the ban blocked the link first.',
   }),
   unblockLink: operation({
     ...blocking,

@@ -21,6 +21,8 @@ export interface Io {
   readonly onOutputGone?: (listener: () => void) => void;
   /** Whether standard input is a pipe or a non-empty file. */
   readonly hasPipedInput?: () => boolean;
+  /** Asks the user a question, and returns the reply. Undefined unless all three standard streams are a terminal. */
+  readonly ask?: ((question: string) => Promise<string>) | undefined;
   /** Prints a line to standard error. Use it for all output that is not a result. */
   readonly err: (line: string) => void;
   /** Rewrites the terminal's last line. Undefined if standard error is not a terminal. */

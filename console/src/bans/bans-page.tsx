@@ -9,7 +9,8 @@ import { useQuery } from '../state/use-query.ts';
 import { Button } from '../ui/button.tsx';
 import { PageHeader, Table } from '../ui/layout.tsx';
 import { Empty, Loaded } from '../ui/states.tsx';
-import { AddBanDialog, LiftBanDialog } from './ban-dialogs.tsx';
+import { AddBanDialog } from './add-ban-dialog.tsx';
+import { LiftBanDialog } from './lift-ban-dialog.tsx';
 
 export function BansPage(): VNode {
   const query = useQuery('bans', async (options) => api.listBans({}, options));

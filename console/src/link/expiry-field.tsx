@@ -6,6 +6,7 @@ import { plural, toLocalInput } from '../text/format.ts';
 import { DateTimeField } from '../ui/date-time-field.tsx';
 import type { FieldProps } from '../ui/field.tsx';
 
+const endOfDay = '23:59';
 const presetHours = { '1 hour': 1, '1 day': 24, '7 days': 7 * 24, '30 days': 30 * 24 };
 
 function expiryIn(hours: number): string {
@@ -13,13 +14,13 @@ function expiryIn(hours: number): string {
 }
 
 export function suggestedExpiry(): string {
-  return expiryIn(presetHours['30 days']);
+  return expiryIn(presetHours['30 days']).replace(/T.*/, `T${endOfDay}`);
 }
 
 /** A date without a time lasts until the end of that day. */
 export function ExpiryField(field: FieldProps): VNode {
   return (
-    <DateTimeField {...field} defaultTime="23:59">
+    <DateTimeField {...field} defaultTime={endOfDay}>
       {!field.readOnly && (
         <div class="suggestions">
           {Object.entries(presetHours).map(([text, hours]) => (

@@ -4,6 +4,7 @@ import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { comparedMax } from '../clicks/comparison.tsx';
+import { LinkExamples } from '../jobs/preview.tsx';
 import { parseTags } from '../link/draft.ts';
 import { isEditable } from '../link/editable.ts';
 import { ExpiryDialog } from '../link/expiry-dialog.tsx';
@@ -25,13 +26,16 @@ export function BulkActions({ selection }: { readonly selection: Selection }): V
   const [dialog, setDialog] = useState<VNode>();
   const close = (): void => setDialog(undefined);
   const editable = links.filter(isEditable);
-  /** Asks first if the action reaches beyond the visible rows, or omits some that are selected. */
+  /** Asks first if the action deletes several links, reaches beyond the visible rows, or omits some that are selected. */
   const button = (verb: keyof typeof icons, some: Links, act: (links: Links) => Promise<void>): VNode | false => {
     const run = async (): Promise<void> => {
       clear();
       await act(some);
     };
-    const isObvious = editable.length === links.length && some.every((link) => page.includes(link));
+    const isObvious =
+      (verb !== 'Delete' || some.length === 1) &&
+      editable.length === links.length &&
+      some.every((link) => page.includes(link));
     const action = {
       label: `${verb} ${plural(some.length, 'link')}`,
       isDangerous: verb === 'Delete',
@@ -42,6 +46,7 @@ export function BulkActions({ selection }: { readonly selection: Selection }): V
         <p class="muted">
           {verb === 'Enable' ? 'They will redirect again, unless they have expired.' : 'They will stop redirecting.'}
         </p>
+        <LinkExamples links={some} />
         <Omitted all={links} editable={editable} />
       </Dialog>
     );
@@ -98,8 +103,14 @@ function EditButtons({
   ...scope
 }: Scope & { onStart: () => void; show: (dialog?: VNode) => void }): VNode {
   const events = { onStart, onClose: () => show() };
+  const transfer = (
+    <TransferDialog links={scope.editable} {...events}>
+      <Omitted {...scope} />
+    </TransferDialog>
+  );
   const expiry = (
     <ExpiryDialog links={scope.editable} {...events}>
+      {scope.editable.length > 1 && <LinkExamples links={scope.editable} />}
       <Omitted {...scope} />
     </ExpiryDialog>
   );
@@ -111,7 +122,7 @@ function EditButtons({
       <Button icon="clock" onClick={() => show(expiry)}>
         Expiry
       </Button>
-      <Button icon="team" onClick={() => show(<TransferDialog links={scope.editable} {...events} />)}>
+      <Button icon="team" onClick={() => show(transfer)}>
         Transfer
       </Button>
     </>
@@ -127,12 +138,12 @@ function TagDialog({ all, editable, onStart, onClose }: Scope & Record<'onStart'
   const [added, setAdded] = useState('');
   const [removed, setRemoved] = useState<readonly string[]>([]);
   const present = [...new Set(editable.flatMap(({ tags = [] }) => tags))].toSorted();
+  const more = parseTags(added.toLowerCase());
+  const tagsOf = ({ tags = [] }: Api.Link): string[] => [
+    ...new Set([...tags.filter((tag) => !removed.includes(tag)), ...more]),
+  ];
+  const changed = editable.filter((link) => tagsOf(link).join() !== (link.tags ?? []).join());
   const run = async (): Promise<void> => {
-    const more = parseTags(added.toLowerCase());
-    const tagsOf = ({ tags = [] }: Api.Link): string[] => [
-      ...new Set([...tags.filter((tag) => !removed.includes(tag)), ...more]),
-    ];
-    const changed = editable.filter((link) => tagsOf(link).join() !== (link.tags ?? []).join());
     if (changed.length === 0) throw new Error('this changes no link; enter a new tag, or choose one to remove');
     onStart();
     void updateLinks('Changed the tags of', changed, (link) => ({ tags: tagsOf(link) }));
@@ -141,7 +152,7 @@ function TagDialog({ all, editable, onStart, onClose }: Scope & Record<'onStart'
     setRemoved(removed.includes(tag) ? removed.filter((other) => other !== tag) : [...removed, tag]);
   return (
     <Dialog
-      title={`Edit the tags of ${plural(editable.length, 'link')}`}
+      title={`Edit the tags of ${plural(changed.length || editable.length, 'link')}`}
       action={{ label: 'Save tags', run }}
       onClose={onClose}
     >
@@ -165,6 +176,7 @@ function TagDialog({ all, editable, onStart, onClose }: Scope & Record<'onStart'
           </div>
         </div>
       )}
+      <LinkExamples links={changed.length > 0 ? changed : editable} />
       <Omitted all={all} editable={editable} />
     </Dialog>
   );

@@ -2,8 +2,9 @@
 // Renames a tag, or removes it, on every link that the user can edit.
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { LinkExamples, Previewed, usePreview } from '../jobs/preview.tsx';
 import { parseTags } from '../link/draft.ts';
-import { editableScope } from '../link/editable.ts';
+import { editableScope, isEditable } from '../link/editable.ts';
 import { updateLinks } from '../link/link-actions.ts';
 import { api, hasStatus } from '../state/api.ts';
 import { route, setParam } from '../state/route.ts';
@@ -18,7 +19,6 @@ import { findAll, listedStatuses, pageMax } from './find-links.ts';
 
 interface Change {
   readonly tag: string;
-  readonly count: number;
   readonly isRemoval: boolean;
 }
 
@@ -51,13 +51,13 @@ export function TagsDialog({ onClose }: { readonly onClose: () => void }): VNode
                   variant="quiet"
                   icon="edit"
                   label={`Rename ${tag}`}
-                  onClick={() => setChange({ tag, count, isRemoval: false })}
+                  onClick={() => setChange({ tag, isRemoval: false })}
                 />
                 <Button
                   variant="quiet"
                   icon="trash"
                   label={`Remove ${tag}`}
-                  onClick={() => setChange({ tag, count, isRemoval: true })}
+                  onClick={() => setChange({ tag, isRemoval: true })}
                 />
               </div>
             ))}
@@ -68,8 +68,10 @@ export function TagsDialog({ onClose }: { readonly onClose: () => void }): VNode
   );
 }
 
-function ChangeDialog({ tag, count, isRemoval, onClose }: Change & { readonly onClose: () => void }): VNode {
+function ChangeDialog({ tag, isRemoval, onClose }: Change & { readonly onClose: () => void }): VNode {
   const [name, setName] = useState(tag);
+  const preview = usePreview(async () => findAll({ ...editableScope(), tag: [tag], status: listedStatuses }));
+  const links = preview.data?.filter(isEditable) ?? [];
   const run = async (): Promise<void> => {
     const names = isRemoval ? [] : parseTags(name.toLowerCase());
     if (!isRemoval && names.length !== 1) throw new Error('enter one name, without commas');
@@ -77,13 +79,17 @@ function ChangeDialog({ tag, count, isRemoval, onClose }: Change & { readonly on
     const replaced = (tags: readonly string[] = []): string[] => [
       ...new Set(tags.flatMap((one) => (one === tag ? names : one))),
     ];
-    const links = await findAll({ ...editableScope(), tag: [tag], status: listedStatuses });
     void updateLinks(isRemoval ? 'Removed the tag from' : 'Renamed the tag of', links, ({ tags }) => ({
       tags: replaced(tags),
     }));
     setParam('tag', ...replaced(route.value.params.getAll('tag')));
   };
-  const action = { label: isRemoval ? 'Remove tag' : 'Rename tag', isDangerous: isRemoval, run };
+  const action = {
+    label: isRemoval ? 'Remove tag' : 'Rename tag',
+    isDangerous: isRemoval,
+    isDisabled: links.length === 0,
+    run,
+  };
   return (
     <Dialog title={`${isRemoval ? 'Remove' : 'Rename'} “${tag}”`} action={action} onClose={onClose}>
       {!isRemoval && (
@@ -95,10 +101,17 @@ function ChangeDialog({ tag, count, isRemoval, onClose }: Change & { readonly on
           onChange={setName}
         />
       )}
-      <p class="muted">
-        This changes the tags of {plural(count, 'link')}, including expired ones. Deleted links keep theirs. Shared
-        reports of “{tag}” become empty.
-      </p>
+      <Previewed preview={preview}>
+        {() => (
+          <>
+            <p class="muted">
+              This changes the tags of {plural(links.length, 'link')}, including expired ones. Deleted and blocked links
+              keep theirs. Shared reports of “{tag}” become empty.
+            </p>
+            <LinkExamples links={links} />
+          </>
+        )}
+      </Previewed>
     </Dialog>
   );
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
-import type { VNode } from 'preact';
+import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { LinkExamples } from '../jobs/preview.tsx';
 import { runSteps } from '../jobs/run-steps.ts';
 import type { Step } from '../jobs/run-steps.ts';
 import { api } from '../state/api.ts';
@@ -12,15 +13,17 @@ import { Dialog } from '../ui/dialog.tsx';
 import { useOwnerNames } from './owner-names.ts';
 import { OwnerPicker } from './owner-picker.tsx';
 import { useOwners } from './use-owners.ts';
+import { useTypedOwners } from './use-typed-owners.ts';
 
 interface TransferDialogProps {
-  readonly links: readonly Pick<Api.Link, 'code' | 'creatorId'>[];
+  readonly links: readonly Pick<Api.Link, 'code' | 'url' | 'creatorId'>[];
   readonly onStart?: () => void;
   readonly onClose: () => void;
+  readonly children?: ComponentChildren;
 }
 
 /** Transfers one link or several. */
-export function TransferDialog({ links, onStart, onClose }: TransferDialogProps): VNode {
+export function TransferDialog({ links, onStart, onClose, children }: TransferDialogProps): VNode {
   const [to, setTo] = useState('');
   const nameOf = useOwnerNames();
   const role = session.value.user?.role;
@@ -28,10 +31,12 @@ export function TransferDialog({ links, onStart, onClose }: TransferDialogProps)
   const owners = useOwners().filter(
     ({ value, isOwn }) => (isEditor || isOwn) && links.some((link) => link.creatorId !== value),
   );
-  const subject = links[0] && links.length === 1 ? linkName(links[0].code) : plural(links.length, 'link');
+  const idsOf = useTypedOwners();
+  const only = links.length === 1 ? links[0] : undefined;
+  const subject = only ? linkName(only.code) : plural(links.length, 'link');
   const run = async (): Promise<void> => {
-    const creatorId = to.trim();
-    if (creatorId === '') throw new Error('choose the new owner');
+    const [creatorId] = to.trim() === '' ? [] : await idsOf([to.trim()]);
+    if (creatorId === undefined) throw new Error('choose the new owner');
     const name = owners.find(({ value }) => value === creatorId)?.text ?? nameOf(creatorId);
     const steps = links.map((link) => transferStep(link.code, link.creatorId, creatorId));
     onStart?.();
@@ -39,6 +44,8 @@ export function TransferDialog({ links, onStart, onClose }: TransferDialogProps)
   };
   return (
     <Dialog title={`Transfer ${subject}`} action={{ label: 'Transfer', run }} onClose={onClose}>
+      {!only && <LinkExamples links={links} />}
+      {children}
       <p class="muted">
         Short URLs and history stay the same. Past clicks move to the new owner’s analytics, and leave the reports that
         the current owner has shared.{!isEditor && ' You can choose yourself or one of your teams.'}

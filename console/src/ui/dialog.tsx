@@ -10,7 +10,14 @@ import { ErrorNotice } from './states.tsx';
 interface DialogProps {
   readonly title: string;
   /** The dialog closes when the action succeeds. Without an action it only has a Done button. */
-  readonly action?: { readonly label: string; readonly isDangerous?: boolean; readonly run: () => Promise<unknown> };
+  readonly action?: {
+    readonly label: string;
+    readonly isDangerous?: boolean;
+    readonly isDisabled?: boolean;
+    /** The action leads to a further step, so `onClose` is not called. */
+    readonly hasNextStep?: boolean;
+    readonly run: () => Promise<unknown>;
+  };
   /** The content has the primary button, so Done is an ordinary one. */
   readonly hasPrimaryButton?: boolean;
   readonly onClose: () => void;
@@ -29,7 +36,7 @@ export function Dialog({ title, action, hasPrimaryButton, onClose, children }: D
   }, [status]);
   const { submit, isBusy, error } = useSubmit(async () => {
     await action?.run();
-    onClose();
+    if (action?.hasNextStep !== true) onClose();
   });
   const cancel = (event: Event): void => {
     // The `cancel` event of a file picker bubbles up to the dialog.
@@ -50,7 +57,11 @@ export function Dialog({ title, action, hasPrimaryButton, onClose, children }: D
               Cancel
             </Button>
           )}
-          <Button variant={action?.isDangerous ? 'danger' : hasPrimaryButton ? undefined : 'primary'} isBusy={isBusy}>
+          <Button
+            variant={action?.isDangerous ? 'danger' : hasPrimaryButton ? undefined : 'primary'}
+            isBusy={isBusy}
+            disabled={action?.isDisabled === true}
+          >
             {action?.label ?? 'Done'}
           </Button>
         </div>

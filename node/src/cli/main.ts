@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The entry point of the `shortlink` command.
 import { fstatSync, readFileSync } from 'node:fs';
+import { isatty } from 'node:tty';
 import { isUtf8 } from '@shortlink/common/bytes.ts';
 import { exitCodes } from '@shortlink/common/cli/exit-codes.ts';
 import { ioOf } from '@shortlink/common/cli/io.ts';
@@ -30,6 +31,7 @@ const lastOutputMs = 1000;
 const io = {
   ...ioOf(process),
   hasPipedInput,
+  ask: [0, 1, 2].every((fd) => isatty(fd)) ? ask : undefined,
   abandonOutput: () => void setTimeout(() => process.exit(), lastOutputMs).unref(),
 };
 const wrong = unreadableArgument() ?? (serverCommands.has(argv[0] ?? '') ? undefined : trustExtraAuthorities(io.env));
@@ -105,4 +107,14 @@ function groupBy<K, T>(items: Iterable<T>, keyOf: (item: T, index: number) => K)
 
 function parseUrl(text: string, base?: string): URL | null {
   return URL.canParse(text, base) ? new URL(text, base) : null;
+}
+
+/** The end of the input counts as an empty reply. */
+async function ask(question: string): Promise<string> {
+  const { createInterface } = await import('node:readline');
+  process.stderr.write(question);
+  const lines = createInterface({ input: process.stdin, terminal: false });
+  const first = await lines[Symbol.asyncIterator]().next();
+  lines.close();
+  return first.done === true ? '' : first.value;
 }

@@ -98,6 +98,56 @@ describe('a banned host', () => {
   });
 });
 
+describe('lifting a ban', () => {
+  const ban = { kind: 'host', value: 'login.bad.example' };
+  const lift = { ...ban, blocked: false };
+  const create = async (codes: readonly string[], more = {}) =>
+    send('POST', 'links:batch', { links: codes.map((code) => ({ code, url: bad, creatorId: 'eve', ...more })) });
+
+  test.each(['live', 'expired', 'deleted'])(
+    'leaves %s links that were blocked individually, before or after the ban',
+    async (state) => {
+      const codes = ['after', 'banned', 'before'];
+      await create(codes, { expiresAt: new Date(api.shards.nowMs + 1000).toISOString() });
+      if (state === 'expired') api.shards.nowMs += 2000;
+      if (state === 'deleted') for (const code of codes) await send('DELETE', `links/${code}`);
+      await send('POST', 'links:block', { code: 'before' });
+      expect(await scan(ban)).toEqual(['after', 'banned']);
+      await send('POST', 'links:block', { code: 'after' });
+      expect(await scan({ ...lift, includeUnconfirmed: true })).toEqual(['banned']);
+      expect(await scan({ ...ban, dryRun: true })).toEqual(['banned']);
+    },
+  );
+
+  test('lists blocks from level 6, an import or an earlier ban, and reverts them only on request', async () => {
+    api.shards.level = 6;
+    await create(['a-old']);
+    await scan(ban);
+    expect(await scan({ ...lift, dryRun: true })).toEqual(['a-old']);
+    api.shards.level = 7;
+    await create(['b-owner']);
+    await scan({ kind: 'owner', value: 'eve' });
+    await send('POST', 'links:import', { links: [{ code: 'c-import', url: bad, blocked: true }] });
+    const codes = ['a-old', 'b-owner', 'c-import'];
+    const unconfirmed = codes.map((code) => ({ code, url: bad }));
+    expect((await send('POST', 'links:blockMatching', lift)).body).toMatchObject({ codes: [], unconfirmed });
+    expect(await scan({ ...lift, includeUnconfirmed: true })).toEqual(codes);
+  });
+
+  test('can be previewed while the ban exists, but not anticipated', async () => {
+    await create(['a']);
+    await send('PUT', `bans/host/${ban.value}`);
+    await scan(ban);
+    const preview = { ...lift, dryRun: true, asIfLifted: true };
+    expect([await scan(lift), await scan(preview)]).toEqual([[], ['a']]);
+    expect((await send('POST', 'links:blockMatching', { ...lift, asIfLifted: true })).status).toBe(422);
+    await send('PUT', 'bans/host/*.bad.example');
+    expect((await send('POST', 'links:blockMatching', preview)).body).toMatchObject({ codes: [], kept: 1 });
+    for (const path of ['links/a', 'links:history?code=a', 'links:export'])
+      expect(JSON.stringify((await send('GET', path, undefined, apiToken)).body)).not.toMatch(/blockCause|host:/);
+  });
+});
+
 describe('a banned owner', () => {
   test('cannot write or receive links, even through a team', async () => {
     await send('POST', 'links', { code: 'mine', url }, bob);

@@ -153,7 +153,7 @@ async function attempt(
   // A 404 from a proxy, or for an unknown API path, does not mean that the link or node named in the command is
   // missing.
   if (status === 404 && (problem === undefined || hasType(body, 'no-such-resource')))
-    throw new CliError('failed', `${message}; check --api and the version of the node`);
+    throw new CliError('failed', `${message}; check --api and the version of the node`, { cause: { status } });
   throw new CliError(exitOf(status), message, { cause: { status } });
 }
 

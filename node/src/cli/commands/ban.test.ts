@@ -25,8 +25,13 @@ afterEach(async () => {
   await api.server.close();
 });
 
-async function run(line: string): ReturnType<typeof runCli> {
-  return runCli(line.split(' '), { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken });
+/** With a `reply`, the command runs as if in a terminal. */
+async function run(line: string, reply?: string): ReturnType<typeof runCli> {
+  return runCli(
+    line.split(' '),
+    { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken },
+    reply === undefined ? undefined : async () => reply,
+  );
 }
 
 test('an email address bans the user and the creator ID, and lifts both bans', async () => {
@@ -65,4 +70,28 @@ test('a host ban names the domains that redirect there, and suspends those desti
   await run('ban remove host *.bad.example');
   expect(served()).toMatchObject([{ notFoundUrl: 'https://www.bad.example/' }]);
   expect(await exported()).toContain('bad.example');
+});
+
+test('in a terminal, a ban and its removal show their links and wait for confirmation', async () => {
+  for (let i = 0; i < 8; i++) await api.links.create({ url, code: `a${i}` }, call);
+  await run('link block a7');
+  const declined = await run(`ban add host ${url}phish`, '');
+  expect(declined.err).toMatch(/whole host[^]*host example.org, and blocks 7 links.\n {2}a0 {2}https[^]*and 2 more/);
+  expect([declined.exitCode, currentMap(api.shards).bans]).toEqual([exitCodes.failed.code, undefined]);
+  expect((await run('ban add host example.org', 'y')).out).toContain('blocked 7 links');
+  const lift = 'ban remove host example.org --unblock';
+  expect((await run(lift, 'n')).err).toMatch(/unblocks 7 links[^]*Skipping 1 link blocked individually/);
+  expect((await run(`${lift} --dry-run`)).out).toContain('would unblock 7 links');
+  expect(currentMap(api.shards).bans).toHaveLength(1);
+  expect((await run(`${lift} --yes`, 'n')).out).toContain('unblocked 7 links');
+});
+
+test('lifting a ban lists the blocks from before level 7, and reverts them once they are confirmed', async () => {
+  api.shards.level = 6;
+  await api.links.create({ url, code: 'old' }, call);
+  await run('ban add host example.org');
+  api.shards.level = 7;
+  const lift = 'ban remove host example.org --unblock';
+  expect((await run(lift)).err).toContain(`another reason:\n  old  ${url}`);
+  expect((await run(`${lift} --include-unconfirmed`)).out).toContain('unblocked 1 link');
 });

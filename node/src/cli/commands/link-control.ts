@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Transfers, blocks and unblocks links (`shortlink link transfer|block|unblock`).
-import type { Methods } from '@shortlink/client/api.gen.ts';
-import { transferLinks } from '@shortlink/client/transfer-links.ts';
+import type { TransferPreview } from '@shortlink/client/transfer-links.ts';
+import { previewTransfer, transferLinks } from '@shortlink/client/transfer-links.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { teamNameOf } from '@shortlink/common/team-names.ts';
-import { userIdOf } from '@shortlink/common/user-ids.ts';
+import { counted } from '@shortlink/common/plural.ts';
 import { clientOf } from '../client/api-client.ts';
+import { checkOwners } from '../client/check-owners.ts';
 import { ackFlags, apiOf, clientFlags, teamFlags } from '../client/client-flags.ts';
 import { findOwner } from '../client/find-owner.ts';
+import { confirm, confirmFlags, exampleLines } from '../output/confirm.ts';
 import { longProgress } from '../output/long-progress.ts';
 import { ownerNames } from '../output/owner-names.ts';
 import { printResult } from '../output/print-result.ts';
@@ -29,6 +30,8 @@ export const linkTransfer = command({
   flags: {
     from: { ...ownerFlag, help: 'Transfer all links of this owner. --timeout then applies to each request.' },
     to: { ...ownerFlag, help: 'The new owner.' },
+    'dry-run': { kind: 'bool', default: false, help: 'With --from, only count the links and show examples.' },
+    ...confirmFlags,
     ...ackFlags,
     ...teamFlags,
     ...clientFlags,
@@ -37,11 +40,11 @@ export const linkTransfer = command({
     if (flags.to === undefined) throw new CliError('usage', 'specify the new owner with --to');
     if ((code === undefined) === (flags.from === undefined))
       throw new CliError('usage', 'specify either a code or --from');
+    if (flags['dry-run'] && code !== undefined) throw new CliError('usage', '--dry-run requires --from');
     const client = clientOf(apiOf(flags));
     const to = await findOwner(client, flags.to);
     const toName = (await ownerNames(client, [to]))(to);
-    const doubt = await doubtAbout(client, to, toName);
-    if (doubt !== undefined) io.err(`shortlink: warning: ${doubt}`);
+    await checkOwners(apiOf(flags), io, [to]);
     if (code !== undefined) {
       const link = await client.transferLink({ body: { code, creatorId: to } });
       printResult(io, flags.output, link, () => `transferred ${link.code} to ${toName}`);
@@ -52,8 +55,14 @@ export const linkTransfer = command({
     const owner = await findOwner(client, given);
     const sources = [...new Set([given, owner])].filter((from) => from !== to);
     if (sources.length === 0) throw new CliError('usage', '--from and --to name the same owner');
-    const sourceDoubt = await doubtAbout(client, owner, (await ownerNames(client, [owner]))(owner));
-    if (sourceDoubt !== undefined) io.err(`shortlink: warning: --from: ${sourceDoubt}`);
+    await checkOwners(apiOf(flags), io, [owner]);
+    if (flags['dry-run']) {
+      const preview = await previewTransfer(client, sources);
+      return printResult(io, flags.output, { ...preview, dryRun: true }, () =>
+        previewLines(preview, toName).join('\n'),
+      );
+    }
+    await confirm(io, flags, async () => previewLines(await previewTransfer(client, sources), toName));
     const progress = longProgress(io);
     const result = { transferred: 0, blocked: [] as string[], removed: [] as string[] };
     for (const from of sources) {
@@ -82,14 +91,13 @@ export const linkTransfer = command({
   },
 });
 
-/** Any text is a valid creator ID, so a likely mistake gets only a warning. */
-async function doubtAbout(client: Methods, owner: string, name: string): Promise<string | undefined> {
-  if (userIdOf(owner) !== undefined) return name === owner ? `the user ${owner} does not exist` : undefined;
-  if (owner.includes('@')) return `no user that you can see has the address ${owner}, so it is used as a creator ID`;
-  const { teams } = await client.listTeams();
-  if (teams.some((team) => team.name === owner)) return `"${owner}" is not the team; its ID is team:${owner}`;
-  const isUnknown = teamNameOf(owner) !== undefined && !teams.some(({ creatorId }) => creatorId === owner);
-  return isUnknown ? `${owner} is not among the teams that you can see` : undefined;
+function previewLines({ transferred, examples, blocked, removed }: TransferPreview, to: string): readonly string[] {
+  const skipped = blocked.length + removed.length;
+  return [
+    `This would transfer ${counted(transferred, 'link')} to ${to}.`,
+    ...exampleLines(examples, transferred),
+    ...(skipped === 0 ? [] : [`It would skip ${counted(skipped, 'blocked or deleted link')}.`]),
+  ];
 }
 
 export const linkBlock = command({

@@ -58,9 +58,9 @@ test('link transfer rejects invalid argument combinations, and warns if the new 
   await run('team set ops');
   for (const rest of ['a', '--to bob', 'a --from ann --to bob', '--from ann --to ann'])
     expect((await run(`link transfer ${rest}`)).exitCode).toBe(exitCodes.usage.code);
-  expect((await run('link transfer a --to ops')).err).toContain('its ID is team:ops');
-  expect((await run('link transfer a --to team:opps')).err).toContain('not among the teams');
-  expect((await run('link transfer a --to typo@example.com')).err).toContain('used as a creator ID');
+  expect((await run('link transfer a --to ops')).err).toContain('for the team ops, use team:ops');
+  expect((await run('link transfer a --to team:opps')).err).toContain('matches no person, team or API key');
+  expect((await run('link transfer a --to typo@example.com')).err).toContain('matches no person, team or API key');
 });
 
 test("--from EMAIL transfers both the user's links and any link whose creator ID is the email address", async () => {
@@ -91,4 +91,15 @@ test('if another administrator concurrently removes a member, team set does not 
   });
   expect((await run('team set ops --group staff')).exitCode).not.toBe(0);
   expect(await list(options)).toMatchObject([{ members: [] }]);
+});
+
+test('a bulk transfer shows its links in a dry run, and before it asks in a terminal', async () => {
+  for (const code of ['a', 'b']) await api.links.create({ url, code, creatorId: 'ann' }, options);
+  await run('link block b');
+  const line = 'link transfer --from ann --to bob';
+  const preview = `This would transfer 1 link to bob.\n  a  ${url}\nIt would skip 1 blocked or deleted link.`;
+  expect((await run(`${line} --dry-run`)).out).toBe(preview);
+  const env = { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken };
+  expect((await runCli(line.split(' '), env, async () => 'no')).err).toContain(preview);
+  expect(await codesOf('bob')).toEqual([]);
 });

@@ -14,6 +14,7 @@ export interface CliResult {
 export async function runCli(
   argv: readonly string[],
   env: Io['env'] = {},
+  ask?: Io['ask'],
 ): Promise<CliResult & { readonly outBytes: Uint8Array }> {
   const out: string[] = [];
   const err: string[] = [];
@@ -25,6 +26,7 @@ export async function runCli(
     err: (line) => err.push(line),
     rewrite: undefined,
     env,
+    ask,
   };
   const exitCode = await runProgram(shortlink, argv, io);
   return { exitCode, out: out.join('\n'), outBytes: concatBytes(...bytes), err: err.join('\n') };

@@ -17,7 +17,11 @@ export function banHandlers(bans: BanService): Handlers<typeof banOperations> {
       await bans.remove(ban, options);
     },
     blockMatchingLinks: async ({ body: { blocked = true, dryRun = false, ...scan } }, { options, describeChange }) => {
-      describeChange(targetOf(scan), { blocked, dryRun });
+      describeChange(targetOf(scan), {
+        blocked,
+        dryRun,
+        ...(scan.includeUnconfirmed === true && { includeUnconfirmed: true }),
+      });
       const page = await bans.blockMatching({ ...scan, blocked, dryRun }, options);
       const domains = bans.matchingDomains(scan);
       return { ...page, domains: domains.length === 0 ? undefined : domains };

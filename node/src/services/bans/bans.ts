@@ -5,35 +5,18 @@ import { assert } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
 import type { Ban } from '../../core/cluster/cluster-map.ts';
-import { remainingMs, shortened } from '../../ports/deadline.ts';
 import type { CallOptions } from '../../ports/shards.ts';
-import { exportPage } from '../import-export/export-links.ts';
-import type { ExportEntry } from '../import-export/export-links.ts';
 import { canonicalPattern } from '../links/fields/host-lists.ts';
 import { normalizeHost } from '../links/fields/link-codes.ts';
 import { checkCreatorId } from '../links/fields/link-fields.ts';
-import { blockLink } from '../links/write/block-link.ts';
 import type { CreateContext } from '../links/write/new-links.ts';
-import { revivalError } from '../links/write/write-rules.ts';
 import { callAdmin } from '../shared/call-admin.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
 import { requireLevel } from '../shared/require-level.ts';
+import { blockMatching } from './block-matching.ts';
+import type { Scan, ScanPage } from './block-matching.ts';
 import { hostMatcher } from './domain-destinations.ts';
-
-interface Scan extends Ban {
-  /** False unblocks. */
-  readonly blocked: boolean;
-  readonly dryRun: boolean;
-  readonly cursor?: string | undefined;
-}
-
-interface ScanPage {
-  /** The links whose state was changed. */
-  readonly codes: readonly string[];
-  /** Undefined after the last link. */
-  readonly nextCursor: string | undefined;
-}
 
 /** Failures are ServiceErrors. */
 export interface BanService {
@@ -46,10 +29,6 @@ export interface BanService {
   /** Returns the names of the domains whose `rootUrl` or `notFoundUrl` is on this host. */
   matchingDomains(ban: Ban): readonly string[];
 }
-
-const changesPerRequest = 200;
-/** Bounds a request that finds nothing, even if the clock stands still. */
-const pagesPerRequest = 100;
 
 export function newBanService(context: CreateContext): BanService {
   const { shards } = context;
@@ -73,7 +52,7 @@ export function newBanService(context: CreateContext): BanService {
         throw new ServiceError('notFound', `the ${ban.kind} ${ban.value} is not banned`);
       await set(ban, false, options);
     },
-    blockMatching: async (scan, options) => blockMatching(context, scan, options),
+    blockMatching: async (scan, options) => blockMatching(context, { ...scan, ...checkBan(scan) }, options),
     matchingDomains: (ban) => {
       if (ban.kind !== 'host') return [];
       const isOnHost = hostMatcher([checkBan(ban).value]);
@@ -98,34 +77,4 @@ export function checkBan({ kind, value: given }: Ban): Ban {
   if (host !== undefined) return { kind, value: canonicalPattern(`${wildcard}${host}`) };
   const message = `${JSON.stringify(text.slice(0, 60))} is not a host, such as example.com, or a pattern such as *.example.com`;
   throw new ServiceError('invalid', message, { field: 'value' });
-}
-
-async function blockMatching(context: CreateContext, scan: Scan, options: WriteOptions): Promise<ScanPage> {
-  const call = { deadlineMs: options.deadlineMs, actor: options.actor };
-  // Further pages start only early in the request, so that the last one has time to finish.
-  const paging = shortened(context.clock, call, { share: 0.25 });
-  const matches = matcherOf(checkBan(scan));
-  // A link stays blocked while another ban or a host list applies to it.
-  const needsChange = ({ link }: ExportEntry): boolean =>
-    scan.blocked ? link?.block === undefined : link?.block !== undefined && revivalError(context, link) === undefined;
-  let after = scan.cursor ?? '';
-  for (let pages = 1; ; pages++) {
-    const { entries, next } = await exportPage(context, after, call);
-    const found = entries.filter((entry) => matches(entry) && needsChange(entry)).map(({ code }) => code);
-    const codes = found.slice(0, changesPerRequest);
-    if (!scan.dryRun) await Promise.all(codes.map(async (code) => blockLink(context, code, scan.blocked, call)));
-    const nextCursor = found.length > codes.length ? codes.at(-1) : next;
-    const mayContinue = codes.length === 0 && pages < pagesPerRequest && remainingMs(context.clock, paging) > 0;
-    if (nextCursor === undefined || !mayContinue) return { codes, nextCursor };
-    after = nextCursor;
-  }
-}
-
-function matcherOf({ kind, value }: Ban): (entry: ExportEntry) => boolean {
-  if (kind === 'owner') return ({ link }) => link?.creatorId === value;
-  const isOnHost = hostMatcher([value]);
-  return ({ link, removal }) =>
-    [link?.url, link?.expiredUrl, link?.urlTemplate, removal?.expiredUrl, ...(link?.rules ?? []).map(({ url }) => url)]
-      // A template has placeholders only after its host.
-      .some(isOnHost);
 }

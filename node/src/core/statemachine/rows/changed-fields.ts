@@ -9,6 +9,6 @@ export function changedFields(link: Link, before = link): string[] {
     ...(['url', 'creatorId', 'expiresAtMs', 'disabled'] as const)
       .filter(differs)
       .map((field) => (field === 'expiresAtMs' ? 'expiresAt' : field)),
-    ...linkAttributeNames.filter((field) => field !== 'origin' && differs(field)).map(apiNameOf),
+    ...new Set(linkAttributeNames.filter((field) => field !== 'origin' && differs(field)).map(apiNameOf)),
   ];
 }

@@ -2,13 +2,25 @@
 // Blocks and unblocks a link. The state machine rejects every other change to a blocked link.
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { features } from '@shortlink/common/features.ts';
+import { levelOf } from '../../../core/cluster/cluster-map.ts';
+import { individualCause } from '../../../core/statemachine/rows/link-block.ts';
 import type { MutationOptions } from '../../shared/dependencies.ts';
+import { currentMap } from '../../shared/find-shard.ts';
 import { requestDedup } from '../../shared/idempotency-keys.ts';
 import { proposeCommand } from '../../shared/propose-command.ts';
 import { requireLevel } from '../../shared/require-level.ts';
 import { failureOf } from '../../shared/result-errors.ts';
 import type { CreateContext } from './new-links.ts';
 import { revivalError } from './write-rules.ts';
+
+interface BlockOptions extends MutationOptions {
+  /** Set if the link is blocked or unblocked because it matches a ban. */
+  readonly banCause?: string | undefined;
+}
+
+export function recordsBlockCauses({ shards }: CreateContext): boolean {
+  return levelOf(currentMap(shards)) >= features.blockCauses.level;
+}
 
 /**
  * Unblocking succeeds even if the link's owner or destination is banned, because a blocked link cannot be corrected. It
@@ -18,12 +30,15 @@ export async function blockLink(
   dependencies: CreateContext,
   code: string,
   blocked: boolean,
-  options: MutationOptions,
+  { banCause, ...options }: BlockOptions,
 ): Promise<readonly string[]> {
   await requireLevel(dependencies, features.blocks, options);
   const canonical = new ByteWriter().text('blockLink').text(code).uint8(Number(blocked));
   const dedup = requestDedup(dependencies, options, canonical.finish());
-  const result = await proposeCommand(dependencies.shards, { type: 'blockLink', dedup, code, blocked }, options);
+  const blockCause = banCause ?? (blocked ? individualCause : undefined);
+  const attributes = blockCause !== undefined && recordsBlockCauses(dependencies) ? { blockCause } : undefined;
+  const command = { type: 'blockLink', dedup, code, blocked, attributes } as const;
+  const result = await proposeCommand(dependencies.shards, command, options);
   if (result.kind !== 'link' && result.kind !== 'deleted') throw failureOf(result);
   const error = result.kind === 'link' && !result.link.disabled ? revivalError(dependencies, result.link) : undefined;
   return error === undefined ? [] : [`the link redirects again, although ${error.message}`];

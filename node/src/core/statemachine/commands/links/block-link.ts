@@ -3,9 +3,10 @@
 // it can be restored, and an expired one may still redirect to its `expiredUrl`.
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { CommandResult } from '../../results/command-result.ts';
-import { withBlock } from '../../rows/link-block.ts';
-import { isBlocked, revisionOf } from '../../rows/link-row.ts';
+import { individualCause, withBlock } from '../../rows/link-block.ts';
+import { isBlocked, linkIn, revisionOf } from '../../rows/link-row.ts';
 import type { DeadLink, LinkRow } from '../../rows/link-row.ts';
+import type { Link } from '../../rows/link.ts';
 import { readFlag, writeFlag } from '../../rows/wire-fields.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
@@ -14,7 +15,7 @@ import type { CommandSpec } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
 import { codeProblem } from '../base/field-problems.ts';
-import { amendRemoval } from './history-rows.ts';
+import { amendRemoval, findVersions } from './history-rows.ts';
 import { extensionProblem, linkChangeSpec } from './link-extension.ts';
 import type { LinkChange } from './link-extension.ts';
 import { changeable, changeLink, findLink, putLinkRow, tombstoneLink } from './link-rows.ts';
@@ -24,6 +25,8 @@ export interface BlockLink extends Omit<LinkChange, 'attributes' | 'ifCreator'> 
   readonly dedup: Dedup;
   /** False unblocks. If the link is already in this state, the command succeeds without a change. */
   readonly blocked: boolean;
+  /** An individual block replaces any other cause. Unblocking with a cause leaves an individual block in place. */
+  readonly attributes?: Pick<Link, 'blockCause'> | undefined;
 }
 
 export const blockLink: CommandSpec<BlockLink> = {
@@ -51,17 +54,30 @@ function apply(context: ApplyContext, command: BlockLink): CommandResult {
   if (found.kind === 'lookAgain') return found;
   if (found.kind === 'absent') return { kind: 'notFound' };
   const row = found.kind === 'live' ? found : found.row;
-  if (isBlocked(row) === command.blocked)
+  if (!hasEffect(context, command, row))
     return found.kind === 'live' ? { kind: 'link', link: found.link } : { kind: 'deleted', revision: revisionOf(row) };
   const target = changeable(context, row);
   if (target === undefined) return { kind: 'deleted', revision: blockRemoved(context, command, row) };
-  const link = changeLink(context, command, target, withBlock(target.link, command.blocked));
+  const link = changeLink(context, command, target, changed(target.link, command));
   return found.kind === 'live' ? { kind: 'link', link } : { kind: 'deleted', revision: link.revision };
+}
+
+function hasEffect(context: ApplyContext, command: BlockLink, row: LinkRow): boolean {
+  const cause = command.attributes?.blockCause;
+  if (cause === undefined || !isBlocked(row)) return isBlocked(row) !== command.blocked;
+  // The cause of a deleted link's block is in its history, like the fields that a ban matches.
+  const link = linkIn(row) ?? (command.history && findVersions(context, command, row)[0]?.link);
+  if (link === undefined || link.blockCause === individualCause) return false;
+  return !command.blocked || cause === individualCause;
+}
+
+function changed(link: Link, { blocked, attributes }: BlockLink): Link {
+  return withBlock(link, blocked, attributes?.blockCause);
 }
 
 function blockRemoved(context: ApplyContext, command: BlockLink, row: LinkRow): Revision {
   if (row.kind === 'dead') return blockTombstone(context, command, row.dead);
-  const link = withBlock(row.link, command.blocked);
+  const link = changed(row.link, command);
   return tombstoneLink(context, command, { link, row: { kind: 'live', link } }, 'expired');
 }
 
@@ -70,6 +86,6 @@ function blockTombstone(context: ApplyContext, command: BlockLink, before: DeadL
   const remains = command.blocked ? { block: { expiredUrl } } : { expiredUrl };
   const dead = { reason: before.reason, timeMs: before.timeMs, revision: nextRevision(context), ...remains };
   putLinkRow(context, command.code, { kind: 'dead', dead });
-  amendRemoval(context, command, before, (link) => withBlock(link, command.blocked));
+  amendRemoval(context, command, before, (link) => changed(link, command));
   return dead.revision;
 }

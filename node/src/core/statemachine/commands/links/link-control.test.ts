@@ -114,6 +114,22 @@ describe('blockLink', () => {
     expect(linkOf(restore()).disabled).toBe(false);
   });
 
+  it.each(['live', 'deleted'])('keeps the individual block of a %s link in a chunk if a ban races with it', (state) => {
+    const because = (blockCause: string, blocked: boolean) =>
+      apply({ type: 'blockLink', dedup: dedup(), code: 'a', blocked, attributes: { blockCause } });
+    apply(createLink('a'));
+    if (state === 'deleted') apply(deleteLink('a'));
+    because('owner:ada', true);
+    moveToChunk();
+    because('individual', true);
+    moveToChunk();
+    because('owner:ada', true);
+    because('owner:ada', false);
+    expect(restore()).toEqual({ kind: 'blocked' });
+    block(false);
+    expect(linkOf(restore())).not.toHaveProperty('blockCause');
+  });
+
   it('prevents a deleted link from being restored, and keeps the code reserved even after the link is purged', () => {
     [createLink('a'), deleteLink('a')].forEach(apply);
     block();

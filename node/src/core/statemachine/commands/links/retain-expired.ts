@@ -77,5 +77,5 @@ function recoverLink(context: ApplyContext, command: RetainExpired, dead: DeadLi
   const link = { ...withBlock(last, false), expiresAtMs: isExpired(last, timeMs) ? last.expiresAtMs : timeMs };
   const isSame = remainsOf(link).expiredUrl === expiredUrl;
   const served = isSame ? link : withAttributeChanges({ ...link, disabled: false }, { expiredUrl: expiredUrl ?? '' });
-  return withBlock(served, dead.block !== undefined);
+  return withBlock(served, dead.block !== undefined, last.blockCause);
 }

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+// Matches text that a person has typed to the people, teams and API keys that the caller can see. Any text is a valid
+// creator ID, and programs rely on that, so a name that matches nobody yields a description of the problem, not an
+// error. A creator ID that already owns links is never replaced.
+import type { Methods, User } from './api.gen.ts';
+
+interface Entry {
+  readonly id: string;
+  /** Describes the owner in a sentence, as in "the team marketing". */
+  readonly label: string;
+  /** The names that an administrator or the identity provider vouches for. */
+  readonly names: readonly string[];
+  /** The names that people can choose for themselves. */
+  readonly claimedNames?: readonly string[];
+}
+
+export interface OwnerMatch {
+  /** The creator ID to use. It is the text itself unless `label` is set. */
+  readonly id: string;
+  /** Describes the owner that the text was matched to. */
+  readonly label?: string;
+  /** Why the text probably does not identify the intended owner. */
+  readonly problem?: string;
+}
+
+/**
+ * Which names are replaced by creator IDs. People can choose their display names, so `all` is safe only if the result
+ * is shown before it is used.
+ */
+export type NameMatching = 'none' | 'verified' | 'all';
+
+export type OwnerKind = 'person' | 'team' | 'API key';
+export const ownerKinds: readonly OwnerKind[] = ['person', 'team', 'API key'];
+
+const suggestionsMax = 3;
+
+export class OwnerDirectory {
+  readonly #api: Methods;
+  readonly #nobody: string;
+  readonly #ids = new Set<string>();
+  readonly #byName = new Map<string, Entry[]>();
+
+  private constructor(api: Methods, entries: readonly Entry[], nobody: string) {
+    this.#api = api;
+    this.#nobody = nobody;
+    for (const entry of entries) {
+      this.#ids.add(entry.id);
+      for (const name of [...entry.names, ...(entry.claimedNames ?? [])].map(folded)) {
+        const others = this.#byName.get(name) ?? [];
+        if (!others.some(({ id }) => id === entry.id)) this.#byName.set(name, [...others, entry]);
+      }
+    }
+  }
+
+  /** Reads the owners of these kinds, as far as the caller may list them. */
+  static async load(api: Methods, kinds = ownerKinds): Promise<OwnerDirectory> {
+    const readers = { person: peopleOf, team: teamsOf, 'API key': keysOf };
+    const [session, lists] = await Promise.all([
+      ifPermitted(api.getSession()),
+      Promise.all(kinds.map(async (kind) => ifPermitted(readers[kind](api)))),
+    ]);
+    const entries = lists.flatMap((list) => list ?? []);
+    if (session !== undefined) {
+      const { name, userId, creatorId = name } = session;
+      const id = userId === undefined ? creatorId : `user:${userId}`;
+      entries.push({ id, label: `${name} (you)`, names: id.startsWith('team:') ? [] : [name] });
+    }
+    const list = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(kinds);
+    return new OwnerDirectory(api, entries, `no ${list}${session?.scope === 'admin' ? '' : ' that you can see'}`);
+  }
+
+  /** Whether the text is the ID or a name of a known owner. */
+  has(text: string): boolean {
+    return this.#ids.has(text) || this.#byName.has(folded(text));
+  }
+
+  async match(text: string, matching: NameMatching): Promise<OwnerMatch> {
+    if (this.#ids.has(text)) return { id: text };
+    const quoted = JSON.stringify(text.slice(0, 128));
+    const candidates = this.#byName.get(folded(text)) ?? [];
+    const [first] = candidates;
+    if (first === undefined) {
+      const isKnown = (await this.#isUser(text)) || (await this.#ownsLinks(text));
+      return isKnown ? { id: text } : { id: text, problem: `${quoted} matches ${this.#nobody}` };
+    }
+    const isVerified = first.names.some((name) => folded(name) === folded(text));
+    const mayReplace = candidates.length === 1 && (matching === 'all' || (matching === 'verified' && isVerified));
+    if (mayReplace && !(await this.#ownsLinks(text))) return { id: first.id, label: first.label };
+    const advice = candidates.slice(0, suggestionsMax).map(({ id, label }) => `for ${label}, use ${id}`);
+    return { id: text, problem: `${quoted} is a separate creator ID; ${advice.join('; ')}` };
+  }
+
+  /** Callers who cannot list people can still look up an ID. */
+  async #isUser(text: string): Promise<boolean> {
+    const id = /^user:([0-9a-f]{24})$/.exec(text)?.[1];
+    return id !== undefined && (await ifPermitted(this.#api.getUserNames({ id: [id] })))?.users.length === 1;
+  }
+
+  async #ownsLinks(creatorId: string): Promise<boolean> {
+    let cursor: string | undefined;
+    do {
+      const page = await ifPermitted(this.#api.listLinks({ creatorId, limit: 1, cursor }));
+      if (page?.links[0]?.creatorId === creatorId) return true;
+      cursor = page?.cursor ?? undefined;
+    } while (cursor !== undefined);
+    return false;
+  }
+}
+
+/** Team names have hyphens where people write spaces. */
+function folded(name: string): string {
+  return name.normalize().trim().toLowerCase().replaceAll(/\s+/g, '-');
+}
+
+/** Returns undefined if the caller lacks the permission, the node lacks the feature, or the ID is invalid. */
+async function ifPermitted<T>(request: Promise<T>): Promise<T | undefined> {
+  return request.catch((error: unknown) => {
+    // The client's errors have a status, and those of the CLI have it in their cause.
+    const { status, cause } = error as { readonly status?: number; readonly cause?: { readonly status?: number } };
+    if ([400, 403, 404, 412, 422].includes(status ?? cause?.status ?? 0)) return undefined;
+    throw error;
+  });
+}
+
+async function teamsOf(api: Methods): Promise<readonly Entry[]> {
+  return (await api.listTeams()).teams.map(({ name, creatorId }) => ({
+    id: creatorId,
+    label: `the team ${name}`,
+    names: [name, creatorId, `team ${name}`, `${name} team`],
+  }));
+}
+
+async function peopleOf(api: Methods): Promise<readonly Entry[]> {
+  const entries: Entry[] = [];
+  let cursor: string | undefined;
+  do {
+    const page = await api.listUsers({ cursor, limit: 1000 });
+    entries.push(...page.users.map(personOf));
+    cursor = page.nextCursor;
+  } while (cursor !== undefined);
+  return entries;
+}
+
+function personOf({ id, name, email, emailUnverified }: User): Entry {
+  const person = { id: `user:${id}`, label: name, names: [id], claimedNames: [name] };
+  if (email === undefined) return person;
+  return emailUnverified === true
+    ? { ...person, label: `${name} (${email}, unverified)` }
+    : { ...person, label: `${name} (${email})`, names: [id, email] };
+}
+
+async function keysOf(api: Methods): Promise<readonly Entry[]> {
+  const entries: Entry[] = [];
+  let cursor: string | undefined;
+  do {
+    const page = await api.listApiKeys({ cursor, limit: 1000 });
+    // The name of a personal key is only a label.
+    for (const { name, creatorId, userId, status } of page.apiKeys)
+      if (userId === undefined)
+        entries.push({
+          id: creatorId,
+          label: `the API key ${name}`,
+          names: status === 'active' ? [name, creatorId] : [],
+        });
+    cursor = page.nextCursor;
+  } while (cursor !== undefined);
+  return entries;
+}

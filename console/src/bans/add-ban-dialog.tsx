@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Api } from '@shortlink/client';
+import { addBan, blockLinks, namesPage } from '@shortlink/client/block-links.ts';
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import { LinkExamples, Previewed, usePreview } from '../jobs/preview.tsx';
+import { useOwnerNames } from '../owners/owner-names.ts';
+import { OwnerPicker } from '../owners/owner-picker.tsx';
+import { useOwners } from '../owners/use-owners.ts';
+import { useTypedOwners } from '../owners/use-typed-owners.ts';
+import { api } from '../state/api.ts';
+import { plural } from '../text/format.ts';
+import { Dialog } from '../ui/dialog.tsx';
+import { Field } from '../ui/field.tsx';
+import { Select } from '../ui/select.tsx';
+import { Notice } from '../ui/states.tsx';
+import { showToast } from '../ui/toasts.ts';
+
+const kinds = [
+  ['host', 'Destination host'],
+  ['owner', 'Owner'],
+] as const;
+const blockChoices = [
+  [true, 'Block them'],
+  [false, 'Leave them as they are'],
+] as const;
+
+export function AddBanDialog({ onClose }: { readonly onClose: () => void }): VNode {
+  const [ban, setBan] = useState<Api.Ban>({ kind: 'host', value: '' });
+  const [blocks, setBlocks] = useState(true);
+  const [reviewed, setReviewed] = useState<Api.Ban>();
+  const owners = useOwners();
+  const idsOf = useTypedOwners();
+  const setValue = (value: string): void => setBan({ ...ban, value });
+  const run = async (): Promise<void> => {
+    const text = ban.value.trim();
+    if (text === '') throw new Error(ban.kind === 'host' ? 'enter a host' : 'choose an owner');
+    // The first page of a dry run validates the host, and returns its canonical form.
+    const [value = text] =
+      ban.kind === 'owner'
+        ? await idsOf([text])
+        : [(await api.blockMatchingLinks({ body: { ...ban, dryRun: true } })).value];
+    setReviewed({ ...ban, value });
+  };
+  if (reviewed !== undefined)
+    return <ReviewDialog ban={reviewed} blocks={blocks} isFromPage={namesPage(ban)} onClose={onClose} />;
+  return (
+    <Dialog title="New ban" action={{ label: 'Review', hasNextStep: true, run }} onClose={onClose}>
+      <Select label="Kind" options={kinds} value={ban.kind} onChange={(kind) => setBan({ kind, value: '' })} />
+      {ban.kind === 'host' ? (
+        <Field
+          label="Host"
+          placeholder="phishing.example"
+          hint="A host does not cover its subdomains. For those, also ban *.phishing.example."
+          value={ban.value}
+          onChange={setValue}
+        />
+      ) : (
+        <OwnerPicker label="Owner" owners={owners} allowsOther value={ban.value} onChange={setValue} />
+      )}
+      <Select label="Existing links" options={blockChoices} value={blocks} onChange={setBlocks} />
+    </Dialog>
+  );
+}
+
+interface ReviewProps {
+  readonly ban: Api.Ban;
+  readonly blocks: boolean;
+  /** Whether the user entered the URL of one page. */
+  readonly isFromPage: boolean;
+  readonly onClose: () => void;
+}
+
+function ReviewDialog({ ban, blocks, isFromPage, onClose }: ReviewProps): VNode {
+  const [done, setDone] = useState(0);
+  const nameOf = useOwnerNames();
+  const name = ban.kind === 'host' ? ban.value : nameOf(ban.value);
+  const scope = `${ban.kind === 'host' ? 'to' : 'of'} ${name}`;
+  const preview = usePreview(async (signal) => blockLinks(api, { ...ban, dryRun: true, signal }));
+  const count = preview.data?.codes.length ?? 0;
+  const run = async (): Promise<void> => {
+    await addBan(api, ban);
+    const { codes = [] } = blocks ? await blockLinks(api, { ...ban, onProgress: setDone }) : {};
+    showToast({ text: `Added the ban${codes.length > 0 ? `, and blocked ${plural(codes.length, 'link')}` : ''}` });
+  };
+  const label = blocks && count > 0 ? `Ban and block ${plural(count, 'link')}` : 'Ban';
+  const action = { label, isDangerous: true, isDisabled: blocks && preview.data === undefined, run };
+  return (
+    <Dialog title={`Ban ${name}?`} action={action} onClose={onClose}>
+      {isFromPage && (
+        <Notice tone="warn">
+          A ban covers the whole host, not only the URL that you entered. To take down one link, use Block on its page.
+        </Notice>
+      )}
+      <Previewed preview={preview}>
+        {({ examples, domains }) => (
+          <>
+            <p>
+              {count === 0
+                ? `Rejects new links ${scope}. No existing link is affected.`
+                : `${blocks ? 'Blocks' : 'Keeps'} ${plural(count, 'link')} ${scope}, and rejects new ones.`}
+            </p>
+            <LinkExamples links={examples} count={count} />
+            {domains.length > 0 && (
+              <p>These domains stop sending their home page or unknown codes there: {domains.join(', ')}.</p>
+            )}
+          </>
+        )}
+      </Previewed>
+      {done > 0 && (
+        <small role="status">
+          Blocked {plural(done, 'link')} so far. If this is interrupted, add the same ban again.
+        </small>
+      )}
+    </Dialog>
+  );
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+// Lifts a ban, and optionally reverts its blocks. A block with an unknown cause is reverted only if it is selected.
+import type { Api } from '@shortlink/client';
+import { blockLinks } from '@shortlink/client/block-links.ts';
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import { LinkExample, LinkExamples, Previewed, usePreview } from '../jobs/preview.tsx';
+import { api, hasStatus } from '../state/api.ts';
+import { plural } from '../text/format.ts';
+import { Button } from '../ui/button.tsx';
+import { Dialog } from '../ui/dialog.tsx';
+import { Select } from '../ui/select.tsx';
+import { showToast } from '../ui/toasts.ts';
+
+const unblockChoices = [
+  [false, 'Keep them blocked'],
+  [true, 'Unblock them'],
+] as const;
+const linksPerPage = 200;
+
+interface LiftProps {
+  readonly ban: Api.Ban;
+  readonly name: string;
+  readonly onClose: () => void;
+}
+
+export function LiftBanDialog({ ban: { kind, value }, name, onClose }: LiftProps): VNode {
+  const [unblocks, setUnblocks] = useState(false);
+  const [confirmed, setConfirmed] = useState<ReadonlySet<string>>(new Set());
+  const scan = { kind, value, blocked: false, includeUnconfirmed: false };
+  const preview = usePreview(async (signal) => blockLinks(api, { ...scan, dryRun: true, asIfLifted: true, signal }));
+  const run = async (): Promise<void> => {
+    await api.deleteBan({ kind, value }).catch((error: unknown) => {
+      // An earlier attempt may have failed after it lifted the ban.
+      if (!hasStatus(error, 404)) throw error;
+    });
+    if (!unblocks) return showToast({ text: 'Lifted the ban' });
+    const { codes, unconfirmed } = await blockLinks(api, scan);
+    // A link that was blocked individually after the preview is no longer among these.
+    const chosen = unconfirmed.filter(({ code }) => confirmed.has(code));
+    for (const { code } of chosen) await api.unblockLink({ body: { code } });
+    showToast({ text: `Lifted the ban, and unblocked ${plural(codes.length + chosen.length, 'link')}` });
+  };
+  const count = unblocks ? (preview.data?.codes.length ?? 0) + confirmed.size : 0;
+  const label = count > 0 ? `Lift and unblock ${plural(count, 'link')}` : 'Lift ban';
+  const action = { label, isDisabled: unblocks && preview.data === undefined, run };
+  return (
+    <Dialog title={`Lift the ban of ${name}?`} action={action} onClose={onClose}>
+      <Select label="Links that this ban blocked" options={unblockChoices} value={unblocks} onChange={setUnblocks} />
+      <Previewed preview={preview}>
+        {({ codes, examples, unconfirmed, kept }) => (
+          <>
+            {codes.length > 0 && (
+              <p>
+                {plural(codes.length, 'link')} will {unblocks ? 'be unblocked' : 'stay blocked'}.
+              </p>
+            )}
+            <LinkExamples links={examples} count={codes.length} />
+            {unblocks && unconfirmed.length > 0 && (
+              <Unconfirmed links={unconfirmed} chosen={confirmed} onChange={setConfirmed} />
+            )}
+            {kept > 0 && (
+              <p class="muted">
+                {plural(kept, 'link')} blocked individually, or by another ban or a host list, will stay blocked.
+              </p>
+            )}
+          </>
+        )}
+      </Previewed>
+    </Dialog>
+  );
+}
+
+interface UnconfirmedProps {
+  readonly links: readonly Api.MatchingLink[];
+  readonly chosen: ReadonlySet<string>;
+  readonly onChange: (codes: ReadonlySet<string>) => void;
+}
+
+function Unconfirmed({ links, chosen, onChange }: UnconfirmedProps): VNode {
+  const [shown, setShown] = useState(linksPerPage);
+  const isAll = chosen.size === links.length;
+  const toggle = (code: string): void => {
+    const next = new Set(chosen);
+    if (!next.delete(code)) next.add(code);
+    onChange(next);
+  };
+  return (
+    <>
+      <p>{plural(links.length, 'link')} may have been blocked for another reason. Select those to unblock.</p>
+      <div class="link-examples" role="group" aria-label="Earlier blocks">
+        {links.length > 1 && (
+          <label>
+            <input
+              type="checkbox"
+              checked={isAll}
+              onChange={() => onChange(new Set(isAll ? [] : links.map(({ code }) => code)))}
+            />
+            Select all
+          </label>
+        )}
+        {links.slice(0, shown).map((link) => (
+          <label key={link.code}>
+            <input type="checkbox" checked={chosen.has(link.code)} onChange={() => toggle(link.code)} />
+            <LinkExample link={link} />
+          </label>
+        ))}
+        {links.length > shown && (
+          <Button variant="quiet" onClick={() => setShown(shown + linksPerPage)}>
+            Show more
+          </Button>
+        )}
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// Warns about owners that match nobody. The CLI never replaces such a name, because scripts use free-form creator IDs.
+import { OwnerDirectory } from '@shortlink/client/owner-directory.ts';
+import type { OwnerKind } from '@shortlink/client/owner-directory.ts';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import type { Io } from '@shortlink/common/cli/io.ts';
+import { printWarnings } from '../output/print-warnings.ts';
+import { clientOf } from './api-client.ts';
+import type { Api } from './api-client.ts';
+
+interface OwnerCheck {
+  readonly kinds?: readonly OwnerKind[];
+  /** Accepts an unknown creator ID, unless it resembles a known owner or has the prefix of a team or user. */
+  readonly mayBeNew?: boolean;
+}
+
+/** A check must not hold up a command that works without a quorum, such as a stale read. */
+const timeoutMaxMs = 3000;
+
+export async function checkOwners(
+  api: Api,
+  io: Io,
+  owners: readonly (string | undefined)[],
+  { kinds, mayBeNew = false }: OwnerCheck = {},
+): Promise<void> {
+  const texts = new Set(owners.flatMap((text) => text || []));
+  if (texts.size === 0) return;
+  try {
+    const client = clientOf({ ...api, timeoutMs: Math.min(api.timeoutMs, timeoutMaxMs) });
+    const directory = await OwnerDirectory.load(client, kinds);
+    for (const text of texts) {
+      if (mayBeNew && !directory.has(text) && !/^(?:team|user):/.test(text)) continue;
+      const { problem } = await directory.match(text, 'none');
+      if (problem !== undefined) printWarnings(io, { warnings: [problem] });
+    }
+  } catch (error) {
+    // The command's own requests report an outage or a rejected token.
+    if (!(error instanceof CliError)) throw error;
+  }
+}
