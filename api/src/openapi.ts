@@ -58,6 +58,19 @@ function operationObject(operationId: string, operation: Operation, components: 
   const responseHeaders = Object.entries(response.headers ?? {}).map(
     ([name, text]) => [name, { description: text, schema: { type: 'string' } }] as const,
   );
+  const { csv, ndjson, mediaTypes, alternative } = response;
+  const otherForms = Object.entries({ 'text/csv': csv, 'application/x-ndjson': ndjson, ...mediaTypes })
+    .filter(([, text]) => text !== undefined)
+    .map(([type, text]) => [type, { schema: { type: 'string', description: text } }] as const);
+  const forms = {
+    ...(response.schema && content('application/json', response.schema)),
+    ...Object.fromEntries(otherForms),
+  };
+  const success = {
+    description: response.description,
+    ...(response.headers && { headers: Object.fromEntries(responseHeaders) }),
+    ...(Object.keys(forms).length > 0 && { content: forms }),
+  };
   const problemContent = content('application/problem+json', problem);
   const errors = [...Map.groupBy(errorsOf(operation), statusOf)].map(
     ([status, kinds]) => [status, { description: kinds.map(problemType).join(', '), content: problemContent }] as const,
@@ -74,21 +87,8 @@ function operationObject(operationId: string, operation: Operation, components: 
     ],
     ...(body && { requestBody: { required: true, content: content('application/json', body) } }),
     responses: {
-      [response.status]: {
-        description: response.description,
-        ...(response.headers && { headers: Object.fromEntries(responseHeaders) }),
-        ...(response.schema && {
-          content: {
-            ...content('application/json', response.schema),
-            ...(response.csv !== undefined && {
-              'text/csv': { schema: { type: 'string', description: response.csv } },
-            }),
-            ...(response.ndjson !== undefined && {
-              'application/x-ndjson': { schema: { type: 'string', description: response.ndjson } },
-            }),
-          },
-        }),
-      },
+      [response.status]: success,
+      ...(alternative && { [alternative.status]: { ...success, description: alternative.description } }),
       ...Object.fromEntries(errors),
     },
   };

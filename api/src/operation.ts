@@ -54,6 +54,10 @@ export interface Operation<
     readonly status: number;
     readonly description: string;
     readonly schema?: Output;
+    /** A second successful status, with the same body and headers. */
+    readonly alternative?: { readonly status: number; readonly description: string };
+    /** Describes the forms of the response other than JSON, by media type. */
+    readonly mediaTypes?: Readonly<Record<string, string>>;
     /** Describes the CSV form of the response, if it has one. */
     readonly csv?: string;
     /** Likewise, for newline-delimited JSON. */

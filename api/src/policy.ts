@@ -13,6 +13,7 @@ interface NewLink {
   readonly code?: string | undefined;
   readonly domain?: string | undefined;
   readonly creatorId?: string | undefined;
+  readonly reuse?: boolean | undefined;
 }
 
 /** Requires the actions on the resource that the request names in the field `item`. */
@@ -33,11 +34,15 @@ function onGroup(action: Action): Rule<{ readonly topic: string; readonly group:
   return ({ topic, group }) => [{ action, item: 'group', value: `${topic}.${group}` }];
 }
 
-/** Requires permission for the code and the creator that the link names, or for all links if it names neither. */
-function createLink({ code = '', domain = '', creatorId = '' }: NewLink = {}): Permissions {
+/**
+ * Requires permission for the code and the creator that the link names, or for all links if it names neither. `reuse`
+ * reveals an existing link, so it also requires permission to read.
+ */
+function createLink({ code = '', domain = '', creatorId = '', reuse }: NewLink = {}): Permissions {
   const stored = code === '' || domain === '' ? code : joinCode(code, domain.trim());
   const named = [write('code', stored), write('creatorId', creatorId)].filter(({ value }) => value !== '');
-  return named.length === 0 ? [write('links', 'all')] : named;
+  const writes = named.length === 0 ? [write('links', 'all')] : named;
+  return reuse === true ? [...writes, ...writes.map(({ item, value }) => read(item, value))] : writes;
 }
 
 /** Closing a stream blocks other producers, so it requires `write`. */

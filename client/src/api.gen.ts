@@ -1123,6 +1123,9 @@ export type BatchResult = {
 } | {
   readonly status: number;
   readonly error: Problem;
+} | {
+  readonly status: 200;
+  readonly link: Link;
 };
 
 export interface BatchResults {
@@ -1814,6 +1817,8 @@ export interface FetchedTitle {
 export interface FoundLink {
   /** Ends in @DOMAIN unless the link belongs to the default domain. */
   readonly code: string;
+  /** The URL to share. On the default domain, it requires links.publicUrl. */
+  readonly shortUrl?: string;
   /** Absent for the default domain. */
   readonly domain?: string;
   /** The destination, normalized as browsers do (WHATWG URL). */
@@ -1855,6 +1860,8 @@ export interface FoundLink {
   readonly redirectStatus?: number;
   /** The visits that count towards maxVisits, if any. Omitted by writes, lists and stale reads. */
   readonly usedVisits?: number;
+  /** True if a create with reuse returned an existing link. */
+  readonly reused?: boolean;
   /** Why the link may not work as intended. Only in the response to a write. */
   readonly warnings?: ReadonlyArray<string>;
   /** All-time clicks, if requested. */
@@ -2083,6 +2090,8 @@ export interface Level {
 export interface Link {
   /** Ends in @DOMAIN unless the link belongs to the default domain. */
   readonly code: string;
+  /** The URL to share. On the default domain, it requires links.publicUrl. */
+  readonly shortUrl?: string;
   /** Absent for the default domain. */
   readonly domain?: string;
   /** The destination, normalized as browsers do (WHATWG URL). */
@@ -2124,6 +2133,8 @@ export interface Link {
   readonly redirectStatus?: number;
   /** The visits that count towards maxVisits, if any. Omitted by writes, lists and stale reads. */
   readonly usedVisits?: number;
+  /** True if a create with reuse returned an existing link. */
+  readonly reused?: boolean;
   /** Why the link may not work as intended. Only in the response to a write. */
   readonly warnings?: ReadonlyArray<string>;
 }
@@ -2203,6 +2214,8 @@ export interface LinkImport {
   readonly links: ReadonlyArray<ImportedLink>;
   /** skip: report the link and continue (default). fail: report the link and ignore all later ones. rename: append a suffix to the code. */
   readonly onConflict?: "skip" | "fail" | "rename";
+  /** A row that would get a generated or renamed code uses an existing link, as in createLink. */
+  readonly reuse?: boolean;
   /** Returns the results without creating links. */
   readonly dryRun?: boolean;
 }
@@ -2355,6 +2368,8 @@ export interface NewLink {
   readonly codeLength?: number;
   readonly expiresAt?: string | null;
   readonly creatorId?: string;
+  /** Returns the creator's live link with the same domain, destination, expiry and options, if there is one. Not allowed with a password, with maxVisits or in a transaction. */
+  readonly reuse?: boolean;
   /** A display name for the link. */
   readonly title?: string | null;
   /** Labels for filtering, stored in lower case. */
@@ -3111,6 +3126,8 @@ export interface TrashPage {
 export interface TrashedLink {
   /** Ends in @DOMAIN unless the link belongs to the default domain. */
   readonly code: string;
+  /** The URL to share. On the default domain, it requires links.publicUrl. */
+  readonly shortUrl?: string;
   /** Absent for the default domain. */
   readonly domain?: string;
   /** The destination, normalized as browsers do (WHATWG URL). */
@@ -3152,6 +3169,8 @@ export interface TrashedLink {
   readonly redirectStatus?: number;
   /** The visits that count towards maxVisits, if any. Omitted by writes, lists and stale reads. */
   readonly usedVisits?: number;
+  /** True if a create with reuse returned an existing link. */
+  readonly reused?: boolean;
   /** Why the link may not work as intended. Only in the response to a write. */
   readonly warnings?: ReadonlyArray<string>;
   readonly removedAt: string;

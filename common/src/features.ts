@@ -27,6 +27,7 @@ import {
   releaseFor,
   reshardingLevel,
   roomLevel,
+  reuseLevel,
   rulePercentLevel,
   scimGroupLevel,
   scimLevel,
@@ -150,6 +151,7 @@ export const features = {
     feature: 'redirect statuses per link',
     page: 'link-options.md#redirect-status',
   },
+  reuse: { level: reuseLevel, feature: 'requests with reuse', page: 'links.md#reuse-an-existing-link' },
   scimGroups: { level: scimGroupLevel, feature: 'SCIM groups', page: 'sign-in.md#deactivate-people-with-scim' },
   scimIndexes: {
     level: recordIndexLevel,

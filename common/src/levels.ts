@@ -147,6 +147,9 @@ export const scimGroupLevel = 7;
 /** From this level on, shards store the indexes with which SCIM finds accounts and users. */
 export const recordIndexLevel = 7;
 
+/** From this level on, shards store the key of derived codes, and a search index accepts several filters at once. */
+export const reuseLevel = 7;
+
 /** From this level on, clicks are stored as combinations, in segments and rows (docs/spec/clicks.md). */
 export const clickLevel = 6;
 

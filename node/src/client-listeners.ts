@@ -136,6 +136,7 @@ export class ClientListeners {
       signed: access.signed,
       singleSignOn: access.singleSignOn,
       shortUrlBase: shortUrlBase(config.links.publicUrl, config.redirect.address),
+      linksUrl: config.links.publicUrl,
       apiUrl: config.api.publicUrl,
       consoleSite: newConsoleSite(config),
       allowedHosts: config.auth.allowedHosts,

@@ -71,7 +71,11 @@ function operationSection(id: string, operation: Operation, components: Record<s
     Requires: accessOf(operation),
     Headers: headers.map((option) => code(headerOptions[option].name)).join(', '),
     Body: body === undefined ? '' : typeOf(toJsonSchema(body, components)),
-    Response: `${response.status}${result}. ${response.description}`,
+    Response: [
+      `${response.status}${result}. ${response.description}`,
+      ...(response.alternative ? [`${response.alternative.status}: ${response.alternative.description}`] : []),
+      ...Object.entries(response.mediaTypes ?? {}).map(([type, text]) => `\`${type}\`: ${text}`),
+    ].join(' '),
     Errors: [...new Set(errorsOf(operation).map(statusOf))].toSorted().join(', '),
   });
   return [

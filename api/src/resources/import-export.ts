@@ -113,6 +113,10 @@ export const importExportOperations = {
           fail: 'report the link and ignore all later ones',
           rename: 'append a suffix to the code',
         }).optional(),
+        reuse: z
+          .boolean()
+          .optional()
+          .describe('A row that would get a generated or renamed code uses an existing link, as in createLink.'),
         dryRun: z.boolean().optional().describe('Returns the results without creating links.'),
       })
       .meta({ id: 'LinkImport' }),
@@ -125,6 +129,7 @@ export const importExportOperations = {
     access: 'api',
     permissions: ({ body }) => [
       write('links', 'all'),
+      ...(body.reuse === true ? [read('links', 'all')] : []),
       ...body.links.flatMap((one) => (one.creatorId === undefined ? [] : [write('creatorId', one.creatorId)])),
     ],
   }),

@@ -27,6 +27,10 @@ export const warnings = z.array(z.string()).optional();
 export const link = z
   .object({
     code: linkCode.describe('Ends in @DOMAIN unless the link belongs to the default domain.'),
+    shortUrl: z
+      .string()
+      .optional()
+      .meta({ format: 'uri', description: 'The URL to share. On the default domain, it requires links.publicUrl.' }),
     domain: z.string().optional().describe('Absent for the default domain.'),
     url: url.describe('The destination, normalized as browsers do (WHATWG URL).'),
     creatorId,
@@ -42,6 +46,7 @@ export const link = z
       .int()
       .optional()
       .describe('The visits that count towards maxVisits, if any. Omitted by writes, lists and stale reads.'),
+    reused: z.boolean().optional().describe('True if a create with reuse returned an existing link.'),
     warnings: warnings.describe('Why the link may not work as intended. Only in the response to a write.'),
   })
   .meta({ id: 'Link' });
@@ -58,6 +63,12 @@ export const newLink = z
     }),
     expiresAt: timestampMs.nullish(),
     creatorId: creatorId.optional(),
+    reuse: z
+      .boolean()
+      .optional()
+      .describe(
+        "Returns the creator's live link with the same domain, destination, expiry and options, if there is one. Not allowed with a password, with maxVisits or in a transaction.",
+      ),
     ...attributeChangeFields,
     ...optionChangeFields,
   })
@@ -77,6 +88,7 @@ const batchResult = z
   .union([
     z.object({ status: z.literal(201).meta({ type: 'integer' }), link }),
     z.object({ status: errorStatus, error: problem }),
+    z.object({ status: z.literal(200).meta({ type: 'integer' }), link }),
   ])
   .meta({ id: 'BatchResult' });
 
@@ -100,6 +112,8 @@ export const linkOperations = {
     response: {
       status: 201,
       description: 'The new link.',
+      alternative: { status: 200, description: 'With reuse, the existing link.' },
+      mediaTypes: { 'text/plain': 'The short URL, if the Accept header prefers text/plain.' },
       schema: link,
       headers: {
         ...etag,

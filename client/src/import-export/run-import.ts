@@ -22,6 +22,8 @@ export interface RowReport {
 export interface ImportOptions {
   readonly onConflict: 'skip' | 'fail' | 'rename';
   readonly dryRun: boolean;
+  /** Rows without a code use an existing link with the same destination and options. */
+  readonly reuse?: boolean | undefined;
   /** Takes the links whose host is not a configured domain, instead of the default domain. */
   readonly domain?: string | undefined;
   /** Called after each batch with its rows that need attention. */
@@ -50,16 +52,18 @@ const dryRunCodesMax = 200_000;
 export async function runImport(
   api: Pick<Methods, 'importLinks' | 'listDomains' | 'getLink'>,
   rows: AsyncIterable<readonly LinkRow[]>,
-  { onConflict, dryRun, domain: fallback, onBatch, onLink, signal }: ImportOptions,
+  { onConflict, dryRun, reuse, domain: fallback, onBatch, onLink, signal }: ImportOptions,
 ): Promise<ImportSummary> {
   const counts = { created: 0, exists: 0, renamed: 0, conflict: 0, skipped: 0, invalid: 0 };
   const summary: ImportSummary = { counts, hosts: new Map(), isStopped: false };
   const planned = new Map<string, Target>();
   const domains = new DomainChoice((await api.listDomains({}, { signal })).domains, fallback);
   const aliases = new Aliases(domains);
+  // Nodes of earlier releases reject `reuse` even if it is false.
+  const settings = { onConflict, dryRun, ...(reuse === true && { reuse }) };
   const send = async (batch: readonly LinkRow[], mayHold: boolean): Promise<void> => {
     const sent = await sendWithFallback(batch, async (links) =>
-      resultsOf(links, async (some) => api.importLinks({ body: { links: some, onConflict, dryRun } }, { signal })),
+      resultsOf(links, async (some) => api.importLinks({ body: { links: some, ...settings } }, { signal })),
     );
     const reports: RowReport[] = [];
     for (const { row, result: received } of sent) {

@@ -30,7 +30,7 @@ import type { LinksService } from '../../src/services/links/links.ts';
 import { newRedirectService } from '../../src/services/links/visit/redirect.ts';
 import type { Resolution, Resolver } from '../../src/services/links/visit/redirect.ts';
 import { StaleLinks } from '../../src/services/links/visit/stale-links.ts';
-import type { CreateOutcome } from '../../src/services/links/write/propose-links.ts';
+import type { CreateOutcome } from '../../src/services/links/write/create-request.ts';
 import { newCountBuffer } from '../../src/services/series/count-buffer.ts';
 import type { CountBuffer } from '../../src/services/series/count-buffer.ts';
 import { SeriesReader } from '../../src/services/series/series-reader.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Link } from '../../src/core/statemachine/rows/link.ts';
 import type { NewLink } from '../../src/services/links/fields/link-fields.ts';
-import type { CreateOutcome } from '../../src/services/links/write/propose-links.ts';
+import type { CreateOutcome } from '../../src/services/links/write/create-request.ts';
 
 /** Holds the links that a client creates in one request, and checks that retries created no duplicates. */
 export class Batch {

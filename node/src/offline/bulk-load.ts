@@ -17,7 +17,8 @@ import { claimTarget, discardLoad, publishLoad, releaseTarget } from '../engine/
 import { loadedMap, loadedShards } from '../engine/recovery/load/loaded-map.ts';
 import { writeLinkChunks } from '../engine/recovery/load/write-chunks.ts';
 import type { KeyRange } from '../ports/kv-engine.ts';
-import type { ImportOptions, ImportResult } from '../services/import-export/import-links.ts';
+import type { ImportOptions } from '../services/import-export/import-links.ts';
+import type { ImportResult } from '../services/import-export/import-plan.ts';
 import type { ImportedLink } from '../services/import-export/imported-link.ts';
 import { openRetryingStore } from '../threads/shared/open-retrying-store.ts';
 import { mergeRuns } from './sorter/run-file.ts';

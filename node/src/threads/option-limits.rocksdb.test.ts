@@ -195,7 +195,12 @@ const components: Readonly<Record<string, Component>> = {
       const { kv: reader, ...deps } = engineAt(cluster, 0).deps;
       const shards = new ShardsClient({ ...deps, engine: engineAt(cluster, 0), reader, coldTier: noColdTier });
       const destinations = { schemes: new Set(['https']), ownHosts: new Set<string>() };
-      const services = { ...deps, shards, sha256: (bytes: Uint8Array) => zlibChunkCodec.sha256Of(bytes) };
+      const services = {
+        ...deps,
+        search: undefined,
+        shards,
+        sha256: (bytes: Uint8Array) => zlibChunkCodec.sha256Of(bytes),
+      };
       const links = newLinksService(services, { destinations, codeLength: config.links.codeLength });
       const codes: string[] = [];
       const creation = links.create({ url: 'https://example.org/' }, { deadlineMs: Infinity });

@@ -12,7 +12,7 @@ import type { Io } from '@shortlink/common/cli/io.ts';
 import { jsonLine, visibleText } from '@shortlink/common/cli/visible-text.ts';
 import { withInputFile } from './input-file.ts';
 
-export interface ImportRequest extends ReadOptions, Pick<ImportOptions, 'onConflict' | 'dryRun' | 'domain'> {
+export interface ImportRequest extends ReadOptions, Pick<ImportOptions, 'onConflict' | 'dryRun' | 'reuse' | 'domain'> {
   readonly path: string;
   readonly isJson: boolean;
 }
@@ -78,7 +78,7 @@ async function run(
   file: ImportFile,
   importing: ImportRequest,
 ): Promise<ImportSummary> {
-  const { onConflict, dryRun, domain, isJson } = importing;
+  const { onConflict, dryRun, reuse, domain, isJson } = importing;
   const { api, commit, signal, onProgress = showProgress.bind(undefined, io) } = destination;
   const { format, notices, links } = await openImport(file, { ...importing, readWorkbook, loadToml, loadYaml });
   let [bytesRead, reported] = [0, 0];
@@ -98,7 +98,7 @@ async function run(
   const summary = await runImport(
     api,
     links((bytes) => (bytesRead = bytes)),
-    { onConflict, dryRun, domain, onBatch, signal },
+    { onConflict, dryRun, reuse, domain, onBatch, signal },
   );
   const { notices: more = [], written } = (summary.isStopped ? undefined : await commit?.()) ?? {};
   clearProgress(io);

@@ -11,7 +11,7 @@ import { clientOf } from '../client/api-client.ts';
 import { ackFlags, apiOf, clientFlags, teamFlags } from '../client/client-flags.ts';
 import { settingsFlag } from '../dev/settings-flag.ts';
 
-const clusterOnlyFlags = ['api', 'token', 'team', 'ack', 'timeout'];
+const clusterOnlyFlags = ['api', 'token', 'team', 'ack', 'timeout', 'reuse'];
 const intoOnlyFlags = ['add-domain', 'set'];
 
 export const importCommand = command({
@@ -36,6 +36,11 @@ export const importCommand = command({
       values: ['skip', 'fail', 'rename'],
       default: 'skip',
       help: 'What to do if a code already has another destination.',
+    },
+    reuse: {
+      kind: 'bool',
+      default: false,
+      help: 'For a row without a code, use an existing link with the same destination and options, even if its title, tags or notes differ.',
     },
     domain: {
       kind: 'string',
@@ -136,6 +141,7 @@ export const importCommand = command({
       sheet: flags.sheet,
       baseUrl: flags['base-url'],
       onConflict: flags['on-conflict'],
+      reuse: flags.reuse,
       dryRun: flags['dry-run'],
       isJson: flags.output === 'json',
     };

@@ -30,6 +30,7 @@ export function newLinkOf(message: NewLinkMessage | undefined, field: string): N
     codeLength: message.codeLength === 0 ? undefined : message.codeLength,
     expiresAtMs: millisecondsOf(message.expireTime, `${field}.expire_time`),
     creatorId: textOf(message.creatorId),
+    reuse: message.reuse,
     ...publicAttributesOf(message),
     ...optionsOfRequest(message),
   };
@@ -108,17 +109,20 @@ export function linkMessage(link: Link): LinkMessage {
   return Object.assign(message, publicAttributesOf(link), optionFieldsOf(link));
 }
 
-/** Returns the message fields for a link's options, block and warnings, or undefined if it has none. */
+/** Returns the message fields for a link's options, block, warnings and reuse, or undefined if it has none. */
 export function optionFieldsOf(link: SavedLink): Partial<LinkMessage> | undefined {
   const blocked = link.block !== undefined;
   const options = optionsOf(link);
-  const warnings = link.warnings && { warnings: [...link.warnings] };
-  if (options === undefined) return blocked ? { blocked } : warnings;
+  const outcome = (link.warnings ?? link.reused) && {
+    warnings: [...(link.warnings ?? [])],
+    reused: link.reused === true,
+  };
+  if (options === undefined) return blocked ? { blocked } : outcome;
   const { validFromMs, passwordHash, maxVisits = 0, rules = [], redirectStatus = 0 } = options;
   return {
     ...(validFromMs === undefined ? {} : { validFrom: timestampOf(validFromMs) }),
     blocked,
-    ...warnings,
+    ...outcome,
     hasPassword: passwordHash !== undefined,
     maxVisits,
     redirectStatus,

@@ -32,7 +32,7 @@ import type {
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { LinksService } from '../../services/links/links.ts';
 import { pageMaxBytes } from '../../services/links/response-size.ts';
-import type { CreateOutcome, CreateRequest } from '../../services/links/write/propose-links.ts';
+import type { CreateOutcome, CreateRequest } from '../../services/links/write/create-request.ts';
 import { checkRoutingHint } from '../../services/links/write/routing-hint.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import type { GrpcContext } from './call-context.ts';

@@ -17,7 +17,7 @@ import { linkJson } from './link-json.ts';
 
 type AppendFields = Extract<Part, { readonly type: 'appendStream' }>['fields'];
 
-export function changeHandlers(changes: ChangeService): Handlers<typeof changeOperations> {
+export function changeHandlers(changes: ChangeService, linksUrl: string): Handlers<typeof changeOperations> {
   return {
     change: async ({ body }, { options, bodyText, reserveValues }) => {
       for (const { type, fields } of body)
@@ -25,7 +25,7 @@ export function changeHandlers(changes: ChangeService): Handlers<typeof changeOp
       const sources = body.some(({ type }) => type === 'appendStream') ? itemsOf(compactJson(bodyText)) : [];
       const parts = body.map((part, i) => changeOf(part, `parts[${i}].${part.type}`, sources[i] ?? ''));
       const { revision, results } = await changes.change(parts, options);
-      return { revision, results: results.map(resultJson) };
+      return { revision, results: results.map((result) => resultJson(result, linksUrl)) };
     },
   };
 }
@@ -88,10 +88,10 @@ function messageText(message: unknown, contentType: string, field: string): stri
   }
 }
 
-function resultJson(result: ChangeResult): Json<typeof changeResult> {
+function resultJson(result: ChangeResult, linksUrl: string): Json<typeof changeResult> {
   switch (result.kind) {
     case 'link':
-      return linkJson(result.link);
+      return linkJson(result.link, linksUrl);
     case 'deleted':
       return { revision: result.revision };
     case 'kv':

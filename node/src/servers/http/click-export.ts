@@ -8,7 +8,7 @@ import type { CombinationRow, LinkRow } from '../../services/clicks/export/expor
 import type { ExportedLink } from '../../services/clicks/export/export-links.ts';
 import { utmOf } from '../../services/clicks/query/link-selection.ts';
 import type { ClickOptions, LinkSelector } from '../../services/clicks/query/link-selection.ts';
-import { shortUrlOf } from './link-handlers.ts';
+import { shortUrlOf } from '../shared/short-url.ts';
 
 interface ExportRequest {
   readonly clicks: ClickService;

@@ -62,16 +62,18 @@ export class StreamedText {
   }
 }
 
-/** A complete response, for an operation that browsers navigate to. `headers` sets the content type. */
+/** A response with its own status or format. `headers` sets the content type, unless the body is JSON text. */
 export class RawResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | string[]>>;
   readonly text: string | undefined;
+  readonly bytes: Uint8Array | undefined;
 
-  constructor(status: number, headers: RawResponse['headers'], text?: string) {
+  constructor(status: number, headers: RawResponse['headers'], body?: string | Uint8Array) {
     this.status = status;
     this.headers = headers;
-    this.text = text;
+    this.text = typeof body === 'string' ? body : undefined;
+    this.bytes = typeof body === 'string' ? undefined : body;
   }
 }
 

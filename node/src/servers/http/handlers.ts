@@ -82,6 +82,8 @@ export interface ApiServices extends StoredCredentials {
   readonly links: LinksService;
   /** The URL under which the default domain's links are served, or only `:PORT` if the host is unknown. */
   readonly shortUrlBase?: string | undefined;
+  /** The `links.publicUrl` option. */
+  readonly linksUrl?: string | undefined;
   /** Undefined unless `links.fetchTitles` is set. */
   readonly titles?: Titles | undefined;
   readonly domains: DomainService;
@@ -116,7 +118,7 @@ export interface ApiServices extends StoredCredentials {
 }
 
 export function apiHandlers(services: ApiServices): Handlers<typeof operations> {
-  const { admin, signed, streams } = services;
+  const { admin, signed, streams, linksUrl = '' } = services;
   let document: JsonText | undefined;
   const redirectToLive = async (_input: unknown, { message, setHeader }: Context): Promise<void> => {
     const { path, query } = requestTarget(message.url ?? '');
@@ -124,9 +126,9 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     setHeader('access-control-allow-origin', '*');
   };
   return {
-    ...linkHandlers(services.links, services.shortUrlBase),
-    ...linkHistoryHandlers(services.links),
-    ...linkControlHandlers(services.links, services.teams),
+    ...linkHandlers(services.links, linksUrl, services.shortUrlBase),
+    ...linkHistoryHandlers(services.links, linksUrl),
+    ...linkControlHandlers(services.links, services.teams, linksUrl),
     ...teamHandlers(services),
     ...eventHandlers(services.events),
     ...importExportHandlers(services.importExport, services.clicks, services.search, services.shortUrlBase),
@@ -134,12 +136,12 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...domainHandlers(services.domains),
     ...banHandlers(services.bans),
     ...presetHandlers(services.presets, services.teams),
-    ...searchHandlers(services.search, services.clicks),
+    ...searchHandlers(services.search, services.clicks, linksUrl),
     ...clickHandlers(services.clicks, services.shortUrlBase),
     ...sharedReportHandlers(services),
     ...keyHandlers(services.kv),
     ...cacheHandlers(services.caches),
-    ...changeHandlers(services.changes),
+    ...changeHandlers(services.changes, linksUrl),
     ...streamHandlers(streams, new TtlRefresher(streams, signed.clock)),
     ...seriesHandlers(services.series),
     ...topicHandlers(services.topics, services.groups),

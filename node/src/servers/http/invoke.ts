@@ -45,7 +45,7 @@ export interface ApiResponse {
   /** JSON, unless `headers` sets another content type. */
   readonly text?: string | undefined;
   /** A binary body, instead of `text`. */
-  readonly bytes?: Uint8Array;
+  readonly bytes?: Uint8Array | undefined;
   /** A body of unknown length, instead of `text`. */
   readonly pieces?: AsyncIterable<string>;
 }
@@ -98,7 +98,7 @@ export async function invoke(
       : request.acks.run(ack, { actor: caller, deadlineMs }, run));
     if (ack !== undefined) setHeader(ackHeader, String(ack));
     if (age.ms !== undefined) Object.assign(headers, ageHeader(age.ms));
-    return value instanceof RawResponse ? value : responseOf(request, value, headers);
+    return responseOf(request, value, headers);
   } catch (error) {
     throw age.attachTo(error);
   }
@@ -131,6 +131,8 @@ async function* whileAdmitted(request: ApiRequest, pieces: AsyncIterable<string>
 
 /** @throws ServiceError preconditionFailed */
 function responseOf(request: ApiRequest, value: unknown, headers: Record<string, string>): ApiResponse {
+  if (value instanceof RawResponse)
+    return { status: value.status, headers: { ...headers, ...value.headers }, text: value.text, bytes: value.bytes };
   const { operation, message } = request;
   if (operation.response.headers?.['ETag'] !== undefined)
     headers['etag'] = `"${(value as { readonly revision: number }).revision}"`;

@@ -11,18 +11,22 @@ import { memberOf } from '../auth/team-principals.ts';
 import type { Handlers, RequestOptions } from './handler.ts';
 import { linkJson } from './link-json.ts';
 
-export function linkControlHandlers(links: LinksService, teams: Teams): Handlers<typeof linkControlOperations> {
+export function linkControlHandlers(
+  links: LinksService,
+  teams: Teams,
+  linksUrl: string,
+): Handlers<typeof linkControlOperations> {
   return {
     transferLink: async ({ body: { code, creatorId, ifCreatorId } }, { options, principal }) => {
       if (principal?.writeOwner === undefined)
-        return linkJson(await links.transfer(code, creatorId, { ...options, ifCreator: ifCreatorId }));
+        return linkJson(await links.transfer(code, creatorId, { ...options, ifCreator: ifCreatorId }), linksUrl);
       if (!(await mayActAs(teams, principal, creatorId)))
         throw new ServiceError('forbidden', 'you can transfer links only to yourself and your teams');
       // The link may belong to any of the caller's identities. The command checks that its owner is still the same.
       const owner = ifCreatorId ?? (await ownerOf(links, code, options));
       if (owner === undefined) throw notFound();
       if (!(await mayActAs(teams, principal, owner))) throw principal.owner === undefined ? foreignLink() : notFound();
-      return linkJson(await links.transfer(code, creatorId, { ...options, ifCreator: owner }));
+      return linkJson(await links.transfer(code, creatorId, { ...options, ifCreator: owner }), linksUrl);
     },
     blockLink: async ({ body: { code } }, { options }) => {
       await links.setBlocked(code, true, options);

@@ -2,42 +2,53 @@
 // Implements the operations on links.
 import type { Json } from '@shortlink/api/operation.ts';
 import type { linkChanges, linkOperations, newLink } from '@shortlink/api/resources/links.ts';
-import { splitCode } from '@shortlink/common/domains.ts';
 import type { NewLink } from '../../services/links/fields/link-fields.ts';
 import type { LinksService } from '../../services/links/links.ts';
 import type { LinkChanges } from '../../services/links/write/change-links.ts';
-import type { CreateOutcome } from '../../services/links/write/propose-links.ts';
+import type { CreateOutcome } from '../../services/links/write/create-request.ts';
 import { publicPrefix, requestHead } from '../shared/public-url.ts';
+import { shortUrlFor, shortUrlOf } from '../shared/short-url.ts';
+import { prefersPlainText } from './accept.ts';
 import { problemOfError } from './error-body.ts';
+import { RawResponse } from './handler.ts';
 import type { Handlers } from './handler.ts';
 import { linkJson } from './link-json.ts';
 
-export function linkHandlers(links: LinksService, shortUrlBase = ''): Handlers<typeof linkOperations> {
+export function linkHandlers(
+  links: LinksService,
+  linksUrl: string,
+  shortUrlBase = '',
+): Handlers<typeof linkOperations> {
   return {
     createLink: async ({ body }, { options, message, setHeader }) => {
       const link = await links.create(newLinkOf(body), options);
       const path = link.code.split('/').map(encodeURIComponent).join('/');
       setHeader('location', `${publicPrefix(requestHead(message))}/api/v1/links/${path}`);
-      const shortUrl = shortUrlOf(link.code, shortUrlBase);
+      const json = linkJson(link, linksUrl);
+      const shortUrl = json.shortUrl ?? shortUrlOf(link.code, shortUrlBase);
       if (shortUrl !== undefined) setHeader('link', `<${shortUrl}>; rel="shortlink"`);
-      return linkJson(link);
+      const isText = prefersPlainText(message.headers.accept);
+      if (!isText && link.reused !== true) return json;
+      const headers = { etag: `"${link.revision}"`, ...(isText && { 'content-type': 'text/plain; charset=utf-8' }) };
+      const text = isText ? shortUrlFor(link.code, shortUrlBase, message.headers.host) : JSON.stringify(json);
+      return new RawResponse(link.reused ? 200 : 201, headers, text);
     },
     createLinks: async ({ body }, { options }) => {
       const outcomes = await links.createBatch(body.links.map(newLinkOf), options);
-      return { results: outcomes.map(batchResult) };
+      return { results: outcomes.map((outcome) => batchResult(outcome, linksUrl)) };
     },
     listLinks: async (query, { options }) => {
       const page = await links.list(query, options);
-      return { links: page.links.map(linkJson), cursor: page.cursor ?? null };
+      return { links: page.links.map((link) => linkJson(link, linksUrl)), cursor: page.cursor ?? null };
     },
     getLink: async ({ code }, { options }) => {
       const link = await links.get(code, options);
       // Visits are read from a quorum, which a stale read must not need.
       const used = options.consistency === 'linearizable' ? await links.usedVisits(link, options) : 0;
-      return { ...linkJson(link), usedVisits: used || undefined };
+      return { ...linkJson(link, linksUrl), usedVisits: used || undefined };
     },
     updateLink: async ({ code, body }, { options }) =>
-      linkJson(await links.update(code, { ...linkChangesOf(body), ifRevision: options.ifRevision }, options)),
+      linkJson(await links.update(code, { ...linkChangesOf(body), ifRevision: options.ifRevision }, options), linksUrl),
     deleteLink: async ({ code }, { options }) => {
       await links.delete(code, options);
     },
@@ -52,15 +63,11 @@ export function linkChangesOf({ expiresAt, validFrom, ...fields }: Json<typeof l
   return { ...fields, expiresAtMs: expiresAt, validFromMs: validFrom };
 }
 
-function batchResult(outcome: CreateOutcome) {
-  if (outcome.ok) return { status: 201, link: linkJson(outcome.link) } as const;
+function batchResult(outcome: CreateOutcome, linksUrl: string) {
+  if (outcome.ok) {
+    const link = linkJson(outcome.link, linksUrl);
+    return link.reused === true ? ({ status: 200, link } as const) : ({ status: 201, link } as const);
+  }
   const error = problemOfError(outcome.error);
   return { status: error.status, error };
-}
-
-/** An additional domain is assumed to be served by HTTPS on the standard port, as in the console. */
-export function shortUrlOf(code: string, base: string): string | undefined {
-  const { path, domain } = splitCode(code);
-  const root = domain === undefined ? base.replace(/\/+$/, '') : `https://${domain}`;
-  return root.startsWith('http') ? URL.parse(`${root}/${encodeURI(path)}`)?.href : undefined;
 }

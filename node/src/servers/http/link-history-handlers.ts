@@ -9,7 +9,7 @@ import { linkJson } from './link-json.ts';
 
 const dayMs = 86_400_000;
 
-export function linkHistoryHandlers(links: LinksService): Handlers<typeof linkHistoryOperations> {
+export function linkHistoryHandlers(links: LinksService, linksUrl: string): Handlers<typeof linkHistoryOperations> {
   const keptUntil = (latest: LinkVersion | undefined): string | undefined => {
     const timeMs = latest && links.keptUntilMs(latest);
     return timeMs === undefined ? undefined : formatTimestamp(timeMs);
@@ -21,13 +21,16 @@ export function linkHistoryHandlers(links: LinksService): Handlers<typeof linkHi
         versions: versions.map(({ timeMs, link, ...change }) => ({
           ...change,
           at: formatTimestamp(timeMs),
-          link: linkJson(link),
+          link: linkJson(link, linksUrl),
         })),
         keptUntil: keptUntil(versions[0]),
       };
     },
     restoreLink: async ({ body: { code, revision, ifRevision } }, { options }) =>
-      linkJson(await links.restore(code, { ...options, revision, ifRevision: ifRevision ?? options.ifRevision })),
+      linkJson(
+        await links.restore(code, { ...options, revision, ifRevision: ifRevision ?? options.ifRevision }),
+        linksUrl,
+      ),
     purgeLink: async ({ body: { code } }, { options }) => {
       const { objectStoreUntilMs, backupsUntilMs } = await links.purge(code, options);
       return {
@@ -43,7 +46,7 @@ export function linkHistoryHandlers(links: LinksService): Handlers<typeof linkHi
       const { removals, cursor } = await links.trash(query, options);
       return {
         links: removals.map((removal) => ({
-          ...linkJson(removal.link),
+          ...linkJson(removal.link, linksUrl),
           removedAt: formatTimestamp(removal.timeMs),
           reason: removal.action === 'expired' ? removal.action : ('deleted' as const),
           removedBy: removal.actor,

@@ -4,12 +4,18 @@ import { splitCode } from '@shortlink/common/domains.ts';
 import { publicAttributesOf } from '@shortlink/common/link-attributes.ts';
 import { originalCreationMs, originalUpdateMs } from '@shortlink/common/link-origin.ts';
 import type { SavedLink } from '../../services/links/write/link-warnings.ts';
+import { shortUrlOf } from '../shared/short-url.ts';
 import { optionsJson } from './options-json.ts';
 
-/** The JSON representation of a link in responses and watch events. */
-export function linkJson(link: SavedLink) {
+/**
+ * The JSON representation of a link in responses and watch events.
+ * @param linksUrl the `links.publicUrl` option. A node's own address is no substitute, because every node must return
+ * the same link. Watch events omit the argument, and have no `shortUrl`.
+ */
+export function linkJson(link: SavedLink, linksUrl?: string) {
   return {
     code: link.code,
+    shortUrl: linksUrl === undefined ? undefined : shortUrlOf(link.code, linksUrl),
     domain: splitCode(link.code).domain,
     url: link.url,
     creatorId: link.creatorId,
@@ -21,6 +27,7 @@ export function linkJson(link: SavedLink) {
     revision: link.revision,
     ...publicAttributesOf(link),
     ...optionsJson(link),
+    ...(link.reused && { reused: true }),
     ...(link.warnings && { warnings: link.warnings }),
   };
 }

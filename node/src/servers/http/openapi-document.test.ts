@@ -43,7 +43,7 @@ describe('the OpenAPI document', () => {
   test('documents success and the common errors for every operation', () => {
     for (const { operation } of operations()) {
       const statuses = Object.keys(asObject(operation['responses'])).map(Number);
-      expect(statuses.filter((status) => status < 400)).toHaveLength(1);
+      expect(statuses.filter((status) => status < 400)).toHaveLength(operation['operationId'] === 'createLink' ? 2 : 1);
       const isOpen = asArray(operation['security']).length === 0;
       expect(statuses).toEqual(expect.arrayContaining(isOpen ? [] : [401, 500, 503]));
     }

@@ -97,6 +97,7 @@ describe('responses match the OpenAPI document:', () => {
       body: { url, code: 'c', expiresAt: '2031-01-01T00:00:00Z' },
       headers: { 'idempotency-key': 'k' },
     });
+    await expectResponse('createLink', 200, { body: { url, expiresAt: '2031-01-01T00:00:00Z', reuse: true } });
     await expectResponse('createLink', 409, { body: { url, code: 'c' } });
     await expectResponse('createLink', 422, { body: { url, code: 'c' }, headers: { 'idempotency-key': 'k' } });
     await expectResponse('createLink', 422, { body: { url: 'ftp://x' } });

@@ -9,7 +9,11 @@ import type { FoundLink, SearchService } from '../../services/search/search.ts';
 import type { Handlers } from './handler.ts';
 import { linkJson } from './link-json.ts';
 
-export function searchHandlers(search: SearchService, clicks: ClickService): Handlers<typeof searchOperations> {
+export function searchHandlers(
+  search: SearchService,
+  clicks: ClickService,
+  linksUrl: string,
+): Handlers<typeof searchOperations> {
   return {
     searchLinks: async ({ url, disabled, sort, includeClicks, includeTotal, limit, cursor, ...given }, { options }) => {
       const filter = { ...filterOf(given), url: unlessEmpty(url), disabled };
@@ -19,7 +23,7 @@ export function searchHandlers(search: SearchService, clicks: ClickService): Han
       const totals = includeClicks && !byClicks ? await clicks.totals(page.links, options) : [];
       return {
         ...page,
-        links: page.links.map((link, i) => ({ ...foundJson(link), clicks: link.clicks ?? totals[i] })),
+        links: page.links.map((link, i) => ({ ...foundJson(link, linksUrl), clicks: link.clicks ?? totals[i] })),
       };
     },
     listCreators: async ({ limit, ...given }, { options }) =>
@@ -50,9 +54,9 @@ export function filterOf({ q, tag = [], creatorId, domain, status = [] }: Filter
   };
 }
 
-function foundJson(link: FoundLink) {
+function foundJson(link: FoundLink, linksUrl: string) {
   const { status, usedVisits, removedAtMs, removedBy, statusUntilMs } = link;
-  const json = { ...linkJson(link), status, usedVisits };
+  const json = { ...linkJson(link, linksUrl), status, usedVisits };
   if (removedAtMs === undefined) return json;
   const keptUntil = statusUntilMs === undefined ? undefined : formatTimestamp(statusUntilMs);
   return { ...json, removedAt: formatTimestamp(removedAtMs), removedBy, keptUntil };

@@ -139,7 +139,7 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
   const topics = new Topics(dependencies, streams);
   const destinations = withBannedHosts(shards, fixedPolicy.destinations, { allowed: [], blocked: [] });
   const linkPolicy = { ...fixedPolicy, destinations };
-  const links = newLinksService(dependencies, linkPolicy);
+  const links = newLinksService({ ...dependencies, search }, linkPolicy);
   const stored = {
     apiKeys: new ApiKeys(dependencies),
     sessions: new Sessions(dependencies, events),
@@ -172,7 +172,7 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
     failedSignIns: new FailedSignIns(events, systemTimers, 'links-0'),
     domains: newDomainService(dependencies, linkPolicy.destinations),
     bans: newBanService({ ...dependencies, policy: linkPolicy }),
-    importExport: newImportExportService(dependencies, linkPolicy),
+    importExport: newImportExportService({ ...dependencies, search }, linkPolicy),
     changes: newChangeService(dependencies, linkPolicy),
     counts,
     seriesReader,

@@ -153,6 +153,8 @@ function partOf(context: CreateContext, requested: Change, { ifCreator, actor }:
         throw new ServiceError('invalid', 'a link created in a transaction must specify a code', {
           field: 'code',
         });
+      if (requested.link.reuse === true)
+        throw new ServiceError('invalid', 'a transaction does not support reuse', { field: 'reuse' });
       return createLinkCommand(
         context,
         checkNewLink(context, requested.link, actor),

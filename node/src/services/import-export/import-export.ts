@@ -2,13 +2,14 @@
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import type { LinkPolicy, OwnerRestriction } from '../links/fields/link-fields.ts';
+import type { FinderDependencies } from '../links/reuse/link-finder.ts';
 import { usedVisits } from '../links/visit/visit-limits.ts';
 import type { SearchQuery, SearchService } from '../search/search.ts';
-import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { exportMatches, exportPage } from './export-links.ts';
 import type { ExportPage } from './export-links.ts';
 import { newImportLinks } from './import-links.ts';
-import type { ImportLinks, ImportResult } from './import-links.ts';
+import type { ImportLinks } from './import-links.ts';
+import type { ImportResult } from './import-plan.ts';
 import type { ImportedLink } from './imported-link.ts';
 
 /** Imports and exports links in bulk. */
@@ -25,7 +26,7 @@ export interface ImportExportService {
   usedVisits(links: readonly Link[], options: CallOptions): Promise<readonly number[]>;
 }
 
-export function newImportExportService(dependencies: ServiceDependencies, policy: LinkPolicy): ImportExportService {
+export function newImportExportService(dependencies: FinderDependencies, policy: LinkPolicy): ImportExportService {
   const importLinks = newImportLinks({ ...dependencies, policy });
   return {
     import: async (links, options) => {

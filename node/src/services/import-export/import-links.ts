@@ -16,6 +16,9 @@ import type { Link } from '../../core/statemachine/rows/link.ts';
 import { requirementOf } from '../links/fields/check-attributes.ts';
 import { requireDomain } from '../links/fields/link-domains.ts';
 import type { OwnerRestriction } from '../links/fields/link-fields.ts';
+import { LinkFinder } from '../links/reuse/link-finder.ts';
+import type { FinderDependencies } from '../links/reuse/link-finder.ts';
+import type { ReuseContext } from '../links/reuse/reuse-links.ts';
 import { withWarnings } from '../links/write/link-warnings.ts';
 import type { CreateContext } from '../links/write/new-links.ts';
 import { creationErrors } from '../links/write/write-rules.ts';
@@ -24,18 +27,17 @@ import { currentMap, shardOfCode } from '../shared/find-shard.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { asServiceError } from '../shared/result-errors.ts';
 import { truncated } from './fit-descriptions.ts';
+import { suffixLength } from './import-plan.ts';
+import type { ImportResult, Plan } from './import-plan.ts';
 import { candidateOf } from './imported-link.ts';
 import type { Candidate, ImportedLink } from './imported-link.ts';
+import { withReuse } from './reuse-plans.ts';
 import { writeImports } from './write-imports.ts';
-
-export interface ImportResult {
-  readonly status: 'created' | 'exists' | 'renamed' | 'conflict' | 'skipped' | 'invalid';
-  readonly code?: string | undefined;
-  readonly message?: string | undefined;
-}
 
 export interface ImportOptions extends WriteOptions, OwnerRestriction {
   readonly onConflict?: 'skip' | 'fail' | 'rename' | undefined;
+  /** Looks for an equivalent link before a row gets a generated or renamed code. */
+  readonly reuse?: boolean | undefined;
   readonly dryRun?: boolean | undefined;
   /** Only an administrator can import a blocked link, or a history that names people. */
   readonly isAdmin?: boolean | undefined;
@@ -44,10 +46,6 @@ export interface ImportOptions extends WriteOptions, OwnerRestriction {
 export type ImportLinks = (links: readonly ImportedLink[], options: ImportOptions) => Promise<readonly ImportResult[]>;
 
 type Row = Candidate | ImportResult;
-
-interface Plan extends ImportResult {
-  readonly create?: Candidate;
-}
 
 /**
  * Maps each code that is in use to its link, to `removed` for a tombstone, or to `foreign` for another creator's link.
@@ -71,13 +69,13 @@ const newerOptions = ['forwardPath', 'urlTemplate', 'redirectStatus'] as const;
 
 /** The number of derived codes to try after the first. */
 const alternativesMax = 3;
-const suffixLength = 6;
 /** The maximum number of planning rounds. Rows are planned again if another client took their codes. */
 const roundsMax = 3;
 
-export function newImportLinks(context: CreateContext): ImportLinks {
+export function newImportLinks(dependencies: CreateContext & FinderDependencies): ImportLinks {
+  const context = { ...dependencies, finder: new LinkFinder(dependencies, dependencies.policy.codeLength) };
   return async (links, options) => {
-    await requireLevel(context, features.imports, options);
+    await requireLevel(context, options.reuse === true ? features.reuse : features.imports, options);
     const checked = links.map((link): Row => {
       if (link.blocked === true && options.isAdmin !== true)
         return { status: 'invalid', message: 'the link is blocked, so only an administrator can import it' };
@@ -143,12 +141,13 @@ async function inKnownDomains(
 }
 
 async function importRows(
-  context: CreateContext,
+  context: ReuseContext,
   rows: readonly Row[],
   options: ImportOptions,
   round: number,
 ): Promise<readonly ImportResult[]> {
-  const plans = await permitted(context, await planImport(context, rows, options), options);
+  const planned = await permitted(context, await planImport(context, rows, options), options);
+  const plans = options.reuse === true ? await withReuse(context, planned, options) : planned;
   const results = plans.map(({ status, code, message }): ImportResult => ({ status, code, message }));
   if (options.dryRun === true) return results;
   const keepMs = context.policy.historyMs ?? 100 * 365 * 86_400_000;

@@ -34,14 +34,17 @@ import { purgeLink } from './retention/purge-link.ts';
 import type { Purged } from './retention/purge-link.ts';
 import { listTrash } from './retention/trash.ts';
 import type { TrashPage, TrashQuery } from './retention/trash.ts';
+import type { FinderDependencies } from './reuse/link-finder.ts';
 import { usedVisits } from './visit/visit-limits.ts';
 import { batchCreates } from './write/batch-creates.ts';
 import { blockLink } from './write/block-link.ts';
 import { deleteCommand, updateCommand } from './write/change-links.ts';
 import type { LinkChanges } from './write/change-links.ts';
+import type { CreateOutcome, CreateRequest } from './write/create-request.ts';
 import { withWarnings } from './write/link-warnings.ts';
+import type { SavedLink } from './write/link-warnings.ts';
 import { newCreateMany } from './write/propose-links.ts';
-import type { CreateMany, CreateOutcome, CreateRequest } from './write/propose-links.ts';
+import type { CreateMany } from './write/propose-links.ts';
 import { drawRoutingHint } from './write/routing-hint.ts';
 import { transferLink } from './write/transfer-link.ts';
 import type { TransferOptions } from './write/transfer-link.ts';
@@ -57,7 +60,7 @@ export interface LinksService {
   readonly hostLists: HostLists | undefined;
   /** Returns a hint that routes a create to this node's home region, or undefined if no hint is needed. */
   routingHint(): string | undefined;
-  create(link: NewLink, options: MutationOptions): Promise<Link>;
+  create(link: NewLink, options: MutationOptions): Promise<SavedLink>;
   /** Returns one outcome per link, in request order. Each link succeeds or fails independently. */
   createBatch(links: readonly NewLink[], options: MutationOptions): Promise<readonly CreateOutcome[]>;
   readonly createMany: CreateMany;
@@ -93,7 +96,7 @@ export interface LinksService {
  * are not combined.
  */
 export function newLinksService(
-  dependencies: ServiceDependencies,
+  dependencies: FinderDependencies,
   policy: LinkPolicy,
   soon: (run: () => void) => void = (run) => run(),
 ): LinksService {

@@ -20,6 +20,8 @@ export interface IndexRequest {
   /** A `tags` or `creators` request ignores everything in the filter except the creator and the statuses. */
   readonly type: 'links' | 'tags' | 'creators';
   readonly filter: LinkFilter;
+  /** Runs a `links` request once for each of these, instead of `filter`. The results are in `codes`. */
+  readonly each?: readonly LinkFilter[] | undefined;
   readonly byClicks?: boolean | undefined;
   readonly byRelevance?: boolean | undefined;
   /** Requests the number of matches, up to this many. */
@@ -30,6 +32,7 @@ export interface IndexRequest {
 
 export interface IndexResponse {
   readonly hits: readonly SearchHit[];
+  readonly codes?: readonly (readonly string[])[] | undefined;
   readonly tags: readonly TagCount[];
   readonly creators?: readonly CreatorCount[] | undefined;
   readonly total?: number | undefined;
@@ -44,17 +47,20 @@ export const isHit: Shape<SearchHit> = hasFields<SearchHit>({
   isExact: isOptional(isFlag),
 });
 
+const isFilter = hasFields<LinkFilter>({
+  text: isOptional(isText),
+  tags: isOptional(isListOf(isText)),
+  creatorId: isOptional(isText),
+  url: isOptional(isText),
+  disabled: isOptional(isFlag),
+  domain: isOptional(isText),
+  statuses: isOptional(isListOf(isOneOf(...linkStatuses))),
+});
+
 export const isIndexRequest: Shape<IndexRequest> = hasFields<IndexRequest>({
   type: isOneOf('links', 'tags', 'creators'),
-  filter: hasFields<LinkFilter>({
-    text: isOptional(isText),
-    tags: isOptional(isListOf(isText)),
-    creatorId: isOptional(isText),
-    url: isOptional(isText),
-    disabled: isOptional(isFlag),
-    domain: isOptional(isText),
-    statuses: isOptional(isListOf(isOneOf(...linkStatuses))),
-  }),
+  filter: isFilter,
+  each: isOptional(isListOf(isFilter)),
   byClicks: isOptional(isFlag),
   byRelevance: isOptional(isFlag),
   countUpTo: isOptional(isCount),
@@ -64,6 +70,7 @@ export const isIndexRequest: Shape<IndexRequest> = hasFields<IndexRequest>({
 
 export const isIndexResponse: Shape<IndexResponse> = hasFields<IndexResponse>({
   hits: isListOf(isHit),
+  codes: isOptional(isListOf(isListOf(isText))),
   tags: isListOf(hasFields<TagCount>({ tag: isText, count: isCount, clicks: isOptional(isCount) })),
   creators: isOptional(isListOf(hasFields<CreatorCount>({ creatorId: isText, count: isCount }))),
   total: isOptional(isCount),

@@ -167,10 +167,14 @@ export class Indexer {
 
 function resultsOf(
   index: SearchIndex,
-  { type, filter, byClicks = false, byRelevance = false, countUpTo, limit, after }: IndexRequest,
+  { type, filter, each, byClicks = false, byRelevance = false, countUpTo, limit, after }: IndexRequest,
 ): Omit<IndexResponse, 'complete'> {
   if (type === 'creators') return { hits: [], tags: [], creators: index.countCreators(filter, limit) };
   if (type === 'tags') return { hits: [], tags: index[byClicks ? 'rankTags' : 'countTags'](filter, limit) };
+  if (each !== undefined) {
+    const codes = each.map((one) => index.find(one, limit).map(({ code }) => code));
+    return { hits: [], tags: [], codes };
+  }
   const hits = index[byClicks ? 'findByClicks' : byRelevance ? 'findByRelevance' : 'find'](filter, limit, after);
   return { hits, tags: [], total: countUpTo && index.count(filter, countUpTo) };
 }

@@ -66,6 +66,12 @@ export interface SearchService {
   links(query: SearchQuery, options: SearchOptions): Promise<SearchPage>;
   /** Reads links of any status without the index. Omits those that are no longer kept, or hidden from the caller. */
   byCodes(codes: readonly string[], options: SearchOptions): Promise<ReadonlyMap<string, LinkState>>;
+  /** Returns the codes that the index has for each filter, newest first. The caller must read and check the links. */
+  codesOfEach(
+    filters: readonly LinkFilter[],
+    limit: number,
+    options: CallOptions,
+  ): Promise<readonly (readonly string[])[]>;
   tags(query: TagFilter & Pick<SearchQuery, 'byClicks' | 'limit'>, options: SearchOptions): Promise<TagPage>;
   creators(query: Pick<SearchQuery, 'statuses' | 'limit'>, options: SearchOptions): Promise<CreatorPage>;
 }
@@ -111,6 +117,8 @@ export function newSearchService(
       const links = await readLinks(dependencies, codes, { consistency: 'linearizable', deadlineMs });
       return new Map([...links].filter(([, { creatorId }]) => (ifCreator ?? creatorId) === creatorId));
     },
+    codesOfEach: async (each, limit, { deadlineMs }) =>
+      (await queryIndex({ type: 'links', filter: {}, each, limit }, { deadlineMs })).codes ?? [],
     tags: async ({ byClicks, limit, ...filter }, options) => {
       const { tags, complete } = await queryIndex({ type: 'tags', filter, byClicks, limit }, options);
       return { tags, complete };
@@ -123,7 +131,8 @@ export function newSearchService(
 }
 
 /** An index of release 0.3 ignores the fields that it does not know, and would return wrong results. */
-function requirementOf({ filter, byRelevance, countUpTo }: IndexRequest): LevelRequirement {
+function requirementOf({ filter, each, byRelevance, countUpTo }: IndexRequest): LevelRequirement {
+  if (each !== undefined) return features.reuse;
   return byRelevance === true || (filter.statuses ?? filter.domain ?? countUpTo) !== undefined
     ? features.searchFilters
     : features.search;

@@ -198,8 +198,8 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
   const indexes = { local: ports.search, nodes: config.search.nodes, remote: remoteSearch(engine) };
   const counts = newCountBuffer({ ...timedDependencies, ...config.counters, metrics });
   const seriesReader = new SeriesReader(dependencies, counts);
-  const links = newLinksService(dependencies, policy, atIterationEnd);
   const search = searchService(config, { ...dependencies, policy }, indexes);
+  const links = newLinksService({ ...dependencies, search }, policy, atIterationEnd);
   const maintenance = ports.maintenance && connectMaintenance(ports.maintenance);
   const clicks = clickServices(
     { ...dependencies, links, search, reader: ports.clicks ?? newClickReader(dependencies) },
@@ -217,7 +217,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     titles: titlesOf(config.links, policy),
     domains: newDomainService(dependencies, policy.destinations),
     bans: newBanService({ ...dependencies, policy }),
-    importExport: newImportExportService(dependencies, policy),
+    importExport: newImportExportService({ ...dependencies, search }, policy),
     changes: newChangeService(dependencies, policy),
     counts,
     seriesReader,

@@ -19,6 +19,8 @@ export interface NewLink extends LinkAttributeChanges, PasswordChange {
   readonly codeLength?: number | undefined;
   readonly expiresAtMs?: number | undefined;
   readonly creatorId?: string | undefined;
+  /** Returns the creator's live link with the same domain, destination, expiry and options, if there is one. */
+  readonly reuse?: boolean | undefined;
 }
 
 export interface LinkPolicy extends LinkRetention {

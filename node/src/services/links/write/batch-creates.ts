@@ -3,7 +3,8 @@
 // one idempotency row and one message to the engine, like the creates of a pipelined stream.
 import { defined } from '@shortlink/common/assert.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
-import type { CreateMany, CreateRequest } from './propose-links.ts';
+import type { CreateRequest } from './create-request.ts';
+import type { CreateMany } from './propose-links.ts';
 
 interface Waiting extends PromiseWithResolvers<Link> {
   readonly request: CreateRequest;

@@ -9,6 +9,8 @@ import { matchesOneCase } from './path-owners.ts';
 
 export interface SavedLink extends Link {
   readonly warnings?: readonly string[];
+  /** Set if a create returned a link that already existed. */
+  readonly reused?: true;
 }
 
 /** The URL parser percent-encodes braces in a path. */

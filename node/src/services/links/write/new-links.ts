@@ -26,6 +26,7 @@ import { checkNewCode } from '../fields/link-codes.ts';
 import { checkHost } from '../fields/link-domains.ts';
 import { anonymousCreatorId, checkCodeLength, checkCreatorId, checkExpiry } from '../fields/link-fields.ts';
 import type { LinkPolicy, NewLink } from '../fields/link-fields.ts';
+import { exclusiveOption } from '../reuse/link-identity.ts';
 
 export interface CreateContext extends ServiceDependencies {
   readonly policy: LinkPolicy;
@@ -54,6 +55,9 @@ export function checkNewLink({ policy, clock }: CreateContext, link: NewLink, ac
   if (creatorId !== undefined) checkCreatorId(creatorId);
   checkValidity(link);
   const attributes = checkAttributes(link, policy.destinations);
+  const exclusive = link.reuse === true ? exclusiveOption(attributes ?? {}) : undefined;
+  if (exclusive !== undefined)
+    throw new ServiceError('invalid', `reuse cannot be combined with ${exclusive}`, { field: 'reuse' });
   return {
     isChecked: true,
     attributes: attributes && attributesOf(attributes),
@@ -63,6 +67,7 @@ export function checkNewLink({ policy, clock }: CreateContext, link: NewLink, ac
     codeLength,
     expiresAtMs,
     creatorId,
+    reuse: link.reuse,
   };
 }
 

@@ -23,40 +23,31 @@ import type { CommandResult, CreatedLinks } from '../../../core/statemachine/res
 import { freshLink } from '../../../core/statemachine/rows/link.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
-import type { Caller, ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap, shardOfCommand } from '../../shared/find-shard.ts';
 import { requestKey } from '../../shared/idempotency-keys.ts';
 import { asServiceError, asUnknownOutcome, failureOf } from '../../shared/result-errors.ts';
 import { requireLevelFor, requirementOf } from '../fields/check-attributes.ts';
 import { codeRequirement, requireNewCode } from '../fields/code-support.ts';
 import { anonymousCreatorId } from '../fields/link-fields.ts';
-import type { LinkPolicy, NewLink } from '../fields/link-fields.ts';
+import type { LinkPolicy } from '../fields/link-fields.ts';
 import { withPasswordHash } from '../fields/passwords.ts';
+import { LinkFinder } from '../reuse/link-finder.ts';
+import type { FinderDependencies } from '../reuse/link-finder.ts';
+import { reuseOrCreate } from '../reuse/reuse-links.ts';
+import type { ReuseContext } from '../reuse/reuse-links.ts';
+import type {
+  CheckedRequest,
+  CreateOutcome,
+  CreateRequest,
+  IndexedLink,
+  LinkWithCommand,
+  Settle,
+} from './create-request.ts';
 import { withWarnings } from './link-warnings.ts';
 import { checkNewLink, createLinkCommand, createLinksCommand } from './new-links.ts';
 import type { CheckedLink, CreateContext } from './new-links.ts';
 import { drawRoutingHint, routedTo } from './routing-hint.ts';
 import { creationErrors } from './write-rules.ts';
-
-/** A request to create one link, alone or as a row of a batch. */
-export interface CreateRequest {
-  readonly link: NewLink;
-  /**
-   * The client's idempotency key. If undefined, a key is generated, which protects only the retries within this call.
-   */
-  readonly idempotencyKey: string | undefined;
-  readonly near?: string | undefined;
-  /** The link's index in the client's batch. Undefined for a single create. */
-  readonly row?: number | undefined;
-  readonly actor?: Caller | undefined;
-}
-
-export type CreateOutcome =
-  | { readonly ok: true; readonly link: Link }
-  | { readonly ok: false; readonly error: ServiceError };
-
-/** Called once per request, with the request's index and outcome. */
-export type Settle = (index: number, outcome: CreateOutcome) => void;
 
 /**
  * Creates links for any number of requests, using few proposals. Each request succeeds or fails independently. `settle`
@@ -77,8 +68,8 @@ const redrawsMax = 8;
  */
 const codeLengthSpan = 256;
 
-export function newCreateMany(dependencies: ServiceDependencies, policy: LinkPolicy): CreateMany {
-  const context = { ...dependencies, policy };
+export function newCreateMany(dependencies: FinderDependencies, policy: LinkPolicy): CreateMany {
+  const context = { ...dependencies, policy, finder: new LinkFinder(dependencies, policy.codeLength) };
   return async (requests, { deadlineMs }, settle) => {
     const all = [...requests.entries()];
     // Password hashing is slow, so each link with a password is proposed separately and does not delay the other links.
@@ -99,7 +90,7 @@ export function newCreateMany(dependencies: ServiceDependencies, policy: LinkPol
 type IndexedRequests = readonly (readonly [index: number, request: CreateRequest])[];
 
 async function createAll(
-  context: CreateContext,
+  context: ReuseContext,
   requests: IndexedRequests,
   options: CallOptions,
   settle: Settle,
@@ -111,19 +102,21 @@ async function createAll(
   for (const [i, error] of errors.entries())
     if (error !== undefined) settle(defined(supported[i], 'request').index, { ok: false, error });
   const permitted = supported.filter((_, i) => errors[i] === undefined);
-  const proposals = groupLinks(context, permitted);
-  await Promise.all(proposals.map(async (units) => propose(context, { units, options, redraws: 0 }, settle)));
+  const create = (some: readonly CheckedRequest[], onOutcome: Settle): Promise<unknown> =>
+    Promise.all(groupLinks(context, some).map((units) => propose(context, { units, options, redraws: 0 }, onOutcome)));
+  if (permitted.some(hasReuse)) {
+    const ordinary = permitted.filter((request) => !hasReuse(request));
+    await Promise.all([
+      create(ordinary, settle),
+      reuseOrCreate(context, permitted.filter(hasReuse), { options, settle, create }),
+    ]);
+  } else {
+    await create(permitted, settle);
+  }
 }
 
-interface IndexedLink {
-  /** The index of the request, for `settle`. */
-  readonly index: number;
-  readonly link: CheckedLink;
-  readonly actor: Caller | undefined;
-}
-
-interface LinkWithCommand extends IndexedLink {
-  readonly command: CreateLink & WithActors;
+function hasReuse({ link }: CheckedRequest): boolean {
+  return link.reuse === true;
 }
 
 /** A command and the links that it creates. */
@@ -131,9 +124,6 @@ interface Unit {
   readonly command: (CreateLink | CreateLinks) & WithActors;
   readonly links: readonly CheckedRequest[];
 }
-
-/** A link without its own command shares a `createLinks` command with others. */
-type CheckedRequest = IndexedLink | LinkWithCommand;
 
 /** Settles the invalid requests and returns the others. */
 function checkRequests(context: CreateContext, requests: IndexedRequests, settle: Settle): CheckedRequest[] {

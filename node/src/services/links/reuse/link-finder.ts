@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the link that a request with `reuse` can return, or else the code under which to create it.
+//
+// A keyed hash gives each link a short sequence of codes, which is probed like a hash table with open addressing. Used
+// codes keep their tombstones forever, so identical requests stop at the same unused code, and its shard lets only one
+// of them create it. Links with other codes are found through the search index, if it responds in time.
+import { defined } from '@shortlink/common/assert.ts';
+import { defaultDomain } from '@shortlink/common/domains.ts';
+import type { ServiceError } from '@shortlink/common/errors.ts';
+import { features } from '@shortlink/common/features.ts';
+import type { Link } from '../../../core/statemachine/rows/link.ts';
+import { remainingMs, shortened } from '../../../ports/deadline.ts';
+import type { LinkFilter } from '../../../ports/search-index.ts';
+import type { CallOptions } from '../../../ports/shards.ts';
+import { newRecordStore } from '../../records/records.ts';
+import type { RecordType } from '../../records/records.ts';
+import type { SearchService } from '../../search/search.ts';
+import { linearizable } from '../../shared/dependencies.ts';
+import type { ServiceDependencies } from '../../shared/dependencies.ts';
+import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
+import { requireLevel } from '../../shared/require-level.ts';
+import { asServiceError } from '../../shared/result-errors.ts';
+import { derivedCode, isReusable } from './link-identity.ts';
+import type { WantedLink } from './link-identity.ts';
+
+export interface FinderDependencies extends ServiceDependencies {
+  /** Without it, only links with derived codes are found. */
+  readonly search?: Pick<SearchService, 'codesOfEach'> | undefined;
+}
+
+export type Finding =
+  | { readonly kind: 'found'; readonly link: Link }
+  | { readonly kind: 'unused'; readonly code: string }
+  | { readonly kind: 'exhausted' }
+  | { readonly kind: 'failed'; readonly error: ServiceError };
+
+/** Returns the code to probe at a position, or undefined after the last one. */
+type Sequence = (wanted: WantedLink, position: number) => string | undefined;
+
+interface Probe {
+  readonly wanted: WantedLink;
+  readonly code: string;
+}
+
+export const derivedCodesMax = 8;
+const searchHitsMax = 20;
+/** Even at their maximum size, this many links fit in one message between nodes. */
+const linksPerMessage = 100;
+const keyBytes = 32;
+const keyRecords: RecordType<Uint8Array> = {
+  kind: 'reuseKey',
+  encode: (key) => key,
+  decode: (bytes) => Uint8Array.from(bytes),
+};
+
+export class LinkFinder {
+  readonly #dependencies: FinderDependencies;
+  readonly #codeLength: number;
+  #key: Uint8Array | undefined;
+
+  constructor(dependencies: FinderDependencies, defaultCodeLength: number) {
+    this.#dependencies = dependencies;
+    this.#codeLength = defaultCodeLength;
+  }
+
+  /** Returns one finding per link. An unavailable shard fails only the links whose codes it holds. */
+  async find(all: readonly WantedLink[], options: CallOptions): Promise<readonly Finding[]> {
+    let key: Uint8Array;
+    try {
+      key = this.#key ?? (await this.#loadKey(options));
+    } catch (error) {
+      return all.map(() => ({ kind: 'failed', error: asServiceError(error) }));
+    }
+    const sequence: Sequence = (wanted, position) => {
+      if (wanted.code !== undefined) return position === 0 ? wanted.code : undefined;
+      if (position === derivedCodesMax) return undefined;
+      const { codeLength = this.#codeLength } = wanted;
+      return derivedCode(this.#dependencies.sha256, key, { ...wanted, codeLength }, position);
+    };
+    const findings = await this.#probe(all, sequence, options);
+    const missing = all.filter(
+      (wanted) => wanted.code === undefined && (findings.get(wanted)?.kind ?? 'unused') === 'unused',
+    );
+    const older = await this.#search(missing, shortened(this.#dependencies.clock, options, { share: 0.5 }));
+    return all.map((wanted) => older.get(wanted) ?? findings.get(wanted) ?? { kind: 'exhausted' });
+  }
+
+  /** The first request in a cluster stores the key, which never changes. */
+  async #loadKey({ deadlineMs }: CallOptions): Promise<Uint8Array> {
+    const dependencies = this.#dependencies;
+    await requireLevel(dependencies, features.reuse, { deadlineMs });
+    const { value } = await newRecordStore(dependencies, keyRecords).update(
+      'reuse',
+      (stored) => stored?.value ?? Uint8Array.from(dependencies.random.bytes(keyBytes)),
+      { deadlineMs },
+    );
+    this.#key = value;
+    return value;
+  }
+
+  /** Returns the links that were found before the deadline or the first failure. */
+  async #search(all: readonly WantedLink[], options: CallOptions): Promise<ReadonlyMap<WantedLink, Finding>> {
+    const { search, clock } = this.#dependencies;
+    const found = new Map<WantedLink, Finding>();
+    for (const some of inMessages(all)) {
+      if (remainingMs(clock, options) === 0) break;
+      const lists = await search
+        ?.codesOfEach(some.map(filterOf), searchHitsMax, options)
+        .catch((error: unknown) => void asServiceError(error));
+      if (lists === undefined) break;
+      // The oldest link comes first, so that a later duplicate does not change the result.
+      const sequence: Sequence = (wanted, position) => lists[some.indexOf(wanted)]?.at(-1 - position);
+      for (const [wanted, finding] of await this.#probe(some, sequence, options))
+        if (finding.kind === 'found') found.set(wanted, finding);
+    }
+    return found;
+  }
+
+  /** Follows all sequences in step. Links whose sequence is exhausted are not in the result. */
+  async #probe(
+    all: readonly WantedLink[],
+    sequence: Sequence,
+    options: CallOptions,
+  ): Promise<ReadonlyMap<WantedLink, Finding>> {
+    const findings = new Map<WantedLink, Finding>();
+    for (let position = 0, open = all; open.length > 0; position++) {
+      const probes = open.flatMap((wanted) => {
+        const code = sequence(wanted, position);
+        return code === undefined ? [] : [{ wanted, code }];
+      });
+      await this.#read(probes, findings, options);
+      open = probes.map(({ wanted }) => wanted).filter((wanted) => !findings.has(wanted));
+    }
+    return findings;
+  }
+
+  /** Adds a finding for each probe that ends its sequence. */
+  async #read(probes: readonly Probe[], into: Map<WantedLink, Finding>, options: CallOptions): Promise<void> {
+    const { shards } = this.#dependencies;
+    const map = currentMap(shards);
+    const reads = [...Map.groupBy(probes, ({ code }) => shardOfCode(map, code))].flatMap(([shard, all]) =>
+      inMessages(all).map(async (some) => {
+        const operations = some.map(({ code }) => ({ type: 'link', code }) as const);
+        try {
+          const results = await shards.read(shard, operations, linearizable(options));
+          for (const [i, { wanted, code }] of some.entries()) {
+            const result = defined(results[i], 'result of a read');
+            if (result.kind === 'notFound') into.set(wanted, { kind: 'unused', code });
+            if (result.kind === 'link' && isReusable(result.link, wanted))
+              into.set(wanted, { kind: 'found', link: result.link });
+          }
+        } catch (error) {
+          for (const { wanted } of some) into.set(wanted, { kind: 'failed', error: asServiceError(error) });
+        }
+      }),
+    );
+    await Promise.all(reads);
+  }
+}
+
+function filterOf({ link: { url, creatorId }, domain = defaultDomain }: WantedLink): LinkFilter {
+  return { url, creatorId, domain, disabled: false };
+}
+
+function inMessages<T>(items: readonly T[]): (readonly T[])[] {
+  const length = Math.ceil(items.length / linksPerMessage);
+  return Array.from({ length }, (_, i) => items.slice(i * linksPerMessage, (i + 1) * linksPerMessage));
+}

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+// Completes the creates that have `reuse`: returns the links that exist, and creates the others under their derived
+// codes. A request that loses a code to a concurrent request looks again, and normally finds the winner's link.
+import { defined } from '@shortlink/common/assert.ts';
+import { splitCode } from '@shortlink/common/domains.ts';
+import { actorsOf } from '../../../core/statemachine/commands/base/actors.ts';
+import type { CallOptions } from '../../../ports/shards.ts';
+import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
+import { requestKey } from '../../shared/idempotency-keys.ts';
+import { anonymousCreatorId } from '../fields/link-fields.ts';
+import type { CheckedRequest, Settle } from '../write/create-request.ts';
+import { withWarnings } from '../write/link-warnings.ts';
+import { createLinkCommand } from '../write/new-links.ts';
+import type { CreateContext } from '../write/new-links.ts';
+import { derivedCodesMax } from './link-finder.ts';
+import type { LinkFinder } from './link-finder.ts';
+import type { WantedLink } from './link-identity.ts';
+
+export interface ReuseContext extends CreateContext {
+  readonly finder: LinkFinder;
+}
+
+interface ReuseCall {
+  readonly options: CallOptions;
+  readonly settle: Settle;
+  /** Creates links without looking for existing ones. */
+  readonly create: (requests: readonly CheckedRequest[], settle: Settle) => Promise<unknown>;
+}
+
+/** The requests must have passed the checks of an ordinary create, so that a ban also applies to an existing link. */
+export async function reuseOrCreate(
+  context: ReuseContext,
+  requests: readonly CheckedRequest[],
+  { options, settle, create }: ReuseCall,
+): Promise<void> {
+  let open = requests;
+  // Each lost race uses up one code of the sequence.
+  for (let round = 0; open.length > 0; round++) {
+    const findings = await context.finder.find(open.map(wantedOf), options);
+    const creates: CheckedRequest[] = [];
+    const lost = new Set<number>();
+    const mayRetry = new Set<number>();
+    for (const [i, request] of open.entries()) {
+      const { index, link, actor } = request;
+      const finding = defined(findings[i], 'finding');
+      if (finding.kind === 'failed') {
+        settle(index, { ok: false, error: finding.error });
+      } else if (finding.kind === 'found') {
+        // A retry writes nothing, but must still wait for its acknowledgement level.
+        actor?.writtenShards?.add(shardOfCode(currentMap(context.shards), finding.link.code));
+        settle(index, { ok: true, link: { ...withWarnings(context.policy, finding.link), reused: true } });
+      } else if (link.code === undefined && finding.kind === 'unused' && round < derivedCodesMax) {
+        mayRetry.add(index);
+        creates.push(withDerivedCode(context, request, finding.code));
+      } else {
+        if (round === 0) mayRetry.add(index);
+        creates.push(request);
+      }
+    }
+    await create(creates, (index, outcome) => {
+      if (!outcome.ok && outcome.error.kind === 'conflict' && mayRetry.has(index)) lost.add(index);
+      else settle(index, outcome);
+    });
+    open = open.filter(({ index }) => lost.has(index));
+  }
+}
+
+function wantedOf({ link }: CheckedRequest): WantedLink {
+  const { url, code, codeLength, expiresAtMs, creatorId = anonymousCreatorId, attributes } = link;
+  const domain = code === undefined ? link.domain : splitCode(code).domain;
+  return { link: { ...attributes, url, creatorId, expiresAtMs }, domain, code, codeLength };
+}
+
+/** The client's idempotency key is not used, because a shard would reject it with a second code. */
+function withDerivedCode(context: CreateContext, request: CheckedRequest, code: string): CheckedRequest {
+  const link = { ...request.link, code, domain: undefined };
+  const command = createLinkCommand(context, link, requestKey(undefined, context.random), 0);
+  return { ...request, link, command: { ...command, reuseDeadCodes: false, actors: actorsOf([request.actor]) } };
+}
