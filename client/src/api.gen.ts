@@ -249,11 +249,11 @@ export interface Methods {
     readonly tags?: ReadonlyArray<string> | undefined;
     /** Only the links that the creator or the cluster has now. Otherwise, they keep the clicks of deleted and transferred links. */
     readonly currentLinks?: boolean | undefined;
-    /** Only links whose destination has this utm_source, in any case, or none. */
+    /** Only visits whose destination had this utm_source, in any case, or none. */
     readonly utmSource?: string | undefined;
-    /** Only links whose destination has this utm_medium, in any case, or none. */
+    /** Only visits whose destination had this utm_medium, in any case, or none. */
     readonly utmMedium?: string | undefined;
-    /** Only links whose destination has this utm_campaign, in any case, or none. */
+    /** Only visits whose destination had this utm_campaign, in any case, or none. */
     readonly utmCampaign?: string | undefined;
     /** Only visits from this country. May be repeated. */
     readonly country?: ReadonlyArray<string> | undefined;
@@ -269,6 +269,8 @@ export interface Methods {
     readonly source?: ReadonlyArray<string> | undefined;
     /** Only visits that matched the rule with this destination or ID, or none. May be repeated. */
     readonly rule?: ReadonlyArray<string> | undefined;
+    /** Only visits that were sent to this URL or ID from destinations. It implies currentLinks. May be repeated. */
+    readonly destination?: ReadonlyArray<string> | undefined;
     /** Only visits that came, or did not come, from a QR code. */
     readonly scan?: boolean | undefined;
     /** The period may have up to 1,100 days, or 92 by hour. */
@@ -302,11 +304,11 @@ export interface Methods {
     readonly tags?: ReadonlyArray<string> | undefined;
     /** Only the links that the creator or the cluster has now. Otherwise, they keep the clicks of deleted and transferred links. */
     readonly currentLinks?: boolean | undefined;
-    /** Only links whose destination has this utm_source, in any case, or none. */
+    /** Only visits whose destination had this utm_source, in any case, or none. */
     readonly utmSource?: string | undefined;
-    /** Only links whose destination has this utm_medium, in any case, or none. */
+    /** Only visits whose destination had this utm_medium, in any case, or none. */
     readonly utmMedium?: string | undefined;
-    /** Only links whose destination has this utm_campaign, in any case, or none. */
+    /** Only visits whose destination had this utm_campaign, in any case, or none. */
     readonly utmCampaign?: string | undefined;
     /** Only visits from this country. May be repeated. */
     readonly country?: ReadonlyArray<string> | undefined;
@@ -322,6 +324,8 @@ export interface Methods {
     readonly source?: ReadonlyArray<string> | undefined;
     /** Only visits that matched the rule with this destination or ID, or none. May be repeated. */
     readonly rule?: ReadonlyArray<string> | undefined;
+    /** Only visits that were sent to this URL or ID from destinations. It implies currentLinks. May be repeated. */
+    readonly destination?: ReadonlyArray<string> | undefined;
     /** Only visits that came, or did not come, from a QR code. */
     readonly scan?: boolean | undefined;
     /** One row per link, or one per link, quarter hour and combination. */
@@ -331,7 +335,7 @@ export interface Methods {
     /** The cursor returned with the previous page. */
     readonly cursor?: string | undefined;
   }, options?: CallOptions) => Promise<ClickExportPage>;
-  /** Add past visits to a link. Visits are classified like live ones. A retry with the same idempotency key does not count them again. */
+  /** Add past visits to a link. Visits are classified like live ones, and count towards their rule or the current URL of the link. A retry with the same idempotency key does not count them again. */
   readonly importClicks: (input: {
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
     readonly body: Loose<ClickImport>;
@@ -372,11 +376,11 @@ export interface Methods {
     readonly top?: number | undefined;
     /** Only the links with these codes. May be repeated. */
     readonly codes?: ReadonlyArray<string> | undefined;
-    /** Only links whose destination has this utm_source, in any case, or none. */
+    /** Only visits whose destination had this utm_source, in any case, or none. */
     readonly utmSource?: string | undefined;
-    /** Only links whose destination has this utm_medium, in any case, or none. */
+    /** Only visits whose destination had this utm_medium, in any case, or none. */
     readonly utmMedium?: string | undefined;
-    /** Only links whose destination has this utm_campaign, in any case, or none. */
+    /** Only visits whose destination had this utm_campaign, in any case, or none. */
     readonly utmCampaign?: string | undefined;
     /** Only visits from this country. May be repeated. */
     readonly country?: ReadonlyArray<string> | undefined;
@@ -1368,6 +1372,10 @@ export interface ClickCombination {
   readonly referrer?: string;
   readonly scan?: boolean;
   readonly rule?: string;
+  readonly destination?: string;
+  readonly utmSource?: string;
+  readonly utmMedium?: string;
+  readonly utmCampaign?: string;
   /** The details that were not stored. Visits from before feature level 6 have none. */
   readonly omitted: ReadonlyArray<string>;
   readonly count: number;
@@ -1391,8 +1399,8 @@ export interface ClickCoverage {
 export interface ClickExportPage {
   readonly links?: ReadonlyArray<LinkClicks>;
   readonly combinations?: ReadonlyArray<ClickCombination>;
-  /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
-  readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "retention" | "linksOmitted" | "topLinksIncomplete">;
+  /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: clicks from before feature level 7 did not record their destination, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
+  readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "topLinksIncomplete">;
   readonly nextCursor?: string;
 }
 
@@ -1457,11 +1465,15 @@ export interface ClickStats {
   readonly sources?: ReadonlyArray<ClickShare>;
   /** Clicks in the period by the matched rule, or other. none counts those that matched no rule. */
   readonly rules?: ReadonlyArray<RuleShare>;
-  /** Clicks in the period by the utm_source of the link's destination, or none. If coverage.basis is history, it needs top, and covers the current links. */
+  /** Clicks in the period by the destination that the link had for each visit, or other. If coverage.basis is history, it needs top, and covers the current links. */
+  readonly destinations?: ReadonlyArray<DestinationShare>;
+  /** Clicks in the period that precede feature level 7, on links that have been edited. They did not record their destination, so they count towards the current URL and its UTM values. */
+  readonly assumedClicks?: number;
+  /** Clicks in the period by the utm_source that their destination had, none, or other if that destination is no longer known. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmSources?: ReadonlyArray<ClickShare>;
-  /** Clicks in the period by the utm_medium of the link's destination, or none. If coverage.basis is history, it needs top, and covers the current links. */
+  /** Clicks in the period by the utm_medium that their destination had, none, or other if that destination is no longer known. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmMediums?: ReadonlyArray<ClickShare>;
-  /** Clicks in the period by the utm_campaign of the link's destination, or none. If coverage.basis is history, it needs top, and covers the current links. */
+  /** Clicks in the period by the utm_campaign that their destination had, none, or other if that destination is no longer known. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmCampaigns?: ReadonlyArray<ClickShare>;
   /** Clicks in the period whose referrer, browser, os or rule was not stored, because they precede feature level 6 or their quarter hour had too many combinations. Breakdowns count them as other or unknown. */
   readonly omitted?: ReadonlyArray<ClickShare>;
@@ -1471,8 +1483,8 @@ export interface ClickStats {
   readonly topTags?: ReadonlyArray<ClickShare>;
   /** Which clicks the statistics describe. */
   readonly coverage?: ClickCoverage;
-  /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
-  readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "retention" | "linksOmitted" | "topLinksIncomplete">;
+  /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: clicks from before feature level 7 did not record their destination, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
+  readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "topLinksIncomplete">;
   /** Whether this node counts clicks; see the clicks.enabled option. */
   readonly counting: boolean;
   /** True if a node is unreachable, so that recent clicks may be missing. */
@@ -1632,6 +1644,14 @@ export interface DestinationPolicy {
   readonly blocked: ReadonlyArray<string>;
   /** The entries of `blocked` that are bans, if any. */
   readonly banned?: ReadonlyArray<string>;
+}
+
+export interface DestinationShare {
+  /** The configured URL, without a forwarded path or query. It is an ID such as destination-0a1b2c3d if the URL is no longer known, or if the caller may not read the history of links. */
+  readonly name: string;
+  readonly clicks: number;
+  /** True if none of the examined links has this destination now. */
+  readonly former?: boolean;
 }
 
 export interface DigestVote {
@@ -2191,8 +2211,11 @@ export interface LinkClicks {
   readonly url?: string;
   readonly tags?: ReadonlyArray<string>;
   readonly creatorId?: string;
+  /** The values that the period's clicks had, separated by commas. Without clicks, the value of the current URL. */
   readonly utmSource?: string;
+  /** The values that the period's clicks had, separated by commas. Without clicks, the value of the current URL. */
   readonly utmMedium?: string;
+  /** The values that the period's clicks had, separated by commas. Without clicks, the value of the current URL. */
   readonly utmCampaign?: string;
   /** The link was deleted, or has expired and is no longer kept. */
   readonly deleted: boolean;
@@ -2724,7 +2747,7 @@ export interface RingNode {
 }
 
 export interface RuleShare {
-  /** The rule's destination. It is an ID such as rule-0a1b2c3d if no examined link or its history has the rule. */
+  /** The rule's destination. It is an ID such as rule-0a1b2c3d if that URL is no longer known. */
   readonly name: string;
   readonly clicks: number;
   /** True if none of the examined links has this rule now. */
@@ -2943,18 +2966,18 @@ export interface SharedStats {
   readonly apps?: ReadonlyArray<ClickShare>;
   /** Like referrers, but the hosts and apps of a known service, such as Facebook, form one entry. */
   readonly sources?: ReadonlyArray<ClickShare>;
-  /** Clicks in the period by the utm_source of the link's destination, or none. If coverage.basis is history, it needs top, and covers the current links. */
+  /** Clicks in the period by the utm_source that their destination had, none, or other if that destination is no longer known. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmSources?: ReadonlyArray<ClickShare>;
-  /** Clicks in the period by the utm_medium of the link's destination, or none. If coverage.basis is history, it needs top, and covers the current links. */
+  /** Clicks in the period by the utm_medium that their destination had, none, or other if that destination is no longer known. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmMediums?: ReadonlyArray<ClickShare>;
-  /** Clicks in the period by the utm_campaign of the link's destination, or none. If coverage.basis is history, it needs top, and covers the current links. */
+  /** Clicks in the period by the utm_campaign that their destination had, none, or other if that destination is no longer known. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmCampaigns?: ReadonlyArray<ClickShare>;
   /** Clicks in the period whose referrer, browser, os or rule was not stored, because they precede feature level 6 or their quarter hour had too many combinations. Breakdowns count them as other or unknown. */
   readonly omitted?: ReadonlyArray<ClickShare>;
   /** The most clicked links of the period, if requested. */
   readonly topLinks?: ReadonlyArray<TopLink>;
-  /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
-  readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "retention" | "linksOmitted" | "topLinksIncomplete">;
+  /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: clicks from before feature level 7 did not record their destination, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
+  readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "topLinksIncomplete">;
   /** Whether this node counts clicks; see the clicks.enabled option. */
   readonly counting: boolean;
   /** True if a node is unreachable, so that recent clicks may be missing. */

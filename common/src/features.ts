@@ -3,6 +3,7 @@
 // docs/reference/feature-levels.md are derived from this table.
 import {
   actorLevel,
+  attributionLevel,
   auditLevel,
   backupLevel,
   backupLockLevel,
@@ -152,6 +153,11 @@ export const features = {
     page: 'link-options.md#redirect-status',
   },
   reuse: { level: reuseLevel, feature: 'requests with reuse', page: 'links.md#reuse-an-existing-link' },
+  attribution: {
+    level: attributionLevel,
+    feature: 'clicks by former destination',
+    page: 'analytics.md#read-statistics',
+  },
   scimGroups: { level: scimGroupLevel, feature: 'SCIM groups', page: 'sign-in.md#deactivate-people-with-scim' },
   scimIndexes: {
     level: recordIndexLevel,

@@ -153,6 +153,9 @@ export const reuseLevel = 7;
 /** From this level on, clicks are stored as combinations, in segments and rows (docs/spec/clicks.md). */
 export const clickLevel = 6;
 
+/** From this level on, a click records its destination, and shards keep the former destinations of links. */
+export const attributionLevel = 7;
+
 /** From this level on, shards store shared reports. */
 export const sharedReportLevel = 6;
 

@@ -32,6 +32,10 @@ import {
   scanSegment,
   tagOf,
 } from '../../node/src/core/statemachine/rows/click-records.ts';
+import {
+  decodeFormerDestinations,
+  encodeFormerDestinations,
+} from '../../node/src/core/statemachine/rows/former-destinations.ts';
 import { decodeIndexRow, encodeIndexRow } from '../../node/src/core/statemachine/rows/index-row.ts';
 import { decodeKvValue, encodeKvValue } from '../../node/src/core/statemachine/rows/kv-row.ts';
 import { decodeVersion, encodeVersion } from '../../node/src/core/statemachine/rows/link-history.ts';
@@ -180,6 +184,12 @@ export const targets: readonly Target[] = [
     samples: [segment],
     parse: (value) =>
       scanSegment({ value, revision: 300 }, new Set([tagOf('a\0c1')]), (_, one) => addBlock(new Map(), one)),
+    errors: ['DecodeError'],
+  },
+  {
+    name: 'former-destinations',
+    samples: [encodeFormerDestinations(7, ['https://example.com/a', 'tel:1'])],
+    parse: (value) => decodeFormerDestinations(7, value),
     errors: ['DecodeError'],
   },
   codecTarget('click-floor', {

@@ -36,20 +36,30 @@ const utmShares = (name: string) =>
   shares
     .optional()
     .describe(
-      `Clicks in the period by the ${name} of the link's destination, or none. If coverage.basis is history, it needs top, and covers the current links.`,
+      `Clicks in the period by the ${name} that their destination had, none, or other if that destination is no longer known. If coverage.basis is history, it needs top, and covers the current links.`,
     );
 
 const ruleShare = z
   .object({
     name: z
       .string()
-      .describe(
-        "The rule's destination. It is an ID such as rule-0a1b2c3d if no examined link or its history has the rule.",
-      ),
+      .describe("The rule's destination. It is an ID such as rule-0a1b2c3d if that URL is no longer known."),
     clicks: positive,
     former: z.boolean().optional().describe('True if none of the examined links has this rule now.'),
   })
   .meta({ id: 'RuleShare' });
+
+const destinationShare = z
+  .object({
+    name: z
+      .string()
+      .describe(
+        'The configured URL, without a forwarded path or query. It is an ID such as destination-0a1b2c3d if the URL is no longer known, or if the caller may not read the history of links.',
+      ),
+    clicks: positive,
+    former: z.boolean().optional().describe('True if none of the examined links has this destination now.'),
+  })
+  .meta({ id: 'DestinationShare' });
 
 const excludedLinks = z
   .object({
@@ -123,6 +133,17 @@ export const clickStats = z
       .array(ruleShare)
       .optional()
       .describe('Clicks in the period by the matched rule, or other. none counts those that matched no rule.'),
+    destinations: z
+      .array(destinationShare)
+      .optional()
+      .describe(
+        'Clicks in the period by the destination that the link had for each visit, or other. If coverage.basis is history, it needs top, and covers the current links.',
+      ),
+    assumedClicks: positive
+      .optional()
+      .describe(
+        'Clicks in the period that precede feature level 7, on links that have been edited. They did not record their destination, so they count towards the current URL and its UTM values.',
+      ),
     utmSources: utmShares('utm_source'),
     utmMediums: utmShares('utm_medium'),
     utmCampaigns: utmShares('utm_campaign'),
@@ -162,7 +183,7 @@ const importedVisits = z
 
 const name = z.string().trim().min(1).max(256);
 const utm = (parameter: string) =>
-  name.optional().describe(`Only links whose destination has this ${parameter}, in any case, or none.`);
+  name.optional().describe(`Only visits whose destination had this ${parameter}, in any case, or none.`);
 const filter = (value: z.ZodType<string, string>, description: string) =>
   boundedArray(value, 50).optional().describe(`${description} May be repeated.`);
 const oneOf = (names: readonly string[]) =>
@@ -217,6 +238,17 @@ export const selection = {
     z.string().trim().min(1).max(8192),
     'Only visits that matched the rule with this destination or ID, or none.',
   ),
+  destination: filter(
+    z
+      .string()
+      .trim()
+      .max(8192)
+      .regex(
+        /^(?:[A-Za-z][A-Za-z\d+.-]*:|destination-[\da-f]{8}$)/,
+        'must be a URL with its scheme, or an ID from destinations',
+      ),
+    'Only visits that were sent to this URL or ID from destinations. It implies currentLinks.',
+  ),
   scan: z.boolean().optional().describe('Only visits that came, or did not come, from a QR code.'),
 };
 
@@ -239,6 +271,12 @@ function permissionsOf({ code, codes = [], creatorId }: Selection, listsLinks: b
 }
 
 const deleted = z.boolean().describe('The link was deleted, or has expired and is no longer kept.');
+const utmOfPeriod = z
+  .string()
+  .optional()
+  .describe(
+    "The values that the period's clicks had, separated by commas. Without clicks, the value of the current URL.",
+  );
 const linkClicks = z
   .object({
     code: z.string(),
@@ -247,9 +285,9 @@ const linkClicks = z
     url: z.string().optional().describe('Absent, like the other fields of the link, if it is no longer kept.'),
     tags: z.array(z.string()).optional(),
     creatorId: z.string().optional(),
-    utmSource: z.string().optional(),
-    utmMedium: z.string().optional(),
-    utmCampaign: z.string().optional(),
+    utmSource: utmOfPeriod,
+    utmMedium: utmOfPeriod,
+    utmCampaign: utmOfPeriod,
     deleted,
     clicks: natural,
     scans: natural,
@@ -277,6 +315,10 @@ const clickCombination = z
     referrer: detail,
     scan: z.boolean().optional(),
     rule: detail,
+    destination: detail,
+    utmSource: detail,
+    utmMedium: detail,
+    utmCampaign: detail,
     omitted: z
       .array(z.string())
       .describe('The details that were not stored. Visits from before feature level 6 have none.'),
@@ -309,8 +351,9 @@ export const clickOperations = {
     errors: ['notFound', 'gone', 'preconditionFailed', 'searchDisabled'],
     access: 'api',
     permissions: (query) => {
-      const { tag, tags, domain, top, utmSource, utmMedium, utmCampaign, currentLinks } = query;
-      const isSearch = (tag ?? tags ?? domain ?? top ?? utmSource ?? utmMedium ?? utmCampaign) !== undefined;
+      const { tag, tags, domain, top, utmSource, utmMedium, utmCampaign, currentLinks, destination } = query;
+      const isSearch =
+        (tag ?? tags ?? domain ?? top ?? utmSource ?? utmMedium ?? utmCampaign ?? destination) !== undefined;
       return permissionsOf(query, isSearch || currentLinks === true);
     },
   }),
@@ -359,7 +402,7 @@ export const clickOperations = {
     tag: 'links',
     summary: 'Add past visits to a link',
     description:
-      'Visits are classified like live ones. A retry with the same idempotency key does not count them again.',
+      'Visits are classified like live ones, and count towards their rule or the current URL of the link. A retry with the same idempotency key does not count them again.',
     headers: ['idempotencyKey'],
     body: z
       .strictObject({ code: z.string(), visits: boundedArray(importedVisits, importMaxEntries) })

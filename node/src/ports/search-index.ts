@@ -11,6 +11,8 @@ export interface LinkFilter {
   readonly tags?: readonly string[] | undefined;
   readonly creatorId?: string | undefined;
   readonly url?: string | undefined;
+  /** Results of `utmPhrases`. Each must belong to a current or former destination. It needs `attributionLevel`. */
+  readonly utm?: readonly string[] | undefined;
   readonly disabled?: boolean | undefined;
   /** The name of a domain, which may be the default one. */
   readonly domain?: string | undefined;
@@ -23,6 +25,7 @@ export type TagFilter = Pick<LinkFilter, 'creatorId' | 'statuses'>;
 /** A live link, or the last version of a removed one. */
 export interface IndexedLink extends Link {
   readonly status: LinkStatus;
+  readonly formerUrls?: readonly string[] | undefined;
   /** When the status changes, or the link leaves the index, without a log entry. */
   readonly statusUntilMs?: number | undefined;
 }

@@ -4,7 +4,7 @@ import { linkStatuses, liveStatuses } from '@shortlink/common/link-status.ts';
 import type { LinkStatus } from '@shortlink/common/link-status.ts';
 
 /** Increase this when the schema or terms.ts changes. Existing indexes are then rebuilt. */
-export const schemaVersion = 5;
+export const schemaVersion = 6;
 
 /**
  * A row ID consists of the link's creation time followed by a sequence number of this many bits. FTS5 returns matches

@@ -5,6 +5,7 @@ import { hash } from 'node:crypto';
 import { domainToUnicode } from 'node:url';
 import { defaultDomain, splitCode } from '@shortlink/common/domains.ts';
 import { destinationsOf } from '@shortlink/common/link-destinations.ts';
+import { utmOf, utmPhrases } from '@shortlink/common/utm-values.ts';
 import type { IndexedLink, LinkFilter } from '../../ports/search-index.ts';
 
 export interface QueryTerm {
@@ -48,7 +49,9 @@ export function linkTerms(link: IndexedLink): string {
   const urls = destinationsOf(link).map((destination) => destination.url);
   const words = new Set(wordsOf(`${code} ${urls.join(' ')} ${title} ${tags.join(' ')} ${notes}`));
   const { domain = defaultDomain } = splitCode(code);
-  return ` ${[...words, ...fieldTerms({ tags, creatorId, url, disabled, domain, statuses: [status] })].join(' ')}`;
+  const queried = [...urls, ...(link.formerUrls ?? [])].filter((one) => one.includes('?'));
+  const utm = [...new Set(queried.flatMap((one) => utmPhrases(utmOf(one))))];
+  return ` ${[...words, ...fieldTerms({ tags, creatorId, url, utm, disabled, domain, statuses: [status] })].join(' ')}`;
 }
 
 /** Returns the code that a query may be, as users type it: with a leading slash, or percent-encoded. */
@@ -78,10 +81,11 @@ export function queryTerms({ text = '', url, ...fields }: LinkFilter): readonly 
  * Returns the terms for exact-match filters. Indexing these fields as terms lets SQLite intersect them with the search
  * words. The terms start with `_`, so they cannot collide with a word.
  */
-function fieldTerms({ tags = [], creatorId, url, disabled, domain, statuses }: LinkFilter): string[] {
+function fieldTerms({ tags = [], creatorId, url, utm = [], disabled, domain, statuses }: LinkFilter): string[] {
   const terms = tags.map((tag) => `_t${Buffer.from(tag).toString('hex')}`);
   if (creatorId !== undefined) terms.push(`_c${Buffer.from(creatorId).toString('hex')}`);
   if (url !== undefined) terms.push(`_u${hash('sha256', url).slice(0, 16)}`);
+  for (const phrase of utm) terms.push(`_m${hash('sha256', phrase).slice(0, 16)}`);
   if (disabled !== undefined) terms.push(disabled ? '_d' : '_e');
   if (domain !== undefined) terms.push(`_h${Buffer.from(domain).toString('hex')}`);
   // Terms can only be intersected, so a choice of several statuses is tested against rows.

@@ -4,7 +4,7 @@ import type { OptionTable } from '@shortlink/common/options.ts';
 
 const list = (unit: string, help: string) => ({ kind: 'list', default: [], maxItems: 100, unit, help }) as const;
 const utm = (name: string) =>
-  ({ kind: 'string', unit: 'VALUE', help: `Only links whose destination has this ${name}.` }) as const;
+  ({ kind: 'string', unit: 'VALUE', help: `Only visits whose destination had this ${name}.` }) as const;
 
 export const clickFlags = {
   tag: { kind: 'string', unit: 'TAG', help: 'Only links with this tag.' },
@@ -27,6 +27,11 @@ export const clickFlags = {
   referrer: list('HOST,HOST', 'Only visits from these referrer hosts or sources, such as Facebook, or direct.'),
   source: list('NAME,NAME', 'Only visits from these sources, as the breakdown by source names them.'),
   rule: { kind: 'string', unit: 'URL', help: 'Only visits that matched the rule with this destination, or none.' },
+  destination: {
+    kind: 'string',
+    unit: 'URL',
+    help: 'Only visits that were sent to this current or former destination.',
+  },
   scan: {
     kind: 'enum',
     values: ['any', 'true', 'false'],
@@ -72,6 +77,7 @@ export function selectionOf(flags: ClickFlags) {
     utmMedium: flags['utm-medium'],
     utmCampaign: flags['utm-campaign'],
     rule: rule === undefined ? [] : [rule],
+    destination: flags.destination === undefined ? [] : [flags.destination],
     scan: scan === 'any' ? undefined : scan === 'true',
     timeZone: flags['time-zone'],
   };

@@ -46,11 +46,15 @@ export const linkStats = command({
   },
 });
 
-function notesOf({ period, coverage, omitted = [] }: ClickStats): string[] {
+function notesOf({ period, coverage, omitted = [], assumedClicks }: ClickStats): string[] {
   const { basis, linkClicks = period.clicks, deleted, overLimit } = coverage ?? {};
   const linksOf = ({ links, complete }: ExcludedLinks, noun: string): string =>
     `${complete ? '' : 'at least '}${counted(links, noun)}`;
   const notes = omitted.map(({ name, clicks }) => `the ${name} of ${counted(clicks, 'click')} was not stored`);
+  if (assumedClicks !== undefined)
+    notes.push(
+      `the destination of ${counted(assumedClicks, 'older click')} was not stored, so the current URL is assumed`,
+    );
   if (basis === 'history' && linkClicks !== period.clicks)
     notes.push(
       `the top links are chosen from current links with ${counted(linkClicks, 'click')}; add --current-links to count only those`,

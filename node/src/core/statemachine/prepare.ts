@@ -9,6 +9,8 @@ import { isOwned } from './routing.ts';
 export interface PrepareContext extends DrawContext {
   /** How long link history is kept. If it is 0 or undefined, changes are not recorded. */
   readonly historyMs?: number | undefined;
+  /** Whether the feature level allows recording the former destinations of links. */
+  readonly keepsDestinations?: boolean | undefined;
 }
 
 export type Prepared =
@@ -32,8 +34,17 @@ export function prepareCommands(commands: readonly Command[], context: PrepareCo
     if (problem !== undefined) return { kind: 'invalid', command: index, problem };
     if (!isOwned(command, context.shardRange)) return { kind: 'wrongShard', command: index };
   }
-  const { historyMs = 0 } = context;
-  return drawMissing(historyMs === 0 ? commands : commands.map((command) => withHistory(command, historyMs)), context);
+  const { historyMs = 0, keepsDestinations = false } = context;
+  const complete = commands.map((given) => {
+    const command = keepsDestinations ? withDestinations(given) : given;
+    return historyMs === 0 ? command : withHistory(command, historyMs);
+  });
+  return drawMissing(complete, context);
+}
+
+/** Returns the command so that it maintains the former destinations of its link. */
+export function withDestinations(command: Command): Command {
+  return specOf(command).withDestinations?.(command) ?? command;
 }
 
 /** Returns the command with link history recording enabled. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
-import { leaseLevel, recordLevel } from '@shortlink/common/levels.ts';
+import { attributionLevel, leaseLevel, recordLevel } from '@shortlink/common/levels.ts';
 import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
 import type { ShardSize } from '../../core/cluster/shard-load.ts';
 import type { ConfState } from '../../core/raft/model/types.ts';
@@ -340,10 +340,12 @@ export class ShardMachine implements Machine {
   #prepareContext(): PrepareContext | undefined {
     const shardRange = this.#options.range();
     const { random, scope } = this.#options;
-    const historyMs = Math.max(this.level, this.#options.level()) >= recordLevel ? this.#options.historyMs : 0;
+    const level = Math.max(this.level, this.#options.level());
+    const keepsDestinations = level >= attributionLevel;
+    const historyMs = level >= recordLevel ? this.#options.historyMs : 0;
     return shardRange === undefined
       ? undefined
-      : { reader: this.#reader, state: this.#state, scope, shardRange, random, historyMs };
+      : { reader: this.#reader, state: this.#state, scope, shardRange, random, historyMs, keepsDestinations };
   }
 
   /** Returns the view that a serving thread needs to read the rows directly. */

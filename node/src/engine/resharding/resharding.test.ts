@@ -73,6 +73,7 @@ async function contents(cluster: ReshardingCluster): Promise<unknown[]> {
     ]),
     ...['key', 'gone'].map((kind): ReadOp => ({ type: 'kvGet', key: utf8(`${name}-${kind}`) })),
     { type: 'stream', name: streamOf(name), from: 1, maxBytes: 100_000 },
+    { type: 'record', key: recordSuffix('formerDestinations', `${name}-live`) },
     { type: 'record', key: recordSuffix('apiKey', name) },
     { type: 'record', key: recordSuffix('linkPurge', `${name}-purged`) },
   ]);

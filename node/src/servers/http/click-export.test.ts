@@ -62,6 +62,7 @@ test('exports one row per link, and every combination once across pages', async 
   ]);
   const [first, ...rest] = await combinationRows();
   expect(first).toEqual({
+    destination: 'https://example.com/',
     code: 'new',
     deleted: false,
     start: '2030-03-10T07:30:00.000Z',

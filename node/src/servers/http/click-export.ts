@@ -6,7 +6,6 @@ import type { ClickQuery, ClickService } from '../../services/clicks/clicks.ts';
 import { exportText } from '../../services/clicks/export/click-csv.ts';
 import type { CombinationRow, LinkRow } from '../../services/clicks/export/export-clicks.ts';
 import type { ExportedLink } from '../../services/clicks/export/export-links.ts';
-import { utmOf } from '../../services/clicks/query/link-selection.ts';
 import type { ClickOptions, LinkSelector } from '../../services/clicks/query/link-selection.ts';
 import { shortUrlOf } from '../shared/short-url.ts';
 
@@ -74,7 +73,7 @@ export function downloadHeaders(prefix: string, selector: LinkSelector, format: 
   ] as const;
 }
 
-function linkRowJson({ link, clicks, scans, bots, previews, allTime }: LinkRow, shortUrlBase: string) {
+function linkRowJson({ link, clicks, scans, bots, previews, allTime, utm }: LinkRow, shortUrlBase: string) {
   const { code, fields } = link;
   return {
     code,
@@ -84,9 +83,7 @@ function linkRowJson({ link, clicks, scans, bots, previews, allTime }: LinkRow, 
       url: fields.url,
       tags: fields.tags ?? [],
       creatorId: fields.creatorId,
-      utmSource: utmOf(fields, 'utmSource'),
-      utmMedium: utmOf(fields, 'utmMedium'),
-      utmCampaign: utmOf(fields, 'utmCampaign'),
+      ...utm,
     }),
     deleted: isDeleted(link),
     clicks,

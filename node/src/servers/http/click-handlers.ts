@@ -88,6 +88,8 @@ export function statsJson(stats: ClickStats) {
     apps: period.apps,
     sources: period.sources,
     rules: period.rules,
+    destinations: stats.destinations,
+    assumedClicks: stats.assumedClicks || undefined,
     utmSources: utm?.utmSource,
     utmMediums: utm?.utmMedium,
     utmCampaigns: utm?.utmCampaign,

@@ -65,3 +65,16 @@ test('below feature level 6, only rules without a percentage can be stored', asy
   await expect(create('b', { rules: halves })).rejects.toThrow('rules[].percent');
   await expect(links.update('a', { rules: halves }, callOptions)).rejects.toThrow('rules[].percent');
 });
+
+test.each([
+  [{}, '/a?x=1', a],
+  [{ forwardPath: true, forwardQuery: true }, '/a/more?utm_campaign=visitor', a],
+  [{ forwardQuery: true, rules: [{ percent: 100, url: b }] }, '/a?x=1', b],
+  [{ urlTemplate: `${c}/{1}` }, '/a/more', `${c}/{1}`],
+  [{ urlTemplate: `${c}/{1}` }, '/a', a],
+])('with the options %j, a visit to %s counts for %s', async (link, path, destination) => {
+  const { create, get, countedUrls } = await startRedirects();
+  await create('a', link);
+  await get(path, ...browser);
+  expect(countedUrls).toEqual([destination]);
+});

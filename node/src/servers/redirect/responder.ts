@@ -183,7 +183,8 @@ export class Responder {
         : responses.temporaryRedirect(outcome.url, slot, ageMs);
       if (response === undefined) return this.#notFound(slot);
       count(ageMs === undefined ? 'found' : 'stale');
-      if (outcome.isRepeat !== true) onVisit?.(code, { ...link, ruleUrl: outcome.ruleUrl }, this.#socket, slot.head);
+      if (outcome.isRepeat !== true)
+        onVisit?.(code, { ...link, url: outcome.destination, ruleUrl: outcome.ruleUrl }, this.#socket, slot.head);
       this.#send(slot, response);
     };
     const outcome = gate?.decide(link, {

@@ -6,15 +6,25 @@ import { newVisitMemory, VisitQueue } from './visit-queue.ts';
 import type { Visit } from './visit-queue.ts';
 
 const ruleUrl = 'https://example.com/rule';
+const url = 'https://example.com/';
+const destinationId = ruleIdOf(url);
 const queueBytes = 64 * 1024;
-const small: Visit = { code: 'a', createRevision: 1, ruleId: 0, creatorId: 'ann', peerAddress: '', head: 'GET' };
+const small: Visit = {
+  code: 'a',
+  createRevision: 1,
+  ruleId: 0,
+  destinationId,
+  creatorId: 'ann',
+  peerAddress: '',
+  head: 'GET',
+};
 
 function newQueuePair() {
   const memory = newVisitMemory(queueBytes);
   const [writer, reader] = [new VisitQueue(memory), new VisitQueue(memory)];
   const add = ({ code, peerAddress, head, ...link }: Visit, start = 0): boolean => {
     const bytes = Buffer.from('-'.repeat(start) + head, 'latin1');
-    return writer.add(code, { ...link, ruleUrl: link.ruleId === 0 ? undefined : ruleUrl }, peerAddress, {
+    return writer.add(code, { ...link, url, ruleUrl: link.ruleId === 0 ? undefined : ruleUrl }, peerAddress, {
       bytes,
       start,
       end: bytes.length,
@@ -28,6 +38,7 @@ test('returns accepted visits intact and in order, and never rejects a visit whi
     code: fc.constantFrom('a', 'c'.repeat(255)),
     createRevision: fc.maxSafeNat(),
     ruleId: fc.constantFrom(0, ruleIdOf(ruleUrl)),
+    destinationId: fc.constant(destinationId),
     creatorId: fc.constantFrom('ann', 'Zoë', '東'.repeat(42)),
     peerAddress: fc.constantFrom('', '2001:db8::1'),
     head: fc.integer({ min: 0, max: 16 * 1024 }).map((length) => String.fromCharCode(length % 256).repeat(length)),

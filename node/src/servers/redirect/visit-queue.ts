@@ -12,6 +12,8 @@ export interface RequestHead {
 }
 
 export interface VisitedLink extends LinkIdentity {
+  /** The configured destination of this visit, without a forwarded path or query. */
+  readonly url: string;
   /** The destination of the rule that matched, if any. */
   readonly ruleUrl?: string | undefined;
 }
@@ -19,6 +21,7 @@ export interface VisitedLink extends LinkIdentity {
 export interface Visit extends LinkIdentity {
   /** 0 if no rule matched. */
   readonly ruleId: number;
+  readonly destinationId: number;
   readonly code: string;
   readonly peerAddress: string;
   /** The request head, decoded as Latin-1. */
@@ -32,11 +35,12 @@ const readAt = 16;
 const controlBytes = 128;
 
 /**
- * A record consists of the create revision (f64), the lengths of four strings (u16 each), the rule ID (u32), and those
- * strings: code, creator, peer address and request head. Records never wrap around. Instead, the buffer has space for one
- * extra record past the end of the ring. When a record extends into that space, the next record starts at offset 0.
+ * A record consists of the create revision (f64), the lengths of four strings (u16 each), the IDs of the rule and the
+ * destination (u32 each), and those strings: code, creator, peer address and request head. Records never wrap around.
+ * Instead, the buffer has space for one extra record past the end of the ring. When a record extends into that space,
+ * the next record starts at offset 0.
  */
-const recordHeaderBytes = 20;
+const recordHeaderBytes = 24;
 const recordMaxBytes = 20 * 1024;
 
 export function newVisitMemory(bytes: number): SharedArrayBuffer {
@@ -80,6 +84,7 @@ export class VisitQueue {
     const view = this.#view;
     view.setFloat64(start, link.createRevision, true);
     view.setUint32(start + 16, link.ruleUrl === undefined ? 0 : ruleIdOf(link.ruleUrl), true);
+    view.setUint32(start + 20, ruleIdOf(link.url), true);
     let at = this.#writeText(code, start + recordHeaderBytes, start + 8);
     at = this.#writeText(link.creatorId, at, start + 10);
     at = aligned(this.#writeText(peerAddress, at, start + 12));
@@ -106,6 +111,7 @@ export class VisitQueue {
     const visit = {
       createRevision: this.#view.getFloat64(start, true),
       ruleId: this.#view.getUint32(start + 16, true),
+      destinationId: this.#view.getUint32(start + 20, true),
       code: text(8, 'utf8'),
       creatorId: text(10, 'utf8'),
       peerAddress: text(12, 'utf8'),

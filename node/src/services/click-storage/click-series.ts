@@ -47,10 +47,15 @@ export function overviewSeries(creatorId: string | undefined): string {
     : internalSeries(creatorId, overviewQualifiers.creator);
 }
 
-/** Visits by the same kind of visitor at the same time. */
-export interface Visits {
-  readonly visitor: Visitor;
+/** Where a visit was sent. Both numbers come from `ruleIdOf`. */
+export interface VisitTarget {
   readonly ruleId?: number | undefined;
+  readonly destinationId?: number | undefined;
+}
+
+/** Visits by the same kind of visitor at the same time. */
+export interface Visits extends VisitTarget {
+  readonly visitor: Visitor;
   readonly atMs: number;
   readonly count: number;
 }

@@ -37,15 +37,37 @@ export interface Profile {
 }
 
 /**
- * Identifies a rule by its destination. It is a hash, because the statistics of owners and of the cluster outlive a
- * purged link. It is never 0, which means that no rule matched.
+ * Identifies a destination, and a rule by its destination. It is a hash, because the statistics of owners and of the
+ * cluster outlive a purged link. It is never 0, which means that no rule matched.
  */
 export function ruleIdOf(url: string): number {
   return hashOfText(url) || 1;
 }
 
 export function ruleName(ruleId: number): string {
-  return ruleId === 0 ? '' : `rule-${ruleId.toString(16).padStart(8, '0')}`;
+  return ruleId === 0 ? '' : `rule-${hexId(ruleId)}`;
+}
+
+export function hexId(id: number): string {
+  return id.toString(16).padStart(8, '0');
+}
+
+/**
+ * Adds a destination, which only the series of a link stores. It joins the shortest term, the country, because the
+ * dictionary of a segment then needs a copy of that term for each link.
+ */
+export function withDestination(combination: string, destinationId: number | undefined): string {
+  if (destinationId === undefined) return combination;
+  const [profile, country, referrer] = termsOf(combination);
+  return joinTerms([profile, `${country}|${hexId(destinationId)}`, referrer]);
+}
+
+/** Splits the second term of a combination. The destination is a `hexId`, `omitted`, or empty if it was not recorded. */
+export function routeOf(term: string): { readonly country: string; readonly destination: string } {
+  const at = term.indexOf('|');
+  return at === -1
+    ? { country: term, destination: '' }
+    : { country: term.slice(0, at), destination: term.slice(at + 1) };
 }
 
 export function combinationOf(visitor: Visitor, ruleId = 0): string {
@@ -119,5 +141,7 @@ function without(combination: string, detail: Detail): string {
   const [profile, country, referrer] = termsOf(combination);
   if (detail === 'referrer') return joinTerms([profile, country, omitted]);
   const dropped = detail === 'browser' ? { browser: omitted, app: omitted } : { [detail]: omitted };
-  return joinTerms([profileTerm({ ...profileOf(profile), ...dropped }), country, referrer]);
+  // Edits can give a link any number of destinations, so the destination is dropped with the rule.
+  const route = detail === 'rule' ? country.replace(/\|.*/, `|${omitted}`) : country;
+  return joinTerms([profileTerm({ ...profileOf(profile), ...dropped }), route, referrer]);
 }

@@ -326,3 +326,26 @@ test('finds the oldest segment of every partition, also behind many deleted ones
   const byPartition = Map.groupBy(await records('clickSegment'), ({ id }) => Number(id.slice(0, 2)));
   expect(oldest).toEqual(new Map([...byPartition].map(([partition, [first]]) => [partition, first])));
 });
+
+test.each([
+  [6, ['']],
+  [7, ['|00000001', '|00000002']],
+])('at level %i, a link stores the destinations %j, and its owner and the cluster store none', async (level, terms) => {
+  const { shards, record, fold, records } = clickCluster();
+  shards.level = level;
+  await record([1, 2].map((destinationId) => ({ link, destinationId, visitor: person, atMs: nowMs })));
+  await fold();
+  expect((await records('clickRow')).map(({ value }) => decodeClickRow(value).dictionary[1])).toEqual([
+    terms,
+    [''],
+    [''],
+  ]);
+});
+
+test('beyond the limit of a quarter hour, clicks lose their destination but are still counted', async () => {
+  const { record, sum } = clickCluster();
+  await record(Array.from({ length: 2700 }, (_, i) => ({ link, destinationId: i + 1, visitor: person, atMs: nowMs })));
+  const { stats, bySeries } = await sum([linkSeries(link)]);
+  expect(stats.clicks).toBe(2700);
+  expect(bySeries.get(linkSeries(link))?.targets).toContainEqual({ name: '*', clicks: 100 });
+});

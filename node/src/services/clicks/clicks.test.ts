@@ -17,7 +17,7 @@ const todayMs = Date.parse('2030-03-10');
 function serviceWith(clicks: readonly number[], keepDays = 0): ClickService {
   const shards = new FakeShards();
   [shards.level, shards.nowMs] = [4, todayMs + 1];
-  const links = clicks.map((_, i) => ({ code: String(i), createRevision: 1 }) as Link);
+  const links = clicks.map((_, i) => ({ code: String(i), url: 'https://example.com/', createRevision: 1 }) as Link);
   const reader = newClickReader(fakeDependencies(shards));
   const clicksOf = (series: string): number =>
     clicks[Number(linkOfSeries(series)?.code)] ?? clicks.reduce((sum, count) => sum + count);
@@ -45,7 +45,9 @@ function serviceWith(clicks: readonly number[], keepDays = 0): ClickService {
         return {
           ...empty,
           stats: { ...empty.stats, clicks: query.series.reduce((sum, series) => sum + clicksOf(series), 0) },
-          bySeries: new Map(query.series.map((series) => [series, { ...countsOf(series), allTime: countsOf(series) }])),
+          bySeries: new Map(
+            query.series.map((series) => [series, { ...countsOf(series), targets: [], allTime: countsOf(series) }]),
+          ),
         };
       },
     },

@@ -5,10 +5,13 @@ import type { Caveat } from '@shortlink/common/click-caveats.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
 import { importedClicks } from '@shortlink/common/link-origin.ts';
+import type { UtmField } from '@shortlink/common/utm-values.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import { shortened } from '../../ports/deadline.ts';
 import { dayMs, firstKeptDay, overviewSeries } from '../click-storage/click-series.ts';
 import type { KindCounts, Visits } from '../click-storage/click-series.ts';
+import { ruleIdOf } from '../click-storage/combinations.ts';
+import { withFormerUrls } from '../click-storage/former-urls.ts';
 import type { MutationOptions, ServiceDependencies } from '../shared/dependencies.ts';
 import { linkSeries } from '../shared/link-series.ts';
 import { requireLevel } from '../shared/require-level.ts';
@@ -18,13 +21,23 @@ import type { ClickSetting } from './click-policy.ts';
 import { exportCombinations, exportLinkRows } from './export/export-clicks.ts';
 import type { CombinationRow, ExportPage, ExportRequest, LinkRow } from './export/export-clicks.ts';
 import type { ClickReader, SumQuery, Summed, TotalsOptions } from './query/click-reader.ts';
+import { destinationNames } from './query/destination-names.ts';
+import type { Named } from './query/destination-names.ts';
 import { deletedLinks, linksOverLimit } from './query/excluded-links.ts';
 import type { ExcludedLinks } from './query/excluded-links.ts';
-import { checkSelector, findLinks, isHistory, linkOf, utmOf } from './query/link-selection.ts';
-import type { ClickOptions, LinkSelector, SelectionDependencies, UtmField } from './query/link-selection.ts';
+import { checkSelector, findLinks, isHistory, selectedLink } from './query/link-selection.ts';
+import type { ClickOptions, LinkSelector, SelectionDependencies } from './query/link-selection.ts';
 import type { PeriodStats } from './query/period-sums.ts';
 import { restrictLinks } from './query/restrict-links.ts';
-import { destinationsOf, formerDestinations } from './query/rule-names.ts';
+import {
+  assumedTargets,
+  destinationShares,
+  hasOtherTargets,
+  selectsAssumed,
+  utmShares,
+} from './query/target-shares.ts';
+import type { LinkTargets } from './query/target-shares.ts';
+import { targetFilters, urlsOf } from './read/attribution.ts';
 import { Matcher } from './read/click-filter.ts';
 import type { ClickFilter } from './read/click-filter.ts';
 import { periodOf } from './read/click-period.ts';
@@ -41,8 +54,7 @@ export interface ClickQuery extends Selection {
   readonly top?: number | undefined;
 }
 
-interface LinkTotal {
-  readonly link: Link;
+interface LinkTotal extends LinkTargets {
   /** In the period. */
   readonly clicks: number;
 }
@@ -59,12 +71,11 @@ interface Coverage {
   readonly overLimit?: ExcludedLinks | undefined;
 }
 
-/** `former` is set if none of the examined links has the rule now. */
-type RuleShare = Share & { readonly former?: true };
+type NamedShare = Share & Named;
 
 export interface ClickStats {
   readonly allTime: KindCounts;
-  readonly period: Period & Omit<PeriodStats, 'rules'> & { readonly rules: readonly RuleShare[] };
+  readonly period: Period & Omit<PeriodStats, 'rules'> & { readonly rules: readonly NamedShare[] };
   readonly coverage: Coverage;
   /** Undefined unless requested, or if that span is beyond the retention. */
   readonly previous: (Span & Pick<PeriodStats, 'clicks' | 'series'>) | undefined;
@@ -72,6 +83,9 @@ export interface ClickStats {
   readonly topTags: readonly Share[] | undefined;
   /** Undefined unless links were summed or ranked. */
   readonly utm: Readonly<Record<UtmField, readonly Share[]>> | undefined;
+  readonly destinations: readonly NamedShare[] | undefined;
+  /** The clicks of edited links that are attributed to the current URL, because they recorded no destination. */
+  readonly assumedClicks: number;
   readonly caveats: readonly Caveat[];
   /** Whether this node counts its redirects. */
   readonly counting: boolean;
@@ -125,13 +139,14 @@ export class ClickService {
     const { caveats, ...stats } = totals.stats;
     const { links, previousSeries } = totals;
     const examined = links === undefined ? ranking?.examined : totals;
-    const [rules, excluded] = await Promise.all([
-      this.#nameRules(stats.rules, examined, options),
+    const [{ rules, destinations }, excluded] = await Promise.all([
+      this.#name(stats.rules, examined, options),
       isSummed && query.codes === undefined ? this.#excluded(query, sums, totals, options) : {},
     ]);
     const applies: Readonly<Partial<Record<Caveat, boolean>>> = {
       ...Object.fromEntries(caveats.map((caveat) => [caveat, true])),
-      totalsUnfiltered: !new Matcher(filter).isEmpty,
+      totalsUnfiltered: !new Matcher(filter).isEmpty || hasOtherTargets(query, links ?? []),
+      destinationAssumed: selectsAssumed(query, links ?? []),
       retention: period.fromMs < firstDay * dayMs,
       linksOmitted: !totals.isComplete,
       topLinksIncomplete: ranking?.isExact === false,
@@ -139,11 +154,8 @@ export class ClickService {
     const allTime = (kind: keyof KindCounts): number =>
       [...totals.bySeries.values()].reduce((sum, counts) => sum + counts.allTime[kind], 0);
     const imported = links?.reduce((sum, { link }) => sum + importedClicks(link), 0) ?? 0;
-    const by = (namesOf: (link: Link) => readonly string[] | undefined): readonly Share[] =>
-      sharesOf(
-        (examined?.links ?? []).flatMap(({ link, clicks }) => (namesOf(link) ?? []).map((name) => ({ name, clicks }))),
-      );
-    const byUtm = (field: UtmField): readonly Share[] => by((link) => [utmOf(link, field)]);
+    const ranked = examined?.links ?? [];
+    const tags = ranked.flatMap(({ link, clicks }) => (link.tags ?? []).map((name) => ({ name, clicks })));
     return {
       allTime: { clicks: allTime('clicks') + imported, bots: allTime('bots'), previews: allTime('previews') },
       period: { ...period, ...stats, rules },
@@ -158,12 +170,10 @@ export class ClickService {
         ? { ...period.previous, clicks: sumOf(previousSeries), series: previousSeries }
         : undefined,
       topLinks: ranking?.links,
-      topTags: ranking && by(({ tags }) => tags).slice(0, query.top),
-      utm: examined && {
-        utmSource: byUtm('utmSource'),
-        utmMedium: byUtm('utmMedium'),
-        utmCampaign: byUtm('utmCampaign'),
-      },
+      topTags: ranking && sharesOf(tags).slice(0, query.top),
+      utm: examined && utmShares(ranked),
+      destinations,
+      assumedClicks: sumOf(assumedTargets(ranked)),
       caveats: (Object.keys(caveatTexts) as Caveat[]).filter((caveat) => applies[caveat] === true),
       counting: countsClicks(this.#settings.enabled, this.#dependencies.shards.map()),
       partial: totals.partial,
@@ -197,13 +207,20 @@ export class ClickService {
 
   /** Commits past visits. A retry with the same idempotency key adds only the counts that are still missing. */
   async import(code: string, visits: readonly Visits[], options: MutationOptions): Promise<void> {
-    const { clock, links } = this.#dependencies;
+    const { clock, links, shards } = this.#dependencies;
     const future = visits.findIndex(({ atMs }) => atMs > clock.nowMs());
     if (future !== -1)
       throw new ServiceError('invalid', 'a visit must not be in the future', { field: `visits[${future}].at` });
     await requireLevel(this.#dependencies, requirement, options);
-    const link = await links.get(code, { deadlineMs: options.deadlineMs, consistency: 'linearizable' });
-    await importVisits(this.#dependencies, { link, keepDays: this.#settings.keepDays }, visits, options);
+    const reading = { deadlineMs: options.deadlineMs, consistency: 'linearizable' } as const;
+    const link = await links.get(code, reading);
+    const known = new Set((await withFormerUrls(shards, [link], reading)).flatMap(urlsOf).map(ruleIdOf));
+    // The ID of a rule that the link never had would lead to no UTM values.
+    const attributed = visits.map((one) => {
+      const id = one.ruleId ?? ruleIdOf(link.url);
+      return { ...one, destinationId: known.has(id) ? id : undefined };
+    });
+    await importVisits(this.#dependencies, { link, keepDays: this.#settings.keepDays }, attributed, options);
   }
 
   async #begin(query: ClickQuery, options: ClickOptions): Promise<ExportRequest> {
@@ -216,24 +233,27 @@ export class ClickService {
   }
 
   /** Reads the series of one link, of one creator or of the cluster. */
-  async #sumSeries({ code, creatorId }: ClickQuery, sums: Sums, options: ClickOptions): Promise<Totals> {
-    const link = code === undefined ? undefined : await linkOf(this.#dependencies, code, options);
+  async #sumSeries(query: ClickQuery, sums: Sums, options: ClickOptions): Promise<Totals> {
+    const { code, creatorId } = query;
+    const link = code === undefined ? undefined : await selectedLink(this.#dependencies, code, query, options);
     const { deadlineMs, ifCreator } = options;
     const series = link === undefined ? overviewSeries(creatorId ?? ifCreator) : linkSeries(link);
     const summed = await this.#dependencies.reader.sum(
-      { ...sums, series: [series], mayBePartial: true },
+      { ...sums, series: [series], targets: link && targetFilters(query, [link]), mayBePartial: true },
       { deadlineMs },
     );
-    return { ...summed, links: link && [{ link, clicks: summed.stats.clicks }], isComplete: true };
+    const targets = summed.bySeries.get(series)?.targets ?? [];
+    return { ...summed, links: link && [{ link, targets, clicks: summed.stats.clicks }], isComplete: true };
   }
 
   async #sumLinks(selector: LinkSelector, sums: Sums, options: ClickOptions): Promise<Totals> {
     const found = await findLinks(this.#dependencies, selector, options);
-    const query = { ...sums, series: found.links.map(linkSeries), mayBePartial: false };
+    const targets = targetFilters(selector, found.links);
+    const query = { ...sums, series: found.links.map(linkSeries), targets, mayBePartial: false };
     const summed = await this.#dependencies.reader.sum(query, { deadlineMs: options.deadlineMs });
     const links = found.links.flatMap((link) => {
       const counts = summed.bySeries.get(linkSeries(link));
-      return counts === undefined ? [] : [{ link, clicks: counts.clicks }];
+      return counts === undefined ? [] : [{ link, clicks: counts.clicks, targets: counts.targets }];
     });
     return { ...summed, links, isComplete: found.isComplete && links.length === found.links.length };
   }
@@ -270,21 +290,16 @@ export class ClickService {
     return { deleted, overLimit };
   }
 
-  async #nameRules(
-    rules: readonly Share[],
-    examined: Totals | undefined,
-    options: ClickOptions,
-  ): Promise<readonly RuleShare[]> {
-    if (examined === undefined) return rules;
-    const current = destinationsOf((examined.links ?? []).map(({ link }) => link));
-    const isFormer = (name: string): boolean => name !== 'none' && name !== 'other' && !current.has(name);
-    const series = rules.flatMap(({ name }) => (isFormer(name) && examined.seriesByRule.get(name)) || []);
-    const former = await formerDestinations(this.#dependencies, series, options);
-    return rules.map(({ name, clicks }) =>
-      isFormer(name)
-        ? { name: former.get(name) ?? name, clicks, former: true }
-        : { name: current.get(name) ?? name, clicks },
-    );
+  async #name(rules: readonly Share[], examined: Totals | undefined, options: ClickOptions) {
+    if (examined?.links === undefined) return { rules, destinations: undefined };
+    const links = examined.links.map(({ link }) => link);
+    const listed = new Set(rules.map(({ name }) => name));
+    const seriesByRule = [...examined.seriesByRule].filter(([name]) => listed.has(name));
+    const names = await destinationNames(this.#dependencies, links, seriesByRule, options);
+    return {
+      rules: rules.map((share) => ({ ...share, ...names.rule(share.name) })),
+      destinations: destinationShares(examined.links).map((share) => ({ ...share, ...names.destination(share.name) })),
+    };
   }
 
   #half(options: ClickOptions): ClickOptions {

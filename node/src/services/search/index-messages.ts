@@ -52,6 +52,7 @@ const isFilter = hasFields<LinkFilter>({
   tags: isOptional(isListOf(isText)),
   creatorId: isOptional(isText),
   url: isOptional(isText),
+  utm: isOptional(isListOf(isText)),
   disabled: isOptional(isFlag),
   domain: isOptional(isText),
   statuses: isOptional(isListOf(isOneOf(...linkStatuses))),

@@ -14,6 +14,7 @@ import { namespaces } from '../../core/statemachine/rows/keys.ts';
 import { recordIdOf, recordSuffix } from '../../core/statemachine/rows/record-row.ts';
 import { readWithin } from '../../ports/deadline.ts';
 import type { CodeRange, IndexUpdate, SearchIndex, ShardProgress } from '../../ports/search-index.ts';
+import { withFormerUrls } from '../click-storage/former-urls.ts';
 import { readLinks, readRemoved, withStatus } from './read-links.ts';
 import type { LinkSource } from './read-links.ts';
 
@@ -82,7 +83,7 @@ export class LinkFeed {
     const links = await readLinks(this.#dependencies, codes, readWithin(this.#dependencies.clock, timeoutMs));
     this.#update({
       progress: { ...before, logIndex: changes.index },
-      links: [...links.values()],
+      links: await withFormerUrls(shards, [...links.values()], readWithin(clock, timeoutMs)),
       removedCodes: codes.filter((code) => !links.has(code)),
     });
     const isSettled = (code: string): boolean => (links.get(code)?.statusUntilMs ?? Infinity) > nowMs;
@@ -104,10 +105,11 @@ export class LinkFeed {
     const restorable = page.removed
       .filter(({ reason, timeMs }) => (keepsExpired && reason === 'expired') || timeMs + historyMs > clock.nowMs())
       .map(({ code }) => code);
-    const links = [
+    const found = [
       ...(await withStatus(this.#dependencies, page.links, readWithin(this.#dependencies.clock, timeoutMs))),
       ...(await readRemoved(this.#dependencies, restorable, readWithin(this.#dependencies.clock, timeoutMs))),
     ];
+    const links = await withFormerUrls(shards, found, readWithin(clock, timeoutMs));
     const kept = new Set(links.map(({ code }) => code));
     const indexed = index.codesIn({
       gte: after === '' ? this.#codes.gte : boundAfter(after),

@@ -4,7 +4,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { newestLevel, recordLevel } from '@shortlink/common/levels.ts';
+import { attributionLevel, newestLevel, recordLevel } from '@shortlink/common/levels.ts';
 import { sha256 } from '../../adapters/system/sha256.ts';
 import { applyMetaCommand } from '../../core/cluster/apply-meta.ts';
 import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
@@ -118,7 +118,8 @@ export class FakeShards implements Shards {
     const random = { bytes: (length: number) => this.#bytes(length) };
     state.level = this.level;
     const historyMs = this.level >= recordLevel ? 30 * 24 * 3_600_000 : 0;
-    const prepared = prepareCommands(commands, { reader: rows, scope, state, shardRange: info, random, historyMs });
+    const kept = { historyMs, keepsDestinations: this.level >= attributionLevel };
+    const prepared = prepareCommands(commands, { reader: rows, scope, state, shardRange: info, random, ...kept });
     if (prepared.kind !== 'prepared') throw new ServiceError('invalid', JSON.stringify(prepared));
     const tier = { reader: rows, scope, generations: state.generations };
     const settings = { shardLevel: this.level, clusterLevel: this.level, eventsKeepMs: this.eventsKeepMs, random };

@@ -17,6 +17,7 @@ import { kvPut } from './kv/kv-put.ts';
 import { createLink } from './links/create-link.ts';
 import { deleteLink } from './links/delete-link.ts';
 import { updateLink } from './links/update-link.ts';
+import type { UpdateLink } from './links/update-link.ts';
 import { appendStream } from './streams/append-stream.ts';
 import { changeStream } from './streams/change-stream.ts';
 
@@ -50,6 +51,10 @@ export const atomicChange: CommandSpec<AtomicChange> = {
     ...command,
     parts: command.parts.map((part) => specOfPart(part).withHistory?.(part, history) ?? part),
   }),
+  withDestinations: (command) => ({
+    ...command,
+    parts: command.parts.map((part) => specOfPart(part).withDestinations?.(part) ?? part),
+  }),
   rows: (command) => command.parts.flatMap((part) => specOfPart(part).rows(part)),
   appends: (command) => command.parts.flatMap((part) => specOfPart(part).appends?.(part) ?? []),
   routingKeys: (command) => command.parts.flatMap((part) => specOfPart(part).routingKeys(part)),
@@ -58,12 +63,14 @@ export const atomicChange: CommandSpec<AtomicChange> = {
     withColdRows(command, coldRows, version) {
       const left = [...coldRows];
       const firstOfLink = command.parts.find((part) => 'code' in part);
+      const firstOfDestinations = command.parts.find(changesDestinations);
       const checked = command.parts.map((part) => {
         const spec = specOfPart(part);
         const ofPart = left.splice(0, spec.rows(part).length);
         // Attach the cold rows only to the first part that uses the link, because applying that part brings the link
-        // into the hot tier. Repeating the rows for later parts could exceed the entry size limit.
-        if ('code' in part && part !== firstOfLink) return part;
+        // into the hot tier. Repeating the rows for later parts could exceed the entry size limit. Likewise, one
+        // part carries the former destinations for all.
+        if ('code' in part && part !== firstOfLink && part !== firstOfDestinations) return part;
         return spec.coldCheck?.withColdRows(part, ofPart, version) ?? part;
       });
       return { ...command, parts: checked };
@@ -74,6 +81,10 @@ export const atomicChange: CommandSpec<AtomicChange> = {
 
 function specOfPart(part: ChangePart): CommandSpec<ChangePart> {
   return partSpecs[part.type];
+}
+
+function changesDestinations(part: ChangePart): part is UpdateLink {
+  return part.type === 'updateLink' && part.destinations !== undefined;
 }
 
 function readParts(reader: ByteReader): ChangePart[] {
@@ -126,8 +137,10 @@ export function sharesShardWithFirst(part: ChangePart, { parts: [first] }: Pick<
 function apply(context: ApplyContext, command: AtomicChange): CommandResult {
   const results: SingleResult[] = [];
   let rejection: CommandResult | undefined;
+  const destinations = command.parts.find(changesDestinations)?.destinations;
   applyAtomically(context, (together) => {
-    for (const [part, single] of command.parts.entries()) {
+    for (const [part, given] of command.parts.entries()) {
+      const single = changesDestinations(given) ? { ...given, destinations } : given;
       const result = specOfPart(single).apply(together, single) as SingleResult;
       if (!isDone(result)) {
         rejection = result.kind === 'lookAgain' ? result : { kind: 'atomicChangeRefused', part, reason: result };

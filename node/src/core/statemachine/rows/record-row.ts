@@ -5,6 +5,7 @@ import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { concatBytes, fromUtf8, isUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import {
+  attributionLevel,
   clickLevel,
   eventLevel,
   expiredLinkLevel,
@@ -45,6 +46,7 @@ export const recordKinds = {
   clickSegment: 30,
   clickRow: 31,
   clickFloor: 32,
+  formerDestinations: 33,
   event: 40,
   webhook: 50,
   webhookCursor: 51,
@@ -80,6 +82,7 @@ export const recordKindLevels: Readonly<Record<RecordKind, number>> = {
   clickSegment: clickLevel,
   clickRow: clickLevel,
   clickFloor: clickLevel,
+  formerDestinations: attributionLevel,
   event: eventLevel,
   webhook: webhookLevel,
   webhookCursor: webhookLevel,

@@ -105,6 +105,7 @@ export const recordCommand: fc.Arbitrary<Command> = fc.oneof(
     keepMs: fc.nat(),
     cold,
   }),
+  fc.record({ type: fc.constant('purgeLink'), dedup, code: name, erasesDestinations: fc.constant(true) }),
   fc.record({ type: fc.constant('purgeLink'), dedup, code: name, cold, coldHistory: cold }),
   fc.record({
     type: fc.constant('transferLink'),
@@ -127,6 +128,7 @@ export const recordCommand: fc.Arbitrary<Command> = fc.oneof(
     ifCreator: text,
     history: extension.history,
     coldHistory: cold,
+    destinations: orUndefined(fc.record({ cold })),
   }),
 );
 

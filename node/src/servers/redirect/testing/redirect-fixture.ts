@@ -64,6 +64,7 @@ export async function startRedirects(settings: Settings = {}) {
   const domains = new DomainTable();
   domains.update([{ name: 'default', aliases: [], ...settings.domain }]);
   const counted: string[] = [];
+  const countedUrls: string[] = [];
   const ruleUrls: (string | undefined)[] = [];
   const server = new RedirectServer({
     resolver: newRedirectService(
@@ -82,8 +83,9 @@ export async function startRedirects(settings: Settings = {}) {
     status: 301,
     maxAgeSeconds: 30,
     maxConnections: 200,
-    onVisit: (code, { ruleUrl }) => {
+    onVisit: (code, { url, ruleUrl }) => {
       counted.push(code);
+      countedUrls.push(url);
       ruleUrls.push(ruleUrl);
     },
     onError: (error) => expect.fail(String(error)),
@@ -102,6 +104,7 @@ export async function startRedirects(settings: Settings = {}) {
     counted,
     /** The destination of the rule to which each counted click was attributed. */
     ruleUrls,
+    countedUrls,
     get,
     post: async (target: string, body: string, ...fields: string[]) =>
       send(`POST ${target}`, [`Content-Length: ${body.length}`, ...fields], body),

@@ -16,6 +16,7 @@ const breakdownNames = {
   apps: 'app',
   sources: 'source',
   rules: 'rule',
+  destinations: 'destination',
   utmSources: 'utmSource',
   utmMediums: 'utmMedium',
   utmCampaigns: 'utmCampaign',
@@ -82,7 +83,8 @@ export function clickCsv({ total, bots, previews, period, series, ...breakdowns 
 const exportColumns = {
   links:
     'code,shortUrl,title,url,tags,creatorId,utmSource,utmMedium,utmCampaign,deleted,clicks,scans,bots,previews,total',
-  combinations: 'code,deleted,start,minutes,kind,country,device,os,browser,app,referrer,scan,rule,omitted,count',
+  combinations:
+    'code,deleted,start,minutes,kind,country,device,os,browser,app,referrer,scan,rule,omitted,count,destination,utmSource,utmMedium,utmCampaign',
 } as const;
 
 type ExportedRow = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;

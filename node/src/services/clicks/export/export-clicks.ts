@@ -3,13 +3,19 @@
 import { defined } from '@shortlink/common/assert.ts';
 import type { Caveat } from '@shortlink/common/click-caveats.ts';
 import { importedClicks } from '@shortlink/common/link-origin.ts';
+import { byUtmField, utmOf } from '@shortlink/common/utm-values.ts';
+import type { UtmValues } from '@shortlink/common/utm-values.ts';
 import { omitted, quarterMs } from '../../click-storage/combinations.ts';
 import { linkSeries } from '../../shared/link-series.ts';
 import { spanOfDailySum } from '../daily/daily-sums.ts';
 import type { Combination } from '../query/click-reader.ts';
+import { destinationNames } from '../query/destination-names.ts';
 import { invalidCursor } from '../query/link-selection.ts';
+import type { SelectedLink } from '../query/link-selection.ts';
 import type { PeriodCounts } from '../query/period-sums.ts';
-import { destinationsOf, formerDestinations } from '../query/rule-names.ts';
+import { selectsAssumed, utmShares } from '../query/target-shares.ts';
+import type { LinkTargets } from '../query/target-shares.ts';
+import { idOfTarget, idOfUrl, targetFilters, utmOfTargets } from '../read/attribution.ts';
 import type { ClickFilter } from '../read/click-filter.ts';
 import type { Period } from '../read/click-period.ts';
 import { continuedLink, exportedLinks } from './export-links.ts';
@@ -30,10 +36,13 @@ export interface ExportPage<Row> {
 export interface LinkRow extends PeriodCounts {
   readonly link: ExportedLink;
   readonly allTime: number;
+  /** Undefined if the link is no longer kept. */
+  readonly utm: UtmValues | undefined;
 }
 
-/** An unknown or omitted detail is the empty string. `rule` is a destination, if the link or its history has it. */
-export interface CombinationRow extends Omit<Combination, 'series' | 'isScan'> {
+/** An unknown or omitted detail is the empty string. `rule` and `destination` are URLs, if those are known. */
+export interface CombinationRow extends Omit<Combination, 'series' | 'isScan' | 'target'>, Partial<UtmValues> {
+  readonly destination: string;
   readonly link: ExportedLink;
   readonly lengthMs: number;
   readonly isScan: boolean | undefined;
@@ -49,7 +58,8 @@ export async function exportLinkRows(request: ExportRequest, cursor: string | un
   for (let attempt = 0; ; attempt++) {
     const page = await exportedLinks(request, cursor, pageSizes[attempt] ?? 1);
     const series = page.links.map(linkSeries);
-    const query = { series, filter, period, firstDay, includePrevious: false, mayBePartial: false };
+    const targets = targetFilters(request.selector, keptLinks(page.links));
+    const query = { series, filter, targets, period, firstDay, includePrevious: false, mayBePartial: false };
     const { bySeries, stats } = await reader.sum(query, { deadlineMs: options.deadlineMs });
     if (bySeries.size < new Set(series).size) continue;
     const rows = page.links.flatMap((link) => {
@@ -58,9 +68,11 @@ export async function exportLinkRows(request: ExportRequest, cursor: string | un
       const { clicks, bots, previews } = counts.allTime;
       // The series of a purged link is empty.
       if (link.fields === undefined && clicks + bots + previews === 0) return [];
-      return [{ ...counts, link, allTime: clicks + importedClicks(link.fields ?? {}) }];
+      const utm = link.fields && utmOfPeriod({ link: link.fields, targets: counts.targets });
+      return [{ ...counts, link, utm, allTime: clicks + importedClicks(link.fields ?? {}) }];
     });
-    return { rows, nextCursor: page.nextCursor, caveats: [...stats.caveats, ...omissions(page)] };
+    const assumed = assumptions(request, page.links, (one) => bySeries.get(one)?.targets ?? []);
+    return { rows, nextCursor: page.nextCursor, caveats: [...stats.caveats, ...assumed, ...omissions(page)] };
   }
 }
 
@@ -77,17 +89,22 @@ export async function exportCombinations(
         ? await exportedLinks(request, cursor, pageSizes[attempt] ?? 1)
         : { links: [await continuedLink(request, within.link)], nextCursor: within.next, complete: true };
     const span = { fromMs: Math.max(period.fromMs, within?.fromMs ?? 0), toMs: period.toMs };
-    const query = { series: page.links.map(linkSeries), filter, firstDay, ...span };
+    const targets = targetFilters(request.selector, keptLinks(page.links));
+    const query = { series: page.links.map(linkSeries), filter, targets, firstDay, ...span };
     const { combinations, nextMs, isFilterIncomplete } = await reader.combinations(query, {
       deadlineMs: options.deadlineMs,
     });
     if (nextMs !== undefined && page.links.length > 1) continue;
+    const bySeries = Map.groupBy(combinations, ({ series }) => series);
+    const assumed = assumptions(request, page.links, (one) =>
+      (bySeries.get(one) ?? []).map(({ target, count }) => ({ name: target, clicks: count })),
+    );
     const [{ code, createRevision } = {}] = page.links;
     return {
       rows: await rowsOf(request, page.links, combinations),
       nextCursor:
         nextMs === undefined ? page.nextCursor : `~${nextMs}~${page.nextCursor ?? ''}~${createRevision}~${code}`,
-      caveats: [...(isFilterIncomplete ? (['filterIncomplete'] as const) : []), ...omissions(page)],
+      caveats: [...(isFilterIncomplete ? (['filterIncomplete'] as const) : []), ...assumed, ...omissions(page)],
     };
   }
 }
@@ -97,24 +114,49 @@ async function rowsOf(
   links: readonly ExportedLink[],
   combinations: readonly Combination[],
 ): Promise<CombinationRow[]> {
-  const current = destinationsOf(links.flatMap(({ fields }) => fields ?? []));
-  const changed = combinations.filter(({ rule }) => rule !== '' && rule !== omitted && !current.has(rule));
-  const former = await formerDestinations(
-    request,
-    changed.map(({ series }) => series),
-    request.options,
+  const seriesByRule = new Map(combinations.map(({ rule, series }) => [rule, series]));
+  const names = await destinationNames(request, keptLinks(links), seriesByRule, request.options);
+  const bySeries = new Map(
+    links.map((link) => [linkSeries(link), { link, utmOfTarget: link.fields && utmOfTargets(link.fields) }]),
   );
-  const bySeries = new Map(links.map((link) => [linkSeries(link), link]));
-  return combinations.map(({ series, ...stored }) => {
+  return combinations.map(({ series, target, ...stored }) => {
     const lacking = detailColumns.filter((name) => stored[name] === omitted);
-    const rule = current.get(stored.rule) ?? former.get(stored.rule) ?? stored.rule;
-    const link = defined(bySeries.get(series), 'the link of a series');
-    const row = { ...stored, rule, ...Object.fromEntries(lacking.map((name) => [name, ''])), link };
+    const { link, utmOfTarget } = defined(bySeries.get(series), 'the link of a series');
+    const id = idOfTarget(target, link.fields === undefined ? omitted : idOfUrl(link.fields.url));
+    const utm = utmOfTarget?.(target);
+    const row = {
+      ...stored,
+      rule: names.rule(stored.rule).name,
+      destination: id === omitted ? '' : names.destination(id).name,
+      ...(utm && byUtmField((field) => (utm[field] === 'none' ? '' : utm[field]))),
+      ...Object.fromEntries(lacking.map((name) => [name, ''])),
+      link,
+    };
     // Only the daily sums of feature levels 4 and 5 lack the device.
     return lacking.includes('device')
       ? { ...row, ...spanOfDailySum(row.kind, row.startMs), isScan: undefined, omitted: [...lacking, 'scan'] }
       : { ...row, lengthMs: quarterMs, omitted: lacking };
   });
+}
+
+function keptLinks(links: readonly ExportedLink[]): SelectedLink[] {
+  return links.flatMap(({ fields }) => fields ?? []);
+}
+
+/** Lists the values that the clicks had, or else those of the link's URL. */
+function utmOfPeriod(one: LinkTargets): UtmValues {
+  const shares = utmShares([one]);
+  const current = utmOf(one.link.url);
+  return byUtmField((field) => shares[field].map(({ name }) => name).join(',') || current[field]);
+}
+
+function assumptions(
+  { selector }: ExportRequest,
+  links: readonly ExportedLink[],
+  targetsOf: (series: string) => LinkTargets['targets'],
+): Caveat[] {
+  const all = keptLinks(links).map((link) => ({ link, targets: targetsOf(linkSeries(link)) }));
+  return selectsAssumed(selector, all) ? ['destinationAssumed'] : [];
 }
 
 function parseCursor(cursor: string) {

@@ -5,7 +5,9 @@
 import { textOrUndefined, utf8 } from '@shortlink/common/bytes.ts';
 import { isLive } from '@shortlink/common/link-status.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
+import { withFormerUrls } from '../../click-storage/former-urls.ts';
 import { fromBase64Url, toBase64Url } from '../../shared/base64url.ts';
+import { linearizable } from '../../shared/dependencies.ts';
 import { linkOfSeries } from '../../shared/link-series.ts';
 import type { ClickReader } from '../query/click-reader.ts';
 import { invalidCursor, isHistory, listLinks, statusesOf } from '../query/link-selection.ts';
@@ -50,7 +52,11 @@ export async function continuedLink(request: LinksRequest, id: LinkId): Promise<
   const { search, selector, options } = request;
   const candidates =
     (selector.code ?? selector.codes) === undefined
-      ? [...(await search.byCodes([id.code], options)).values()]
+      ? await withFormerUrls(
+          request.shards,
+          [...(await search.byCodes([id.code], options)).values()],
+          linearizable(options),
+        )
       : (await listLinks(request, selector, { byClicks: false, limit: Infinity, cursor: undefined }, options)).links;
   const fields = candidates.find(
     ({ code, createRevision }) => code === id.code && createRevision === id.createRevision,

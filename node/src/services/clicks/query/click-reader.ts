@@ -9,7 +9,7 @@ import { remainingMs, shortened } from '../../../ports/deadline.ts';
 import type { CallOptions, ReadOptions } from '../../../ports/shards.ts';
 import { dayMs, kindCounts } from '../../click-storage/click-series.ts';
 import type { Days, KindCounts } from '../../click-storage/click-series.ts';
-import { profileOf, quarterMs } from '../../click-storage/combinations.ts';
+import { profileOf, quarterMs, routeOf } from '../../click-storage/combinations.ts';
 import type { Profile } from '../../click-storage/combinations.ts';
 import { StoredClicks } from '../../click-storage/stored-clicks.ts';
 import { NodeReachability } from '../../series/node-reachability.ts';
@@ -18,6 +18,8 @@ import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap, retryMoved, shardOfKey } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { addDailySums } from '../daily/daily-sums.ts';
+import { assumedTarget, matchTarget } from '../read/attribution.ts';
+import type { TargetFilter } from '../read/attribution.ts';
 import { Matcher, matches } from '../read/click-filter.ts';
 import type { ClickFilter } from '../read/click-filter.ts';
 import { quarterOf } from '../read/click-period.ts';
@@ -26,12 +28,15 @@ import { listLinkSeries } from '../read/list-link-series.ts';
 import type { SeriesPage, SeriesPageQuery } from '../read/list-link-series.ts';
 import { OrderedTotals } from '../read/ordered-totals.ts';
 import { readSeries } from '../read/read-series.ts';
+import type { Share } from '../read/shares.ts';
 import { PeriodSums } from './period-sums.ts';
 import type { PeriodCounts, PeriodStats } from './period-sums.ts';
 
 export interface SeriesQuery {
   readonly series: readonly string[];
   readonly filter: ClickFilter;
+  /** By series. */
+  readonly targets?: ReadonlyMap<string, TargetFilter> | undefined;
   /** Earlier UTC days are past the retention. */
   readonly firstDay: number;
 }
@@ -45,6 +50,8 @@ export interface SumQuery extends SeriesQuery {
 
 export interface SeriesCounts extends PeriodCounts {
   readonly allTime: KindCounts;
+  /** See `PeriodSums.targetsOf`. */
+  readonly targets: readonly Share[];
 }
 
 export interface Summed {
@@ -62,6 +69,7 @@ export interface Combination extends Profile {
   readonly startMs: number;
   readonly country: string;
   readonly referrer: string;
+  readonly target: string;
   readonly count: number;
 }
 
@@ -163,10 +171,10 @@ async function sum(
     for await (const part of readSeries(shards, series, daysOf({ ...period, fromMs }, query.firstDay), options)) {
       const before = bySeries.get(part.series);
       if (before === undefined && (rows >= readLimits.rows || bytes >= readLimits.bytes)) break;
-      const added = sums.add(part);
+      const added = sums.add(part, query.targets?.get(part.series));
       const plus = (name: keyof PeriodCounts): number => added[name] + (before?.[name] ?? 0);
       const counts = { clicks: plus('clicks'), bots: plus('bots'), previews: plus('previews'), scans: plus('scans') };
-      bySeries.set(part.series, { ...counts, allTime: kindCounts(part.allTime) });
+      bySeries.set(part.series, { ...counts, allTime: kindCounts(part.allTime), targets: sums.targetsOf(part.series) });
       // Entries in segments are small, and their number does not grow with the period.
       rows += part.dailySums.length + part.blocks.filter((block) => !('position' in block)).length;
       for (const block of part.blocks) bytes += block.bytes.length;
@@ -204,12 +212,15 @@ async function combinations(
       if (page.length >= pageMaxCombinations)
         return { combinations: query.series.length === 1 ? page : [], nextMs: startMs, isFilterIncomplete };
       for (const [combination, count] of counts) {
-        const [term, country, referrer] = termsOf(combination);
+        const [term, route, referrer] = termsOf(combination);
         const profile = profileOf(term);
+        const { country, destination } = routeOf(route);
+        const target = destination || assumedTarget(profile.rule);
+        const byTarget = matchTarget(query.targets?.get(series), target);
         const byReferrer = referrer === '' ? matcher.direct(profile) : matcher.referrer(referrer);
-        const match = Math.min(matcher.profile(profile), matcher.country(country), byReferrer);
+        const match = Math.min(matcher.profile(profile), matcher.country(country), byReferrer, byTarget);
         isFilterIncomplete ||= match === matches.undecided;
-        if (match === matches.yes) page.push({ series, startMs, ...profile, country, referrer, count });
+        if (match === matches.yes) page.push({ series, startMs, ...profile, country, referrer, target, count });
       }
     }
   }

@@ -4,6 +4,7 @@
 import { importedClicks } from '@shortlink/common/link-origin.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import { linkSeries } from '../../shared/link-series.ts';
+import { targetFilters } from '../read/attribution.ts';
 import type { ClickReader, SumQuery } from './click-reader.ts';
 import { collectLinks, selectionMaxLinks } from './link-selection.ts';
 import type { ClickOptions, LinkSelector, SelectionDependencies } from './link-selection.ts';
@@ -33,7 +34,13 @@ export async function deletedLinks(
   const { links, isComplete } = await collectLinks(dependencies, selector, query, options);
   if (links.length === 0) return undefined;
   const { stats, bySeries } = await dependencies.reader.sum(
-    { ...sums, includePrevious: false, series: links.map(linkSeries), mayBePartial: false },
+    {
+      ...sums,
+      includePrevious: false,
+      series: links.map(linkSeries),
+      targets: targetFilters(selector, links),
+      mayBePartial: false,
+    },
     { deadlineMs: options.deadlineMs },
   );
   const total = allTimeClicks(

@@ -1,25 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the links that a query selects. Tags, domains and campaigns have no series of their own, because links can
-// change. Their statistics are therefore computed from the series of their current links.
+// change. Their statistics are therefore computed from the series of links: those that have the tag or domain now, and
+// those that have ever had the campaign.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { searchFilterLevel } from '@shortlink/common/levels.ts';
 import { normalizeTag } from '@shortlink/common/link-attributes.ts';
 import { liveStatuses } from '@shortlink/common/link-status.ts';
 import type { LinkStatus } from '@shortlink/common/link-status.ts';
+import { matchesUtm, selectsUtm, utmPhrases } from '@shortlink/common/utm-values.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { shortened } from '../../../ports/deadline.ts';
 import type { LinkFilter } from '../../../ports/search-index.ts';
 import type { CallOptions, Shards } from '../../../ports/shards.ts';
+import { storesDestinations, withFormerUrls } from '../../click-storage/former-urls.ts';
+import type { AttributedLink } from '../../click-storage/former-urls.ts';
 import { checkCreatorId } from '../../links/fields/link-fields.ts';
 import type { LinksService } from '../../links/links.ts';
+import { linearizable } from '../../shared/dependencies.ts';
+import { asServiceError } from '../../shared/result-errors.ts';
+import { selectsTargets, urlsOf } from '../read/attribution.ts';
+import type { TargetSelector } from '../read/attribution.ts';
 
-export const utmFields = { utmSource: 'utm_source', utmMedium: 'utm_medium', utmCampaign: 'utm_campaign' } as const;
-export type UtmField = keyof typeof utmFields;
-
-/** `code` and `codes` exclude all other fields. Otherwise, a link must match every field. */
-export interface LinkSelector extends Readonly<Partial<Record<UtmField, string | undefined>>> {
+/** `code` and `codes` exclude the other fields below. Otherwise, a link must match every field. */
+export interface LinkSelector extends TargetSelector {
   readonly code?: string | undefined;
   readonly codes?: readonly string[] | undefined;
   readonly creatorId?: string | undefined;
@@ -39,7 +44,7 @@ export interface ClickOptions extends CallOptions {
 }
 
 /** A link that was selected by its code has no status. */
-export type SelectedLink = Link & { readonly status?: LinkStatus };
+export type SelectedLink = AttributedLink & { readonly status?: LinkStatus };
 
 /** Whether a search also, or only, lists the links in the trash. */
 type Deleted = 'also' | 'only' | undefined;
@@ -57,13 +62,13 @@ interface Page {
 }
 
 interface FoundLinks {
-  readonly links: readonly Link[];
+  readonly links: readonly AttributedLink[];
   readonly isComplete: boolean;
 }
 
 export interface SelectionDependencies {
   readonly clock: Clock;
-  readonly shards: Pick<Shards, 'map'>;
+  readonly shards: Pick<Shards, 'map' | 'read'>;
   readonly links: Pick<LinksService, 'get' | 'history'>;
   readonly search: {
     links(query: LinkFilter & PageQuery, options: ClickOptions): Promise<Page>;
@@ -77,19 +82,18 @@ export const selectionMaxLinks = 2000;
 const pageLinks = 500;
 /** The search only narrows a selection by UTM parameters, so its pages can have few matches. */
 const pagesMax = 50;
-const utmNames = Object.keys(utmFields) as UtmField[];
 
 /** @throws ServiceError */
 export function checkSelector(
   selector: LinkSelector & { readonly top?: number | undefined },
   { ifCreator }: ClickOptions,
 ): void {
-  const { code, codes, creatorId, tag, tags, domain, top, utmSource, utmMedium, utmCampaign } = selector;
+  const { code, codes, creatorId, tag, tags, domain, top } = selector;
   if (creatorId !== undefined) checkCreatorId(creatorId);
   if (ifCreator !== undefined && (creatorId ?? ifCreator) !== ifCreator)
     throw new ServiceError('forbidden', `this token can read only the clicks of ${ifCreator}`);
   if ((code ?? codes) === undefined) return;
-  const others = { creatorId, tag, tags, domain, utmSource, utmMedium, utmCampaign };
+  const others = { creatorId, tag, tags, domain };
   const [name, excluded] = code === undefined ? ['codes', others] : ['code', { ...others, codes, top }];
   for (const [field, value] of Object.entries(excluded))
     if (value !== undefined)
@@ -98,8 +102,12 @@ export function checkSelector(
 
 /** Returns whether a selection covers every click that was counted for a creator or the cluster, on whichever link. */
 export function isHistory(selector: LinkSelector): boolean {
-  const fields = ['code', 'codes', 'tag', 'tags', 'domain', ...utmNames] as const;
-  return selector.currentLinks !== true && fields.every((field) => selector[field] === undefined);
+  const fields = ['code', 'codes', 'tag', 'tags', 'domain'] as const;
+  return (
+    selector.currentLinks !== true &&
+    !selectsTargets(selector) &&
+    fields.every((field) => selector[field] === undefined)
+  );
 }
 
 /** A finished campaign keeps its statistics, as soon as the search index can list expired links. */
@@ -109,19 +117,8 @@ export function statusesOf({ shards }: SelectionDependencies, deleted: Deleted):
   return [...liveStatuses, 'expired', ...(deleted === 'also' ? (['deleted'] as const) : [])];
 }
 
-/** Returns a UTM parameter of a link's destination in lower case, or `none`. */
-export function utmOf({ url }: Link, field: UtmField): string {
-  const parameters = [...(URL.parse(url)?.searchParams ?? [])];
-  const [, value = ''] = parameters.find(([name]) => name.toLowerCase() === utmFields[field]) ?? [];
-  return normalizeUtm(value) || 'none';
-}
-
-/** A valid URL can contain control characters in percent-encoded form. */
-function normalizeUtm(value: string): string {
-  return value
-    .replaceAll(/\p{Cc}+/gu, ' ')
-    .trim()
-    .toLowerCase();
+function hasHadUtm(link: AttributedLink, selector: LinkSelector): boolean {
+  return !selectsUtm(selector) || urlsOf(link).some((url) => matchesUtm(url, selector));
 }
 
 /** Returns a page of the selected links. A page before the last may be empty. @throws ServiceError */
@@ -137,26 +134,22 @@ export async function listLinks(
   const at = Number(position);
   const { code, codes = code === undefined ? undefined : [code], creatorId, tag, domain } = selector;
   if (codes !== undefined) {
-    const all = await Promise.all(codes.map(async (one) => linkOf(dependencies, one, options)));
+    const all = await Promise.all(codes.map(async (one) => selectedLink(dependencies, one, selector, options)));
     const links = [...new Map(all.map((link) => [link.code, link])).values()];
     const end = at + page.limit;
     return { links: links.slice(at, end), nextCursor: end < links.length ? `${end}.` : undefined, complete: true };
   }
   const choices = selector.tags?.map(normalizeTag) ?? [];
   const tags = [tag, choices[at]].filter((one) => one !== undefined);
-  const utm = utmNames.flatMap((field) => {
-    const value = selector[field];
-    return value === undefined ? [] : [{ field, value: normalizeUtm(value) }];
-  });
-  const text = utm.flatMap(({ field, value }) => (value === 'none' ? [] : `${utmFields[field]} ${value}`)).join(' ');
+  const { shards } = dependencies;
+  const utm = utmPhrases(selector);
+  const byUtm = storesDestinations(shards) ? { utm } : { text: utm.join(' ') || undefined };
   const statuses = statusesOf(dependencies, deleted);
   if (statuses?.length === 0) return { links: [], nextCursor: undefined, complete: true };
-  const filter = { creatorId, tags: tags.length === 0 ? undefined : tags, domain, statuses, text: text || undefined };
+  const filter = { creatorId, tags: tags.length === 0 ? undefined : tags, domain, statuses, ...byUtm };
   const found = await dependencies.search.links({ ...filter, ...page, cursor: after || undefined }, options);
-  const links = found.links.filter(
-    (link) =>
-      utm.every(({ field, value }) => utmOf(link, field) === value) &&
-      !choices.slice(0, at).some((earlier) => link.tags?.includes(earlier)),
+  const links = (await withFormerUrls(shards, found.links, linearizable(options))).filter(
+    (link) => hasHadUtm(link, selector) && !choices.slice(0, at).some((earlier) => link.tags?.includes(earlier)),
   );
   const nextTag = at + 1 < choices.length ? `${at + 1}.` : undefined;
   return {
@@ -211,15 +204,30 @@ export async function findLinks(
   return { links: [...byCode.values()].slice(0, selectionMaxLinks), isComplete: newest.isComplete };
 }
 
+/** Like `linkOf`, with the link's former destinations. @throws ServiceError */
+export async function selectedLink(
+  dependencies: SelectionDependencies,
+  code: string,
+  selector: LinkSelector,
+  options: ClickOptions,
+): Promise<AttributedLink> {
+  const { shards, clock } = dependencies;
+  const found = await linkOf(dependencies, code, options);
+  const prompt = linearizable(shortened(clock, options, { share: 1 / 4 }));
+  const [link = found] = await withFormerUrls(shards, [found], prompt).catch(async (error: unknown) => {
+    asServiceError(error);
+    return withFormerUrls(shards, [found], { ...options, consistency: 'stale' });
+  });
+  if (!hasHadUtm(link, selector))
+    throw new ServiceError('notFound', `no destination of the link ${link.code} has had the selected UTM values`);
+  return link;
+}
+
 /**
  * Looks up a link. Statistics must stay readable without a quorum, so the lookup falls back to a stale read of this
  * node's data. An expired link keeps its statistics for as long as it has a history.
  */
-export async function linkOf(
-  { links, clock }: SelectionDependencies,
-  code: string,
-  options: ClickOptions,
-): Promise<Link> {
+async function linkOf({ links, clock }: SelectionDependencies, code: string, options: ClickOptions): Promise<Link> {
   try {
     return await links.get(code, { ...shortened(clock, options, { share: 1 / 3 }), consistency: 'linearizable' });
   } catch (error) {

@@ -4,10 +4,12 @@
 import { scanCells } from '../../../core/statemachine/rows/click-cells.ts';
 import type { CellBlock, Dictionary } from '../../../core/statemachine/rows/click-cells.ts';
 import type { KindCounts } from '../../click-storage/click-series.ts';
-import { details, omitted, profileOf } from '../../click-storage/combinations.ts';
+import { details, omitted, profileOf, routeOf } from '../../click-storage/combinations.ts';
 import type { Detail, Profile } from '../../click-storage/combinations.ts';
 import { sourceOf } from '../../visitors/sources.ts';
 import { DailySumsReader } from '../daily/daily-sums.ts';
+import { assumedTarget, matchTarget } from '../read/attribution.ts';
+import type { TargetFilter } from '../read/attribution.ts';
 import { Matcher, matches } from '../read/click-filter.ts';
 import type { ClickFilter } from '../read/click-filter.ts';
 import { quarterOf } from '../read/click-period.ts';
@@ -48,14 +50,20 @@ interface Term {
 interface ProfileTerm extends Term, Profile {
   readonly directMatch: number;
   directClicks: number;
+  readonly assumedTarget: string;
   /** A series with such clicks. */
   series?: string;
 }
 
-type MappedTerms = readonly [readonly ProfileTerm[], readonly Term[], readonly Term[]];
+interface RouteTerm {
+  readonly country: Term;
+  readonly destination: string;
+}
 
-/** The maximum number of referrers, sources or rules that are listed. */
-const namesMax = 100;
+type MappedTerms = readonly [readonly ProfileTerm[], readonly RouteTerm[], readonly Term[]];
+
+/** The maximum number of referrers, sources, rules or destinations that are listed. */
+export const namesMax = 100;
 
 export class PeriodSums {
   readonly #period: Period;
@@ -69,6 +77,8 @@ export class PeriodSums {
   readonly #profiles = new Map<string, ProfileTerm>();
   readonly #countries = new Map<string, Term>();
   readonly #referrers = new Map<string, Term>();
+  /** By series and target. */
+  readonly #targets = new Map<string, Map<string, Term>>();
   readonly #mapped = new WeakMap<Dictionary, MappedTerms>();
   readonly #daily: DailySumsReader;
   #hasUndecided = false;
@@ -85,29 +95,42 @@ export class PeriodSums {
   }
 
   /** Adds the visits of a part, and returns those in the period. */
-  add({ series, blocks, dailySums }: Omit<SeriesPart, 'allTime'>): PeriodCounts {
+  add({ series, blocks, dailySums }: Omit<SeriesPart, 'allTime'>, filter: TargetFilter | undefined): PeriodCounts {
     const counts = this.#counts;
     const before = { ...this.#counts };
-    for (const block of blocks) this.#addBlock(series, block);
-    for (const sums of dailySums)
-      if (this.#matcher.isEmpty) this.#daily.add(sums, counts, (quarter, clicks) => this.#addClicks(quarter, clicks));
-      else this.#hasUndecided = true;
+    const targets = termIn(this.#targets, series, () => new Map<string, Term>());
+    const newTarget = (name: string): Term => ({ match: matchTarget(filter, name), clicks: 0 });
+    const targetOf = (name: string): Term => termIn(targets, name, newTarget);
+    for (const block of blocks) this.#addBlock(series, block, targetOf);
+    for (const sums of dailySums) this.#addDailySums(sums, targetOf(assumedTarget(omitted)));
     const added = (name: keyof PeriodCounts): number => counts[name] - before[name];
     return { clicks: added('clicks'), bots: added('bots'), previews: added('previews'), scans: added('scans') };
   }
 
-  #addBlock(series: string, block: CellBlock): void {
-    const [profiles, countries, referrers] = this.#termsOf(block.dictionary);
+  #addDailySums(sums: SeriesPart['dailySums'][number], target: Term): void {
+    const match = Math.min(target.match, this.#matcher.isEmpty ? matches.yes : matches.undecided);
+    this.#hasUndecided ||= match === matches.undecided;
+    if (match !== matches.yes) return;
+    const before = this.#counts.clicks;
+    this.#daily.add(sums, this.#counts, (quarter, clicks) => this.#addClicks(quarter, clicks));
+    target.clicks += this.#counts.clicks - before;
+  }
+
+  #addBlock(series: string, block: CellBlock, targetOf: (name: string) => Term): void {
+    const [profiles, routes, referrers] = this.#termsOf(block.dictionary);
     const direct = this.#referrers.get('');
     const counts = this.#counts;
     scanCells(block, (cell) => {
       const { quarter, count } = cell;
       const profile = profiles[cell.profile];
-      const country = countries[cell.country];
+      const route = routes[cell.country];
       const referrer = referrers[cell.referrer];
-      if (profile === undefined || country === undefined || referrer === undefined) return;
+      if (profile === undefined || route === undefined || referrer === undefined) return;
       if (quarter < this.#base || quarter >= this.#end) return;
-      const match = Math.min(profile.match, country.match, referrer === direct ? profile.directMatch : referrer.match);
+      const { country, destination } = route;
+      const target = targetOf(destination || profile.assumedTarget);
+      const byReferrer = referrer === direct ? profile.directMatch : referrer.match;
+      const match = Math.min(profile.match, country.match, target.match, byReferrer);
       this.#hasUndecided ||= match === matches.undecided;
       if (match !== matches.yes) return;
       if (profile.kind === 'person') this.#addClicks(quarter, count);
@@ -120,6 +143,7 @@ export class PeriodSums {
       if (referrer === direct) profile.directClicks += count;
       profile.series = series;
       profile.clicks += count;
+      target.clicks += count;
       country.clicks += count;
       referrer.clicks += count;
     });
@@ -142,9 +166,13 @@ export class PeriodSums {
           directMatch: matcher.direct(profile),
           clicks: 0,
           directClicks: 0,
+          assumedTarget: assumedTarget(profile.rule),
         };
       }),
-      termsIn(this.#countries, dictionary[1], (term) => ({ match: matcher.country(term), clicks: 0 })),
+      dictionary[1].map(routeOf).map(({ country, destination }) => ({
+        country: termIn(this.#countries, country, (term) => ({ match: matcher.country(term), clicks: 0 })),
+        destination,
+      })),
       termsIn(this.#referrers, dictionary[2], (term) => ({ match: matcher.referrer(term), clicks: 0 })),
     ];
     this.#mapped.set(dictionary, mapped);
@@ -156,6 +184,11 @@ export class PeriodSums {
     return new Map(
       [...this.#profiles.values()].flatMap(({ rule, series }) => (rule && series ? [[rule, series]] : [])),
     );
+  }
+
+  /** Returns the clicks of a series by target. It also lists the targets whose visits did not match. */
+  targetsOf(series: string): readonly Share[] {
+    return [...(this.#targets.get(series) ?? [])].map(([name, { clicks }]) => ({ name, clicks }));
   }
 
   seriesOf({ starts, toMs }: Intervals): PeriodStats['series'] {
@@ -236,9 +269,11 @@ export class PeriodSums {
 }
 
 function termsIn<T>(known: Map<string, T>, names: readonly string[], create: (name: string) => T): T[] {
-  return names.map((name) => {
-    let term = known.get(name);
-    if (term === undefined) known.set(name, (term = create(name)));
-    return term;
-  });
+  return names.map((name) => termIn(known, name, create));
+}
+
+function termIn<T>(known: Map<string, T>, name: string, create: (name: string) => T): T {
+  let term = known.get(name);
+  if (term === undefined) known.set(name, (term = create(name)));
+  return term;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Counts the visits of one node, in the format of the cluster's feature level.
-import type { CountedLink } from '../../click-storage/click-series.ts';
+import type { CountedLink, VisitTarget } from '../../click-storage/click-series.ts';
+import { storesDestinations } from '../../click-storage/former-urls.ts';
 import { storesSegments } from '../../click-storage/stored-clicks.ts';
 import type { BufferOptions } from '../../series/batch-buffer.ts';
 import { newCountBuffer } from '../../series/count-buffer.ts';
@@ -32,9 +33,10 @@ export class ClickRecorder {
     this.#combinations = new CombinationTally({ ...options, buffer: this.#buffers[1] });
   }
 
-  add(link: CountedLink & { readonly ruleId?: number }, visitor: Visitor, atMs: number): void {
-    const tally = storesSegments(this.#shards) ? this.#combinations : this.#dailySums;
-    tally.add(link, visitor, atMs);
+  add(link: CountedLink & VisitTarget, visitor: Visitor, atMs: number): void {
+    if (storesDestinations(this.#shards)) this.#combinations.add(link, visitor, atMs);
+    else if (storesSegments(this.#shards)) this.#combinations.add({ ...link, destinationId: undefined }, visitor, atMs);
+    else this.#dailySums.add(link, visitor, atMs);
   }
 
   /** Starts the commit of all visits. */

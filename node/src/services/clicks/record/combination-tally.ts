@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Collects visits between two commits, by link and combination. The series of creators and of the cluster are derived
 // only when the tally is drained.
+import { addAmount } from '../../../core/statemachine/rows/add-sums.ts';
 import type { CancelTimer } from '../../../ports/clock.ts';
 import { overviewSeries } from '../../click-storage/click-series.ts';
-import type { CountedLink } from '../../click-storage/click-series.ts';
-import { combinationOf, quarterMs } from '../../click-storage/combinations.ts';
+import type { CountedLink, VisitTarget } from '../../click-storage/click-series.ts';
+import { combinationOf, quarterMs, withDestination } from '../../click-storage/combinations.ts';
 import { afterFlushDelay } from '../../click-storage/flush-delay.ts';
 import type { FlushTimes } from '../../click-storage/flush-delay.ts';
 import { linkSeries } from '../../shared/link-series.ts';
@@ -18,7 +19,8 @@ interface TallyOptions extends FlushTimes {
 }
 
 interface Tallied extends CountedLink {
-  readonly counts: Map<string, number>;
+  /** Visits by destination ID, and by the combination without it. */
+  readonly counts: Map<number | undefined, Map<string, number>>;
   visits: number;
 }
 
@@ -39,7 +41,7 @@ export class CombinationTally {
     this.#options = options;
   }
 
-  add(link: CountedLink & { readonly ruleId?: number }, visitor: Visitor, atMs: number): void {
+  add(link: CountedLink & VisitTarget, visitor: Visitor, atMs: number): void {
     const quarter = Math.floor(atMs / quarterMs);
     if (quarter !== this.#quarter) this.drain();
     this.#quarter = quarter;
@@ -52,8 +54,10 @@ export class CombinationTally {
     const combination = this.#combinations.get(given) ?? given;
     this.#combinations.set(combination, combination);
     const tallied = this.#tallied(link);
-    const before = tallied.counts.get(combination) ?? 0;
-    tallied.counts.set(combination, before + 1);
+    let counts = tallied.counts.get(link.destinationId);
+    if (counts === undefined) tallied.counts.set(link.destinationId, (counts = new Map()));
+    const before = counts.get(combination) ?? 0;
+    counts.set(combination, before + 1);
     tallied.visits++;
     if (before === 0 && ++this.#cells * bufferBytesPerCell >= this.#options.maxBytes) this.drain();
   }
@@ -65,11 +69,12 @@ export class CombinationTally {
     const { buffer } = this.#options;
     const quarter = this.#quarter;
     const accepted = this.#links.filter((link) =>
-      buffer.add({ series: linkSeries(link), quarter, counts: link.counts, count: link.visits }),
+      buffer.add({ series: linkSeries(link), quarter, counts: countsWithDestinations(link), count: link.visits }),
     );
     const summarize = (creatorId: string | undefined, links: readonly Tallied[]): void => {
       const counts = new Map<string, number>();
-      for (const link of links) for (const [one, count] of link.counts) counts.set(one, (counts.get(one) ?? 0) + count);
+      for (const link of links)
+        for (const own of link.counts.values()) for (const [one, count] of own) addAmount(counts, one, count);
       buffer.add({ series: overviewSeries(creatorId), quarter, counts, count: 0, isSummary: true });
     };
     for (const [creatorId, links] of Map.groupBy(accepted, (link) => link.creatorId)) summarize(creatorId, links);
@@ -91,4 +96,10 @@ export class CombinationTally {
     this.#links.push(link);
     return link;
   }
+}
+
+function countsWithDestinations(link: Tallied): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const [id, own] of link.counts) for (const [one, count] of own) counts.set(withDestination(one, id), count);
+  return counts;
 }

@@ -7,7 +7,8 @@ import type { Cells } from '../../../core/statemachine/rows/click-cells.ts';
 import { encodeSegment } from '../../../core/statemachine/rows/click-records.ts';
 import { hourMs, overviewSeries } from '../../click-storage/click-series.ts';
 import type { CountedLink, Visits } from '../../click-storage/click-series.ts';
-import { combinationOf, quarterMs } from '../../click-storage/combinations.ts';
+import { combinationOf, quarterMs, withDestination } from '../../click-storage/combinations.ts';
+import { storesDestinations } from '../../click-storage/former-urls.ts';
 import { storesSegments } from '../../click-storage/stored-clicks.ts';
 import type { MutationOptions, ServiceDependencies } from '../../shared/dependencies.ts';
 import { noDedup, requestKey, rowDedup } from '../../shared/idempotency-keys.ts';
@@ -24,26 +25,39 @@ export async function importVisits(
   options: MutationOptions,
 ): Promise<void> {
   if (visits.length === 0) return;
-  // The commands depend only on the request, so a retry yields the same ones.
+  // The commands depend only on the request, so a retry yields the same ones. Destinations are added after the
+  // fingerprint is taken, because the link may be edited before a retry.
   const commands = storesSegments(shards) ? asSegments(link, visits) : asDailySums(link, visits, keepDays);
   const key = requestKey(options, random);
   for (const [i, command] of commands.entries()) {
     const dedup = rowDedup(sha256, key, i, encodeCommand(command));
     const slot = command.type === 'appendClicksOnce' && { slotMs: Math.floor(clock.nowMs()) };
-    const result = await proposeCommand(shards, { ...command, ...slot, dedup }, options);
+    const isOwn = command.type === 'appendClicksOnce' && command.series === linkSeries(link);
+    const attributed = isOwn && storesDestinations(shards) && { value: segmentOf(command.series, visits) };
+    const result = await proposeCommand(shards, { ...command, ...slot, ...attributed, dedup }, options);
     if (result.kind !== 'nothing') throw failureOf(result);
   }
 }
 
 function asSegments(link: CountedLink, visits: readonly Visits[]): AppendClicksOnce[] {
-  const hours = [...Map.groupBy(visits, ({ atMs }) => Math.floor(atMs / hourMs)).values()].map((group) => {
-    const cells: Cells = new Map();
-    for (const { atMs, visitor, ruleId, count } of group)
-      addCell(cells, Math.floor(atMs / quarterMs), combinationOf(visitor, ruleId), count);
-    return cells;
-  });
+  const plain = visits.map((one) => ({ ...one, destinationId: undefined }));
   return [linkSeries(link), overviewSeries(link.creatorId), overviewSeries(undefined)].map((series) => {
-    const value = encodeSegment(hours.map((cells) => ({ series, cells })));
+    const value = segmentOf(series, plain);
     return { type: 'appendClicksOnce', dedup: noDedup, slotMs: 0, series, value, coldLookups: [] };
   });
+}
+
+function segmentOf(series: string, visits: readonly Visits[]): Uint8Array {
+  const hours = [...Map.groupBy(visits, ({ atMs }) => Math.floor(atMs / hourMs)).values()].map((group) => {
+    const cells: Cells = new Map();
+    for (const { atMs, visitor, ruleId, destinationId, count } of group)
+      addCell(
+        cells,
+        Math.floor(atMs / quarterMs),
+        withDestination(combinationOf(visitor, ruleId), destinationId),
+        count,
+      );
+    return { series, cells };
+  });
+  return encodeSegment(hours);
 }

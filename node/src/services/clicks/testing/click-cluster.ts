@@ -5,9 +5,10 @@ import { clickPartitions } from '../../../core/statemachine/rows/click-records.t
 import { recordKinds, recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
 import type { RecordKind } from '../../../core/statemachine/rows/record-row.ts';
 import { noMetrics } from '../../../telemetry/sink.ts';
-import type { CountedLink } from '../../click-storage/click-series.ts';
+import type { CountedLink, VisitTarget } from '../../click-storage/click-series.ts';
 import { StoredClicks } from '../../click-storage/stored-clicks.ts';
 import { linearizable } from '../../shared/dependencies.ts';
+import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { linkSeries } from '../../shared/link-series.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
 import type { Visitor } from '../../visitors/visitors.ts';
@@ -27,6 +28,20 @@ export const links = ['a', 'b', 'z'].map((code) => ({
 export const [link = { code: '', createRevision: 0, creatorId: '' }] = links;
 export const person = { kind: 'person', hasReferrer: false } as const;
 
+interface TestVisit extends VisitTarget {
+  readonly link: CountedLink;
+  readonly visitor: Visitor;
+  readonly atMs: number;
+}
+
+export async function recordVisits(tools: ServiceDependencies, visits: readonly TestVisit[]): Promise<void> {
+  const settings = { metrics: noMetrics, flushMs: 2000, maxFlushMs: 0, maxBytes: 2 ** 26, keepDays: 0 };
+  const recorder = new ClickRecorder({ ...settings, timers: new ManualClock(), ...tools });
+  for (const { visitor, atMs, ruleId, destinationId, ...visit } of visits)
+    recorder.add({ ...visit.link, ruleId, destinationId }, visitor, atMs);
+  expect(await recorder.close(1000)).toBe(0);
+}
+
 /** Returns two fake shards, with functions that record, fold and read clicks. */
 export function clickCluster() {
   const shards = new FakeShards(['i']);
@@ -34,14 +49,8 @@ export function clickCluster() {
   const timers = new ManualClock();
   const dependencies = { ...fakeDependencies(shards), timers };
   const tools = { ...dependencies, keepDays: 0, pace: async () => {} };
-  const settings = { metrics: noMetrics, flushMs: 2000, maxFlushMs: 0, maxBytes: 2 ** 26 };
   const reader = newClickReader(dependencies);
-  const record = async (visits: readonly { link: CountedLink; visitor: Visitor; atMs: number; ruleId?: number }[]) => {
-    const recorder = new ClickRecorder({ ...tools, ...settings });
-    for (const { visitor, atMs, ...visit } of visits)
-      recorder.add({ ...visit.link, ruleId: visit.ruleId ?? 0 }, visitor, atMs);
-    expect(await recorder.close(1000)).toBe(0);
-  };
+  const record = async (visits: readonly TestVisit[]) => recordVisits(tools, visits);
   const sum = async (
     series: readonly string[],
     filter: ClickFilter = {},

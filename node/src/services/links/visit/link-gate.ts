@@ -47,6 +47,8 @@ export type GateOutcome =
       readonly kind: 'redirect';
       readonly url: string;
       readonly ruleUrl?: string | undefined;
+      /** The configured URL or template from which `url` was built. */
+      readonly destination: string;
       readonly isRepeat?: boolean;
     }
   | FormOutcome
@@ -200,11 +202,12 @@ export function redirectOf(
   visitors: GateDependencies['visitors'],
   draw: Draw,
 ): Extract<GateOutcome, { readonly kind: 'redirect' }> {
-  const { rules, forwardQuery } = link.options;
+  const { rules, forwardQuery, urlTemplate } = link.options;
   const ruleUrl = rules && matchingRule(rules, visitors.traitsOf(head, peerAddress), draw)?.url;
   const url = withRemainder(ruleUrl ?? link.url, link.options, remainder);
+  const destination = (remainder === '' ? undefined : urlTemplate) ?? ruleUrl ?? link.url;
   const query = forwardQuery === true ? /^[^ ]+ [^ ?]*\?([^ ]*)/.exec(head)?.[1] : undefined;
-  return { kind: 'redirect', url: query === undefined ? url : withForwardedQuery(url, query), ruleUrl };
+  return { kind: 'redirect', url: query === undefined ? url : withForwardedQuery(url, query), ruleUrl, destination };
 }
 
 /** Returns whether visitors of the link may be shown a form. */

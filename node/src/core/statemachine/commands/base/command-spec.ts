@@ -21,6 +21,8 @@ export interface CommandSpec<Command> {
   readonly extension?: CommandExtension<Command>;
   /** Returns the command with link history recording enabled. The leader calls this before proposing. */
   withHistory?(command: Command, history: HistorySettings): Command;
+  /** Returns the command so that it maintains a link's former destinations. The leader calls this before proposing. */
+  withDestinations?(command: Command): Command;
   /** Validates the command. Returns the first problem, or undefined if it is valid. */
   problem(command: Command): string | undefined;
   /**

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the fields that feature level 4 adds to link commands, and the spec shared by commands that change a link.
+import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
@@ -7,6 +8,7 @@ import { limits } from '@shortlink/common/limits.ts';
 import { linkAttributeNames } from '@shortlink/common/link-attributes.ts';
 import type { LinkAttributes } from '@shortlink/common/link-attributes.ts';
 import { attributesProblem, decodeAttributes, encodeAttributes } from '../../rows/attribute-block.ts';
+import { formerDestinationsKey } from '../../rows/former-destinations.ts';
 import { linkSuffix, namespaces } from '../../rows/keys.ts';
 import type { PointRow } from '../../rows/keys.ts';
 import { historySuffix } from '../../rows/link-history.ts';
@@ -25,6 +27,8 @@ export interface LinkExtension {
   readonly history?: HistorySettings | undefined;
   /** The history record that the leader found in chunks. */
   readonly coldHistory?: ColdLookupResult | undefined;
+  /** Set by the leader if the command maintains the link's former destinations. `cold` is that record in chunks. */
+  readonly destinations?: { readonly cold?: ColdLookupResult | undefined } | undefined;
 }
 
 export interface LinkChange extends LinkExtension {
@@ -32,30 +36,39 @@ export interface LinkChange extends LinkExtension {
   readonly cold?: ColdLookupResult | undefined;
 }
 
+/** The bits of the byte that says which optional fields follow. */
+const hasHistory = 1;
+const hasDestinations = 2;
+
 export const linkExtension = {
-  isUsed: ({ attributes, ifCreator, history }: LinkExtension): boolean =>
+  isUsed: ({ attributes, ifCreator, history, destinations }: LinkExtension): boolean =>
+    destinations !== undefined ||
     history !== undefined ||
     ifCreator !== undefined ||
     (attributes !== undefined && linkAttributeNames.some((name) => attributes[name] !== undefined)),
-  write(writer: ByteWriter, { attributes, ifCreator, history, coldHistory }: LinkExtension): void {
+  write(writer: ByteWriter, { attributes, ifCreator, history, coldHistory, destinations }: LinkExtension): void {
     writer.bytes(encodeAttributes(attributes ?? {}));
     writeOptional(writer, ifCreator, (creatorId) => writer.text(creatorId));
-    writeOptional(writer, history, ({ keepMs, actor }) =>
-      writeOptional(writer.varint(keepMs), actor, (name) => writer.text(name)),
-    );
+    writer.uint8((history === undefined ? 0 : hasHistory) | (destinations === undefined ? 0 : hasDestinations));
+    if (history !== undefined) writeOptional(writer.varint(history.keepMs), history.actor, (name) => writer.text(name));
     writeColdLookup(writer, coldHistory);
+    if (destinations !== undefined) writeColdLookup(writer, destinations.cold);
   },
   read<Command extends LinkExtension>(reader: ByteReader, command: Command): Command {
     const block = reader.bytes();
+    const ifCreator = readOptional(reader, () => reader.text());
+    const flags = reader.uint8();
+    if (flags > (hasHistory | hasDestinations)) throw new DecodeError(`a link command has the unknown flags ${flags}`);
     return {
       ...command,
       attributes: block.length === 0 ? undefined : decodeAttributes(block),
-      ifCreator: readOptional(reader, () => reader.text()),
-      history: readOptional(reader, () => ({
-        keepMs: reader.varint(),
-        actor: readOptional(reader, () => reader.text()),
-      })),
+      ifCreator,
+      history:
+        (flags & hasHistory) === 0
+          ? undefined
+          : { keepMs: reader.varint(), actor: readOptional(reader, () => reader.text()) },
       coldHistory: readColdLookup(reader),
+      ...((flags & hasDestinations) !== 0 && { destinations: { cold: readColdLookup(reader) } }),
     };
   },
 };
@@ -79,18 +92,24 @@ export const linkChangeSpec = {
     ...command,
     history,
   }),
-  rows({ code, history, ifCreator }: LinkChange): readonly PointRow[] {
-    const link = { namespace: namespaces.link, suffix: linkSuffix(code) };
-    if (history === undefined && ifCreator === undefined) return [link];
-    return [link, { namespace: namespaces.record, suffix: historySuffix(code), isCompanion: true }];
+  rows({ code, history, ifCreator, destinations }: LinkChange): readonly PointRow[] {
+    const rows: PointRow[] = [{ namespace: namespaces.link, suffix: linkSuffix(code) }];
+    if ((history ?? ifCreator ?? destinations) !== undefined)
+      rows.push({ namespace: namespaces.record, suffix: historySuffix(code), isCompanion: true });
+    if (destinations !== undefined) rows.push({ namespace: namespaces.record, suffix: formerDestinationsKey(code) });
+    return rows;
   },
   routingKeys: ({ code }: LinkChange): readonly Uint8Array[] => [utf8(code)],
   coldCheck: {
     hasGeneratedCode: (): boolean => false,
-    withColdRows: <Command extends LinkChange>(command: Command, [link, history]: readonly ColdRow[]): Command => ({
+    withColdRows: <Command extends LinkChange>(
+      command: Command,
+      [link, history, former]: readonly ColdRow[],
+    ): Command => ({
       ...command,
       cold: coldLookupOf(link),
       coldHistory: coldLookupOf(history),
+      ...(command.destinations && { destinations: { cold: coldLookupOf(former) } }),
     }),
   },
 };

@@ -3,6 +3,7 @@
 // the code, and an empty marker record, which lets the leader find the chunks to rewrite (`find-purged-links.ts`).
 import { emptyBytes, utf8 } from '@shortlink/common/bytes.ts';
 import type { CommandResult } from '../../results/command-result.ts';
+import { formerDestinationsKey } from '../../rows/former-destinations.ts';
 import { historySuffix } from '../../rows/link-history.ts';
 import { isBlocked } from '../../rows/link-row.ts';
 import { visitsSuffix } from '../../rows/link-visits.ts';
@@ -23,6 +24,8 @@ import { findLink, linkRowOf, putLinkRow } from './link-rows.ts';
 export interface PurgeLink extends Pick<LinkChange, 'code' | 'cold' | 'coldHistory'> {
   readonly type: 'purgeLink';
   readonly dedup: Dedup;
+  /** Set by the leader once shards keep former destinations. */
+  readonly erasesDestinations?: true;
 }
 
 export const purgeLink: CommandSpec<PurgeLink> = {
@@ -39,17 +42,24 @@ export const purgeLink: CommandSpec<PurgeLink> = {
     cold: readColdLookup(reader),
     coldHistory: readColdLookup(reader),
   }),
+  extension: {
+    isUsed: ({ erasesDestinations }) => erasesDestinations === true,
+    write: () => {},
+    read: (_, command) => ({ ...command, erasesDestinations: true }),
+  },
+  withDestinations: (command) => ({ ...command, erasesDestinations: true }),
   problem: ({ dedup, code }) => dedupProblem(dedup) ?? codeProblem(code),
-  rows: ({ code }) => [
+  rows: ({ code, erasesDestinations }) => [
     linkRowOf(code),
     ...recordRows([historySuffix(code), visitsSuffix(code), recordSuffix('linkPurge', code)]),
+    ...recordRows(erasesDestinations ? [formerDestinationsKey(code)] : []),
   ],
   routingKeys: ({ code }) => [utf8(code)],
   coldCheck: linkChangeSpec.coldCheck,
   apply,
 };
 
-function apply(context: ApplyContext, { code, cold, coldHistory }: PurgeLink): CommandResult {
+function apply(context: ApplyContext, { code, cold, coldHistory, erasesDestinations }: PurgeLink): CommandResult {
   const found = findLink(context, code, cold);
   const history = findRecord(context, historySuffix(code), coldHistory);
   if (found.kind === 'lookAgain' || history === 'lookAgain') return { kind: 'lookAgain' };
@@ -60,8 +70,9 @@ function apply(context: ApplyContext, { code, cold, coldHistory }: PurgeLink): C
   const dead = { reason: 'deleted', timeMs: context.state.timeMs, revision, block } as const;
   putLinkRow(context, code, { kind: 'dead', dead }, row);
   replaceRecord(context, historySuffix(code), history, undefined);
-  // No index covers these two records, so their previous versions are not needed.
+  // No index covers these records, so their previous versions are not needed.
   replaceRecord(context, visitsSuffix(code), undefined, undefined);
+  if (erasesDestinations) replaceRecord(context, formerDestinationsKey(code), undefined, undefined);
   const mark = { value: emptyBytes, revision, expiresAtMs: undefined };
   replaceRecord(context, recordSuffix('linkPurge', code), undefined, mark);
   return { kind: 'deleted', revision };

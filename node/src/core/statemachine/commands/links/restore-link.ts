@@ -13,6 +13,7 @@ import type { CommandSpec } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
 import { codeProblem, numberProblem } from '../base/field-problems.ts';
+import { lacksFormerDestinations, recordFormerDestinations } from './destination-rows.ts';
 import { findVersions, recordVersion } from './history-rows.ts';
 import { extensionProblem, linkChangeSpec } from './link-extension.ts';
 import type { LinkChange } from './link-extension.ts';
@@ -33,6 +34,7 @@ export interface RestoreLink extends Omit<LinkChange, 'attributes'> {
 export const restoreLink: CommandSpec<RestoreLink> = {
   ...linkChangeSpec,
   number: 33,
+  withDestinations: (command) => ({ destinations: {}, ...command }),
   write(writer, command) {
     writeDedup(writer, command.dedup);
     writer.text(command.code);
@@ -73,6 +75,7 @@ function apply(context: ApplyContext, command: RestoreLink): CommandResult {
     return { kind: 'revisionMismatch', actual: latest.revision };
   const wanted = versionToRestore(versions, command.revision)?.link;
   if (wanted === undefined) return { kind: 'versionNotFound' };
+  if (lacksFormerDestinations(context, command)) return { kind: 'lookAgain' };
   const { timeMs } = context.state;
   // Do not restore an expiry time that is in the past, because the link would expire again immediately.
   const expiresAtMs = [wanted, latest.link].find((version) => !isExpired(version, timeMs))?.expiresAtMs;
@@ -87,5 +90,6 @@ function apply(context: ApplyContext, command: RestoreLink): CommandResult {
   };
   putLinkRow(context, link.code, { kind: 'live', link }, row);
   recordVersion(context, command, row, { action: 'restored', link });
+  recordFormerDestinations(context, command, latest.link, link);
   return { kind: 'link', link };
 }

@@ -20,6 +20,7 @@ import type { CommandSpec } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
 import { codeProblem, numberProblem, textProblem } from '../base/field-problems.ts';
+import { lacksFormerDestinations, recordFormerDestinations } from './destination-rows.ts';
 import { extensionProblem, linkChangeSpec } from './link-extension.ts';
 import type { LinkExtension } from './link-extension.ts';
 import { changeLink, findLinkToChange } from './link-rows.ts';
@@ -41,6 +42,12 @@ export interface UpdateLink extends LinkExtension {
 export const updateLink: CommandSpec<UpdateLink> = {
   ...linkChangeSpec,
   number: 2,
+  withDestinations(command) {
+    const { rules, urlTemplate, expiredUrl } = command.attributes ?? {};
+    return (command.url ?? rules ?? urlTemplate ?? expiredUrl) === undefined
+      ? command
+      : { destinations: {}, ...command };
+  },
   write(writer, command) {
     writeDedup(writer, command.dedup);
     writer.text(command.code);
@@ -77,6 +84,7 @@ export const updateLink: CommandSpec<UpdateLink> = {
 function apply(context: ApplyContext, command: UpdateLink): CommandResult {
   const found = findLinkToChange(context, command);
   if (found.kind !== 'changeable') return found;
+  if (lacksFormerDestinations(context, command)) return { kind: 'lookAgain' };
   const before = found.link;
   const after = withAttributeChanges(before, command.attributes);
   const option = statusConflictOf(after);
@@ -87,5 +95,6 @@ function apply(context: ApplyContext, command: UpdateLink): CommandResult {
     expiresAtMs: command.expiresAtMs === undefined ? before.expiresAtMs : (command.expiresAtMs ?? undefined),
     disabled: command.disabled ?? before.disabled,
   });
+  recordFormerDestinations(context, command, before, link);
   return { kind: 'link', link };
 }

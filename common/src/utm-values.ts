@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+// Extracts the UTM values by which clicks are grouped and links are selected.
+
+const parameterNames = { utmSource: 'utm_source', utmMedium: 'utm_medium', utmCampaign: 'utm_campaign' } as const;
+export type UtmField = keyof typeof parameterNames;
+export type UtmSelector = Readonly<Partial<Record<UtmField, string | undefined>>>;
+export type UtmValues = Readonly<Record<UtmField, string>>;
+
+export const utmFields = Object.keys(parameterNames) as readonly UtmField[];
+
+export function byUtmField<T>(valueOf: (field: UtmField) => T): Readonly<Record<UtmField, T>> {
+  return { utmSource: valueOf('utmSource'), utmMedium: valueOf('utmMedium'), utmCampaign: valueOf('utmCampaign') };
+}
+
+/** Returns each value in lower case, or `none`. */
+export function utmOf(url: string): UtmValues {
+  const parameters = url.includes('?') ? [...(URL.parse(url)?.searchParams ?? [])] : [];
+  return byUtmField((field) => {
+    const [, value = ''] = parameters.find(([name]) => name.toLowerCase() === parameterNames[field]) ?? [];
+    return normalizeUtm(value) || 'none';
+  });
+}
+
+export function selectsUtm(selector: UtmSelector): boolean {
+  return utmFields.some((field) => selector[field] !== undefined);
+}
+
+export function matchesUtm(url: string, selector: UtmSelector): boolean {
+  const values = utmOf(url);
+  return utmFields.every((field) => normalizeUtm(selector[field] ?? values[field]) === values[field]);
+}
+
+/** Returns a phrase such as `utm_source mail` for each value other than `none`. */
+export function utmPhrases(values: UtmSelector): string[] {
+  return utmFields.flatMap((field) => {
+    const value = normalizeUtm(values[field] ?? 'none');
+    return value === 'none' ? [] : `${parameterNames[field]} ${value}`;
+  });
+}
+
+/** A valid URL can contain control characters in percent-encoded form. */
+function normalizeUtm(value: string): string {
+  return value
+    .replaceAll(/\p{Cc}+/gu, ' ')
+    .trim()
+    .toLowerCase();
+}

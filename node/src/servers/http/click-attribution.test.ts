@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Api } from '@shortlink/client';
+import fc from 'fast-check';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { partitionOf } from '../../core/statemachine/rows/click-records.ts';
+import { dayMs } from '../../services/click-storage/click-series.ts';
+import { ruleIdOf } from '../../services/click-storage/combinations.ts';
+import { foldPartition } from '../../services/clicks/fold/fold-partition.ts';
+import { sharesOf } from '../../services/clicks/read/shares.ts';
+import { nowMs, options, person, recordVisits } from '../../services/clicks/testing/click-cluster.ts';
+import { linkSeries } from '../../services/shared/link-series.ts';
+import { fakeDependencies } from '../../services/testing/fake-shards.ts';
+import { adminToken, apiToken, fakeServices, pageToken, startApi } from '../testing/api-fixture.ts';
+import type { ApiFixture } from '../testing/api-fixture.ts';
+
+const spring = 'https://example.com/a?utm_campaign=spring';
+const summer = 'https://example.com/b?utm_campaign=summer';
+const urls = [spring, summer, 'https://example.com/c?utm_campaign=spring', 'https://example.com/d'];
+const campaignOf = (url: string): string => url.split('=')[1] ?? 'none';
+
+let api: ApiFixture;
+beforeEach(async () => {
+  api = await startApi();
+  api.shards.nowMs = nowMs;
+  await api.request('POST', '/api/v1/links', { body: { code: 'hello', url: spring, creatorId: 'ann' } });
+});
+afterEach(async () => api.server.close());
+
+const edit = async (url: string) => api.request('PATCH', '/api/v1/links/hello', { body: { url } });
+const post = async (path: string, body: object, headers = {}) =>
+  api.request('POST', `/api/v1/${path}`, { body, headers, token: adminToken });
+const click = async (count: number, headers = {}) =>
+  post('clicks:import', { code: 'hello', visits: [{ at: '2030-03-12', count }] }, headers);
+const get = async (query: string, token = apiToken) =>
+  (await api.request('GET', `/api/v1/clicks${query}`, { token })).body as Api.ClickStats & Api.ClickExportPage;
+
+async function reuse(): Promise<void> {
+  await click(3);
+  await edit(summer);
+  await click(2);
+}
+
+const anyStep = fc.record({
+  code: fc.constantFrom('a', 'z'),
+  action: fc.constantFrom('url', 'url', 'rule', 'endTest', 'restore', 'trash', 'transfer', 'wait', 'fold'),
+  url: fc.constantFrom(...urls),
+  takesRule: fc.array(fc.boolean(), { maxLength: 4 }),
+});
+
+test('destinations and campaigns agree with a plain list of visits after any edits', async () => {
+  const property = fc.asyncProperty(fc.array(anyStep, { minLength: 10 }), async (steps) => {
+    const { shards, links, clicks } = fakeServices();
+    const reading = { ...options, consistency: 'linearizable', mayReadHistory: true } as const;
+    const tools = { ...fakeDependencies(shards), keepDays: 0, pace: async () => {} };
+    shards.nowMs = nowMs;
+    for (const code of ['a', 'z']) await links.create({ code, url: spring, creatorId: 'ann' }, options);
+    const visits: { code: string; url: string }[] = [];
+    for (const { code, action, url, takesRule } of steps) {
+      const link = await links.get(code, reading);
+      const rules = takesRule.map((takes) => (takes ? link.rules?.[0]?.url : undefined));
+      visits.push(...rules.map((rule) => ({ code, url: rule ?? link.url })));
+      await recordVisits(
+        tools,
+        rules.map((rule) => ({
+          link,
+          visitor: person,
+          atMs: shards.nowMs,
+          ruleId: rule === undefined ? 0 : ruleIdOf(rule),
+          destinationId: ruleIdOf(rule ?? link.url),
+        })),
+      );
+      if (action === 'url') await links.update(code, { url }, options);
+      if (action === 'rule') await links.update(code, { rules: [{ percent: 50, url }] }, options);
+      if (action === 'endTest') await links.update(code, { url: link.rules?.[0]?.url, rules: [] }, options);
+      if (action === 'trash') await links.delete(code, options);
+      if ((action === 'trash' || action === 'restore') && (await links.history(code, reading)).length > 1)
+        await links.restore(code, options);
+      if (action === 'transfer') await links.transfer(code, 'bob', options);
+      // The history of the links expires.
+      if (action === 'wait') shards.nowMs += 31 * dayMs;
+      if (action === 'fold') await foldPartition(tools, code === 'a' ? 1 : 2, partitionOf(linkSeries(link)));
+    }
+    const cases = [
+      [{ code: 'a' }, visits.filter(({ code }) => code === 'a')] as const,
+      ...urls.map((url) => [{ destination: [url] }, visits.filter((one) => one.url === url)] as const),
+      ...['spring', 'summer', 'none'].map(
+        (utmCampaign) => [{ utmCampaign }, visits.filter(({ url }) => campaignOf(url) === utmCampaign)] as const,
+      ),
+    ];
+    for (const [selector, expected] of cases) {
+      const shares = expected.map(({ url }) => ({ name: url, clicks: 1 }));
+      const stats = await clicks.stats({ ...selector, interval: 'day', from: { ms: nowMs, isDate: false } }, reading);
+      expect(stats).toMatchObject({ period: { clicks: expected.length }, assumedClicks: 0 });
+      expect(sharesOf(stats.destinations ?? [])).toEqual(sharesOf(shares));
+      expect(stats.utm?.utmCampaign).toEqual(sharesOf(shares, campaignOf));
+    }
+  });
+  await fc.assert(property, { numRuns: 8 });
+});
+
+test('a former campaign keeps its clicks in statistics, in both exports and in the trash', async () => {
+  await reuse();
+  for (const links of ['', '&code=hello', '&codes=hello'])
+    expect(await get(`?utmCampaign=Spring${links}`)).toMatchObject({
+      period: { clicks: 3 },
+      destinations: [{ name: spring, clicks: 3, former: true }],
+      caveats: ['totalsUnfiltered'],
+    });
+  expect((await api.request('GET', '/api/v1/clicks?code=hello&utmCampaign=winter')).status).toBe(404);
+  expect((await get(':export')).links).toMatchObject([{ clicks: 5, utmCampaign: 'spring,summer' }]);
+  expect((await get(':export?utmCampaign=spring')).links).toMatchObject([{ clicks: 3, utmCampaign: 'spring' }]);
+  expect((await get(':export?utmCampaign=spring&rows=combinations')).combinations).toMatchObject([
+    { count: 3, destination: spring, utmCampaign: 'spring' },
+  ]);
+  await api.request('DELETE', '/api/v1/links/hello');
+  expect((await get('?utmCampaign=spring')).coverage?.deleted).toMatchObject({ clicks: 3 });
+});
+
+test.each([4, 6])(
+  'clicks from level %i count towards the current URL, with a caveat once the link changes',
+  async (level) => {
+    api.shards.level = level;
+    await click(10);
+    api.shards.level = 7;
+    expect(await get('?code=hello')).not.toHaveProperty('assumedClicks');
+    await reuse();
+    expect(await get('?code=hello')).toMatchObject({ assumedClicks: 10, caveats: [] });
+    for (const [campaign, clicks] of Object.entries({ spring: 3, summer: 12 }))
+      expect(await get(`?utmCampaign=${campaign}`)).toMatchObject({
+        period: { clicks },
+        caveats: ['totalsUnfiltered', 'destinationAssumed'],
+      });
+  },
+);
+
+test('at level 6, neither clicks nor edits store a destination', async () => {
+  api.shards.level = 6;
+  await reuse();
+  expect((await get('?utmCampaign=summer')).period.clicks).toBe(5);
+  api.shards.level = 7;
+  expect((await get('?utmCampaign=spring')).coverage?.links).toBe(0);
+});
+
+test('a caller who may not read histories sees an ID for a former destination, and can filter by it', async () => {
+  await reuse();
+  const [{ name } = { name: '' }] = (await get('?code=hello', pageToken)).destinations ?? [];
+  expect(name).toMatch(/^destination-/);
+  expect((await get(`:export?code=hello&rows=combinations&destination=${name}`, pageToken)).combinations).toMatchObject(
+    [{ destination: name, count: 3 }],
+  );
+  const search = await api.request('GET', `/api/v1/clicks?creatorId=ann&destination=${name}`, { token: pageToken });
+  expect(search.status).toBe(403);
+});
+
+test('a shared report has the former campaign, but no destination', async () => {
+  await reuse();
+  const { token } = (await post('shared-reports', { code: 'hello' })).body as { token: string };
+  const { body } = await post('shared-reports:read', { token });
+  expect(body).toMatchObject({ utmCampaigns: [{ name: 'spring' }, { name: 'summer' }] });
+  expect(JSON.stringify(body)).not.toContain('example.com');
+  expect((await post('shared-reports:read?destination=https://example.com/', { token })).status).toBe(422);
+});
+
+test('an import that is retried after an edit counts once', async () => {
+  await click(3, { 'idempotency-key': 'once' });
+  await edit(summer);
+  expect((await click(3, { 'idempotency-key': 'once' })).status).toBe(200);
+  expect((await get('?code=hello')).destinations).toMatchObject([{ name: spring, clicks: 3 }]);
+});
+
+test('the clicks of a destination that is no longer kept belong to no other campaign', async () => {
+  await click(3);
+  for (const letter of 'abcdef') await edit(`${summer}#${letter.repeat(8000)}`);
+  expect((await get('?code=hello')).utmCampaigns).toEqual([{ name: 'other', clicks: 3 }]);
+  expect(await get('?utmCampaign=summer')).toMatchObject({ period: { clicks: 0 }, caveats: ['filterIncomplete'] });
+});
