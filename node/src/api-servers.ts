@@ -40,7 +40,7 @@ export function apiAddresses(config: Pick<Config, 'api' | 'grpc'>): readonly Api
 export function newApiServers(
   config: Pick<Config, 'api' | 'grpc' | 'live'>,
   access: Pick<ClientAccess, 'certificate' | 'tlsCertificate'>,
-  options: Omit<ApiServerOptions & GrpcServerOptions, 'tls' | 'live' | 'origins'>,
+  options: Omit<ApiServerOptions & GrpcServerOptions, 'tls' | 'live' | 'origins' | 'compatibility'>,
 ): readonly ListeningApi[] {
   const reportExpiry = ({ cert }: SecureContextOptions): void => {
     if (cert === undefined || Array.isArray(cert)) return;
@@ -53,7 +53,8 @@ export function newApiServers(
     const certificate = one.isTls ? access.tlsCertificate : access.certificate;
     assert(!one.isTls || certificate !== undefined, 'option validation guarantees that a TLS port has a certificate');
     const live = liveTarget(config, { isTls: one.isTls, hasCertificate: access.certificate !== undefined });
-    const all = { ...options, live, origins: config.live.origins, tls: certificate?.tls };
+    const { compatibility } = config.api;
+    const all = { ...options, live, compatibility, origins: config.live.origins, tls: certificate?.tls };
     const server = one.kind === 'api' ? new ApiServer(all) : new GrpcServer(all);
     certificate?.onChange((next) => server.useCertificate(next));
     return { ...one, server };

@@ -3,7 +3,7 @@ import type { OptionTable } from '@shortlink/common/options.ts';
 import { checkListenAddress, checkOptionalAddress, checkReachableAddress } from './addresses.ts';
 import { checkPublicUrl } from './link-options.ts';
 
-/** The addresses of the HTTP API. */
+/** The addresses and protocols of the HTTP API. */
 export const apiOptions = {
   'api.address': {
     kind: 'string',
@@ -25,6 +25,14 @@ export const apiOptions = {
     unit: 'URL',
     check: checkPublicUrl,
     help: 'Base URL at which browsers reach the HTTP API, including any path prefix, such as https://links.example.com. The console is at /console/ below it.',
+  },
+  'api.compatibility': {
+    kind: 'list',
+    default: [],
+    maxItems: 2,
+    unit: 'API',
+    check: (text) => (text === 'yourls' || text === 'shlink' ? undefined : 'not yourls or shlink'),
+    help: 'APIs of other shorteners that the API port also serves: yourls at /yourls-api.php, and shlink at /rest. Also set links.publicUrl.',
   },
   'api.tlsAddress': {
     kind: 'string',

@@ -11,7 +11,7 @@ import { startGrpc } from './grpc/testing/grpc-fixture.ts';
 import type { SingleSignOn } from './http/sign-in-handlers.ts';
 import { RequestMemory } from './shared/request-memory.ts';
 import { adminToken, startApi } from './testing/api-fixture.ts';
-import { apiRoutes, costlyJson, filledArrays, sendBody } from './testing/costly-json.ts';
+import { apiRoutes, costlyForms, costlyJson, filledArrays, sendBody } from './testing/costly-json.ts';
 import {
   allGrpcMethods,
   callHeaders,
@@ -24,13 +24,20 @@ import {
 /** The size of a deep or wide body fits the memory, but its values do not. A long body does not fit at all. */
 const size = { dense: 10_000, long: 20_000 };
 const newMemory = (): RequestMemory => new RequestMemory(2 ** 24, () => Infinity, { largestRequestBytes: 128 * 1024 });
+const compatibility = ['yourls', 'shlink'];
 const methods = (await allGrpcMethods()).filter(({ parent }) => parent.typeName !== Peer.typeName);
 
 test('every HTTP route rejects deep, wide and long bodies before it parses them', async () => {
-  const api = await startApi({ memory: newMemory(), singleSignOn: { publicUrl: 'https://a.example' } as SingleSignOn });
+  const api = await startApi({
+    memory: newMemory(),
+    compatibility,
+    singleSignOn: { publicUrl: 'https://a.example' } as SingleSignOn,
+  });
   onTestFinished(async () => api.server.close());
   const bodies = { ...costlyJson(size.dense), long: costlyJson(size.long).long };
-  for (const { method, path, operation } of apiRoutes.filter(({ readsBody }) => readsBody)) {
+  for (const { method, path, operation } of apiRoutes.filter(
+    ({ readsBody, readsForm }) => readsBody && readsForm !== true,
+  )) {
     const isDepthChecked = operation?.access !== 'public' && operation?.allowsDeepJson !== true;
     for (const [shape, body] of Object.entries(bodies)) {
       const request = { method, url: api.origin + path, body, token: adminToken };
@@ -40,6 +47,20 @@ test('every HTTP route rejects deep, wide and long bodies before it parses them'
     }
   }
   expect(api.errors).toEqual([]);
+});
+
+test.each([
+  ['the memory', size.long, newMemory()],
+  ['64 KiB', 66_000, undefined],
+])('every route rejects deep, wide and long forms that exceed %s', async (_limit, bytes, memory) => {
+  const api = await startApi({ memory, compatibility });
+  onTestFinished(async () => api.server.close());
+  const routes = apiRoutes.filter(({ readsForm }) => readsForm === true);
+  expect(routes).not.toEqual([]);
+  for (const { method, path } of routes)
+    for (const form of costlyForms(bytes))
+      for (const isChunked of [false, true])
+        expect(await sendBody({ method, url: api.origin + path, ...form, isChunked }), path).toBe(413);
 });
 
 test('without a memory limit, public operations still accept only a few KiB', async () => {

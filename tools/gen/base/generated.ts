@@ -42,14 +42,15 @@ export function generateProto(root: string): Generated[] {
 
 /** Returns the paths of leftover generated files, which exist on disk but are no longer produced by any generator. */
 export function orphanFiles(root: string, files: readonly Generated[]): string[] {
-  const generatedPaths = new Set(files.map((file) => file.path));
+  const writtenPages = ['docs/reference/compatible-apis.md'];
+  const keptPaths = new Set([...files.map((file) => file.path), ...writtenPages]);
   const patterns = [
     'proto/gen/**/*.ts',
     'operator/src/**/*.gen.ts',
     'docs/reference/*.md',
     'charts/*/dashboards/*.json',
   ];
-  return patterns.flatMap((pattern) => globSync(pattern, { cwd: root })).filter((path) => !generatedPaths.has(path));
+  return patterns.flatMap((pattern) => globSync(pattern, { cwd: root })).filter((path) => !keptPaths.has(path));
 }
 
 function readText(path: string): string | undefined {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Serves the HTTP API, SCIM and the web console. For each API request, the server applies CORS, looks up the operation in the
-// table that also generates the OpenAPI document, and collects the caller's credentials. `invoke` then authorizes and
-// validates the request and calls the operation's handler. Errors become problem details (RFC 9457).
+// Serves the HTTP API, SCIM, the APIs of YOURLS and Shlink, and the web console. For each API request, the server
+// applies CORS, looks up the operation in the table that also generates the OpenAPI document, and collects the caller's
+// credentials. `invoke` then authorizes and validates the request and calls the operation's handler. Errors become
+// problem details (RFC 9457).
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import type { SecureContextOptions, TlsOptions } from 'node:tls';
 import { lenientOperations } from '@shortlink/api/released.ts';
@@ -27,6 +28,7 @@ import type { RequestMemory, Reservation } from '../shared/request-memory.ts';
 import { requestTarget } from '../shared/request-target.ts';
 import { UnsentResponses } from '../shared/unsent-responses.ts';
 import { audited, isAudited } from './audited-requests.ts';
+import { CompatibleApis, isCompatibilityPath } from './compatibility/compatible-apis.ts';
 import { HttpError, problemResponse } from './error-body.ts';
 import type { DescribeChange, Handlers } from './handler.ts';
 import { apiHandlers } from './handlers.ts';
@@ -43,6 +45,8 @@ import { sessionTokenOf } from './session-cookie.ts';
 export interface ApiServerOptions extends ApiServices, HostPolicy {
   /** The `live.origins` option. Pages from these origins may call the API if authentication is configured. */
   readonly origins?: readonly string[] | undefined;
+  /** The `api.compatibility` option. */
+  readonly compatibility?: readonly string[] | undefined;
   readonly acks: Acks;
   readonly consoleSite?: ConsoleSite;
   readonly readiness?: SharedReadiness;
@@ -70,12 +74,14 @@ export class ApiServer {
   readonly #listener: HttpListener;
   readonly #route = newRouter(operations);
   readonly #handlers: Handlers<typeof operations>;
+  readonly #compatible: CompatibleApis;
   readonly #draining = new AbortController();
   readonly #unsent: UnsentResponses | undefined;
 
   constructor(options: ApiServerOptions) {
     this.#options = options;
     this.#handlers = apiHandlers(options);
+    this.#compatible = new CompatibleApis(options, this.#handlers);
     const { idleTimeoutMs, tls, removal, memory } = options;
     this.#unsent = memory && new UnsentResponses(memory.output);
     this.#listener = new HttpListener(
@@ -136,6 +142,7 @@ export class ApiServer {
     const { path, query } = requestTarget(message.url ?? '/');
     if (isConsolePath(path)) return this.#serveConsole(message, path);
     if (isScimPath(path)) return serveScim(this.#options, message, response);
+    if (isCompatibilityPath(path)) return this.#compatible.serve(path, message, response);
     const { id, operation, pathValues } = this.#route(message.method ?? '', path);
     if (this.#options.strictHostCheck === true || !lenientOperations.has(id)) this.#checkHost(message);
     // Browsers send a cross-origin POST without a CORS preflight unless the request has a JSON body, so any web page

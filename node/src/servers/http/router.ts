@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the operation for a method and a path.
-import type { Operation, Operations } from '@shortlink/api/operation.ts';
+import type { Operation } from '@shortlink/api/operation.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { HttpError } from './error-body.ts';
 
-export interface RouteMatch {
+export type Route = Pick<Operation, 'method' | 'path'>;
+
+export interface RouteMatch<Entry extends Route = Operation> {
   readonly id: string;
-  readonly operation: Operation;
+  readonly operation: Entry;
   /** Decoded path parameters by name. */
   readonly pathValues: ReadonlyMap<string, string>;
 }
@@ -15,7 +17,7 @@ export interface RouteMatch {
  * A HEAD request is routed to the GET operation. @throws HttpError noSuchResource or methodNotAllowed, ServiceError
  * malformed
  */
-export type Router = (method: string, path: string) => RouteMatch;
+export type Router<Entry extends Route> = (method: string, path: string) => RouteMatch<Entry>;
 
 /**
  * These parameters may span several path segments, because proxies decode escaped slashes when they strip a path
@@ -25,7 +27,9 @@ const multiSegmentParameters = new Set(['code', 'key', 'series', 'stream', 'valu
 
 const noValues: RouteMatch['pathValues'] = new Map();
 
-export function newRouter(operations: Operations): Router {
+export function newRouter<Entry extends Route = Operation>(
+  operations: Readonly<Record<string, NoInfer<Entry>>>,
+): Router<Entry> {
   // Longer templates come first, so that `{stream}/messages` takes precedence over `{stream}`.
   const resources = [...Map.groupBy(Object.entries(operations), ([, { path }]) => path)]
     .toSorted(([a], [b]) => b.length - a.length)

@@ -5,16 +5,20 @@ import { toJsonSchema } from '@shortlink/api/json-schema.ts';
 import type { JsonSchema } from '@shortlink/api/json-schema.ts';
 import type { Operation, Operations } from '@shortlink/api/operation.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
+import { yourlsMethods } from '../http/compatibility/serve-yourls.ts';
+import { shlinkRoutes } from '../http/compatibility/shlink-routes.ts';
 import { endpoints } from '../http/scim/endpoints.ts';
 
 export interface HttpRoute {
   readonly method: string;
   readonly path: string;
   readonly readsBody: boolean;
+  /** Set if the body is a form instead of JSON. */
+  readonly readsForm?: boolean;
   readonly operation?: Operation;
 }
 
-/** The routes of the API port: the operation table and SCIM. */
+/** The routes of the API port: the operation table, SCIM, and the APIs of Shlink and YOURLS. */
 export const apiRoutes: readonly HttpRoute[] = [
   ...Object.values(operations as Operations).map((operation) => ({
     method: operation.method,
@@ -29,7 +33,31 @@ export const apiRoutes: readonly HttpRoute[] = [
       readsBody: method !== 'GET' && method !== 'DELETE',
     })),
   ),
+  ...Object.values(shlinkRoutes).map((route) => ({
+    method: route.method,
+    path: `/rest/v3${route.path.replaceAll(/\{\w+\}/g, '1')}`,
+    readsBody: 'hasBody' in route,
+  })),
+  ...yourlsMethods.map((method) => ({
+    method,
+    path: '/yourls-api.php',
+    readsBody: method === 'POST',
+    readsForm: method === 'POST',
+  })),
 ];
+
+/** Returns deep, wide and long forms of about `bytes` each, in both encodings. */
+export function costlyForms(bytes: number): readonly Pick<BodyRequest, 'body' | 'contentType'>[] {
+  const fill = (text: string): string => text.repeat(bytes / text.length);
+  const part = (name: string, value: string): string =>
+    `--b\r\nContent-Disposition: form-data; name="${name}"\r\n\r\n${value}\r\n`;
+  const encoded = [`a${fill('[a]')}=1`, fill('a&'), `url=${fill('x')}`];
+  const multipart = [part(`a${fill('[a]')}`, '1'), fill(part('a', '')), part('url', fill('x'))];
+  return [
+    ...encoded.map((body) => ({ body, contentType: 'application/x-www-form-urlencoded' })),
+    ...multipart.map((parts) => ({ body: `${parts}--b--\r\n`, contentType: 'multipart/form-data; boundary=b' })),
+  ];
+}
 
 /** Returns an array of about `bytes`. */
 export function listOf(item: string, bytes: number): string {
@@ -79,7 +107,7 @@ export interface BodyRequest {
 export async function sendBody({ method, url, body, token, isChunked, contentType }: BodyRequest): Promise<number> {
   const headers = {
     'content-type': contentType ?? 'application/json',
-    ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
+    ...(token === undefined ? {} : { authorization: `Bearer ${token}`, 'x-api-key': token }),
     ...(isChunked === true ? { 'transfer-encoding': 'chunked' } : { 'content-length': Buffer.byteLength(body) }),
   };
   return new Promise((resolve) => {

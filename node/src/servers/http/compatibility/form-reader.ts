@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads URL-encoded and multipart forms. A form can carry its own credential, so its sender is anonymous while it
+// arrives. Its bytes therefore count as buffered input, whose largest holders are disconnected under pressure, and not
+// as a reservation, with which stalled forms could keep other requests out.
+import type { IncomingMessage } from 'node:http';
+import type { BufferHolder } from '@shortlink/common/buffer-budget.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { bodyCost, copiesOfRequest } from '../../shared/body-cost.ts';
+import { contentEncodingProblem, decodeBody } from '../../shared/body-encoding.ts';
+import { RequestBody } from '../../shared/request-body.ts';
+import { noReservation } from '../../shared/request-memory.ts';
+import type { RequestMemory } from '../../shared/request-memory.ts';
+import { HttpError } from '../error-body.ts';
+import { checkQueryEncoding } from '../router.ts';
+import { bodyMaxBytes } from './exchange.ts';
+
+const maxFields = 100;
+/** The buffer of a body doubles as it grows. */
+const copiesWhileArriving = 2;
+
+export class FormReader {
+  readonly #memory: RequestMemory | undefined;
+  readonly #arriving = new Set<BufferHolder>();
+
+  constructor(memory: RequestMemory | undefined) {
+    this.#memory = memory;
+    memory?.input.cover(() => [...this.#arriving]);
+  }
+
+  /**
+   * Passes the form to `use`, and reserves its memory until that has finished.
+   * @throws ServiceError malformed, overloaded or tooLarge, HttpError unsupportedMediaType
+   */
+  async read<T>(message: IncomingMessage, use: (form: URLSearchParams) => Promise<T>): Promise<T> {
+    const problem = contentEncodingProblem(message.headers['content-encoding']);
+    if (problem !== undefined) throw new HttpError('unsupportedMediaType', problem, { 'accept-encoding': 'identity' });
+    const bytes = await this.#receive(message);
+    const reservation = this.#memory?.reserve('form', { hasBody: true }) ?? noReservation;
+    try {
+      reservation.resize(bodyCost(bytes.length));
+      return await use(await parseForm(bytes, message.headers['content-type']));
+    } finally {
+      reservation.release();
+    }
+  }
+
+  async #receive(message: IncomingMessage): Promise<Uint8Array> {
+    const holder = { bytes: 0, close: () => void message.socket.destroy() };
+    const resize = (costBytes: number): void => {
+      const addedBytes = (costBytes / copiesOfRequest) * copiesWhileArriving - holder.bytes;
+      holder.bytes += addedBytes;
+      this.#memory?.input.charge(addedBytes);
+    };
+    this.#arriving.add(holder);
+    try {
+      return await new RequestBody(message, { ...noReservation, resize }).read(bodyMaxBytes);
+    } finally {
+      this.#arriving.delete(holder);
+    }
+  }
+}
+
+/** Parses a query string or a URL-encoded form. @throws ServiceError malformed or tooLarge */
+export function parseFields(text: string): URLSearchParams {
+  checkFieldCount(text, /&/);
+  checkQueryEncoding(text);
+  return new URLSearchParams(text);
+}
+
+async function parseForm(bytes: Uint8Array, type = ''): Promise<URLSearchParams> {
+  const text = decodeBody(bytes, type);
+  if (text === '' || /^application\/x-www-form-urlencoded\b/i.test(type)) return parseFields(text);
+  if (!/^multipart\/form-data\b/i.test(type))
+    throw new HttpError(
+      'unsupportedMediaType',
+      'Content-Type must be application/x-www-form-urlencoded or multipart/form-data',
+    );
+  checkFieldCount(text, /\r\n--/);
+  const parts = await new Response(text, { headers: { 'content-type': type } }).formData().catch(() => {
+    throw new ServiceError(
+      'malformed',
+      'the request body is not valid multipart/form-data with the boundary in Content-Type',
+    );
+  });
+  const form = new URLSearchParams();
+  for (const [name, value] of parts) form.append(name, typeof value === 'string' ? value : await value.text());
+  return form;
+}
+
+function checkFieldCount(text: string, separator: RegExp): void {
+  if (text.split(separator, maxFields + 1).length > maxFields)
+    throw new ServiceError('tooLarge', `the request has too many parameters; the limit is ${maxFields}`);
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+// The subrequests on links that both compatible APIs need.
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { ErrorKind } from '@shortlink/common/errors.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { publicAttributes } from '@shortlink/common/link-attributes.ts';
+import { shorten } from '@shortlink/common/shorten.ts';
+import { copiesOfResponse } from '../../shared/request-memory.ts';
+import { shortUrlFor } from '../../shared/short-url.ts';
+import type { CallParameters, Exchange, Output } from './exchange.ts';
+
+export type CountedLink = Output<'getLink'> & { readonly clicks: number };
+
+export interface Listing {
+  /** Parameters of the operation `searchLinks`. */
+  readonly search: CallParameters;
+  /** Filters or sorts in a way that the search index cannot, so all matches are read first. */
+  readonly arrange?: ((links: readonly CountedLink[]) => readonly CountedLink[]) | undefined;
+  readonly offset: number;
+  readonly limit: number;
+}
+
+/** A search has cursors instead of offsets, so a page requires reading all links before it. */
+const scanMaxLinks = 10_000;
+
+export function hasKind(error: unknown, ...kinds: readonly ErrorKind[]): boolean {
+  return error instanceof ServiceError && kinds.includes(error.kind);
+}
+
+export function shortUrl({ services, message }: Exchange, code: string): string {
+  return shortUrlFor(code, services.shortUrlBase ?? '', message.headers.host);
+}
+
+/** Clients send the title of a page, which their user cannot correct. */
+export function fitTitle(title: string): string {
+  return shorten(title.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim(), publicAttributes.title.maxBytes);
+}
+
+export async function clicksOf(exchange: Exchange, code?: string): Promise<number> {
+  return (await exchange.call('getClicks', { code })).value.total;
+}
+
+export async function countedLink(exchange: Exchange, code: string): Promise<CountedLink> {
+  const { value } = await exchange.call('getLink', { code });
+  return { ...value, clicks: await clicksOf(exchange, value.code) };
+}
+
+export async function createLink(
+  exchange: Exchange,
+  fields: object,
+  reuse: boolean,
+): Promise<{ readonly link: CountedLink; readonly isReused: boolean }> {
+  const { status, value } = await exchange
+    .call('createLink', {}, reuse ? { ...fields, reuse } : fields)
+    .catch(async (error: unknown) => {
+      // Reuse requires read permission and a feature level. Without them, the client can still have a new link.
+      if (reuse && hasKind(error, 'forbidden', 'preconditionFailed')) return exchange.call('createLink', {}, fields);
+      throw error;
+    });
+  const isReused = status === 200;
+  return { link: { ...value, clicks: isReused ? await clicksOf(exchange, value.code) : 0 }, isReused };
+}
+
+/** @throws ServiceError invalid if more than `scanMaxLinks` would have to be read */
+export async function listLinks(
+  exchange: Exchange,
+  { search, arrange, offset, limit }: Listing,
+): Promise<{ readonly links: readonly CountedLink[]; readonly total: number }> {
+  const start = arrange === undefined ? offset : 0;
+  const end = arrange === undefined ? offset + limit : Infinity;
+  const links: CountedLink[] = [];
+  let total: number | undefined;
+  let cursor: string | undefined;
+  let position = 0;
+  do {
+    const isSkipping = position < start;
+    const size = Math.max(1, Math.min((isSkipping ? start : end) - position, limits.listMaxLinks));
+    const page = { cursor, limit: size, includeTotal: total === undefined, includeClicks: !isSkipping };
+    const { value } = await exchange.call('searchLinks', { ...search, ...page });
+    total ??= value.total ?? 0;
+    if (Math.min(total, end) > scanMaxLinks)
+      throw new ServiceError(
+        'invalid',
+        `this page, order or filter requires reading more than ${scanMaxLinks} links; narrow the search, request an early page of the newest or most visited links, or use shortlink export`,
+      );
+    if (!isSkipping) {
+      exchange.body.reserveValues(copiesOfResponse * JSON.stringify(value.links).length);
+      links.push(...value.links.map((link) => ({ ...link, clicks: link.clicks ?? 0 })));
+    }
+    position += value.links.length;
+    cursor = value.nextCursor;
+  } while (cursor !== undefined && position < end);
+  if (arrange === undefined) return { links: links.slice(0, limit), total };
+  const arranged = arrange(links);
+  return { links: arranged.slice(offset, offset + limit), total: arranged.length };
+}

@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, test, vi } from 'vitest';
+import { SharedReadiness } from '../../shared/ready-route.ts';
+import { apiToken } from '../../testing/api-fixture.ts';
+import { startCompatibleApi } from '../../testing/compatible-api-fixture.ts';
+
+const longUrl = 'https://example.org/';
+const problem = (status: number, type: string, fields: object = {}) => ({
+  status,
+  body: { type: `https://shlink.io/api/error/${type}`, status, ...fields },
+});
+
+test('creates, gets, edits and deletes a short URL', async () => {
+  const { shlink, admin } = await startCompatibleApi();
+  const meta = { validSince: '2030-04-01T00:00:00+00:00', validUntil: '2031-01-01T00:00:00+00:00', maxVisits: 9 };
+  const ignored = { crawlable: true, validateUrl: true, deviceLongUrls: { ios: null }, shortCodeLength: 5 };
+  const created = await shlink('POST', '/short-urls', {
+    longUrl,
+    pathPrefix: 'a/',
+    customSlug: 'b',
+    title: 'T',
+    tags: ['x'],
+    ...meta,
+    ...ignored,
+  });
+  const body = {
+    shortCode: 'a/b',
+    shortUrl: 'https://go.example.com/a/b',
+    longUrl,
+    title: 'T',
+    tags: ['x'],
+    domain: null,
+    forwardQuery: true,
+    meta,
+  };
+  expect(created).toMatchObject({ status: 200, body: { ...body, dateCreated: '2030-03-10T12:00:00+00:00' } });
+  await admin('POST', 'clicks:import', { code: 'a/b', visits: [{ at: '2030-03-10', count: 2 }] });
+  const visitsSummary = { total: 2, nonBots: 2, bots: 0 };
+  expect((await shlink('GET', '/short-urls/a/b')).body).toMatchObject({ ...body, visitsSummary });
+  expect((await shlink('PATCH', '/short-urls/a/b', ignored)).body).toMatchObject(body);
+  const changes = { longUrl: `${longUrl}new`, title: null, tags: [], forwardQuery: false };
+  expect(
+    (await shlink('PATCH', '/short-urls/a%2Fb', { ...changes, validUntil: null, maxVisits: '4' })).body,
+  ).toMatchObject({ ...changes, visitsSummary, meta: { ...meta, validUntil: null, maxVisits: 4 } });
+  expect((await shlink('DELETE', '/short-urls/a/b')).status).toBe(204);
+  expect(await shlink('GET', '/short-urls/a/b')).toMatchObject(
+    problem(404, 'short-url-not-found', { shortCode: 'a/b' }),
+  );
+});
+
+test('only findIfExists returns an existing link, and only shorten takes the key from the query', async () => {
+  const { shlink, send } = await startCompatibleApi();
+  const { body } = await shlink('POST', '/short-urls', { longUrl, findIfExists: true, shortCodeLength: null });
+  const { shortUrl } = body as { shortUrl: string };
+  const shorten = `/rest/v2/short-urls/shorten?apiKey=${apiToken}&longUrl=${longUrl}`;
+  expect((await send(`${shorten}&findIfExists=true&format=txt`)).body).toBe(shortUrl);
+  expect((await send(`${shorten}&findIfExists=true`, { headers: { accept: 'text/plain' } })).body).toBe(shortUrl);
+  expect((await send(`${shorten}&tags[]=a&tags[]=b`)).body).toMatchObject({ tags: ['a', 'b'] });
+  expect((await send(`${shorten}&deviceLongUrls[ios]=${longUrl}`)).body).toMatchObject({ type: 'INVALID_ARGUMENT' });
+  expect(await send(`/rest/v3/short-urls?apiKey=${apiToken}`)).toMatchObject(problem(401, 'missing-authentication'));
+});
+
+test("rejects invalid and unsupported fields by Shlink's names", async () => {
+  const { shlink, seed } = await startCompatibleApi();
+  await seed('a');
+  const shared = {
+    longUrl: 'x',
+    validUntil: 'tomorrow',
+    validSince: 1,
+    maxVisits: 0,
+    tags: [1],
+    forwardQuery: 'no',
+    deviceLongUrls: { ios: longUrl },
+    password: 'x',
+    disabled: true,
+  };
+  const onCreate = {
+    pathPrefix: 'a',
+    customSlug: 'a b',
+    domain: 'other.example',
+    shortCodeLength: 2,
+    findIfExists: 'yes',
+  };
+  for (const [method, path, fields] of [
+    ['POST', '', { ...shared, ...onCreate }],
+    ['PATCH', '/a', shared],
+  ] as const)
+    for (const [name, value] of Object.entries(fields))
+      expect
+        .soft(await shlink(method, `/short-urls${path}`, { longUrl, [name]: value }))
+        .toMatchObject(problem(400, 'invalid-data', { invalidElements: [name] }));
+  expect((await shlink('POST', '/short-urls', { longUrl, findIfExists: true, maxVisits: 1 })).body).toMatchObject({
+    invalidElements: ['findIfExists'],
+  });
+  expect(await shlink('POST', '/short-urls', null)).toMatchObject(problem(400, 'invalid-data'));
+  expect(await shlink('POST', '/short-urls', { longUrl, customSlug: 'a' })).toMatchObject(
+    problem(400, 'non-unique-slug', { customSlug: 'a' }),
+  );
+  expect(await shlink('GET', '/tags', undefined, 'wrong')).toMatchObject(problem(401, 'invalid-api-key'));
+  expect(await shlink('GET', '/other')).toMatchObject(problem(404, 'not-found'));
+  const detail: unknown = expect.stringContaining('individual visits are not stored');
+  for (const method of ['GET', 'DELETE'])
+    expect(await shlink(method, '/short-urls/a/visits')).toMatchObject(problem(501, 'not-implemented', { detail }));
+});
+
+test('a domain selects its own links, by name or alias', async () => {
+  const { shlink, admin } = await startCompatibleApi();
+  await admin('PUT', 'domains/brand.example', { aliases: ['www.brand.example'], rootUrl: longUrl });
+  for (const [given, domain] of [
+    ['WWW.brand.example', 'brand.example'],
+    ['go.example.com', null],
+  ])
+    expect((await shlink('POST', '/short-urls', { longUrl, customSlug: 'a', domain: given })).body).toMatchObject({
+      shortCode: 'a',
+      domain,
+    });
+  expect((await shlink('GET', '/short-urls?domain=DEFAULT')).body).toMatchObject({
+    shortUrls: { data: [{ domain: null }] },
+  });
+  expect((await shlink('DELETE', '/short-urls/a?domain=other.example')).status).toBe(404);
+  expect((await shlink('DELETE', '/short-urls/a?domain=brand.example')).status).toBe(204);
+  expect((await shlink('GET', '/short-urls/a')).status).toBe(200);
+  const data = [
+    { domain: 'go.example.com', isDefault: true },
+    { domain: 'brand.example', isDefault: false, redirects: { baseUrlRedirect: longUrl } },
+  ];
+  expect((await shlink('GET', '/domains')).body).toMatchObject({ domains: { data } });
+});
+
+test('lists have numbered pages, filters and orders', async () => {
+  const { shlink, seed } = await startCompatibleApi();
+  await seed('b', 5, { tags: ['x'], title: 'Spring' });
+  await seed('a', 1, { tags: ['x', 'y'] });
+  await seed('d', 9, { tags: ['y'] });
+  await seed('c', 2);
+  for (const [query, codes, totalItems] of [
+    ['itemsPerPage=-1', 'cdab', 4],
+    ['itemsPerPage=3&page=2', 'b', 4],
+    ['page=2', '', 4],
+    ['orderBy=visits-DESC&itemsPerPage=2&page=2', 'ca', 4],
+    ['orderBy=shortCode-ASC&itemsPerPage=2&page=2', 'cd', 4],
+    ['searchTerm=spr', 'b', 1],
+    ['tags[]=X&tags[]=y', 'dab', 3],
+    ['tags[0]=x&tags[1]=y&tagsMode=all', 'a', 1],
+    ['excludeTags[]=x', 'cd', 2],
+    ['startDate=2030-03-10T13:00:02+01:00&endDate=2030-03-10T12:00:03Z', 'da', 2],
+  ] as const) {
+    const data = codes.split('').map((shortCode) => ({ shortCode }));
+    expect
+      .soft((await shlink('GET', `/short-urls?${query}`)).body, query)
+      .toMatchObject({ shortUrls: { data, pagination: { totalItems } } });
+  }
+  for (const name of ['page', 'itemsPerPage', 'orderBy', 'tagsMode', 'startDate', 'apiKeyName'])
+    expect((await shlink('GET', `/short-urls?${name}=constructor`)).body).toMatchObject({ invalidElements: [name] });
+  expect((await shlink('GET', '/tags')).body).toMatchObject({ tags: { data: ['x', 'y'] } });
+  expect((await shlink('GET', '/tags/stats?orderBy=visits-DESC&itemsPerPage=1')).body).toMatchObject({
+    tags: { data: [{ tag: 'y', shortUrlsCount: 2, visitsSummary: { total: 10 } }], pagination: { pagesCount: 2 } },
+  });
+  expect((await shlink('GET', '/visits')).body).toMatchObject({ visits: { nonOrphanVisits: { total: 17 } } });
+});
+
+test('a list that would read too many links is rejected instead of truncated', async () => {
+  const { api, shlink } = await startCompatibleApi();
+  vi.spyOn(api.search, 'links').mockResolvedValue({ links: [], total: 10_001, nextCursor: undefined, complete: true });
+  expect((await shlink('GET', '/short-urls?page=1000')).status).toBe(200);
+  for (const query of ['page=1001', 'orderBy=title-ASC', 'itemsPerPage=-1'])
+    expect(await shlink('GET', `/short-urls?${query}`)).toMatchObject(problem(400, 'invalid-data'));
+});
+
+test('health needs no key, and follows readiness', async () => {
+  const readiness = new SharedReadiness();
+  const { send } = await startCompatibleApi({ readiness });
+  expect(await send('/rest/health')).toMatchObject({ status: 503, body: { status: 'fail' } });
+  readiness.set('ready');
+  expect(await send('/rest/v3/health')).toMatchObject({ status: 200, body: { status: 'pass' } });
+});

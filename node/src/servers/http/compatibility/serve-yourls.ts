@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+// The protocol of the YOURLS API: its parameters, credentials, formats and errors.
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { shorten } from '@shortlink/common/shorten.ts';
+import { requestTarget } from '../../shared/request-target.ts';
+import { HttpError, problemResponse } from '../error-body.ts';
+import type { ApiResponse } from '../invoke.ts';
+import type { Exchange } from './exchange.ts';
+import { parseFields } from './form-reader.ts';
+import type { FormReader } from './form-reader.ts';
+import { hasKind } from './link-calls.ts';
+import { yourlsActions } from './yourls-actions.ts';
+import type { Fields, YourlsResult } from './yourls-actions.ts';
+
+export const yourlsMethods: readonly string[] = ['GET', 'POST'];
+const formats = ['json', 'xml', 'simple'];
+/** An error can quote the input of an anonymous caller, and its response has no reservation. */
+const messageMaxBytes = 1024;
+
+export async function serveYourls(exchange: Exchange, forms: FormReader): Promise<ApiResponse> {
+  const { message } = exchange;
+  const fields = new Map<string, string>();
+  const add = (parameters: URLSearchParams): void => {
+    for (const [name, value] of parameters) if (value.trim() !== '') fields.set(name, value.trim());
+    checkProtocol(fields);
+  };
+  const key = (): string | undefined => fields.get('signature') ?? fields.get('password');
+  const run = async (): Promise<ApiResponse> => {
+    add(parseFields(requestTarget(message.url ?? '').query));
+    if (!yourlsMethods.includes(message.method ?? ''))
+      throw new HttpError('methodNotAllowed', 'use GET or POST', { allow: yourlsMethods.join(', ') });
+    const isKeyInBody = message.method === 'POST' && key() === undefined;
+    if (!isKeyInBody) await exchange.authenticate(key());
+    if (message.method === 'GET') return runAction(exchange, fields);
+    return forms.read(message, async (form) => {
+      add(form);
+      if (isKeyInBody) await exchange.authenticate(key());
+      return runAction(exchange, fields);
+    });
+  };
+  return exchange.respond(run(), (error) => errorResponse(error, fields));
+}
+
+function checkProtocol(fields: Fields): void {
+  const format = fields.get('format') ?? 'xml';
+  if (format === 'jsonp') throw new ServiceError('invalid', 'JSONP is not supported; use format=json');
+  if (!formats.includes(format)) throw new ServiceError('invalid', `format must be one of ${formats.join(', ')}`);
+  if (fields.has('timestamp') && fields.has('signature'))
+    throw new ServiceError(
+      'forbidden',
+      'time-limited signatures are not supported, because only a hash of each key is stored; send the API key as the signature, without a timestamp',
+    );
+}
+
+async function runAction(exchange: Exchange, fields: Fields): Promise<ApiResponse> {
+  const name = fields.get('action') ?? '';
+  const action = yourlsActions.get(name);
+  if (action === undefined)
+    throw new ServiceError(
+      'invalid',
+      `unknown or missing "action" parameter; use one of ${[...yourlsActions.keys()].join(', ')}`,
+    );
+  exchange.admit(`YOURLS ${name}`);
+  return responseOf(await action(exchange, fields), fields);
+}
+
+function errorResponse(error: unknown, fields: Fields): ApiResponse {
+  const { status, code, detail } = describe(error);
+  const message = `Error: ${shorten(detail, messageMaxBytes)}`;
+  const body = { status: 'fail', code, message, errorCode: String(status), statusCode: String(status) };
+  const response = responseOf({ status, body, simple: status === 404 ? 'not found' : message }, fields);
+  return { ...response, headers: { ...problemResponse(error).headers, ...response.headers } };
+}
+
+function describe(error: unknown): { readonly status: number; readonly code: string; readonly detail: string } {
+  const { status, detail, field } = problemResponse(error).body;
+  if (hasKind(error, 'unauthenticated'))
+    return {
+      status: 403,
+      code: 'error:auth',
+      detail: 'the signature or password must be an API key that has not expired or been revoked',
+    };
+  if (hasKind(error, 'notFound', 'gone')) return { status: 404, code: 'error:notfound', detail: 'short URL not found' };
+  if (hasKind(error, 'conflict') || field === 'code') return { status: 400, code: 'error:keyword', detail };
+  if (field === 'url')
+    return { status: 400, code: detail.includes('this service itself') ? 'error:noloop' : 'error:nourl', detail };
+  if (status === 403) return { status, code: 'error:auth', detail };
+  return { status: status === 422 ? 400 : status, code: status < 500 ? 'error:request' : 'error:db', detail };
+}
+
+function responseOf({ status, body, simple }: YourlsResult, fields: Fields): ApiResponse {
+  const format = fields.get('format') ?? 'xml';
+  if (format === 'json') return { status, headers: { 'content-type': 'application/json' }, text: JSON.stringify(body) };
+  if (format !== 'xml') return { status, headers: { 'content-type': 'text/plain; charset=utf-8' }, text: simple };
+  const text = `<?xml version="1.0" encoding="UTF-8"?>\n${xmlOf({ root: body })}\n`;
+  return { status, headers: { 'content-type': 'application/xml; charset=utf-8' }, text };
+}
+
+/** Field names never come from users. Characters that XML cannot represent are replaced. */
+function xmlOf(value: unknown): string {
+  if (typeof value === 'object' && value !== null)
+    return Object.entries(value)
+      .map(([name, field]) => (field === undefined ? '' : `<${name}>${xmlOf(field)}</${name}>`))
+      .join('');
+  return String(value)
+    .replaceAll('&', '&amp;')
+    .replaceAll('<', '&lt;')
+    .replaceAll('>', '&gt;')
+    .replaceAll(/[\p{Cc}\uFFFE\uFFFF]/gu, '\uFFFD');
+}

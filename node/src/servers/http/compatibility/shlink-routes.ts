@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+// The routes of Shlink's REST API, below /rest/v2 and /rest/v3.
+import { defined } from '@shortlink/common/assert.ts';
+import { defaultDomain, joinCode } from '@shortlink/common/domains.ts';
+import type { ApiResponse } from '../invoke.ts';
+import type { Route } from '../router.ts';
+import type { Exchange } from './exchange.ts';
+import { clicksOf, countedLink, createLink, hasKind, shortUrl } from './link-calls.ts';
+import type { CountedLink } from './link-calls.ts';
+import { changesOf, defaultHost, domainOf, newLinkOf, shortUrlJson, visitsJson } from './shlink-fields.ts';
+import { arrayOf, listShortUrls, listTags } from './shlink-lists.ts';
+
+interface ShlinkRequest {
+  readonly exchange: Exchange;
+  readonly query: URLSearchParams;
+  readonly body: unknown;
+  readonly shortCode: string | undefined;
+}
+
+export type ShlinkRoute = Route &
+  (
+    | { readonly hasBody?: true; readonly handle: (request: ShlinkRequest) => Promise<ApiResponse> }
+    | { readonly unsupported: string }
+  );
+
+/** Clients choose their features by this version. */
+const version = '4.0.0';
+const noVisits = 'individual visits are not stored; read totals from visitsSummary, or statistics from /api/v1/clicks';
+const noRules = 'this API does not support redirect rules; use the console, or the field rules of /api/v1/links';
+const noTagChanges = 'this API cannot rename or delete a tag; edit the tags of its short URLs instead';
+
+export const shlinkRoutes: Readonly<Record<string, ShlinkRoute>> = {
+  health: { method: 'GET', path: '/health', handle: health },
+  create: {
+    method: 'POST',
+    path: '/short-urls',
+    hasBody: true,
+    handle: async ({ exchange, body }) => json(shortUrlJson(exchange, await create(exchange, body))),
+  },
+  shorten: { method: 'GET', path: '/short-urls/shorten', handle: shorten },
+  list: {
+    method: 'GET',
+    path: '/short-urls',
+    handle: async ({ exchange, query }) => json({ shortUrls: await listShortUrls(exchange, query) }),
+  },
+  get: { method: 'GET', path: '/short-urls/{code}', handle: get },
+  edit: { method: 'PATCH', path: '/short-urls/{code}', hasBody: true, handle: edit },
+  delete: { method: 'DELETE', path: '/short-urls/{code}', handle: remove },
+  tags: {
+    method: 'GET',
+    path: '/tags',
+    handle: async ({ exchange, query }) => json({ tags: await listTags(exchange, query, false) }),
+  },
+  tagStats: {
+    method: 'GET',
+    path: '/tags/stats',
+    handle: async ({ exchange, query }) => json({ tags: await listTags(exchange, query, true) }),
+  },
+  domains: { method: 'GET', path: '/domains', handle: listDomains },
+  visitTotals: { method: 'GET', path: '/visits', handle: visitTotals },
+  linkVisits: { method: 'GET', path: '/short-urls/{code}/visits', unsupported: noVisits },
+  deleteLinkVisits: { method: 'DELETE', path: '/short-urls/{code}/visits', unsupported: noVisits },
+  tagVisits: { method: 'GET', path: '/tags/{value}/visits', unsupported: noVisits },
+  domainVisits: { method: 'GET', path: '/domains/{value}/visits', unsupported: noVisits },
+  allVisits: { method: 'GET', path: '/visits/non-orphan', unsupported: noVisits },
+  orphanVisits: { method: 'GET', path: '/visits/orphan', unsupported: noVisits },
+  deleteOrphanVisits: { method: 'DELETE', path: '/visits/orphan', unsupported: noVisits },
+  rules: { method: 'GET', path: '/short-urls/{code}/redirect-rules', unsupported: noRules },
+  setRules: { method: 'POST', path: '/short-urls/{code}/redirect-rules', unsupported: noRules },
+  renameTag: { method: 'PUT', path: '/tags', unsupported: noTagChanges },
+  deleteTags: { method: 'DELETE', path: '/tags', unsupported: noTagChanges },
+  editDomain: {
+    method: 'PATCH',
+    path: '/domains/redirects',
+    unsupported: 'this API cannot change a domain; use the console or /api/v1/domains',
+  },
+  mercure: { method: 'GET', path: '/mercure-info', unsupported: 'Mercure is not supported' },
+};
+
+function json(value: object, status = 200): ApiResponse {
+  return { status, text: JSON.stringify(value) };
+}
+
+async function health({ exchange }: ShlinkRequest): Promise<ApiResponse> {
+  const status = exchange.services.readiness?.status('') ?? 200;
+  const links = { about: 'https://shlink.io', project: 'https://github.com/shlinkio/shlink' };
+  return json({ status: status === 200 ? 'pass' : 'fail', version, links }, status);
+}
+
+async function create(exchange: Exchange, body: unknown): Promise<CountedLink> {
+  const { link, reuse } = await newLinkOf(exchange, body);
+  return (await createLink(exchange, link, reuse)).link;
+}
+
+async function shorten({ exchange, query }: ShlinkRequest): Promise<ApiResponse> {
+  // Without its subscript, a parameter such as deviceLongUrls[ios] is recognized and rejected.
+  const fields = [...query]
+    .filter(([, value]) => value !== '')
+    .map(([name, value]) => [name.replace(/\[.*/s, ''), value] as const);
+  const link = await create(exchange, { ...Object.fromEntries(fields), tags: arrayOf(query, 'tags') });
+  const format = query.get('format');
+  const isText = format === null ? /^text\/plain\b/i.test(exchange.message.headers.accept ?? '') : format === 'txt';
+  if (!isText) return json(shortUrlJson(exchange, link));
+  return { status: 200, headers: { 'content-type': 'text/plain; charset=utf-8' }, text: shortUrl(exchange, link.code) };
+}
+
+async function codeOf({ exchange, query, shortCode }: ShlinkRequest): Promise<string> {
+  return joinCode(defined(shortCode, 'the code in the path'), await domainOf(exchange, query.get('domain')));
+}
+
+async function get(request: ShlinkRequest): Promise<ApiResponse> {
+  return json(shortUrlJson(request.exchange, await countedLink(request.exchange, await codeOf(request))));
+}
+
+async function edit(request: ShlinkRequest): Promise<ApiResponse> {
+  const { exchange, body } = request;
+  const changes = changesOf(body);
+  if (Object.values(changes).every((value) => value === undefined)) return get(request);
+  const code = await codeOf(request);
+  // The clicks are read first, so that no step can fail after the change is committed. A key may lack read permission.
+  const clicks = await clicksOf(exchange, code).catch((error: unknown) => {
+    if (hasKind(error, 'forbidden', 'notFound', 'gone')) return 0;
+    throw error;
+  });
+  const { value } = await exchange.call('updateLink', { code }, changes);
+  return json(shortUrlJson(exchange, { ...value, clicks }));
+}
+
+async function remove(request: ShlinkRequest): Promise<ApiResponse> {
+  await request.exchange.call('deleteLink', { code: await codeOf(request) });
+  return { status: 204 };
+}
+
+async function listDomains({ exchange }: ShlinkRequest): Promise<ApiResponse> {
+  const { domains } = (await exchange.call('listDomains')).value;
+  const data = domains.map(({ name, rootUrl = null, notFoundUrl = null }) => ({
+    domain: name === defaultDomain ? defaultHost(exchange) : name,
+    isDefault: name === defaultDomain,
+    redirects: { baseUrlRedirect: rootUrl, regular404Redirect: notFoundUrl, invalidShortUrlRedirect: notFoundUrl },
+  }));
+  return json({ domains: { data, defaultRedirects: data.find(({ isDefault }) => isDefault)?.redirects } });
+}
+
+async function visitTotals({ exchange }: ShlinkRequest): Promise<ApiResponse> {
+  const { visitsCount, visitsSummary } = visitsJson(await clicksOf(exchange));
+  const orphanVisits = visitsJson(0).visitsSummary;
+  return json({ visits: { nonOrphanVisits: visitsSummary, orphanVisits, visitsCount, orphanVisitsCount: 0 } });
+}
