@@ -36,6 +36,7 @@ services:
       # There is no other node to move traffic to.
       SHORTLINK_SHUTDOWN_LAME_DUCK_MS: '0'
       SHORTLINK_API_PUBLIC_URL: https://${CONSOLE_HOST:-console.localhost}
+      SHORTLINK_API_COMPATIBILITY: ${API_COMPATIBILITY:-}
       # Single sign-on (docs/sign-in.md): copy these settings and the volume below into compose.override.yaml. Register
       # the redirect URI https://CONSOLE_HOST/api/v1/session:callback with your provider.
       # SHORTLINK_OIDC_ISSUER: https://id.example.com/realms/company
@@ -77,6 +78,7 @@ services:
     environment:
       LINKS_HOST: ${LINKS_HOST:-localhost}
       CONSOLE_HOST: ${CONSOLE_HOST:-console.localhost}
+      API_COMPATIBILITY: ${API_COMPATIBILITY:-}
       CADDY_OPTIONS: ${CADDY_OPTIONS:-}
       TRUSTED_PROXIES: ${TRUSTED_PROXIES:-}
       # Selects the snippets in the Caddyfile.

@@ -14,6 +14,7 @@ export interface Nginx extends AsyncDisposable {
   /** The proxy's URL, including the path prefix. */
   readonly url: string;
   readonly accessLog: () => string;
+  readonly errorLog: () => string;
 }
 
 interface NginxOptions {
@@ -22,6 +23,8 @@ interface NginxOptions {
   /** The base port of a three-node cluster. */
   readonly basePort: number;
   readonly prefix: string;
+  /** Uncomments the lines that serve the APIs of YOURLS and Shlink on the host of the links. */
+  readonly hasCompatibility?: boolean;
 }
 
 const documentedBasePort = 7400;
@@ -35,7 +38,7 @@ export async function findNginx(): Promise<{ readonly path: string } | { readonl
 
 export async function startNginx(
   program: string,
-  { folder: directory, basePort, prefix }: NginxOptions,
+  { folder: directory, basePort, prefix, hasCompatibility = false }: NginxOptions,
 ): Promise<Nginx> {
   const work = mkdtempSync(join(directory, 'nginx-'));
   const port = await freePort();
@@ -45,7 +48,8 @@ export async function startNginx(
     )
     .replaceAll('listen 443', `listen 127.0.0.1:${port}`)
     .replaceAll('/etc/ssl', directory)
-    .replace('/var/log/nginx', work)
+    .replaceAll('/var/log/nginx', work)
+    .replaceAll('# "~', hasCompatibility ? '"~' : '$&')
     .replace('location / {', `location ${prefix}/ {`)
     .replace('prefix "";', `prefix "${prefix}";`);
   const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${name};`);
@@ -54,7 +58,7 @@ export async function startNginx(
   const user = userInfo().uid === 0 ? 'user root;' : '';
   writeFileSync(
     join(work, 'nginx.conf'),
-    `${user} daemon off; pid nginx.pid; events {}\nhttp { access_log off; ${temporary.join(' ')}\n${site}}`,
+    `${user} daemon off; error_log stderr; pid nginx.pid; events {}\nhttp { access_log shortlink.log; ${temporary.join(' ')}\n${site}}`,
   );
   const child = spawn(program, ['-p', work, '-c', 'nginx.conf', '-e', 'stderr'], {
     stdio: ['ignore', 'ignore', 'pipe'],
@@ -69,6 +73,7 @@ export async function startNginx(
   return {
     url: `https://127.0.0.1:${port}${prefix}`,
     accessLog: () => readFileSync(join(work, 'shortlink.log'), 'utf8'),
+    errorLog: () => errors,
     [Symbol.asyncDispose]: async () => {
       child.kill();
       await exited;
