@@ -277,8 +277,12 @@ export interface Methods {
     readonly interval?: "hour" | "day" | undefined;
     /** Also return the clicks of the previous period. */
     readonly includePrevious?: boolean | undefined;
+    /** The previous period is as many days immediately before (the default), the same weekdays one week earlier, or the same dates one month earlier. A month that has ended is compared with the whole month before it. */
+    readonly previousBy?: "days" | "week" | "month" | undefined;
     /** Also return this many of the most clicked links of the period. */
     readonly top?: number | undefined;
+    /** Leave out blocked links, as a shared report does. Implies currentLinks. */
+    readonly excludeBlocked?: boolean | undefined;
     /** Defaults to csv if the Accept header starts with text/csv. The typed client supports only json. */
     readonly format?: "json" | "csv" | undefined;
   }, options?: CallOptions) => Promise<ClickStats>;
@@ -340,7 +344,7 @@ export interface Methods {
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
     readonly body: Loose<ClickImport>;
   }, options?: CallOptions) => Promise<ClickImportResult>;
-  /** Share the statistics of a link or tag. Only this response contains the token. The report works while the caller may change its links. A signed token cannot create one. */
+  /** Share the statistics of a link, tag or campaign. Only this response contains the token. The report works while the caller may change its links. A signed token cannot create one. */
   readonly createSharedReport: (input: {
     readonly body: Loose<NewSharedReport>;
   }, options?: CallOptions) => Promise<CreatedSharedReport>;
@@ -350,6 +354,8 @@ export interface Methods {
     readonly code?: string | undefined;
     /** Only reports of this tag. */
     readonly tag?: string | undefined;
+    /** Only reports of this campaign. */
+    readonly utmCampaign?: string | undefined;
     /** Maximum page size. */
     readonly limit?: number | undefined;
     /** The cursor returned with the previous page. */
@@ -372,6 +378,8 @@ export interface Methods {
     readonly interval?: "hour" | "day" | undefined;
     /** Also return the clicks of the previous period. */
     readonly includePrevious?: boolean | undefined;
+    /** The previous period is as many days immediately before (the default), the same weekdays one week earlier, or the same dates one month earlier. A month that has ended is compared with the whole month before it. */
+    readonly previousBy?: "days" | "week" | "month" | undefined;
     /** Also return this many of the most clicked links of the period. */
     readonly top?: number | undefined;
     /** Only the links with these codes. May be repeated. */
@@ -1445,7 +1453,7 @@ export interface ClickStats {
   /** All-time link previews and browser prefetches. */
   readonly previews: number;
   readonly period: ClickPeriod;
-  /** As many days before the period, up to the same hour if the period has not ended. Absent unless requested and retained. */
+  /** The period that previousBy selects, up to the same hour if the period has not ended. Absent unless requested and retained. */
   readonly previous?: PreviousClicks;
   /** Clicks in each interval of the period. */
   readonly series: ReadonlyArray<ClickPoint>;
@@ -1479,7 +1487,7 @@ export interface ClickStats {
   readonly omitted?: ReadonlyArray<ClickShare>;
   /** The most clicked links of the period, if requested. */
   readonly topLinks?: ReadonlyArray<TopLink>;
-  /** As many of the most clicked tags. A link counts towards each of its current tags. */
+  /** As many of the most clicked tags. A link counts towards each of its current tags. The counts are lower bounds unless coverage.complete is true. */
   readonly topTags?: ReadonlyArray<ClickShare>;
   /** Which clicks the statistics describe. */
   readonly coverage?: ClickCoverage;
@@ -1588,10 +1596,16 @@ export interface CreatedSharedReport {
   readonly id: string;
   readonly code?: string;
   readonly tag?: string;
-  /** The owner of the links. Absent if a tag covers all owners. */
+  readonly utmCampaign?: string;
+  readonly title?: string;
+  /** The owner of the links. Absent if the report covers all owners. */
   readonly creatorId?: string;
   /** active: the URL works. linkUnavailable: the link is deleted, blocked or transferred. issuerUnauthorized: the user, key or token that created the report can no longer change these links. */
   readonly status: "active" | "linkUnavailable" | "issuerUnauthorized";
+  /** When the report is suspended, unless the user who created it signs in again. A team's report has no such limit. */
+  readonly signInBy?: string;
+  /** True if that time has passed, and is why the issuer is unauthorized. */
+  readonly needsSignIn?: boolean;
   readonly createdAt: string;
   readonly createdBy: string;
   readonly expiresAt?: string;
@@ -2225,6 +2239,13 @@ export interface LinkClicks {
   readonly previews: number;
   /** All-time clicks, regardless of filters. */
   readonly total: number;
+  /** The first day of the period. */
+  readonly from?: string;
+  /** The last day of the period. */
+  readonly to?: string;
+  readonly timeZone?: string;
+  /** The selectors and filters, such as `tag=spring; country=DE`. */
+  readonly filters?: string;
 }
 
 export interface LinkHistory {
@@ -2452,10 +2473,14 @@ export interface NewSession {
 }
 
 export interface NewSharedReport {
-  /** The link to share. Specify either code or tag. */
+  /** The link to share. Specify either code, or one or both of tag and utmCampaign. */
   readonly code?: string;
   /** The report covers the links that have this tag when it is read. */
   readonly tag?: string;
+  /** The report covers this utm_campaign, in any case. Needs feature level 7. */
+  readonly utmCampaign?: string;
+  /** The heading of the page. Needs feature level 7. */
+  readonly title?: string;
   /** Only links of this owner. Members and contributors can share only their own. */
   readonly creatorId?: string;
   readonly expiresAt?: string | null;
@@ -2922,10 +2947,16 @@ export interface SharedReport {
   readonly id: string;
   readonly code?: string;
   readonly tag?: string;
-  /** The owner of the links. Absent if a tag covers all owners. */
+  readonly utmCampaign?: string;
+  readonly title?: string;
+  /** The owner of the links. Absent if the report covers all owners. */
   readonly creatorId?: string;
   /** active: the URL works. linkUnavailable: the link is deleted, blocked or transferred. issuerUnauthorized: the user, key or token that created the report can no longer change these links. */
   readonly status: "active" | "linkUnavailable" | "issuerUnauthorized";
+  /** When the report is suspended, unless the user who created it signs in again. A team's report has no such limit. */
+  readonly signInBy?: string;
+  /** True if that time has passed, and is why the issuer is unauthorized. */
+  readonly needsSignIn?: boolean;
   readonly createdAt: string;
   readonly createdBy: string;
   readonly expiresAt?: string;
@@ -2948,7 +2979,7 @@ export interface SharedStats {
   /** All-time link previews and browser prefetches. */
   readonly previews: number;
   readonly period: ClickPeriod;
-  /** As many days before the period, up to the same hour if the period has not ended. Absent unless requested and retained. */
+  /** The period that previousBy selects, up to the same hour if the period has not ended. Absent unless requested and retained. */
   readonly previous?: PreviousClicks;
   /** Clicks in each interval of the period. */
   readonly series: ReadonlyArray<ClickPoint>;
@@ -2984,8 +3015,16 @@ export interface SharedStats {
   readonly partial: boolean;
   /** The shared link. */
   readonly code?: string;
-  /** The title of the shared link. */
+  /** The title of the report, or else of the shared link. */
   readonly title?: string;
+  /** The shared campaign. */
+  readonly utmCampaign?: string;
+  /** True if the links of other owners are not included. */
+  readonly isOfOneOwner?: boolean;
+  /** The redirect.organization option. */
+  readonly organization?: string;
+  /** The redirect.logo option, a data URL. */
+  readonly logo?: string;
   /** The shared tag. Its deleted and blocked links are not included. */
   readonly tag?: string;
 }
@@ -3274,7 +3313,9 @@ export interface UserIntegrations {
     readonly id: string;
     readonly code?: string;
     readonly tag?: string;
-    /** The owner of the links. Absent if a tag covers all owners. */
+    readonly utmCampaign?: string;
+    readonly title?: string;
+    /** The owner of the links. Absent if the report covers all owners. */
     readonly creatorId?: string;
     readonly createdAt: string;
     readonly createdBy: string;

@@ -10,6 +10,7 @@ import {
   banLevel,
   blockCauseLevel,
   cacheLevel,
+  campaignReportLevel,
   clickLevel,
   coldExpiryLevel,
   divisionLevel,
@@ -137,6 +138,11 @@ export const features = {
   eventDetails: { level: auditLevel, feature: 'credentials and details in audit events', page: 'audit-log.md' },
   division: { level: divisionLevel, feature: 'splits that divide chunks', page: 'operations/shards.md#split-a-shard' },
   secretRotations: { level: secretRotationLevel, feature: 'secret rotations', page: 'webhooks.md#rotate-a-secret' },
+  campaignReports: {
+    level: campaignReportLevel,
+    feature: 'shared reports with a title or campaign',
+    page: 'analytics.md#share-statistics',
+  },
   managedKeys: {
     level: managedLevel,
     feature: 'managed API keys',

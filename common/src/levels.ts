@@ -141,6 +141,9 @@ export const scimLevel = 6;
 /** From this level on, a deactivation is marked until it is in the audit log. */
 export const deactivationAuditLevel = 7;
 
+/** From this level on, a shared report can have a title and cover a UTM campaign. */
+export const campaignReportLevel = 7;
+
 /** From this level on, shards store SCIM groups. */
 export const scimGroupLevel = 7;
 

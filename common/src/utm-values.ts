@@ -39,7 +39,7 @@ export function utmPhrases(values: UtmSelector): string[] {
 }
 
 /** A valid URL can contain control characters in percent-encoded form. */
-function normalizeUtm(value: string): string {
+export function normalizeUtm(value: string): string {
   return value
     .replaceAll(/\p{Cc}+/gu, ' ')
     .trim()

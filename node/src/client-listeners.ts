@@ -138,6 +138,7 @@ export class ClientListeners {
       shortUrlBase: shortUrlBase(config.links.publicUrl, config.redirect.address),
       linksUrl: config.links.publicUrl,
       apiUrl: config.api.publicUrl,
+      brand: config.redirect,
       consoleSite: newConsoleSite(config),
       allowedHosts: config.auth.allowedHosts,
       strictHostCheck: config.auth.strictHostCheck,

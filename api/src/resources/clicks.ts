@@ -115,7 +115,7 @@ export const clickStats = z
       .meta({ id: 'PreviousClicks' })
       .optional()
       .describe(
-        'As many days before the period, up to the same hour if the period has not ended. Absent unless requested and retained.',
+        'The period that previousBy selects, up to the same hour if the period has not ended. Absent unless requested and retained.',
       ),
     series: points.describe('Clicks in each interval of the period.'),
     countries: shares.describe('Clicks in the period by ISO 3166-1 code, or unknown.'),
@@ -158,7 +158,9 @@ export const clickStats = z
       .describe('The most clicked links of the period, if requested.'),
     topTags: shares
       .optional()
-      .describe('As many of the most clicked tags. A link counts towards each of its current tags.'),
+      .describe(
+        'As many of the most clicked tags. A link counts towards each of its current tags. The counts are lower bounds unless coverage.complete is true.',
+      ),
     coverage: coverage.optional().describe('Which clicks the statistics describe.'),
     caveats,
     counting: z.boolean().describe('Whether this node counts clicks; see the clicks.enabled option.'),
@@ -255,6 +257,12 @@ export const selection = {
 export const statsParameters = {
   interval: interval.default('day').describe('The period may have up to 1,100 days, or 92 by hour.'),
   includePrevious: z.boolean().default(false).describe('Also return the clicks of the previous period.'),
+  previousBy: z
+    .enum(['days', 'week', 'month'])
+    .optional()
+    .describe(
+      'The previous period is as many days immediately before (the default), the same weekdays one week earlier, or the same dates one month earlier. A month that has ended is compared with the whole month before it.',
+    ),
   top: positive.max(100).optional().describe('Also return this many of the most clicked links of the period.'),
 };
 
@@ -294,6 +302,10 @@ const linkClicks = z
     bots: natural,
     previews: natural,
     total: natural.describe('All-time clicks, regardless of filters.'),
+    from: z.string().optional().describe('The first day of the period.'),
+    to: z.string().optional().describe('The last day of the period.'),
+    timeZone: z.string().optional(),
+    filters: z.string().optional().describe('The selectors and filters, such as `tag=spring; country=DE`.'),
   })
   .meta({ id: 'LinkClicks' });
 
@@ -337,6 +349,10 @@ export const clickOperations = {
     parameters: {
       ...selection,
       ...statsParameters,
+      excludeBlocked: z
+        .boolean()
+        .optional()
+        .describe('Leave out blocked links, as a shared report does. Implies currentLinks.'),
       format: z
         .enum(['json', 'csv'])
         .optional()
@@ -354,7 +370,7 @@ export const clickOperations = {
       const { tag, tags, domain, top, utmSource, utmMedium, utmCampaign, currentLinks, destination } = query;
       const isSearch =
         (tag ?? tags ?? domain ?? top ?? utmSource ?? utmMedium ?? utmCampaign ?? destination) !== undefined;
-      return permissionsOf(query, isSearch || currentLinks === true);
+      return permissionsOf(query, isSearch || currentLinks === true || query.excludeBlocked === true);
     },
   }),
   exportClicks: operation({

@@ -16,7 +16,7 @@ export const userIntegrations = z
     webhooks: z.array(webhook),
     serviceKeys: z.array(apiKey),
     sharedReports: z
-      .array(sharedReport.omit({ status: true }))
+      .array(sharedReport.omit({ status: true, signInBy: true, needsSignIn: true }))
       .optional()
       .describe('Suspended while the user has no access. Offboarding revokes all but those of teams.'),
   })

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Operations on shared reports, which show the click statistics of one link or tag to someone without an account.
+// Operations on shared reports, which show the click statistics of a link, tag or campaign to someone without an account.
 import { limits } from '@shortlink/common/limits.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
@@ -12,6 +12,7 @@ import { clickStats, selection, statsParameters } from './clicks.ts';
 export const sharingPermissions: readonly Permission[] = [read('links', 'all'), write('links', 'all')];
 
 const code = z.string().trim().min(1).optional();
+const campaign = z.string().trim().min(1).max(256).optional();
 const tag = z.string().trim().min(1).max(256).optional();
 
 export const sharedReport = z
@@ -19,12 +20,23 @@ export const sharedReport = z
     id: z.string(),
     code: z.string().optional(),
     tag: z.string().optional(),
-    creatorId: z.string().optional().describe('The owner of the links. Absent if a tag covers all owners.'),
+    utmCampaign: z.string().optional(),
+    title: z.string().optional(),
+    creatorId: z.string().optional().describe('The owner of the links. Absent if the report covers all owners.'),
     status: describedEnum({
       active: 'the URL works',
       linkUnavailable: 'the link is deleted, blocked or transferred',
       issuerUnauthorized: 'the user, key or token that created the report can no longer change these links',
     }),
+    signInBy: timestamp
+      .optional()
+      .describe(
+        "When the report is suspended, unless the user who created it signs in again. A team's report has no such limit.",
+      ),
+    needsSignIn: z
+      .boolean()
+      .optional()
+      .describe('True if that time has passed, and is why the issuer is unauthorized.'),
     createdAt: timestamp,
     createdBy: z.string(),
     expiresAt: timestamp.optional(),
@@ -58,27 +70,39 @@ export const sharedStats = clickStats
   })
   .extend({
     code: z.string().optional().describe('The shared link.'),
-    title: z.string().optional().describe('The title of the shared link.'),
+    title: z.string().optional().describe('The title of the report, or else of the shared link.'),
+    utmCampaign: z.string().optional().describe('The shared campaign.'),
+    isOfOneOwner: z.boolean().optional().describe('True if the links of other owners are not included.'),
+    organization: z.string().optional().describe('The redirect.organization option.'),
+    logo: z.string().optional().describe('The redirect.logo option, a data URL.'),
     tag: z.string().optional().describe('The shared tag. Its deleted and blocked links are not included.'),
   })
   .meta({ id: 'SharedStats' });
 
 const { timeZone, from, to, codes, utmSource, utmMedium, utmCampaign } = selection;
 const { country, device, os, browser, referrer, source, scan } = selection;
-const { interval, includePrevious, top } = statsParameters;
+const { interval, includePrevious, previousBy, top } = statsParameters;
 const reports = { path: '/api/v1/shared-reports', tag: 'links' } as const;
 
 export const sharedReportOperations = {
   createSharedReport: operation({
     ...reports,
     method: 'POST',
-    summary: 'Share the statistics of a link or tag',
+    summary: 'Share the statistics of a link, tag or campaign',
     description:
       'Only this response contains the token. The report works while the caller may change its links. A signed token cannot create one.',
     body: z
       .strictObject({
-        code: code.describe('The link to share. Specify either code or tag.'),
+        code: code.describe('The link to share. Specify either code, or one or both of tag and utmCampaign.'),
         tag: tag.describe('The report covers the links that have this tag when it is read.'),
+        utmCampaign: campaign.describe('The report covers this utm_campaign, in any case. Needs feature level 7.'),
+        title: z
+          .string()
+          .trim()
+          .max(120)
+          .refine((text) => !/\p{Cc}/u.test(text), 'must not contain line breaks or control characters')
+          .optional()
+          .describe('The heading of the page. Needs feature level 7.'),
         creatorId: z
           .string()
           .max(limits.creatorIdMaxBytes)
@@ -111,6 +135,7 @@ export const sharedReportOperations = {
     parameters: {
       code: code.describe('Only reports of this link.'),
       tag: tag.describe('Only reports of this tag.'),
+      utmCampaign: campaign.describe('Only reports of this campaign.'),
       limit: positive.max(100).default(100).describe('Maximum page size.'),
       cursor,
     },
@@ -149,6 +174,7 @@ export const sharedReportOperations = {
       to,
       interval,
       includePrevious,
+      previousBy,
       top,
       codes,
       utmSource,

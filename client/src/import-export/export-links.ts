@@ -72,9 +72,9 @@ const csvCells = Object.values(csvColumns);
 /** An expired link with `expiredUrl` still redirects. */
 const isDead = ({ url, expiredUrl }: ExportedLink): boolean => (url ?? expiredUrl) === undefined;
 
-/** The row keeps its past expiry, so an import cannot mistake it for a live link. */
+/** The row of an expired link keeps its past expiry, so an import cannot mistake it for a live link. */
 function withLastVersion(link: ExportedLink): ExportedLink {
-  return { ...link.history?.[0], ...link };
+  return link.removalReason === 'expired' ? { ...link.history?.[0], ...link } : link;
 }
 
 const isRouted = ({ rules, forwardQuery, forwardPath, urlTemplate }: ExportedLink): boolean =>
@@ -132,11 +132,9 @@ export async function* exportLinks(
   fallbackBase?: string,
 ): AsyncGenerator<ExportPage> {
   const writer = writers[format];
-  const rowOf = (link: ExportedLink): ExportedLink =>
-    link.removalReason === 'expired' && filter.status?.includes('expired') === true ? withLastVersion(link) : link;
   let { header } = writer;
   for await (const { links: page, shortUrlBase = fallbackBase } of exportPages(api, filter)) {
-    const links = format === 'ndjson' ? page : page.map(rowOf).filter((link) => !isDead(link));
+    const links = format === 'ndjson' ? page : page.map(withLastVersion).filter((link) => !isDead(link));
     const lines = links.map((link) => writer.line(link, shortUrlBase));
     const omitted = links.flatMap(({ code }, i) => (lines[i] === undefined ? [code] : []));
     const locked = links.filter((link) => link.hasPassword === true && link.passwordHash === undefined);

@@ -14,11 +14,12 @@ const options = { deadlineMs: Infinity };
 const dayMs = 86_400_000;
 const path = '/api/v1/shared-reports';
 const admin = { token: adminToken };
+const brand = { organization: 'Acme', logo: 'data:image/png;base64,AAAA' };
 let api: ApiFixture;
 let ann: RequestOptions & { readonly id: string };
 
 beforeEach(async () => {
-  api = await startApi({ eventsKeepMs: dayMs, apiUrl: 'https://api.example/links/' });
+  api = await startApi({ eventsKeepMs: dayMs, apiUrl: 'https://api.example/links/', brand });
   api.shards.nowMs = Date.parse('2030-03-10T12:00:00Z');
   ann = await keyOf('ann', 'member');
   await addLink('poster', 'ann', 5);
@@ -192,7 +193,7 @@ test('a report stops when its key is revoked', async () => {
   expect((await list(admin)).reports).toMatchObject([{ status: 'issuerUnauthorized' }]);
 });
 
-test("a person's report stops if they are disabled, demoted, removed from its team or absent for too long", async () => {
+test("a team's report stops if its sender is disabled, demoted or removed from the team, but not if they are absent", async () => {
   const setTeam = async (groups: readonly string[]) =>
     api.teams.put({ name: 'ops', groups, members: [] }, { ...options, checkNew: async () => undefined });
   await setTeam(['staff']);
@@ -215,8 +216,43 @@ test("a person's report stops if they are disabled, demoted, removed from its te
     await regain();
     expect(await clicksOf(report)).toBe(3);
   }
+  const { session: renewed } = await signIn('members');
+  const created = await api.request('POST', '/api/v1/personal-keys', { ...renewed, body: { name: 'cli' } });
+  const key = { token: (created.body as typeof admin).token, headers: { 'x-shortlink-team': 'ops' } };
+  const byKey = await share({ tag: 'spring' }, key);
+  api.shards.nowMs += 31 * dayMs;
+  for (const one of [report, byKey]) expect(await clicksOf(one, 'from=2030-03-10')).toBe(3);
+  expect((await api.request('GET', path, key)).status).toBe(401);
+});
+
+test('a personal report states when its sender must sign in again, and that their absence suspended it', async () => {
+  const { session } = await signedIn(api, 'cy', ['members']);
+  const report = await share({ tag: 'spring' }, session);
+  expect(report.signInBy).toMatch(/^2030-04-09T/);
   api.shards.nowMs += 31 * dayMs;
   expect(await clicksOf(report)).toBe('status 404');
+  expect((await list(admin)).reports).toMatchObject([{ status: 'issuerUnauthorized', needsSignIn: true }]);
+  await signedIn(api, 'cy', ['members']);
+  expect(await clicksOf(report)).toBe(0);
+});
+
+test("a campaign's report has a title and the logo, and the figures that its sender can preview", async () => {
+  const url = 'https://example.com/?utm_campaign=Sale';
+  await addLink('mail', 'ann', 10, { url });
+  await addLink('print', 'ann', 20, { url, tags: [] });
+  await addLink('blocked', 'ann', 40, { url });
+  await addLink('foreign', 'bob', 80, { url });
+  await api.links.setBlocked('blocked', true, options);
+  const report = await share({ utmCampaign: ' SALE ', title: 'Spring sale' });
+  const preview = await api.request('GET', '/api/v1/clicks?utmCampaign=sale&excludeBlocked=true', ann);
+  const { period } = preview.body as Api.ClickStats;
+  expect((await read(report)).body).toMatchObject({ ...brand, title: 'Spring sale', utmCampaign: 'sale', period });
+  const tagged = await share({ utmCampaign: 'sale', tag: 'spring' });
+  expect([period.clicks, await clicksOf(report, 'codes=print'), await clicksOf(tagged)]).toEqual([30, 20, 10]);
+  for (const query of ['codes=poster', 'codes=foreign', 'codes=blocked', 'codes=unused', 'utmCampaign=none'])
+    expect(await clicksOf(report, query), query).toBe('status 404');
+  await share({ tag: 'spring' });
+  expect((await list(ann, 'utmCampaign=Sale')).reports).toHaveLength(2);
 });
 
 test('reads are rate-limited per report, and wrong tokens do not count', async () => {
@@ -249,6 +285,9 @@ test('sharing is rejected for an invalid selection, a signed token, an old clust
   for (const body of [
     {},
     { tag: ' ' },
+    { tag: 'a,b' },
+    { utmCampaign: 'none' },
+    { code: 'poster', utmCampaign: 'sale' },
     { code: 'poster', tag: 'spring' },
     { tag: 'a', expiresAt: '2020-01-01T00:00:00Z' },
   ])
@@ -259,6 +298,9 @@ test('sharing is rejected for an invalid selection, a signed token, an old clust
   expect(await statusOf({ code: 'poster' }, signed as typeof admin)).toBe(403);
   await api.links.setBlocked('poster', true, options);
   expect(await statusOf({ code: 'poster' })).toBe(412);
+  api.shards.level = 6;
+  for (const body of [{ utmCampaign: 'sale' }, { tag: 'spring', title: 'Spring' }])
+    expect(await statusOf(body)).toBe(412);
   api.shards.level = 5;
   expect([await statusOf({ tag: 'spring' }), await list(admin)]).toEqual([412, { reports: [] }]);
 

@@ -51,7 +51,7 @@ export const exportCommand = command({
   run: async ({ flags, io }) => {
     keepHeapSmall();
     const { out = '-' } = flags;
-    const format = flags.format === 'auto' ? (/\.csv$/i.test(out) ? 'csv' : 'ndjson') : flags.format;
+    const format = flags.format === 'auto' ? formatOfFile(io, out, 'ndjson') : flags.format;
     const status = flags.status === 'any' ? [] : [flags.status];
     const filter = { tag: flags.tag, creatorId: flags['creator-id'], domain: flags.domain, status };
     const api = clientOf(apiOf(flags));
@@ -85,6 +85,15 @@ export const exportCommand = command({
     report(io, out, count);
   },
 });
+
+/** Returns the format that the extension of a file names, or else `usual`. */
+export function formatOfFile(io: Io, path: string, usual: 'csv' | 'ndjson'): 'csv' | 'ndjson' {
+  if (/\.csv$/i.test(path)) return 'csv';
+  if (/\.(?:ndjson|jsonl?)$/i.test(path)) return 'ndjson';
+  if (/\.(?:xlsx?|ods|tsv)$/i.test(path))
+    io.err(`warning: ${path} will contain ${usual.toUpperCase()}; for a spreadsheet, use a name that ends in .csv`);
+  return usual;
+}
 
 function report(io: Io, out: string, count: number): void {
   if (out !== '-') io.err(`exported ${counted(count, 'link')} to ${out}`);

@@ -7,7 +7,7 @@ import { exportText } from '../../services/clicks/export/click-csv.ts';
 import { clientOf } from '../client/api-client.ts';
 import { apiOf, clientFlags, teamFlags } from '../client/client-flags.ts';
 import { clickFlags, selectionOf } from './click-flags.ts';
-import { write } from './export.ts';
+import { formatOfFile, write } from './export.ts';
 
 export const linkExportClicks = command({
   path: ['link', 'export-clicks'],
@@ -23,7 +23,12 @@ export const linkExportClicks = command({
       default: 'links',
       help: 'One row per link, or one per link, quarter hour and combination.',
     },
-    format: { kind: 'enum', values: ['csv', 'ndjson'], default: 'csv', help: 'Format of the rows.' },
+    format: {
+      kind: 'enum',
+      values: ['csv', 'ndjson'],
+      default: 'csv',
+      help: 'Format of the rows. Without this flag, an --out that ends in .ndjson, .jsonl or .json selects ndjson.',
+    },
     out: { kind: 'string', verbatim: true, unit: 'PATH', help: 'Write to this file instead of standard output.' },
     ...clickFlags,
     api: clientFlags.api,
@@ -31,8 +36,11 @@ export const linkExportClicks = command({
     ...teamFlags,
     timeout: { ...clientFlags.timeout, default: 60_000, help: 'Timeout for each page, including retries.' },
   },
-  run: async ({ flags, args, io }) => {
-    const { rows, format, out = '-' } = flags;
+  run: async ({ flags, given, args, io }) => {
+    const { rows, out = '-' } = flags;
+    const format = given.has('format') ? flags.format : formatOfFile(io, out, 'csv');
+    // The byte order mark makes Excel read a file as UTF-8. A program that reads standard output does not expect it.
+    const mark = format === 'csv' && out !== '-' ? '\uFEFF' : '';
     const api = clientOf(apiOf(flags));
     // Fix the last day, so that all pages cover the same period even if the export passes midnight.
     const query = { ...selectionOf(flags), to: flags.to ?? new Date().toISOString(), code: args.code, rows };
@@ -42,7 +50,7 @@ export const linkExportClicks = command({
       let cursor: string | undefined;
       do {
         const page = await api.exportClicks({ ...query, cursor });
-        yield (cursor === undefined ? header : '') + linesOf(page[rows] ?? []);
+        yield (cursor === undefined ? mark + header : '') + linesOf(page[rows] ?? []);
         for (const caveat of page.caveats ?? []) caveats.add(caveat);
         cursor = page.nextCursor;
       } while (cursor !== undefined);

@@ -26,18 +26,26 @@ export const linkStats = command({
   flags: {
     ...clickFlags,
     previous: { kind: 'bool', default: false, help: 'Also show the clicks of the previous period.' },
+    'previous-by': {
+      kind: 'enum',
+      values: ['days', 'week', 'month'],
+      default: 'days',
+      help: 'Compare with as many days before, or with the same days a week or month earlier. Implies --previous.',
+    },
     top: { kind: 'int', min: 1, max: 100, help: 'Also show this many of the most clicked links.' },
     interval: { kind: 'enum', values: ['hour', 'day'], default: 'day', help: 'Resolution of the time series.' },
     ...teamFlags,
     ...clientFlags,
     output: { ...clientFlags.output, values: ['table', 'json', 'csv'] },
   },
-  run: async ({ flags, args, io }) => {
+  run: async ({ flags, given, args, io }) => {
     const { top, interval, output } = flags;
     const query = { ...selectionOf(flags), code: args.code, top, interval };
     // Nodes of release 0.3 reject parameters that they do not know.
-    const stats = await clientOf(apiOf(flags)).getClicks({ ...query, includePrevious: flags.previous || undefined });
-    if (output === 'csv') io.out(clickCsv(stats).replaceAll('\r', '').trimEnd());
+    const previousBy = given.has('previous-by') ? flags['previous-by'] : undefined;
+    const includePrevious = flags.previous || previousBy !== undefined || undefined;
+    const stats = await clientOf(apiOf(flags)).getClicks({ ...query, includePrevious, previousBy });
+    if (output === 'csv') io.out(clickCsv(stats, query).replaceAll('\r', '').trimEnd());
     else printResult(io, output, stats, () => statsText(stats));
     if (!stats.counting) io.err('warning: this node does not count clicks; set clicks.enabled to true');
     if (stats.partial) io.err('warning: the shard has no quorum, so recent clicks may be missing');
@@ -72,8 +80,11 @@ function statsText({ total, bots, previews, period, series, ...breakdowns }: Cli
   const { previous, topLinks = [] } = breakdowns;
   const local = new LocalDays(period.timeZone ?? 'UTC');
   const dayAt = (timeMs: number): string => local.format(timeMs).slice(0, 10);
-  const daysOf = ({ from, to }: { readonly from: string; readonly to: string }): string =>
-    `${dayAt(Date.parse(from))} to ${dayAt(Date.parse(to) - 1)}`;
+  const daysOf = ({ from, to }: { readonly from: string; readonly to: string }): string => {
+    const toMs = Date.parse(to);
+    const cut = dayAt(toMs) === dayAt(toMs - 1) ? `, until ${local.format(toMs).slice(11, 16)}` : '';
+    return `${dayAt(Date.parse(from))} to ${dayAt(toMs - 1)}${cut}`;
+  };
   const summary = renderTable(
     ['period', 'clicks', 'bots', 'previews'],
     [

@@ -95,8 +95,14 @@ function integrationsTable({ webhooks, serviceKeys, sharedReports = [] }: UserIn
     [
       ...webhooks.map(({ id, url, createdAt }) => cells('webhook', id, url, undefined, createdAt)),
       ...serviceKeys.map(({ id, name, role, createdAt }) => cells('service key', id, name, role, createdAt)),
-      ...sharedReports.map(({ id, code, tag, creatorId = 'all owners', createdAt }) =>
-        cells('report', id, `${code ?? `tag ${tag}`} (${creatorId})`, undefined, createdAt),
+      ...sharedReports.map(({ id, code, tag, utmCampaign, creatorId = 'all owners', createdAt }) =>
+        cells(
+          'report',
+          id,
+          `${code ?? (tag === undefined ? `campaign ${utmCampaign}` : `tag ${tag}`)} (${creatorId})`,
+          undefined,
+          createdAt,
+        ),
       ),
     ],
   );

@@ -56,6 +56,7 @@ export interface Authenticator {
   principalOf(credentials: Credentials): Principal | undefined;
   /**
    * Returns the current principals of the user, key or static tokens with this principal ID: none if it has lost access.
+   * A user who has not signed in for `oidc.keyGraceDays` is included, as are their keys.
    * @throws ServiceError unavailable
    */
   issuersOf(id: string): Promise<readonly Principal[]>;

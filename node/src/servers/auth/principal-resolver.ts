@@ -50,7 +50,7 @@ interface Bearer {
   claims?: SignedToken | undefined;
 }
 
-/** `use` also records that the key was used. */
+/** `use` authenticates a request, and records that the key was used. `active` only looks up an issuer. */
 type KeyLookup = 'use' | 'active';
 
 const certificatePrincipal = scopedPrincipal({ name: 'client certificate', id: 'certificate' }, 'admin');
@@ -82,15 +82,14 @@ export class PrincipalResolver {
     return withSelectedTeam(this.#sources.stored()?.teams, credentials.team, principal);
   }
 
-  /** Resolves a principal ID without a credential. A user counts only for as long as their personal keys do. */
+  /** Resolves a principal ID without a credential. It does not matter how long ago a user signed in. */
   async loadIssuers(id: string): Promise<readonly Principal[]> {
     const stored = this.#sources.stored();
     const userId = userIdOf(id);
     if (stored !== undefined) await loadParent(stored, id);
     if (stored === undefined || userId === undefined) return this.#issuersOf(id, 'active');
-    const user = stored.users.peek(userId);
     const principal = principalOfUser(stored.users, userId);
-    return user && principal && stored.users.keysValidUntilMs(user) !== undefined ? [principal] : [];
+    return principal === undefined ? [] : [principal];
   }
 
   #loadOwn(credentials: Credentials): Promise<void> | undefined {
@@ -122,7 +121,8 @@ export class PrincipalResolver {
     const stored = this.#sources.stored();
     const key = id === undefined ? undefined : stored?.apiKeys[lookup](id);
     if (stored === undefined || key === undefined) return undefined;
-    if (key.userId !== undefined) return principalOfPersonalKey(stored, key, key.userId);
+    if (key.userId !== undefined)
+      return principalOfPersonalKey(stored, key, key.userId, { ignoresAbsence: lookup === 'active' });
     if (!this.#keyPrincipals.has(key)) this.#keyPrincipals.set(key, principalOfApiKey(key));
     return this.#keyPrincipals.get(key);
   }

@@ -30,9 +30,10 @@ export function principalOfPersonalKey(
   { users, teams }: { readonly users: Users; readonly teams: Teams },
   key: ApiKey,
   userId: string,
+  { ignoresAbsence = false } = {},
 ): Principal | undefined {
   const [user, principal] = [users.peek(userId), principalOfUser(users, userId)];
-  const untilMs = user && users.keysValidUntilMs(user);
+  const untilMs = ignoresAbsence ? Infinity : user && users.keysValidUntilMs(user);
   if (principal === undefined || untilMs === undefined) return undefined;
   const { id, expiresAtMs, requestsPerMinute } = principalOfApiKey(key);
   const own = { ...principal, id, requestsPerMinute, expiresAtMs: Math.min(expiresAtMs, untilMs) };

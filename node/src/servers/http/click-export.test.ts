@@ -88,11 +88,11 @@ test('a CSV file is named after its selection, and has the short URL, title and 
   await create('sale', { tags: ['spring'], title: '=Sale, "now"', url: 'https://example.com/?utm_source=Mail' });
   await create('other');
   await add('sale', { count: 3, scan: true }, { at: '2029-01-01' });
-  const response = await download('tag=spring&format=csv');
+  const response = await download('tag=spring&scan=true&from=2030-03-04&timeZone=Europe/Berlin&format=csv');
   expect(response.headers.get('content-disposition')).toBe('attachment; filename="link-clicks-spring.csv"');
   expect((await response.text()).split('\n')).toEqual([
-    'code,shortUrl,title,url,tags,creatorId,utmSource,utmMedium,utmCampaign,deleted,clicks,scans,bots,previews,total',
-    `sale,https://go.example/sale,"'=Sale, ""now""",https://example.com/?utm_source=Mail,spring,ann,mail,none,none,false,3,3,0,0,4`,
+    'code,shortUrl,title,url,tags,creatorId,utmSource,utmMedium,utmCampaign,deleted,clicks,scans,bots,previews,total,from,to,timeZone,filters',
+    `sale,https://go.example/sale,"'=Sale, ""now""",https://example.com/?utm_source=Mail,spring,ann,mail,none,none,false,3,3,0,0,4,2030-03-04,2030-03-10,Europe/Berlin,"tag=spring; scan=true"`,
     '',
   ]);
   expect((await download('code=missing&format=csv')).status).toBe(404);

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Renders an export of click statistics as one page of JSON, or as a file with all pages.
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ClickQuery, ClickService } from '../../services/clicks/clicks.ts';
 import { exportText } from '../../services/clicks/export/click-csv.ts';
 import type { CombinationRow, LinkRow } from '../../services/clicks/export/export-clicks.ts';
+import { datesOf, filterTexts } from '../../services/clicks/export/export-context.ts';
 import type { ExportedLink } from '../../services/clicks/export/export-links.ts';
 import type { ClickOptions, LinkSelector } from '../../services/clicks/query/link-selection.ts';
+import { periodOf } from '../../services/clicks/read/click-period.ts';
 import { shortUrlOf } from '../shared/short-url.ts';
 
 interface ExportRequest {
@@ -24,7 +27,10 @@ const nameMaxLength = 200;
 export async function exportPage({ clicks, shortUrlBase, rows: kind, query, options }: ExportRequest, cursor?: string) {
   if (kind === 'links') {
     const { rows, ...page } = await clicks.exportLinks(query, cursor, options());
-    return { links: rows.map((row) => linkRowJson(row, shortUrlBase)), ...page };
+    const dates = datesOf(periodOf(query, defined(query.to, 'the last day of an export').ms));
+    const filters =
+      filterTexts({ ...query, creatorId: query.creatorId ?? options().ifCreator }).join('; ') || undefined;
+    return { links: rows.map((row) => ({ ...linkRowJson(row, shortUrlBase), ...dates, filters })), ...page };
   }
   const { rows, ...page } = await clicks.exportCombinations(query, cursor, options());
   return { combinations: rows.map(combinationJson), ...page };

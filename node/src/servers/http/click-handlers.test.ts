@@ -152,7 +152,7 @@ test.each([
   expect((await response.text()).replaceAll('\r\n', ' ')).toBe(
     'dimension,name,count total,clicks,1 total,bots,0 total,previews,0 period,clicks,1 period,bots,0 period,previews,0 ' +
       'day,2030-03-10,1 country,unknown,1 device,unknown,1 browser,unknown,1 referrer,other,1 os,unknown,1 app,none,1 source,other,1 ' +
-      'rule,none,1 destination,https://example.com/,1 utmSource,none,1 utmMedium,none,1 utmCampaign,none,1 ',
+      'rule,none,1 destination,https://example.com/,1 utmSource,none,1 utmMedium,none,1 utmCampaign,none,1 selection,from=2030-03-10, selection,to=2030-03-10, selection,timeZone=UTC, selection,code=hello, ',
   );
 });
 

@@ -5,6 +5,7 @@ import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { ruleIdOf } from '../../services/click-storage/combinations.ts';
 import type { ClickService, ClickStats } from '../../services/clicks/clicks.ts';
 import { clickCsv } from '../../services/clicks/export/click-csv.ts';
+import { withStoredNames } from '../../services/clicks/query/filter-values.ts';
 import type { ClickOptions } from '../../services/clicks/query/link-selection.ts';
 import { referrerHost } from '../../services/visitors/referrer.ts';
 import { hasScope, missingPermission } from '../auth/authorization.ts';
@@ -14,16 +15,18 @@ import type { Context, Handlers } from './handler.ts';
 
 export function clickHandlers(clicks: ClickService, shortUrlBase = ''): Handlers<typeof clickOperations> {
   return {
-    getClicks: async ({ format, ...query }, context) => {
-      const stats = statsJson(await clicks.stats(query, optionsOf(context)));
+    getClicks: async ({ format, excludeBlocked = false, ...given }, context) => {
+      const query = await withStoredNames({ ...given, currentLinks: excludeBlocked || given.currentLinks });
+      const service = excludeBlocked ? clicks.within(({ block }) => block === undefined) : clicks;
+      const stats = statsJson(await service.stats(query, optionsOf(context)));
       const isCsv =
         format === undefined ? /^text\/csv\b/i.test(context.message.headers.accept ?? '') : format === 'csv';
       if (!isCsv) return stats;
       for (const [name, value] of downloadHeaders('clicks', query, 'csv')) context.setHeader(name, value);
-      return new JsonText(clickCsv(stats));
+      return new JsonText(clickCsv(stats, query));
     },
     exportClicks: async ({ rows, format, cursor, ...selection }, context) => {
-      const query = clicks.withLastDay({ ...selection, interval: 'day' } as const);
+      const query = clicks.withLastDay({ ...(await withStoredNames(selection)), interval: 'day' } as const);
       const options = () => ({ ...optionsOf(context), ...context.newDeadline() });
       const request = { clicks, shortUrlBase, rows, query, options };
       if (format === 'json') return exportPage(request, cursor);
@@ -41,7 +44,7 @@ export function clickHandlers(clicks: ClickService, shortUrlBase = ''): Handlers
         count,
         visitor: {
           ...classifyUserAgent(userAgent.trim()),
-          country: country?.toUpperCase(),
+          country: country?.toUpperCase().replace('UK', 'GB'),
           isScan: scan,
           hasReferrer: referrer.trim() !== '',
           referrerHost: referrerHost(referrer.trim()),

@@ -2,7 +2,7 @@
 // Implements the operations on the audit log.
 import type { eventOperations } from '@shortlink/api/resources/events.ts';
 import type { EventService } from '../../services/events/events.ts';
-import { normalizeCode } from '../../services/links/fields/link-codes.ts';
+import { codeFilter } from '../../services/links/fields/link-filters.ts';
 import { eventJson } from '../shared/event-json.ts';
 import type { Handlers } from './handler.ts';
 
@@ -10,7 +10,7 @@ export function eventHandlers(service: EventService): Handlers<typeof eventOpera
   return {
     listEvents: async ({ code, actor, type: types, since: sinceMs, order, limit, cursor }, { options }) => {
       const query = {
-        code: code && normalizeCode(code),
+        code: code && codeFilter(code),
         actor,
         types,
         sinceMs,

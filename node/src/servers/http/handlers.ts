@@ -61,6 +61,7 @@ import { searchHandlers } from './search-handlers.ts';
 import { seriesHandlers } from './series-handlers.ts';
 import { sessionHandlers } from './session-handlers.ts';
 import { shardHandlers } from './shard-handlers.ts';
+import type { ReportBrand } from './shared-report-handlers.ts';
 import { sharedReportHandlers } from './shared-report-handlers.ts';
 import { signInHandlers } from './sign-in-handlers.ts';
 import type { SingleSignOn } from './sign-in-handlers.ts';
@@ -95,6 +96,7 @@ export interface ApiServices extends StoredCredentials {
   readonly search: SearchService;
   readonly clicks: ClickService;
   readonly sharedReports: SharedReports;
+  readonly brand?: ReportBrand | undefined;
   /** The `api.publicUrl` option. */
   readonly apiUrl?: string | undefined;
   readonly kv: KvService;

@@ -27,7 +27,6 @@ test.each([
   ['disabled=true', []],
   ['limit=1', ['bob']],
   ['domain=default&status=active&status=expired', ['bob', 'ann']],
-  ['domain=Go.Example', []],
   ['status=disabled', []],
 ])('a search with the query "%s" returns %j', async (query, codes) => {
   const { body } = await api.request('GET', `${search}?${query}`);

@@ -2,17 +2,18 @@
 // The search service, which finds links and counts tags for the APIs. A query goes to a local or remote index, which
 // returns only references to matching links. The links are then read from their shards, so results reflect the current
 // data even if the index is behind.
-import { defaultDomain } from '@shortlink/common/domains.ts';
+import { defaultDomain, hostsOf } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
 import type { LevelRequirement } from '@shortlink/common/features.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { normalizeTag } from '@shortlink/common/link-attributes.ts';
-import { isLive, liveStatuses } from '@shortlink/common/link-status.ts';
+import { isLive, linkStatuses, liveStatuses } from '@shortlink/common/link-status.ts';
 import type { LinkStatus } from '@shortlink/common/link-status.ts';
 import type { CreatorCount, LinkFilter, SearchHit, TagCount, TagFilter } from '../../ports/search-index.ts';
 import type { CallOptions } from '../../ports/shards.ts';
-import { checkHost } from '../links/fields/link-domains.ts';
+import { checkHost, requireDomain } from '../links/fields/link-domains.ts';
+import { checkCreatorId } from '../links/fields/link-fields.ts';
+import { tagFilter, urlFilter } from '../links/fields/link-filters.ts';
 import { responseBytes, pageMaxBytes } from '../links/response-size.ts';
 import { fromBase64Url, toBase64Url } from '../shared/base64url.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
@@ -88,16 +89,31 @@ export function newSearchService(
     await requireLevel(dependencies, requirementOf(request), options);
     const { ifCreator } = options;
     const { creatorId = ifCreator } = request.filter;
+    if (creatorId) checkCreatorId(creatorId);
     if (ifCreator !== undefined && creatorId !== ifCreator)
       return { hits: [], tags: [], total: request.countUpTo && 0, complete: true };
     return router({ ...request, filter: { ...request.filter, creatorId } }, options);
+  };
+  /** Returns the name under which the index has the links of a host. */
+  const domainFilter = async (given: string, options: SearchOptions): Promise<string> => {
+    const host = checkHost(given, 'domain');
+    const configured = dependencies.shards.map()?.domains?.find((one) => hostsOf(one).includes(host));
+    if (configured !== undefined || host === defaultDomain) return configured?.name ?? host;
+    // Links can outlast their domain.
+    const filter = { domain: host, statuses: linkStatuses };
+    const { hits, complete } = await queryIndex({ type: 'links', filter, limit: 1 }, options);
+    if (hits.length > 0) return host;
+    if (bases.ownHosts.has(host) || URL.parse(bases.publicUrl)?.hostname === host) return defaultDomain;
+    if (complete) await requireDomain(dependencies.shards, host, options);
+    return host;
   };
   return {
     links: async ({ limit, cursor, tags, byClicks = false, byRelevance, includeTotal, ...fields }, options) => {
       const text = fields.text && withCodes(fields.text, bases, dependencies.shards.map()?.domains ?? []);
       const domain =
-        fields.domain === defaultDomain ? fields.domain : fields.domain && checkHost(fields.domain, 'domain');
-      const filter = { ...fields, text, domain, tags: tags?.map(normalizeTag) };
+        fields.domain === defaultDomain ? fields.domain : fields.domain && (await domainFilter(fields.domain, options));
+      const url = fields.url && urlFilter(fields.url, 'url');
+      const filter = { ...fields, text, domain, url, tags: tags?.map((tag) => tagFilter(tag)) };
       const after = cursor === undefined ? undefined : hitOfCursor(cursor, byClicks);
       const countUpTo = includeTotal === true ? limits.searchMaxTotal : undefined;
       const { hits, total, complete } = await queryIndex(

@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// A shared report lets the holder of its token read the click statistics of one link or tag. The token is no credential
+// A shared report lets the holder of its token read the click statistics of a link, tag or campaign. The token is no credential
 // for any other operation. Every read checks the report's record and its links again, so a revocation, transfer,
 // deletion or block takes effect at once, without changing the report.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
-import { normalizeTag } from '@shortlink/common/link-attributes.ts';
 import { RateLimiter } from '@shortlink/common/rate-limiter.ts';
 import { teamNameOf } from '@shortlink/common/team-names.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { hashOf, idOfToken, newToken } from '../access/secrets.ts';
 import type { ClickQuery, ClickService, ClickStats } from '../clicks/clicks.ts';
+import { normalizeUtm } from '../common/src/utm-values.ts';
 import { normalizeCode } from '../links/fields/link-codes.ts';
 import { checkCreatorId, checkExpiry } from '../links/fields/link-fields.ts';
 import type { OwnerRestriction } from '../links/fields/link-fields.ts';
+import { codeFilter, tagFilter } from '../links/fields/link-filters.ts';
 import type { LinksService } from '../links/links.ts';
 import type { RecordStore } from '../records/records.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
@@ -22,7 +23,7 @@ import { foreignLink } from '../shared/result-errors.ts';
 import { findReports, newReportId, reportStore } from './storage/report-records.ts';
 import type { Report, StoredReport, Subject } from './storage/report-records.ts';
 
-interface NewReport extends Subject, Pick<Report, 'creatorId' | 'issuerId'> {
+interface NewReport extends Subject, Pick<Report, 'creatorId' | 'issuerId' | 'title'> {
   readonly expiresAtMs?: number | undefined;
 }
 
@@ -33,7 +34,7 @@ interface Dependencies extends ServiceDependencies {
 
 type Options = WriteOptions & OwnerRestriction;
 
-/** For each link, and for each tag and owner. */
+/** For each link, and for each tag or campaign and owner. */
 export const reportsPerSubjectMax = 20;
 export const readsPerMinute = 60;
 const limitedReportsMax = 100_000;
@@ -50,7 +51,7 @@ export class SharedReports {
   }
 
   async create(
-    { expiresAtMs, issuerId, ...request }: NewReport,
+    { expiresAtMs, issuerId, title, ...request }: NewReport,
     options: Options,
   ): Promise<{ readonly report: StoredReport; readonly token: string }> {
     const dependencies = this.#dependencies;
@@ -58,19 +59,23 @@ export class SharedReports {
     const createdAtMs = dependencies.clock.nowMs();
     if (expiresAtMs !== undefined) checkExpiry(expiresAtMs, createdAtMs);
     await requireLevel(dependencies, features.sharedReports, options);
+    if ((title ?? request.utmCampaign) !== undefined)
+      await requireLevel(dependencies, features.campaignReports, options);
     const selection = await this.#selectionOf(request, options);
     const id = newReportId(dependencies, selection);
     const token = newToken(dependencies, 'slr', id);
     const createdBy = options.actor?.name ?? '';
-    const value = { ...selection, hash: hashOf(dependencies, token), issuerId, createdBy, createdAtMs };
+    const value = { ...selection, title, hash: hashOf(dependencies, token), issuerId, createdBy, createdAtMs };
     const revision = await this.#store.put(id, value, { ...call, ifRevision: 0, expiresAtMs });
     // The reports are counted after the write, so that concurrent requests cannot exceed the limit.
     const query = { ...selection, limit: Infinity };
     const { reports } = await this.list(query, call);
-    if (reports.filter((one) => one.value.creatorId === value.creatorId).length <= reportsPerSubjectMax)
+    const isAlike = (one: StoredReport): boolean =>
+      (['creatorId', 'tag', 'utmCampaign'] as const).every((field) => one.value[field] === value[field]);
+    if (reports.filter(isAlike).length <= reportsPerSubjectMax)
       return { report: { id, value, revision, expiresAtMs }, token };
     await this.#store.delete(id, call);
-    const subject = selection.code === undefined ? 'tag' : 'link';
+    const subject = selection.code === undefined ? 'tag or campaign' : 'link';
     const message = `this ${subject} already has ${reportsPerSubjectMax} shared reports; revoke one first`;
     throw new ServiceError('preconditionFailed', message);
   }
@@ -143,25 +148,39 @@ export class SharedReports {
   /** `query` can only narrow the report, because the click service sees no link that the report does not cover. */
   async stats(report: Report, query: ClickQuery, { deadlineMs }: CallOptions): Promise<ClickStats> {
     const { code, tag, creatorId } = report;
+    if (report.utmCampaign !== undefined) return this.#campaignStats(report, query, { deadlineMs });
     const codes = query.codes ?? (code === undefined ? undefined : [code]);
     const clicks = this.#dependencies.clicks.within((link) => covers(report, link));
     const selector = codes === undefined ? { tag, creatorId } : { codes };
     const stats = await clicks.stats({ ...query, ...selector }, { deadlineMs }).catch(ignoreMissing);
-    if (stats === undefined) throw new ServiceError('notFound', 'this link is not in the report', { field: 'codes' });
+    if (stats === undefined) throw notInReport();
+    return stats;
+  }
+
+  /** `codes` hides the other links, because as a selector it would replace the campaign. */
+  async #campaignStats(report: Report, { codes, ...query }: ClickQuery, options: CallOptions): Promise<ClickStats> {
+    const { tag, utmCampaign, creatorId } = report;
+    if (query.utmCampaign !== undefined && normalizeUtm(query.utmCampaign) !== utmCampaign)
+      throw new ServiceError('notFound', 'this campaign is not in the report', { field: 'utmCampaign' });
+    const chosen = codes && new Set(codes.map(normalizeCode));
+    const clicks = this.#dependencies.clicks.within((link) => covers(report, link) && chosen?.has(link.code) !== false);
+    const stats = await clicks.stats({ ...query, tag, utmCampaign, creatorId }, options);
+    if (chosen !== undefined && stats.coverage.links !== chosen.size) throw notInReport();
     return stats;
   }
 
   async #selectionOf(
-    request: Pick<NewReport, 'code' | 'tag' | 'creatorId'>,
+    request: Pick<NewReport, keyof Subject | 'creatorId'>,
     { deadlineMs, ifCreator, actor }: Options,
   ): Promise<Omit<Report, 'hash' | 'issuerId' | 'createdBy' | 'createdAtMs'>> {
-    const { code, tag } = normalized(request);
+    const { code, tag, utmCampaign } = normalized(request);
     const { creatorId = ifCreator } = request;
     if (creatorId !== undefined) checkCreatorId(creatorId);
     if (!isOwnedBy({ creatorId }, ifCreator))
       throw new ServiceError('forbidden', `you can share only the links of ${ifCreator}`, { field: 'creatorId' });
-    if (tag !== undefined) return { tag, creatorId };
-    if (code === undefined) throw new ServiceError('invalid', 'specify a code or a tag', { field: 'code' });
+    if ((tag ?? utmCampaign) !== undefined) return { tag, utmCampaign, creatorId };
+    if (code === undefined)
+      throw new ServiceError('invalid', 'specify a code, a tag or a UTM campaign', { field: 'code' });
     const link = await this.#link(code, { deadlineMs, ifCreator: actor?.owner });
     if (!isOwnedBy(link, ifCreator)) throw foreignLink();
     if (!isOwnedBy(link, creatorId))
@@ -181,11 +200,15 @@ export function noReport(): ServiceError {
   return new ServiceError('notFound', 'this report does not exist, or is no longer shared', { field: 'token' });
 }
 
+function notInReport(): ServiceError {
+  return new ServiceError('notFound', 'this link is not in the report', { field: 'codes' });
+}
+
+/** A campaign is not tested here, because it selects visits by the values that their links had at the time. */
 function covers({ code, createRevision, tag, creatorId }: Report, link: Link): boolean {
   if (link.block !== undefined || !isOwnedBy(link, creatorId)) return false;
-  return tag === undefined
-    ? link.code === code && link.createRevision === createRevision
-    : link.tags?.includes(tag) === true;
+  if (code !== undefined) return link.code === code && link.createRevision === createRevision;
+  return tag === undefined || link.tags?.includes(tag) === true;
 }
 
 /** An undefined `owner` stands for any. */
@@ -193,10 +216,15 @@ function isOwnedBy({ creatorId }: Pick<Report, 'creatorId'>, owner: string | und
   return owner === undefined || creatorId === owner;
 }
 
-function normalized({ code, tag }: Subject): Subject {
-  if (code !== undefined && tag !== undefined)
-    throw new ServiceError('invalid', 'specify either code or tag, not both', { field: 'tag' });
-  return { code: code && normalizeCode(code), tag: tag && normalizeTag(tag) };
+function normalized({ code, tag, utmCampaign }: Subject): Subject {
+  const field = tag === undefined ? 'utmCampaign' : 'tag';
+  if (code !== undefined && (tag ?? utmCampaign) !== undefined)
+    throw new ServiceError('invalid', `specify either code or ${field}, not both`, { field });
+  const campaign = utmCampaign && normalizeUtm(utmCampaign);
+  // In a query, none stands for all links without a campaign, which is too much to share by mistake.
+  if (campaign === '' || campaign === 'none')
+    throw new ServiceError('invalid', 'utmCampaign must name a campaign', { field: 'utmCampaign' });
+  return { code: code && codeFilter(code), tag: tag && tagFilter(tag), utmCampaign: campaign };
 }
 
 function ignoreMissing(error: unknown): undefined {

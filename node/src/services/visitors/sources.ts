@@ -41,6 +41,8 @@ const apps: readonly (readonly [name: string, token: RegExp])[] = [
   ['LINE', /\bLine\/\d/],
 ];
 
+export const sourceNames: readonly string[] = [...Object.keys(hostsBySource), ...apps.map(([name]) => name)];
+
 /** Returns the service that a referrer host belongs to, or the host itself. */
 export function sourceOf(host: string): string {
   if (googleSearch.test(host)) return 'Google';

@@ -58,6 +58,7 @@ const ambiguousClients =
 const browsers: ReadonlySet<string> = new Set(
   Object.keys(Bowser.BROWSER_MAP).map((id) => Bowser.BROWSER_MAP[id] ?? id),
 );
+export const browserNames: readonly string[] = [...browsers, 'HTTP client'];
 const devices: readonly Device[] = ['desktop', 'mobile', 'tablet', 'tv'];
 const systems = ['ios', 'android', 'windows', 'macos', 'linux'];
 

@@ -5,6 +5,8 @@ import type { KindCounts } from '../../click-storage/click-series.ts';
 import { LocalDays } from '../read/local-days.ts';
 import { sumOf } from '../read/shares.ts';
 import type { Share } from '../read/shares.ts';
+import { datesOf, filterTexts } from './export-context.ts';
+import type { Filters } from './export-context.ts';
 
 /** The dimension of each breakdown, by its field in the API. */
 const breakdownNames = {
@@ -29,6 +31,8 @@ export function breakdownsOf(stats: Breakdowns): (readonly [dimension: string, s
   return Object.entries(breakdownNames).map(([field, name]) => [name, stats[field as keyof Breakdowns] ?? []]);
 }
 
+type Bounds = Readonly<Record<'from' | 'to', string>>;
+
 interface CsvCoverage {
   readonly linkClicks?: number | undefined;
   readonly deleted?: { readonly clicks?: number | undefined } | undefined;
@@ -38,15 +42,19 @@ interface CsvCoverage {
 /** The part of the API's JSON response that the CSV contains. */
 export interface CsvStats extends Breakdowns, Omit<KindCounts, 'clicks'> {
   readonly total: number;
-  readonly period: KindCounts & { readonly interval: string; readonly timeZone?: string; readonly scans?: number };
-  readonly previous?: { readonly clicks: number } | undefined;
+  readonly period: KindCounts &
+    Bounds & { readonly interval: string; readonly timeZone?: string; readonly scans?: number };
+  readonly previous?: (Bounds & { readonly clicks: number }) | undefined;
   readonly topLinks?: readonly { readonly code: string; readonly clicks: number }[] | undefined;
   readonly caveats?: readonly string[];
   readonly coverage?: CsvCoverage | undefined;
   readonly series: readonly { readonly start: string; readonly clicks: number }[];
 }
 
-export function clickCsv({ total, bots, previews, period, series, ...breakdowns }: CsvStats): string {
+export function clickCsv(
+  { total, bots, previews, period, series, ...breakdowns }: CsvStats,
+  filters: Filters = {},
+): string {
   const { previous, topLinks = [], caveats = [], coverage } = breakdowns;
   const { timeZone = 'UTC', scans = 0 } = period;
   const rows = ['dimension,name,count'];
@@ -76,13 +84,22 @@ export function clickCsv({ total, bots, previews, period, series, ...breakdowns 
     linksOverLimit: coverage?.overLimit?.links,
   };
   for (const [name, count] of Object.entries(excluded)) if (count) rows.push(`unlisted,${name},${count}`);
+  const bounds = {
+    ...datesOf({ fromMs: Date.parse(period.from), toMs: Date.parse(period.to), timeZone }),
+    ...(previous && {
+      previousFrom: local.format(Date.parse(previous.from)),
+      previousUntil: local.format(Date.parse(previous.to)),
+    }),
+  };
+  for (const text of [...Object.entries(bounds).map((entry) => entry.join('=')), ...filterTexts(filters)])
+    rows.push(`selection,${csvCell(text)},`);
   for (const caveat of caveats) rows.push(`caveat,${caveat},`);
   return `${rows.join('\r\n')}\r\n`;
 }
 
 const exportColumns = {
   links:
-    'code,shortUrl,title,url,tags,creatorId,utmSource,utmMedium,utmCampaign,deleted,clicks,scans,bots,previews,total',
+    'code,shortUrl,title,url,tags,creatorId,utmSource,utmMedium,utmCampaign,deleted,clicks,scans,bots,previews,total,from,to,timeZone,filters',
   combinations:
     'code,deleted,start,minutes,kind,country,device,os,browser,app,referrer,scan,rule,omitted,count,destination,utmSource,utmMedium,utmCampaign',
 } as const;

@@ -29,3 +29,20 @@ test('extends the period to the end of the local day, but ends the previous peri
     '2024-06-01T03:00',
   ]);
 });
+
+test.each([
+  ['week', '2026-12-28', '2026-12-31', '2026-12-31T06:10Z', '2026-12-20T23:00', '2026-12-24T07:00'],
+  ['month', '2026-11-01', '2026-11-30', '2026-12-31T06:10Z', '2026-09-30T22:00', '2026-10-31T23:00'],
+  // The clocks change on October 25, and both periods still end at 08:00 local time.
+  ['month', '2026-11-01', '2026-11-30', '2026-11-30T06:10Z', '2026-09-30T22:00', '2026-10-30T07:00'],
+  ['month', '2027-03-01', '2027-03-30', '2027-03-30T06:10Z', '2027-01-31T23:00', '2027-02-28T23:00'],
+  ['month', '2027-01-01', '2027-01-10', '2027-03-30T06:10Z', '2026-11-30T23:00', '2026-12-10T23:00'],
+] as const)('by %s, %s to %s in Berlin is compared at %s with %s to %s UTC', (previousBy, from, to, now, ...span) => {
+  const query = { from: date(from), to: date(to), interval: 'day', timeZone: 'Europe/Berlin', previousBy } as const;
+  const { previous } = periodOf(query, Date.parse(now));
+  expect([previous.fromMs, previous.toMs].map(iso)).toEqual(span);
+});
+
+test('rejects a previous period that would overlap the period', () => {
+  expect(() => periodOf({ interval: 'day', previousBy: 'week' }, later)).toThrow('at most one week');
+});

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Determines the period of a statistics query. A period consists of whole days in the caller's time zone.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { hourMs } from '../../click-storage/click-series.ts';
+import { dayMs, hourMs } from '../../click-storage/click-series.ts';
+import type { Days } from '../../click-storage/click-series.ts';
 import { quarterMs } from '../../click-storage/combinations.ts';
 import { LocalDays } from './local-days.ts';
 
@@ -20,6 +21,8 @@ export interface PeriodQuery {
   readonly interval: Interval;
   /** Defaults to UTC. */
   readonly timeZone?: string | undefined;
+  /** How much earlier the previous period is. Defaults to the days of the period. */
+  readonly previousBy?: 'days' | 'week' | 'month' | undefined;
 }
 
 /** `toMs` is exclusive. */
@@ -36,7 +39,7 @@ export interface Intervals extends Span {
 export interface Period extends Intervals {
   readonly interval: Interval;
   readonly timeZone: string;
-  /** As many days, immediately before. If the period has not ended, this span has the length that has elapsed. */
+  /** If the period has not ended, this span ends at the day and hour that the period has reached. */
   readonly previous: Intervals;
 }
 
@@ -44,7 +47,7 @@ const periodDays = { hour: { usual: 2, max: 92 }, day: { usual: 30, max: 1100 } 
 const utcDays = new LocalDays('UTC');
 
 /** @throws ServiceError invalid */
-export function periodOf({ from, to, interval, timeZone = 'UTC' }: PeriodQuery, nowMs: number): Period {
+export function periodOf({ from, to, interval, timeZone = 'UTC', previousBy }: PeriodQuery, nowMs: number): Period {
   const local = new LocalDays(timeZone);
   const dayOf = ({ ms, isDate }: DayOrTime): number => (isDate ? utcDays : local).dayOf(ms);
   const { usual, max } = periodDays[interval];
@@ -57,17 +60,35 @@ export function periodOf({ from, to, interval, timeZone = 'UTC' }: PeriodQuery, 
     const message = `the period has ${days} days, but the maximum by ${interval} is ${max}; request it in parts`;
     throw new ServiceError('invalid', message, { field: 'from' });
   }
-  const [fromMs, toMs, previousMs] = [local.startOf(first), local.startOf(end), local.startOf(first - days)];
-  const intervals = (firstDay: number, span: Span): Intervals => ({
-    ...span,
-    starts:
+  const intervals = (span: Days, untilMs = Infinity): Intervals => {
+    const fromMs = local.startOf(span.first);
+    const toMs = Math.max(fromMs, Math.min(local.startOf(span.end), untilMs));
+    const starts =
       interval === 'day'
-        ? Array.from({ length: days }, (_, i) => local.startOf(firstDay + i)).filter((ms) => ms < span.toMs)
-        : Array.from({ length: Math.ceil((span.toMs - span.fromMs) / hourMs) }, (_, i) => span.fromMs + i * hourMs),
-  });
-  const elapsedMs = Math.max(0, Math.floor((nowMs - fromMs) / hourMs) + 1) * hourMs;
-  const previous = { fromMs: previousMs, toMs: nowMs < toMs ? Math.min(fromMs, previousMs + elapsedMs) : fromMs };
-  return { ...intervals(first, { fromMs, toMs }), interval, timeZone, previous: intervals(first - days, previous) };
+        ? Array.from({ length: span.end - span.first }, (_, i) => local.startOf(span.first + i))
+        : Array.from({ length: Math.ceil((toMs - fromMs) / hourMs) }, (_, i) => fromMs + i * hourMs);
+    return { fromMs, toMs, starts: starts.filter((ms) => ms < toMs) };
+  };
+  const previous = previousDays({ first, end }, previousBy);
+  const today = local.dayOf(nowMs);
+  const begunHours = Math.floor((nowMs - local.startOf(today)) / hourMs) + 1;
+  const reachedMs = today < end ? local.startOf(previous.first + today - first) + begunHours * hourMs : Infinity;
+  return { ...intervals({ first, end }), interval, timeZone, previous: intervals(previous, reachedMs) };
+}
+
+/** @throws ServiceError invalid if they would overlap the period */
+function previousDays({ first, end }: Days, by: PeriodQuery['previousBy']): Days {
+  const earlier = (day: number): number =>
+    by === 'month' ? monthBefore(day) : day - (by === 'week' ? 7 : end - first);
+  if (earlier(end) <= first) return { first: earlier(first), end: earlier(end) };
+  throw new ServiceError('invalid', `previousBy=${by} needs a period of at most one ${by}`, { field: 'previousBy' });
+}
+
+/** A date that the earlier month lacks becomes the exclusive end of that month. */
+function monthBefore(day: number): number {
+  const date = new Date(day * dayMs);
+  const sameDate = Date.UTC(date.getUTCFullYear(), date.getUTCMonth() - 1, date.getUTCDate()) / dayMs;
+  return Math.min(sameDate, day - date.getUTCDate() + 1);
 }
 
 /** Returns the number of the quarter hour that starts at a boundary. Every time zone in use has whole quarter hours. */

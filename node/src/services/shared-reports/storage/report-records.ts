@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Stores shared reports. The IDs of one link's or tag's reports start with the same digits, so one range read lists them.
+// Stores shared reports. The IDs of one subject's reports start with the same digits, so one range read lists them.
 import { hasFields, isCount, isOptional, isText } from '@shortlink/common/shape.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { idRangeOf, newChildId } from '../../access/secrets.ts';
@@ -9,16 +9,18 @@ import type { RecordStore, StoredRecord } from '../../records/records.ts';
 import { linearizable } from '../../shared/dependencies.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 
-/** Names a link or a tag. */
+/** Names a link, or else a tag, a campaign or both. */
 export interface Subject {
   readonly code?: string | undefined;
   readonly tag?: string | undefined;
+  readonly utmCampaign?: string | undefined;
 }
 
 export interface Report extends Subject {
+  readonly title?: string | undefined;
   /** Distinguishes the link from a later one with the same code. */
   readonly createRevision?: number | undefined;
-  /** The owner of the links. Undefined for a tag of all owners. */
+  /** The owner of the links. Undefined for a tag or campaign of all owners. */
   readonly creatorId?: string | undefined;
   /** SHA-256 of the token. */
   readonly hash: string;
@@ -33,6 +35,8 @@ export type StoredReport = StoredRecord<Report>;
 const isReport = hasFields<Report>({
   code: isOptional(isText),
   tag: isOptional(isText),
+  utmCampaign: isOptional(isText),
+  title: isOptional(isText),
   createRevision: isOptional(isCount),
   creatorId: isOptional(isText),
   hash: isText,
@@ -46,22 +50,26 @@ export function reportStore(dependencies: ServiceDependencies): RecordStore<Repo
   return newRecordStore(dependencies, jsonRecords('sharedReport', isReport));
 }
 
-export function newReportId(dependencies: ServiceDependencies, { code, tag }: Subject): string {
-  return newChildId(dependencies, code ?? tag ?? '');
+export function newReportId(dependencies: ServiceDependencies, { code, tag, utmCampaign }: Subject): string {
+  return newChildId(dependencies, code ?? tag ?? utmCampaign ?? '');
 }
 
 /** Yields the reports of a subject, or all reports, in ID order. @throws ServiceError */
 export async function* findReports(
   dependencies: ServiceDependencies,
-  { code, tag, after: start = '' }: Subject & { readonly after?: string | undefined },
+  { code, tag, utmCampaign, after: start = '' }: Subject & { readonly after?: string | undefined },
   options: CallOptions,
 ): AsyncGenerator<StoredReport> {
+  // A campaign alone selects no range, because a report of both a tag and a campaign is stored with those of the tag.
   const name = code ?? tag;
+  const isWanted = ({ value }: StoredReport): boolean =>
+    (name === undefined || (value.code === code && value.tag === tag)) &&
+    (utmCampaign === undefined || value.utmCampaign === utmCampaign);
   const range = name === undefined ? { after: '' } : idRangeOf(dependencies, name);
   let after: string | undefined = start > range.after ? start : range.after;
   while (after !== undefined) {
     const page = await reportStore(dependencies).list({ ...range, after, limit: pageSize }, linearizable(options));
-    yield* page.records.filter(({ value }) => name === undefined || (value.code === code && value.tag === tag));
+    yield* page.records.filter(isWanted);
     after = page.next;
   }
 }

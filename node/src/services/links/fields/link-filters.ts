@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// Validates the values by which links are filtered. A value that no link can have is an error, because an empty result
+// would hide the mistake.
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { attributeProblem, normalizeTag } from '@shortlink/common/link-attributes.ts';
+import { asServiceError } from '../../shared/result-errors.ts';
+import { knownCode } from './link-codes.ts';
+
+/** Returns the stored form of a tag. @throws ServiceError invalid */
+export function tagFilter(given: string, field = 'tag'): string {
+  const tag = normalizeTag(given);
+  const problem = attributeProblem('tags', [tag]);
+  if (problem === undefined) return tag;
+  throw new ServiceError('invalid', `no link can have the tag ${JSON.stringify(given)}: ${problem}`, { field });
+}
+
+/** Returns the stored form of a code, which may be written as a path. @throws ServiceError invalid */
+export function codeFilter(given: string): string {
+  try {
+    return knownCode(given.trim().replace(/^\//, ''));
+  } catch (error) {
+    throw new ServiceError('invalid', asServiceError(error).message, { field: 'code' });
+  }
+}
+
+/** @throws ServiceError invalid */
+export function urlFilter(given: string, field: string): string {
+  if (URL.canParse(given)) return given;
+  throw new ServiceError('invalid', `${field} must be a whole destination, such as https://example.com/page`, {
+    field,
+  });
+}
