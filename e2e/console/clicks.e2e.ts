@@ -30,11 +30,17 @@ const file = join(folder, 'countries.mmdb');
 writeFileSync(file, countryFile({ '127.0.0.1/32': 'US', '127.0.0.2/32': 'DE', '203.0.113.0/24': 'JP' }));
 afterAll(() => rmSync(folder, { recursive: true }));
 
+const logo = `data:image/svg+xml;base64,${btoa('<svg xmlns="http://www.w3.org/2000/svg" width="90" height="30"><path d="M0 30 45 0 90 30z"/></svg>')}`;
 const site = useSite({
   authentication: true,
   nodes: 3,
   demo: true,
-  set: [`redirect.countryFile=${file}`, 'redirect.trustedProxies=127.0.0.1', 'links.publicUrl=https://go.example.com'],
+  set: [
+    `redirect.countryFile=${file}`,
+    'redirect.trustedProxies=127.0.0.1',
+    'links.publicUrl=https://go.example.com',
+    `redirect.logo=${logo}`,
+  ],
 });
 
 async function expectRanking(page: Page, name: string, rows: readonly string[]): Promise<void> {
@@ -77,7 +83,7 @@ test('dev --demo fills the overview with labelled sample data', async () => {
 
   await page.getByRole('link', { name: 'Open /demo-launch' }).click();
   await expectText(page, 'This is a sample link');
-  await field(page, 'Period').selectOption('Since yesterday');
+  await field(page, 'Period').selectOption('Yesterday');
   const chart = page.getByRole('slider', { name: 'Clicks per hour' });
   await chart.press('Home');
   await chart.press('ArrowRight');
@@ -152,6 +158,10 @@ test('selecting rows filters the screen, its URL, its CSV and its print view', a
   await select(page, 'Sources', 'Direct');
   await expectClicks(page, 6);
   await page.goBack();
+  await select(page, 'Sources', 'Facebook');
+  await expectRanking(page, 'Referrers', ['l.facebook.com 8 67%', 'm.facebook.com 4 33%']);
+  expect(await page.getByText(/Previous period|Not included/).count()).toBe(0);
+  await page.goBack();
   await select(page, 'Countries', 'Germany');
   await expectRanking(page, 'UTM source', ['poster 10 63%', 'mail 6 38%']);
   await select(page, 'UTM source', 'poster');
@@ -164,7 +174,9 @@ test('selecting rows filters the screen, its URL, its CSV and its print view', a
   await expect.poll(async () => page.evaluate(pictures)).toBe(true);
   const { name, text } = await downloaded(page, async () => choose(page, 'Export', 'CSV of links'));
   expect(name).toContain('fair');
-  expect(text).toMatch(/^\uFEFFcode,shortUrl,.*\r?\nstand,https:\/\/go.example.com\/stand,Stand,.*,8,0,0,0,14\r?\n$/);
+  expect(text).toMatch(
+    /^\uFEFFcode,.*,allTimeClicksUnfiltered,.*\r?\nstand,https:\/\/go.example.com\/stand,Stand,.*,8,0,0,0,14,.*; country=DE; os=android\r?\n$/,
+  );
 
   await page.emulateMedia({ media: 'print' });
   await expectRanking(page, 'Browsers', ['Chrome 8 100%']);
@@ -185,6 +197,8 @@ test('after a transfer or deletion, the figures add up or state what they leave 
   const page = await site.open('/overview?creator=kim');
   await signIn(page, adminToken);
   await expectRanking(page, 'Links', ['/moved 30 75%', '/kept 10 25%']);
+  await expectClicks(page, 40);
+  await field(page, 'Period').selectOption('All time');
   await expectClicks(page, 40);
   await expectText(page, '1 deleted link (5 clicks in this period, 5 in all)');
   await page.goto('console/#/overview?country=IS');
@@ -238,6 +252,32 @@ test("a member shares a tag's statistics with someone who has no account, and re
   await page.getByRole('list', { name: 'Shared reports' }).waitFor({ state: 'detached' });
   await reader.reload();
   await expectText(reader, 'This report is not available');
+});
+
+test("a contributor sees what a campaign's report covers, and its reader gets the same period, zone and filter", async () => {
+  const url = 'https://example.com/?utm_campaign=autumn';
+  const at = '2026-03-01T20:00:00Z';
+  await site.api.putTeam({ name: 'brand', body: { members: ['cam'] } });
+  await addLink({ url, code: 'leaflet', creatorId: 'team:brand' }, [{ at, count: 7, country: 'DE' }, { at }, {}]);
+  await addLink({ url, code: 'rival', creatorId: 'zoe' }, [{ at, count: 50, country: 'DE' }]);
+  const { token } = await site.api.createApiKey({ body: { name: 'cam', role: 'contributor', creatorId: 'cam' } });
+  const view = 'utmCampaign=autumn&country=DE&days=custom&from=2026-03-02&to=2026-03-02';
+  const page = await site.open(`/overview?${view}`, { timezoneId: 'Asia/Tokyo' });
+  await signIn(page, token);
+  await press(page, 'Share');
+  await expectText(page, 'Covers 1 link with 7 clicks. Your screen shows 2 links with 57 clicks.');
+  await field(page, 'Links of').selectOption('cam (0 links)');
+  await expectText(page, 'Covers 0 links');
+  await field(page, 'Links of').selectOption('Team brand (1 link)');
+  await expectAccessible(page);
+  await field(page, 'Title').fill('Autumn <b>sale</b>');
+  await field(page, 'Title').press('Enter');
+  const shared = await page.getByRole('dialog').getByRole('status').getByRole('code').innerText();
+
+  const reader = await site.open(shared.split('#')[1], { timezoneId: 'America/Los_Angeles' });
+  await expectRanking(reader, 'Links', ['/leaflet 7 100%']);
+  await reader.getByRole('heading', { name: 'Autumn <b>sale</b>' }).waitFor();
+  await expect.poll(async () => reader.evaluate('document.querySelector(".own-logo").naturalWidth')).toBe(90);
 });
 
 test('if the console is behind nginx as documented, a member can view and download the clicks of their links', async ({

@@ -64,7 +64,7 @@ test('an expired link keeps its statistics, and can be edited and revived with a
   await expect.poll(async () => site.visit('over'), { timeout: 30_000 }).toBe(410);
   const page = await site.open('/links/over');
   await expectText(page, /This link expired on .* It keeps its statistics and settings/);
-  await expectText(page, 'Referrers');
+  await expectText(page, 'Sources');
   await openTab(page, 'Settings');
   await field(page, 'Title').fill('Autumn fair');
   await press(page, 'Save changes');

@@ -80,6 +80,7 @@ test('the link list, analytics and link screens pass the accessibility checks', 
   await page.goto('console/#/overview?tag=marketing&country=DE');
   await capture(page, 'analytics-filtered', 'Without filters');
   await press(page, 'Share');
+  await capture(page, 'new-report', 'as on your screen');
   await press(page, 'Create URL');
   await capture(page, 'share-statistics', 'No expiry');
   const shared = await page.getByRole('dialog').getByRole('status').getByRole('code').innerText();
@@ -90,7 +91,7 @@ test('the link list, analytics and link screens pass the accessibility checks', 
   await field(page, 'Period').selectOption('Custom range');
   await capture(page, 'comparison', 'Top source');
   await page.goto('console/#/links/demo-launch');
-  await capture(page, 'link-analytics', 'Referrers');
+  await capture(page, 'link-analytics', 'Sources');
   await openTab(page, 'Settings');
   await field(page, 'Source').fill('newsletter');
   await field(page, 'Campaign').fill('launch');

@@ -5,6 +5,7 @@ import type { VNode } from 'preact';
 import { nodeSettings } from '../state/node-settings.ts';
 import { session } from '../state/session.ts';
 import { plural } from '../text/format.ts';
+import { linkName } from '../text/link-name.ts';
 import { filters } from './filters.ts';
 import type { Chosen, FilterName } from './filters.ts';
 import { withPeriod } from './period-picker.tsx';
@@ -65,12 +66,18 @@ function unlinked({ period, coverage }: Stats): RankedRow {
   return { label, clicks: period.clicks - (coverage?.linkClicks ?? period.clicks) };
 }
 
+/** Whether links that were not examined may have clicks, which the sums over links then lack. */
+function lacksLinks({ period, coverage, caveats = [] }: Stats): boolean {
+  if (coverage?.basis !== 'history') return caveats.includes('linksOmitted');
+  return coverage.complete !== true && coverage.linkClicks !== period.clicks;
+}
+
 export function linkBreakdown(stats: Stats, canOpen: boolean): Breakdown {
   const { topLinks = [], period, coverage, caveats } = stats;
   const rows = topLinks.map(({ code, title, clicks }) => ({
     value: code,
-    label: title ?? `/${code}`,
-    detail: title && `/${code}`,
+    label: title ?? linkName(code),
+    detail: title && linkName(code),
     href: canOpen ? withPeriod(`/links/${code}`) : undefined,
     clicks,
   }));
@@ -86,7 +93,9 @@ export function linkBreakdown(stats: Stats, canOpen: boolean): Breakdown {
 }
 
 /** Filters of links replace each other, so only a row that would keep its number can be selected. */
-export function tagBreakdown({ topTags = [], period, coverage }: Stats, { link, tag }: Chosen): Breakdown {
+export function tagBreakdown(stats: Stats, { link, tag }: Chosen): Breakdown {
+  const { topTags = [], period, coverage } = stats;
+  const isLowerBound = lacksLinks(stats);
   return {
     title: 'Tags',
     filter: 'tag',
@@ -94,10 +103,12 @@ export function tagBreakdown({ topTags = [], period, coverage }: Stats, { link, 
       value: link === undefined && (tag ?? name) === name ? name : undefined,
       label: name,
       clicks,
+      isLowerBound,
     })),
     total: Math.max(period.clicks, coverage?.linkClicks ?? 0),
-    note:
-      topTags.length === 0
+    note: isLowerBound
+      ? 'Incomplete: not all links could be examined. The CSV of links has all of them.'
+      : topTags.length === 0
         ? 'No clicked link has a tag.'
         : 'A link counts towards each of its tags, so tags do not add up to the total.',
   };
@@ -107,7 +118,12 @@ export function tagBreakdown({ topTags = [], period, coverage }: Stats, { link, 
 export function utmBreakdowns(stats: Stats): readonly Breakdown[] {
   const all = (['utmSource', 'utmMedium', 'utmCampaign'] as const).map((filter) => {
     const { title, labelOf } = filters[filter];
-    const rows = (stats[`${filter}s`] ?? []).map(({ name, clicks }) => ({ value: name, label: labelOf(name), clicks }));
+    const rows = (stats[`${filter}s`] ?? []).map(({ name, clicks }) => ({
+      value: name,
+      label: labelOf(name),
+      clicks,
+      isLowerBound: lacksLinks(stats),
+    }));
     const remainders = [{ ...unlinked(stats), label: 'Other links' }].filter(({ clicks }) => clicks > 0);
     return { title, filter, rows, remainders };
   });

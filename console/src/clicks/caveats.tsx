@@ -27,8 +27,11 @@ export function excludedFrom({
   period,
   coverage: { deleted } = { basis: 'links' },
 }: Api.ClickStats): readonly string[] {
-  const visits = [plural(period.bots, 'bot visit'), plural(period.previews, 'link preview')];
-  if (!deleted?.links) return deleted ? [...visits, 'deleted links'] : visits;
+  const visits = [
+    period.bots > 0 && plural(period.bots, 'bot visit'),
+    period.previews > 0 && plural(period.previews, 'link preview'),
+  ].filter((text) => text !== false);
+  if (!deleted?.total) return deleted?.complete === false ? [...visits, 'deleted links'] : visits;
   const clicks = `${plural(deleted.clicks ?? 0, 'click')} in this period, ${deleted.total.toLocaleString('en')} in all`;
   return [...visits, `${countOf(deleted, 'deleted link')} (${clicks})`];
 }
@@ -36,7 +39,7 @@ export function excludedFrom({
 export function Footnotes(props: { readonly excluded: readonly string[]; readonly caveats: readonly Caveat[] }): VNode {
   return (
     <small class="grow">
-      Not included: {new Intl.ListFormat('en-GB').format(props.excluded)}.{' '}
+      {props.excluded.length > 0 && `Not included: ${new Intl.ListFormat('en-GB').format(props.excluded)}. `}
       {props.caveats.map((one) => footnotes[one]).join(' ')}
     </small>
   );

@@ -7,6 +7,7 @@ import { api, hasStatus } from '../state/api.ts';
 import { route, setParam } from '../state/route.ts';
 import { saveCsvFile } from '../state/save-file.ts';
 import { useQuery } from '../state/use-query.ts';
+import { linkName } from '../text/link-name.ts';
 import { Button } from '../ui/button.tsx';
 import { Icon } from '../ui/icon.tsx';
 import { PageHeader, Table } from '../ui/layout.tsx';
@@ -18,7 +19,8 @@ import { ClickChart } from './click-chart.tsx';
 import { Change } from './figures.tsx';
 import { sourceLabel } from './filters.ts';
 import { PeriodPicker, withPeriod, ZonePicker } from './period-picker.tsx';
-import { spanText } from './periods.ts';
+import { sinceFirstClick, spanText } from './periods.ts';
+import { countText } from './ranking.tsx';
 import { dateIn } from './time-zone.ts';
 import { useClicks } from './use-clicks.ts';
 
@@ -43,7 +45,7 @@ export function comparedIn(params: URLSearchParams): readonly Subject[] {
       [...new Set(params.getAll(param))].map((value) => ({
         param,
         value,
-        id: param === 'compare' ? `/${value}` : `Tag ${value}`,
+        id: param === 'compare' ? linkName(value) : `Tag ${value}`,
       })),
     )
     .slice(0, comparedMax);
@@ -77,7 +79,11 @@ export function Comparison({
       return { ...subject, label: history?.versions[0]?.link.title ?? id, stats };
     };
     const rows = (await Promise.all(compared.map(async (one) => load(one).catch(ignoreMissing)))).flat();
-    return { rows, missing: compared.filter((one) => !rows.some(({ id }) => id === one.id)) };
+    const all = rows.map(({ stats }) => stats);
+    return {
+      rows: rows.map((row) => ({ ...row, stats: sinceFirstClick(route.value.params, row.stats, all) })),
+      missing: compared.filter((one) => !rows.some(({ id }) => id === one.id)),
+    };
   });
   const otherTags = tags.filter((tag) => !route.value.params.has('compareTag', tag));
   const hasRoom = compared.length < comparedMax;
@@ -164,12 +170,12 @@ function ComparedTable({ rows }: { readonly rows: readonly Row[] }): VNode {
         ),
         Clicks: ({ stats }) => (
           <span>
-            {stats.period.clicks.toLocaleString('en')} <Change stats={stats} />
+            {countText(stats.period.clicks, stats.caveats?.includes('linksOmitted'))} <Change stats={stats} />
           </span>
         ),
         'QR scans': ({ stats }) => (stats.period.scans ?? 0).toLocaleString('en'),
         'Top source': ({ stats }) => sourceLabel((stats.sources ?? stats.referrers)[0]?.name ?? '–'),
-        'All time': ({ stats }) => stats.total.toLocaleString('en'),
+        'All time': ({ stats }) => countText(stats.total, stats.caveats?.includes('linksOmitted')),
         Actions: (row) => (
           <Button
             variant="quiet"

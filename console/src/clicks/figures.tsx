@@ -5,13 +5,14 @@ import type { ComponentChildren, VNode } from 'preact';
 import { route } from '../state/route.ts';
 import { hrefWith } from './filters.ts';
 import { spanText, utcDaysOf } from './periods.ts';
+import { countText } from './ranking.tsx';
 
 const percent = new Intl.NumberFormat('en', { style: 'percent', signDisplay: 'exceptZero' });
 
 /** The change against the previous period. It renders nothing if that period had no clicks. */
 export function Change({ stats: { period, previous } }: { readonly stats: Api.ClickStats }): VNode | null {
   if (!previous?.clicks) return null;
-  const title = `${previous.clicks.toLocaleString('en')} in the previous period`;
+  const title = `${previous.clicks.toLocaleString('en')} in ${spanText(previous, period.timeZone)}`;
   return (
     <span class={`change ${period.clicks < previous.clicks ? 'down' : ''}`} title={title}>
       {percent.format(period.clicks / previous.clicks - 1)}
@@ -23,18 +24,18 @@ export function Figures({ stats }: { readonly stats: Api.ClickStats }): VNode {
   const { total, period, previous, coverage, caveats = [] } = stats;
   const { scans = 0, timeZone } = period;
   const scanNote = caveats.includes('utcBreakdowns') ? `${spanText(utcDaysOf(period))}, UTC` : 'Included in clicks';
-  const totalNotes = [coverage?.basis === 'history' && 'imports', caveats.includes('totalsUnfiltered') && 'filters'];
-  const ignored = totalNotes.filter(Boolean).join(' or ');
-  const clicks = period.clicks.toLocaleString('en');
-  const qr = scans.toLocaleString('en');
+  const totalNote = coverage?.basis === 'history' ? 'Since counting began here' : 'Clicks in any period';
+  const count = (value: number): string => countText(value, caveats.includes('linksOmitted'));
+  const clicks = count(period.clicks);
+  const qr = count(scans);
   return (
     <dl class="click-figures">
       <Figure label="Clicks" color="series-0" note={spanText(period, timeZone)}>
         {clicks} <Change stats={stats} />
       </Figure>
-      {previous && (
+      {previous && previous.clicks > 0 && (
         <Figure label="Previous period" color="series-previous" note={spanText(previous, timeZone)}>
-          {previous.clicks.toLocaleString('en')}
+          {count(previous.clicks)}
         </Figure>
       )}
       <Figure label="QR scans" note={scanNote}>
@@ -46,8 +47,8 @@ export function Figures({ stats }: { readonly stats: Api.ClickStats }): VNode {
           </a>
         )}
       </Figure>
-      <Figure label="All time" note={ignored ? `Without ${ignored}` : 'Clicks in any period'}>
-        {total.toLocaleString('en')}
+      <Figure label="All time" note={caveats.includes('totalsUnfiltered') ? 'Without filters' : totalNote}>
+        {count(total)}
       </Figure>
     </dl>
   );

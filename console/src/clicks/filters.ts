@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The filters of the statistics. Each is a parameter of the route, so a view can be bookmarked, and Back undoes a step.
 import { capitalize } from '../text/format.ts';
+import { linkName } from '../text/link-name.ts';
 import { readableUrl } from '../text/readable-url.ts';
 
 interface Filter {
@@ -29,7 +30,7 @@ function ruleLabel(name: string): string {
 }
 
 export const filters = {
-  link: { title: 'Link', labelOf: (code) => `/${code}` },
+  link: { title: 'Link', labelOf: linkName },
   tag: { title: 'Tag', labelOf: String },
   creator: { title: 'Owner', labelOf: String },
   domain: { title: 'Domain', labelOf: String },

@@ -52,13 +52,12 @@ function Overview({ user, tags }: { readonly user: Api.Session; readonly tags: r
   });
   const isCurrent = query.data?.coverage?.basis === 'links';
   const links = isOfLinks || creator ? 'the matching links' : user.role === 'member' ? 'your links' : 'all links';
-  const subject = link === undefined ? tag && { tag, creatorId: creator } : { code: link };
+  const utmCampaign = chosen.utmCampaign === 'none' ? undefined : chosen.utmCampaign;
+  const subject =
+    link === undefined ? (tag ?? utmCampaign) && { tag, utmCampaign, creatorId: creator } : { code: link };
   return (
     <>
-      <PageHeader
-        title="Analytics"
-        subtitle={`Clicks on ${links}${isOfOwner && isCurrent ? ', including clicks from before a transfer' : ''}`}
-      />
+      <PageHeader title="Analytics" subtitle={`Clicks on ${links}`} />
       {tags.includes(sampleTag) && (
         <Notice tone="warn">
           These figures include invented clicks on the links tagged <a href={`#/?tag=${sampleTag}`}>{sampleTag}</a>.

@@ -4,7 +4,7 @@ import type { VNode } from 'preact';
 import { route, setParam } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
 import { ToolbarSelect } from '../ui/select.tsx';
-import { addDays, periodMaxDays, periodOf, presetOf, presets } from './periods.ts';
+import { addDays, periodMaxDays, periodOf, periodParams, presetOf, presets } from './periods.ts';
 import { ownZone, zoneLabel } from './time-zone.ts';
 
 export function PeriodPicker(): VNode {
@@ -13,6 +13,7 @@ export function PeriodPicker(): VNode {
   const period = periodOf(params, Date.now());
   const choose = (value: string): void => {
     for (const name of ['from', 'to'] as const) setParam(name, value === 'custom' ? period[name] : '');
+    setParam('previous');
     setParam('days', value);
   };
   /** Moves the other end if the range would otherwise be reversed or too long. */
@@ -36,7 +37,8 @@ export function PeriodPicker(): VNode {
       onChange={({ currentTarget: { value, validity } }) => value !== '' && validity.valid && setDate(name, value)}
     />
   );
-  const options = presets.map(([key, label]) => [key, label] as const);
+  // Two days are no longer offered, but bookmarks may select them.
+  const options = presets.filter(([key]) => key !== '2' || key === preset).map(([key, label]) => [key, label] as const);
   return (
     <div class="period-picker">
       <ToolbarSelect label="Period" value={preset} options={options} onChange={choose} />
@@ -64,7 +66,7 @@ export function ZonePicker({ zone = 'UTC' }: { readonly zone: string | undefined
 
 /** Returns the address of a route with the current period. */
 export function withPeriod(path: string, more: readonly [string, string][] = []): string {
-  const period = [...route.value.params].filter(([name]) => ['days', 'from', 'to', 'tz'].includes(name));
+  const period = [...route.value.params].filter(([name]) => periodParams.includes(name));
   const params = new URLSearchParams([...period, ...more]);
   return params.size === 0 ? `#${path}` : `#${path}?${params}`;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test } from 'vitest';
-import { periodOf } from './periods.ts';
+import { periodOf, portablePeriod, previousByOf, spanText } from './periods.ts';
 
 /** Sunday evening in Los Angeles, and Monday in Berlin. */
 const nowMs = Date.parse('2030-04-01T03:00:00Z');
@@ -17,4 +17,25 @@ test.each([
   ['days=custom&from=soon&to=2030-13-45&tz=Mars/Olympus', '2030-03-03', '2030-04-01', 'day'],
 ])('%s selects %s to %s by %s', (query, from, to, interval) => {
   expect(periodOf(new URLSearchParams(query), nowMs)).toMatchObject({ from, to, interval });
+});
+
+test.each([
+  ['days=week', 'week'],
+  ['days=month', 'month'],
+  ['days=last-month', 'month'],
+  ['days=7', undefined],
+  ['days=custom&from=2030-02-01&to=2030-02-28', 'month'],
+  ['days=custom&from=2030-02-01&to=2030-02-20&previous=week', undefined],
+])('%s is compared by %s, also when it is shared and read later', (query, by) => {
+  const params = new URLSearchParams(`${query}&tz=Europe/Berlin`);
+  const period = periodOf(params, nowMs);
+  const shared = new URLSearchParams(portablePeriod(params, nowMs, true));
+  expect(periodOf(shared, Date.parse('2031-01-01'))).toEqual(period);
+  expect([previousByOf(params, period), previousByOf(shared, period)]).toEqual([by, by]);
+});
+
+test('a period that ends within a day states the time', () => {
+  const from = '2026-12-30T23:00Z';
+  expect(spanText({ from, to: '2026-12-31T06:00Z' }, 'Europe/Berlin')).toBe('Dec 31, 2026, until 07:00');
+  expect(spanText({ from, to: '2026-12-31T23:00Z' }, 'Europe/Berlin')).toBe('Dec 31, 2026');
 });

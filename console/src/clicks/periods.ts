@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The periods that the statistics can show. They consist of whole days in the chosen time zone.
+import type { Api } from '@shortlink/client';
 import { dateIn, zoneOf } from './time-zone.ts';
 
 export interface Period {
@@ -9,6 +10,9 @@ export interface Period {
   readonly interval: 'hour' | 'day';
   readonly timeZone: string;
 }
+
+/** The parameters of the route that select a period. */
+export const periodParams = ['days', 'from', 'to', 'tz', 'previous'];
 
 /** The first and last date. */
 type Days = readonly [from: string, to: string];
@@ -40,7 +44,7 @@ const preceding =
 export const presets: readonly (readonly [key: string, label: string, daysOf: (today: string) => Days])[] = [
   ['1', 'Today', lastDays(1)],
   ['yesterday', 'Yesterday', preceding(String)],
-  ['2', 'Since yesterday', lastDays(2)],
+  ['2', 'Last 2 days', lastDays(2)],
   ['7', 'Last 7 days', lastDays(7)],
   ['week', 'This week', (today) => [mondayOf(today), today]],
   ['last-week', 'Last week', preceding(mondayOf)],
@@ -50,6 +54,7 @@ export const presets: readonly (readonly [key: string, label: string, daysOf: (t
   ['90', 'Last 90 days', lastDays(90)],
   ['365', 'Last 12 months', lastDays(365)],
   ['730', 'Last 2 years', lastDays(730)],
+  ['all', 'All time', lastDays(periodMaxDays)],
   ['custom', 'Custom range', lastDays(30)],
 ];
 
@@ -73,12 +78,43 @@ export function periodOf(params: URLSearchParams, nowMs: number): Period {
   return { from, to, interval: addDays(to, -hourlyMaxDays) < from ? 'hour' : 'day', timeZone };
 }
 
-/** Formats the days of a period of the API, whose end is exclusive. */
-export function spanText({ from, to }: Record<'from' | 'to', string>, timeZone = 'UTC'): string {
-  return new Intl.DateTimeFormat('en', { dateStyle: 'medium', timeZone }).formatRange(
-    Date.parse(from),
-    Date.parse(to) - 1,
+/** Weeks are compared by weekday and months by date. A custom range that was fixed from one names it in `previous`. */
+export function previousByOf(params: URLSearchParams, { from, to }: Period): 'week' | 'month' | undefined {
+  const preset = presetOf(params);
+  const unit = preset === 'custom' ? params.get('previous') : preset.replace('last-', '');
+  if (unit === 'week' && from === mondayOf(to)) return unit;
+  const endsMonth = preset === 'custom' && addDays(to, 1).endsWith('-01');
+  return from === firstOf(to) && (unit === 'month' || endsMonth) ? 'month' : undefined;
+}
+
+/** Returns the parameters that show another viewer the same period: its present dates if `isFixed`, or its preset. */
+export function portablePeriod(params: URLSearchParams, nowMs: number, isFixed: boolean): Record<string, string> {
+  const period = periodOf(params, nowMs);
+  const { from, to, timeZone: tz } = period;
+  const previous = previousByOf(params, period);
+  return isFixed ? { days: 'custom', from, to, tz, ...(previous && { previous }) } : { days: presetOf(params), tz };
+}
+
+/** For All time, drops the days before the first click of any of `all`, but keeps at least a week. */
+export function sinceFirstClick(
+  params: URLSearchParams,
+  stats: Api.ClickStats,
+  all: readonly Api.ClickStats[] = [stats],
+): Api.ClickStats {
+  if (presetOf(params) !== 'all') return stats;
+  const first = stats.series.findIndex(
+    (_, i) => i >= stats.series.length - 7 || all.some(({ series }) => series[i]?.clicks),
   );
+  const series = stats.series.slice(first);
+  return { ...stats, series, period: { ...stats.period, from: series[0]?.start ?? stats.period.from } };
+}
+
+/** Formats the days of a period of the API, whose end is exclusive, and the time if it ends within a day. */
+export function spanText({ from, to }: Record<'from' | 'to', string>, timeZone = 'UTC'): string {
+  const toMs = Date.parse(to);
+  const days = new Intl.DateTimeFormat('en', { dateStyle: 'medium', timeZone }).formatRange(Date.parse(from), toMs - 1);
+  if (dateIn(timeZone, toMs) !== dateIn(timeZone, toMs - 1)) return days;
+  return `${days}, until ${new Intl.DateTimeFormat('en', { timeZone, timeStyle: 'short', hourCycle: 'h23' }).format(toMs)}`;
 }
 
 /** Returns the whole UTC days that overlap a period of the API. */

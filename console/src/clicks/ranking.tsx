@@ -3,6 +3,7 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { route } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
+import { linkName } from '../text/link-name.ts';
 import { Icon } from '../ui/icon.tsx';
 import { hrefWith } from './filters.ts';
 import type { FilterName } from './filters.ts';
@@ -16,6 +17,7 @@ export interface RankedRow {
   /** The row's own screen. Referrers are never linked, because visitors choose them. */
   readonly href?: string | undefined;
   readonly clicks: number;
+  readonly isLowerBound?: boolean | undefined;
 }
 
 export interface Breakdown {
@@ -33,6 +35,10 @@ export interface Breakdown {
 
 export function sumOf(rows: readonly { readonly clicks: number }[]): number {
   return rows.reduce((sum, { clicks }) => sum + clicks, 0);
+}
+
+export function countText(count: number, isLowerBound = false): string {
+  return `${count.toLocaleString('en')}${isLowerBound ? '+' : ''}`;
 }
 
 /** Bars with their clicks. A row sums those that are collapsed, so that the visible figures add up. */
@@ -68,7 +74,7 @@ export function Ranking({ filter, rows, remainders = [], total: overlapping, not
 }
 
 function Row(props: RankedRow & { readonly filter: FilterName; readonly total: number; readonly most: number }): VNode {
-  const { value, label, detail, picture, href, clicks, filter, total, most } = props;
+  const { value, label, detail, picture, href, clicks, isLowerBound, filter, total, most } = props;
   const current = useStore(route);
   const isChosen = value !== undefined && current.params.has(filter, value);
   const content = (
@@ -77,7 +83,7 @@ function Row(props: RankedRow & { readonly filter: FilterName; readonly total: n
       <span class="grow truncate" title={[label, detail].join(' ').trim()}>
         <bdi>{label}</bdi> {detail && <bdi class="muted">{detail}</bdi>}
       </span>{' '}
-      <Amount clicks={clicks} total={total} />
+      <Amount clicks={clicks} isLowerBound={isLowerBound} total={total} />
     </>
   );
   if (value === undefined)
@@ -96,7 +102,7 @@ function Row(props: RankedRow & { readonly filter: FilterName; readonly total: n
         {content}
       </a>
       {href !== undefined && (
-        <a class="button quiet square" href={href} aria-label={`Open /${value}`} title="Open the link’s page">
+        <a class="button quiet square" href={href} aria-label={`Open ${linkName(value)}`} title="Open the link’s page">
           <Icon name="open" />
         </a>
       )}
@@ -104,11 +110,15 @@ function Row(props: RankedRow & { readonly filter: FilterName; readonly total: n
   );
 }
 
-function Amount({ clicks, total }: { readonly clicks: number; readonly total: number }): VNode {
+function Amount({
+  clicks,
+  isLowerBound,
+  total,
+}: Pick<RankedRow, 'clicks' | 'isLowerBound'> & { readonly total: number }): VNode {
   const percent = (100 * clicks) / Math.max(1, clicks, total);
   return (
     <>
-      <span class="amount">{clicks.toLocaleString('en')}</span>{' '}
+      <span class="amount">{countText(clicks, isLowerBound)}</span>{' '}
       <span class="share muted">{percent > 0 && percent < 1 ? '<1' : Math.round(percent)}%</span>
     </>
   );

@@ -12,30 +12,18 @@ import { formatDate } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { CopyButton } from '../ui/copy-button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
-import { Select } from '../ui/select.tsx';
 import { ErrorNotice, Loaded, Notice } from '../ui/states.tsx';
-
-type Subject = Readonly<Partial<Record<'code' | 'tag' | 'creatorId', string | undefined>>>;
-
-const lifetimes = [
-  [0, 'Never'],
-  [7, 'In 7 days'],
-  [30, 'In 30 days'],
-  [90, 'In 90 days'],
-] as const;
+import { NewReport } from './new-report.tsx';
+import type { CreatedReport } from './new-report.tsx';
+import { apiOf, isRestricted, ownOwners, subjectName } from './report-subject.ts';
+import type { Subject } from './report-subject.ts';
 
 const obstacles: Readonly<Partial<Record<Api.SharedReport['status'], string>>> = {
   linkUnavailable: 'The link was deleted, blocked or transferred.',
   issuerUnauthorized: 'The user who shared it no longer has access.',
 };
 
-/** Returns the only owner whose links the user can share, if they are restricted. */
-function onlyOwner(): string | undefined {
-  const { role, creatorId } = session.value.user ?? {};
-  return role === 'member' || role === 'contributor' ? creatorId : undefined;
-}
-
-/** Without a subject, the dialog lists the reports of all links and tags. */
+/** Without a subject, the dialog lists the reports of all subjects. */
 export function ShareButton({ subject }: { readonly subject: Subject | undefined }): VNode {
   const [isOpen, setOpen] = useState(false);
   return (
@@ -55,12 +43,14 @@ function ShareDialog({
   readonly subject: Subject | undefined;
   readonly onClose: () => void;
 }): VNode {
-  const [created, setCreated] = useState<Api.CreatedSharedReport>();
+  const [created, setCreated] = useState<CreatedReport>();
+  const owners = useQuery('owners', ownOwners).data ?? [];
+  const { code, tag, utmCampaign } = subject ?? {};
   const query = useQuery('reports', async (options) => {
     const reports: Api.SharedReport[] = [];
     let cursor: string | undefined;
     do {
-      const page = await api.listSharedReports({ code: subject?.code, tag: subject?.tag, cursor }, options);
+      const page = await api.listSharedReports({ code, tag, utmCampaign, cursor }, options);
       reports.push(...page.reports);
       cursor = page.nextCursor;
     } while (cursor !== undefined);
@@ -68,23 +58,34 @@ function ShareDialog({
   });
   const onRevoked = (id: string): void => setCreated((last) => (last?.id === id ? undefined : last));
   return (
-    <Dialog title="Share statistics" onClose={onClose}>
+    <Dialog
+      title="Share statistics"
+      hasPrimaryButton={subject !== undefined && created === undefined}
+      onClose={onClose}
+    >
       {session.value.user?.authentication === false ? (
         <Notice tone="warn">Sharing needs authentication. Without it, anyone who can open a report is an admin.</Notice>
       ) : subject === undefined ? (
         <p class="muted">
-          Select a tag or a link, and then Share, to create a read-only page for someone without an account.
+          Select a tag, a UTM campaign or a link, and then Share, to create a read-only page for someone without an
+          account.
         </p>
+      ) : created ? (
+        <Created report={created} />
       ) : (
         <NewReport subject={subject} onCreated={setCreated} />
       )}
-      {created && <Created report={created} />}
       <Loaded query={query} subject="the shared reports">
         {(reports) =>
           reports.length > 0 && (
             <ul class="shared-reports" aria-label="Shared reports">
               {reports.map((report) => (
-                <Report key={report.id} report={report} onRevoked={onRevoked} />
+                <Report
+                  key={report.id}
+                  report={report}
+                  canRevoke={!isRestricted() || owners.some((id) => id === report.creatorId)}
+                  onRevoked={onRevoked}
+                />
               ))}
             </ul>
           )
@@ -94,53 +95,14 @@ function ShareDialog({
   );
 }
 
-function NewReport(props: {
-  readonly subject: Subject;
-  readonly onCreated: (report: Api.CreatedSharedReport) => void;
-}): VNode {
-  const [days, setDays] = useState<number>(0);
-  const subject = { ...props.subject, creatorId: onlyOwner() ?? props.subject.creatorId };
-  const { submit, isBusy, error } = useSubmit(async () => {
-    const expiresAt = days === 0 ? undefined : new Date(Date.now() + days * 86_400_000).toISOString();
-    props.onCreated(await api.createSharedReport({ body: { ...subject, expiresAt } }));
-  });
-  return (
-    <>
-      <p>
-        Anyone with the URL can see the statistics of <Covered {...subject} />
-        {subject.tag !== undefined && ', now and in the future'}.
-      </p>
-      <small>
-        It shows codes, titles and UTM values for any period, without your other filters. Destinations and owners stay
-        private.
-      </small>
-      <div class="new-report">
-        <Select label="Expires" value={days} options={lifetimes} onChange={setDays} />
-        <Button icon="plus" isBusy={isBusy} onClick={() => submit(new Event('submit'))}>
-          Create URL
-        </Button>
-      </div>
-      <ErrorNotice error={error} />
-    </>
-  );
+/** The form that had the focus is gone. */
+function focusButton(element: HTMLElement | null): void {
+  element?.querySelector('button')?.focus();
 }
 
-function Covered({ code, tag, creatorId }: Subject): VNode {
-  if (code !== undefined) return <strong>/{code}</strong>;
+function Created({ report: { url: address } }: { readonly report: CreatedReport }): VNode {
   return (
-    <>
-      the links of {creatorId === undefined ? 'all owners' : <OwnerName id={creatorId} />} that are tagged{' '}
-      <strong>
-        <bdi>{tag}</bdi>
-      </strong>
-    </>
-  );
-}
-
-function Created({ report: { token, url } }: { readonly report: Api.CreatedSharedReport }): VNode {
-  const address = url ?? new URL(`#/shared/${token}`, location.href).href;
-  return (
-    <div class="field" role="status">
+    <div class="field" role="status" ref={focusButton}>
       <div class="secret">
         <code class="grow">{address}</code>
         <CopyButton text={address} />
@@ -152,37 +114,47 @@ function Created({ report: { token, url } }: { readonly report: Api.CreatedShare
 
 function Report({
   report,
+  canRevoke,
   onRevoked,
 }: {
   readonly report: Api.SharedReport;
+  readonly canRevoke: boolean;
   readonly onRevoked: (id: string) => void;
 }): VNode {
-  const { id, code, tag, creatorId, status, createdAt, createdBy, expiresAt } = report;
-  const name = code === undefined ? `Tag ${tag}` : `/${code}`;
+  const { id, code, title, creatorId, status, needsSignIn, signInBy, createdAt, createdBy, expiresAt } = report;
+  const name = title ?? subjectName(report);
   const { submit, isBusy, error } = useSubmit(async () => {
     if (!confirm(`Revoke this URL of ${name}? It stops working at once. This cannot be undone.`)) return;
-    await api.revokeSharedReport({ id });
+    await apiOf(creatorId).revokeSharedReport({ id });
     onRevoked(id);
   });
   return (
     <li>
       <div class="grow">
-        <strong>
+        <strong title={`Its URL contains slr_${id}`}>
           <bdi>{name}</bdi>
         </strong>{' '}
-        {tag !== undefined && (
+        {code === undefined && (
           <span class="muted">{creatorId === undefined ? 'All owners' : <OwnerName id={creatorId} />}</span>
         )}
         <small>
-          <code>slr_{id}</code> · {expiresAt === undefined ? 'No expiry' : `Expires ${formatDate(expiresAt)}`}
+          {title !== undefined && `${subjectName(report)} · `}
+          {expiresAt === undefined ? 'No expiry' : `Expires ${formatDate(expiresAt)}`}
+          {signInBy !== undefined &&
+            signInBy <= (expiresAt ?? signInBy) &&
+            ` · Its sender must sign in by ${formatDate(signInBy)}`}
         </small>
         <small>
           Shared {formatDate(createdAt)} by <OwnerName id={createdBy} />
         </small>
-        {status !== 'active' && <small class="caution">Suspended. {obstacles[status]}</small>}
+        {status !== 'active' && (
+          <small class="caution">
+            Suspended. {needsSignIn ? 'It resumes when the user who shared it signs in again.' : obstacles[status]}
+          </small>
+        )}
         <ErrorNotice error={error} />
       </div>
-      {(onlyOwner() ?? creatorId) === creatorId && (
+      {canRevoke && (
         <Button variant="danger" isBusy={isBusy} onClick={() => submit(new Event('submit'))}>
           Revoke
         </Button>

@@ -2,7 +2,9 @@
 // The screen that Analytics, a link's page and a shared report have in common.
 import type { Api } from '@shortlink/client';
 import type { ComponentChildren, VNode } from 'preact';
+import { route } from '../state/route.ts';
 import type { Query } from '../state/use-query.ts';
+import { plural } from '../text/format.ts';
 import { Empty, Loaded } from '../ui/states.tsx';
 import { BreakdownCards } from './breakdown-cards.tsx';
 import type { BreakdownCard } from './breakdown-cards.tsx';
@@ -13,6 +15,8 @@ import { Figures } from './figures.tsx';
 import { FilterChips } from './filter-chips.tsx';
 import type { Chosen } from './filters.ts';
 import { PeriodPicker, ZonePicker } from './period-picker.tsx';
+import { presetOf, sinceFirstClick } from './periods.ts';
+import { Ranking } from './ranking.tsx';
 
 /** The tag of the links that `shortlink dev --demo` creates. */
 export const sampleTag = 'sample-data';
@@ -47,7 +51,7 @@ export function Statistics({ query, chosen, selectors, actions, cardsOf }: Stati
                 Clicks appear here within seconds of a visit to a short URL or a scan of its QR code.
               </Empty>
             ) : (
-              <Summary stats={stats} />
+              <Summary stats={sinceFirstClick(route.value.params, stats)} />
             )}
             {stats.period.clicks > 0 && <BreakdownCards cards={cardsOf(stats)} />}
           </div>
@@ -63,18 +67,39 @@ function Summary({ stats }: { readonly stats: Api.ClickStats }): VNode {
       <Figures stats={stats} />
       <ClickChart series={[{ stats }]} />
       <footer>
-        <Footnotes excluded={excludedFrom(stats)} caveats={stats.caveats ?? []} />
+        <Footnotes excluded={[...excludedFrom(stats), ...uncharted(stats)]} caveats={stats.caveats ?? []} />
         <ZonePicker zone={stats.period.timeZone} />
       </footer>
     </section>
   );
 }
 
+/** Explains why the period All time has fewer clicks than the total. */
+function uncharted({ total, period, caveats = [] }: Api.ClickStats): readonly string[] {
+  if (presetOf(route.value.params) !== 'all' || total <= period.clicks || caveats.includes('totalsUnfiltered'))
+    return [];
+  return [`${plural(total - period.clicks, 'click')} from an import or too old for the chart`];
+}
+
+/** A selected source is divided into its referrer hosts. */
+function sourcesCard(stats: Api.ClickStats): BreakdownCard {
+  const source = route.value.params.get('source');
+  const hosts = visitBreakdown(stats, 'referrer');
+  const footer = source !== null && hosts.rows.some(({ value }) => value !== source) && (
+    <section aria-label={hosts.title}>
+      <h2>{hosts.title}</h2>
+      <Ranking {...hosts} />
+    </section>
+  );
+  return { breakdowns: [visitBreakdown(stats, 'source')], footer };
+}
+
 /** Returns three cards, or four to fill a grid that has no card of links. */
 export function visitCards(stats: Api.ClickStats, count: 3 | 4): readonly BreakdownCard[] {
   const technology =
     count === 3 ? ([['device', 'browser', 'os']] as const) : ([['device', 'os'], ['browser']] as const);
-  return ([['source', 'referrer'], ['country'], ...technology] as const).map((names) => ({
+  const others = ([['country'], ...technology] as const).map((names) => ({
     breakdowns: names.map((name) => visitBreakdown(stats, name)),
   }));
+  return [sourcesCard(stats), ...others];
 }

@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
+import { subjectName } from '../clicks/report-subject.ts';
+import { OwnerName } from '../owners/owner-name.tsx';
+import { teamNameOf } from '../owners/owner-names.ts';
 import { api } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
 import { Loaded } from '../ui/states.tsx';
@@ -11,13 +15,15 @@ export function Integrations({ userId }: { readonly userId: string }): VNode {
     <Loaded query={query} subject="their webhooks and service keys">
       {({ webhooks, serviceKeys, sharedReports = [] }) =>
         webhooks.length + serviceKeys.length + sharedReports.length === 0 ? (
-          <p class="muted">They have created no webhooks or service keys.</p>
+          <p class="muted">They have created no webhooks, service keys or shared reports.</p>
         ) : (
           <>
-            <p>
-              They set up these <a href="#/webhooks">webhooks</a> and <a href="#/api-keys">service keys</a>, which work
-              until you remove them. Disabling or deleting revokes their reports, but only suspends those of a team.
-            </p>
+            {webhooks.length + serviceKeys.length > 0 && (
+              <p>
+                They set up these <a href="#/webhooks">webhooks</a> and <a href="#/api-keys">service keys</a>, which
+                work until you remove them.
+              </p>
+            )}
             <ul class="integrations">
               {webhooks.map(({ id, url }) => (
                 <li key={id}>
@@ -29,15 +35,32 @@ export function Integrations({ userId }: { readonly userId: string }): VNode {
                   Key <code>{name}</code> ({role})
                 </li>
               ))}
-              {sharedReports.map(({ id, code, tag, creatorId = 'all owners' }) => (
-                <li key={id}>
-                  Report <code>{code ?? tag}</code> ({creatorId})
-                </li>
+              {sharedReports.map((report) => (
+                <Report key={report.id} report={report} />
               ))}
             </ul>
           </>
         )
       }
     </Loaded>
+  );
+}
+
+function Report({ report }: { readonly report: Omit<Api.SharedReport, 'status'> }): VNode {
+  const { title = subjectName(report), creatorId = '' } = report;
+  return (
+    <li>
+      Report <bdi>{title}</bdi>
+      <small>
+        {teamNameOf(creatorId) === undefined ? (
+          'Personal. Disabling or deleting this person revokes it.'
+        ) : (
+          <>
+            <OwnerName id={creatorId} />. It is suspended while this person has no access, so a teammate should share it
+            again.
+          </>
+        )}
+      </small>
+    </li>
   );
 }

@@ -5,11 +5,13 @@ import type { VNode } from 'preact';
 import type { BreakdownCard } from '../clicks/breakdown-cards.tsx';
 import { linkBreakdown, utmBreakdowns } from '../clicks/breakdowns.tsx';
 import { chosenIn, queryOf, utmFilters, visitFilters } from '../clicks/filters.ts';
+import { subjectName } from '../clicks/report-subject.ts';
 import { Statistics, topLinksMax, visitCards } from '../clicks/statistics.tsx';
 import { useClicks } from '../clicks/use-clicks.ts';
 import { api } from '../state/api.ts';
 import { route } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
+import { linkName } from '../text/link-name.ts';
 import { Button } from '../ui/button.tsx';
 import { PageHeader } from '../ui/layout.tsx';
 import { Empty } from '../ui/states.tsx';
@@ -26,9 +28,9 @@ export function SharedPage({ token }: { readonly token: string }): VNode {
     { isPublic: true },
   );
   const isGone = query.error instanceof ShortlinkError && query.error.field === 'token';
-  const { code, title, tag } = isGone ? {} : (query.data ?? {});
+  const report = isGone ? undefined : query.data;
   const cardsOf = (stats: Api.ClickStats): readonly BreakdownCard[] =>
-    tag === undefined
+    report?.code !== undefined
       ? visitCards(stats, 4)
       : [
           { breakdowns: [linkBreakdown(stats, false)] },
@@ -38,24 +40,19 @@ export function SharedPage({ token }: { readonly token: string }): VNode {
   return (
     <main class="shared-page">
       <div class="page stack">
-        <div class="shared-brand screen-only">
-          <span class="brand">
-            <img src="logo.svg" alt="" />
-            Shortlink
+        <div class="shared-brand">
+          <span class="brand">{report && <Brand {...report} />}</span>
+          <span class="screen-only">
+            <Button variant="quiet" icon="theme" label="Switch theme" onClick={switchTheme} />
           </span>
-          <Button variant="quiet" icon="theme" label="Switch theme" onClick={switchTheme} />
         </div>
         <PageHeader
-          title={tag ?? title ?? (code === undefined ? 'Shared report' : `/${code}`)}
-          subtitle={
-            tag === undefined
-              ? code && `Clicks on the link /${code}`
-              : 'Clicks on the links that have this tag now, except deleted and blocked links'
-          }
+          title={report ? (report.title ?? subjectName(report)) : 'Shared report'}
+          subtitle={report && subtitleOf(report)}
         />
         {isGone ? (
           <Empty icon="lock" title="This report is not available">
-            Its URL is incomplete, has expired or was revoked. Ask the sender for a new one.
+            It is suspended, has expired or was revoked, or its URL is incomplete. Ask the person who sent it.
           </Empty>
         ) : (
           <Statistics
@@ -72,4 +69,26 @@ export function SharedPage({ token }: { readonly token: string }): VNode {
       </div>
     </main>
   );
+}
+
+function Brand({ logo, organization }: Api.SharedStats): VNode {
+  if ((logo ?? organization) === undefined)
+    return (
+      <>
+        <img src="logo.svg" alt="" />
+        Shortlink
+      </>
+    );
+  return (
+    <>
+      {logo && <img class="own-logo" src={logo} alt="" />}
+      {organization}
+    </>
+  );
+}
+
+function subtitleOf({ code, tag, utmCampaign, isOfOneOwner }: Api.SharedStats): string {
+  if (code !== undefined) return `Clicks on the link ${linkName(code)}`;
+  const conditions = [tag && `tagged “${tag}”`, utmCampaign && `in the campaign “${utmCampaign}”`].filter(Boolean);
+  return `Clicks on ${isOfOneOwner ? 'one owner’s' : 'the'} links ${conditions.join(' ')}, except deleted and blocked links`;
 }

@@ -11,14 +11,19 @@ export const apiUrl = new URL('..', location.href).href;
 /** `connect` would also bundle streams, topics and rooms, which the console does not use. */
 export const { api } = new Transport({ nodes: [apiUrl], session: true, team: () => team.value });
 
+/** Returns a client that acts for this team, or for the user themselves, whichever team is selected. */
+export function apiFor(name: string | undefined): typeof api {
+  return new Transport({ nodes: [apiUrl], session: true, team: () => name }).api;
+}
+
 /** Saves a CSV response of the API. A plain link would lack the header without which the session cookie is ignored. */
-export async function downloadCsv(path: string): Promise<void> {
+export async function downloadCsv(path: string, edit: (csv: string) => string): Promise<void> {
   const response = await fetch(new URL(path, apiUrl), {
     headers: { 'x-shortlink-session': '1', 'x-shortlink-team': team.value ?? '' },
   });
   if (!response.ok) throw await errorOf(response);
   const name = /filename="(.+)"/.exec(response.headers.get('content-disposition') ?? '')?.[1] ?? '';
-  saveCsvFile(name, [await response.blob()]);
+  saveCsvFile(name, [edit(await response.text())]);
 }
 
 export function hasStatus(error: unknown, status: number): boolean {

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+// The form that shares the statistics on the screen. The period and filters are not stored, but are part of the URL.
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import { teamNameOf, useOwnerNames } from '../owners/owner-names.ts';
+import { route } from '../state/route.ts';
+import { session } from '../state/session.ts';
+import { useQuery } from '../state/use-query.ts';
+import { useSubmit } from '../state/use-submit.ts';
+import { plural } from '../text/format.ts';
+import { Button } from '../ui/button.tsx';
+import { Field } from '../ui/field.tsx';
+import { Select } from '../ui/select.tsx';
+import { ErrorNotice, Notice } from '../ui/states.tsx';
+import { filters } from './filters.ts';
+import type { FilterName } from './filters.ts';
+import { addDays, periodOf, portablePeriod, presetOf, presets, spanText } from './periods.ts';
+import { filtersOf, loadPreview } from './report-preview.ts';
+import type { Choice } from './report-preview.ts';
+import { apiOf, subjectName } from './report-subject.ts';
+import type { Subject } from './report-subject.ts';
+import { zoneLabel, zoneOf } from './time-zone.ts';
+
+export interface CreatedReport {
+  readonly id: string;
+  readonly url: string;
+}
+
+const lifetimes = [
+  [0, 'Never'],
+  [7, 'In 7 days'],
+  [30, 'In 30 days'],
+  [90, 'In 90 days'],
+] as const;
+
+export function NewReport({
+  subject,
+  onCreated,
+}: {
+  readonly subject: Subject;
+  readonly onCreated: (report: CreatedReport) => void;
+}): VNode {
+  const { params } = route.value;
+  const nameOf = useOwnerNames();
+  const [title, setTitle] = useState('');
+  const [days, setDays] = useState<number>(0);
+  const [isFixed, setFixed] = useState(presetOf(params) !== 'all');
+  const [picked, setPicked] = useState<Choice>();
+  const preview = useQuery('preview', async (options) => loadPreview(params, subject, options));
+  const { screen, choices = [] } = preview.data ?? {};
+  const choice = choices.find(({ creatorId }) => picked && creatorId === picked.creatorId) ?? choices[0];
+  const { creatorId } = choice ?? subject;
+  const { submit, isBusy, error } = useSubmit(async () => {
+    const expiresAt = days === 0 ? undefined : new Date(Date.now() + days * 86_400_000).toISOString();
+    const body = {
+      ...subject,
+      ...(subject.code === undefined && { creatorId }),
+      title: title.trim() || undefined,
+      expiresAt,
+    };
+    const {
+      id,
+      token,
+      url = new URL(`#/shared/${token}`, location.href).href,
+    } = await apiOf(creatorId).createSharedReport({ body });
+    const view = { ...portablePeriod(params, Date.now(), isFixed), ...filtersOf(params, subject).kept };
+    onCreated({ id, url: `${url}?${new URLSearchParams(view)}` });
+  });
+  const ownerOf = (one: Choice): string => (one.creatorId === undefined ? 'All owners' : nameOf(one.creatorId));
+  const owners = choices.map((one) => [one, `${ownerOf(one)} (${plural(one.links, 'link')})`] as const);
+  return (
+    <form class="stack" onSubmit={submit}>
+      <Field label="Title" value={title} placeholder={subjectName(subject)} onChange={setTitle} />
+      {choice && subject.code === undefined && (
+        <Select label="Links of" value={choice} options={owners} readOnly={owners.length === 1} onChange={setPicked} />
+      )}
+      <div class="new-report">
+        <Select label="Opens with" value={isFixed} options={periodOptions(params)} onChange={setFixed} />
+        <Select label="Expires" value={days} options={lifetimes} onChange={setDays} />
+      </div>
+      {choice && screen && <Coverage subject={subject} choice={choice} screen={screen} />}
+      <small>
+        It opens in {zoneLabel(zoneOf(params))} time. Anyone with the URL can change the period and filters, and sees
+        codes, titles and UTM values
+        {subject.code === undefined && ', also of links that match later'}. Destinations and owners stay private.
+      </small>
+      <SignInCondition creatorId={creatorId} days={days} />
+      <ErrorNotice error={error ?? preview.error} />
+      <Button variant="primary" icon="plus" isBusy={isBusy} disabled={preview.isLoading}>
+        Create URL
+      </Button>
+    </form>
+  );
+}
+
+function periodOptions(params: URLSearchParams): readonly (readonly [isFixed: boolean, label: string])[] {
+  const { from, to } = periodOf(params, Date.now());
+  const [key, label = ''] = presets.find(([one]) => one === presetOf(params)) ?? [];
+  if (key === 'all') return [[false, label]];
+  const dates = [true, spanText({ from, to: addDays(to, 1) })] as const;
+  return key === 'custom' ? [dates] : [dates, [false, `${label} (rolling)`]];
+}
+
+function Coverage({
+  subject,
+  choice,
+  screen,
+}: {
+  readonly subject: Subject;
+  readonly choice: Choice;
+  readonly screen: Omit<Choice, 'creatorId'>;
+}): VNode {
+  const [dropped] = Object.keys(filtersOf(route.value.params, subject).dropped) as FilterName[];
+  const isOtherOwner = (subject.creatorId ?? choice.creatorId) !== choice.creatorId;
+  const covered = `Covers ${plural(choice.links, 'link')} with ${plural(choice.clicks, 'click')}`;
+  if (!dropped && !isOtherOwner && choice.links === screen.links) return <p>{covered}, as on your screen.</p>;
+  return (
+    <Notice tone="warn">
+      {covered}. Your screen shows {plural(screen.links, 'link')} with {plural(screen.clicks, 'click')}.{' '}
+      {dropped && `A report cannot keep the filter by ${filters[dropped].title.toLowerCase()}. `}
+      {subject.code === undefined &&
+        `It leaves out ${choice.creatorId === undefined ? '' : 'the links of other owners, and '}blocked links.`}
+    </Notice>
+  );
+}
+
+function SignInCondition({
+  creatorId = '',
+  days,
+}: {
+  readonly creatorId: string | undefined;
+  readonly days: number;
+}): VNode | null {
+  const { user, methods } = session.value;
+  const graceDays = methods?.oidc?.keyGraceDays;
+  if (user?.userId === undefined || graceDays === undefined || teamNameOf(creatorId) !== undefined) return null;
+  if (days > 0 && days < graceDays) return null;
+  return (
+    <Notice tone="warn">
+      This report is suspended if you do not sign in for {plural(graceDays, 'day')}. A report of a team’s links is not.
+    </Notice>
+  );
+}

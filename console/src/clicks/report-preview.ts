@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// Computes what a shared report would show, for each owner that it could cover, beside what the sender's screen shows.
+import type { Api } from '@shortlink/client';
+import { teamNameOf } from '../owners/owner-names.ts';
+import { api } from '../state/api.ts';
+import { chosenIn, queryOf, utmFilters, visitFilters } from './filters.ts';
+import type { Chosen } from './filters.ts';
+import { periodOf } from './periods.ts';
+import { isRestricted, ownOwners } from './report-subject.ts';
+import type { Subject } from './report-subject.ts';
+
+interface Counts {
+  readonly links: number;
+  readonly clicks: number;
+}
+
+export interface Choice extends Counts {
+  /** Undefined for all owners. */
+  readonly creatorId: string | undefined;
+}
+
+interface Preview {
+  readonly screen: Counts;
+  /** The best match comes first. Among equals, that is a team, whose report does not depend on the sender's sign-ins. */
+  readonly choices: readonly Choice[];
+}
+
+/** Each owner costs one query. */
+const ownersMax = 10;
+
+/** Divides the other filters of the screen into those that the page of a report has, and those that it lacks. */
+export function filtersOf(params: URLSearchParams, { code, utmCampaign }: Subject): Record<'kept' | 'dropped', Chosen> {
+  if (code !== undefined) return { kept: chosenIn(params, visitFilters), dropped: chosenIn(params, ['rule']) };
+  const utm = utmFilters.filter((name) => name !== 'utmCampaign' || utmCampaign === undefined);
+  return { kept: chosenIn(params, [...utm, ...visitFilters]), dropped: chosenIn(params, ['domain']) };
+}
+
+export async function loadPreview(
+  params: URLSearchParams,
+  subject: Subject,
+  options: { signal: AbortSignal },
+): Promise<Preview> {
+  const { kept, dropped } = filtersOf(params, subject);
+  const count = async (filters: Chosen, more: Parameters<Api.Methods['getClicks']>[0] = {}): Promise<Counts> => {
+    const utmCampaign = subject.utmCampaign ?? filters.utmCampaign;
+    const query = { ...periodOf(params, Date.now()), ...queryOf(filters), ...subject, utmCampaign, ...more };
+    const { coverage, period } = await api.getClicks(query, options);
+    return { links: coverage?.links ?? 0, clicks: period.clicks };
+  };
+  const screen = await count({ ...kept, ...dropped });
+  if (subject.code !== undefined) {
+    // Unlike the link itself, its history is readable after its expiry.
+    const { versions } = await api.linkHistory({ code: subject.code }, options);
+    return { screen, choices: [{ creatorId: versions[0]?.link.creatorId, ...(await count(kept)) }] };
+  }
+  const choices: Choice[] = [];
+  for (const creatorId of ownersFor(subject, await ownOwners(options)))
+    choices.push({ creatorId, ...(await count(kept, { creatorId, excludeBlocked: true })) });
+  return { screen, choices: choices.toSorted((a, b) => b.links - a.links) };
+}
+
+function ownersFor({ creatorId }: Subject, own: readonly string[]): readonly (string | undefined)[] {
+  if (creatorId !== undefined && (!isRestricted() || own.includes(creatorId))) return [creatorId];
+  return (isRestricted() ? own : [...own.filter((id) => teamNameOf(id) !== undefined), undefined]).slice(-ownersMax);
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a shared report covers, and who may share it.
+import { teamNameOf } from '../owners/owner-names.ts';
+import { api, apiFor } from '../state/api.ts';
+import { session } from '../state/session.ts';
+import { linkName } from '../text/link-name.ts';
+
+export type Subject = Readonly<Partial<Record<'code' | 'tag' | 'utmCampaign' | 'creatorId', string | undefined>>>;
+
+export function subjectName({ code, tag, utmCampaign }: Subject): string {
+  if (code !== undefined) return linkName(code);
+  if (utmCampaign === undefined) return `Tag “${tag}”`;
+  return `Campaign “${utmCampaign}”${tag === undefined ? '' : `, tag “${tag}”`}`;
+}
+
+/** Whether the user can share only their own links, or those of their teams. */
+export function isRestricted(): boolean {
+  const role = session.value.user?.role;
+  return role === 'member' || role === 'contributor';
+}
+
+/** Returns the creator IDs of the user's teams and of the user. A member sees only the one that they act for. */
+export async function ownOwners(options: { signal: AbortSignal }): Promise<readonly string[]> {
+  const { role, creatorId } = session.value.user ?? {};
+  const list = role === 'member' ? undefined : await api.listTeams({}, options);
+  const teams = (list?.teams ?? []).filter(({ isMember }) => isMember).map((team) => team.creatorId);
+  return [...new Set([...teams, list?.memberId ?? creatorId])].filter((id) => id !== undefined);
+}
+
+/** Returns the client that creates and revokes the reports of an owner. */
+export function apiOf(creatorId: string | undefined): typeof api {
+  const isOther = creatorId !== undefined && creatorId !== session.value.user?.creatorId;
+  return isOther && isRestricted() ? apiFor(teamNameOf(creatorId)) : api;
+}
