@@ -1371,7 +1371,7 @@ export interface ClickCombination {
   readonly start: string;
   /** The length of the interval: 15, or before feature level 6, 60 for clicks and 1440 for other visits. */
   readonly minutes: number;
-  readonly kind: "click" | "bot" | "preview";
+  readonly kind: "click" | "bot" | "preview" | "fallback";
   readonly country?: string;
   readonly device?: string;
   readonly os?: string;
@@ -1433,6 +1433,8 @@ export interface ClickPeriod {
   readonly scans?: number;
   readonly bots: number;
   readonly previews: number;
+  /** Visits by people who were sent to the expiredUrl of an expired or used-up link. They are not clicks. */
+  readonly fallbacks?: number;
 }
 
 export interface ClickPoint {
@@ -3003,6 +3005,8 @@ export interface SharedStats {
   readonly utmMediums?: ReadonlyArray<ClickShare>;
   /** Clicks in the period by the utm_campaign that their destination had, none, or other if that destination is no longer known. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmCampaigns?: ReadonlyArray<ClickShare>;
+  /** Clicks in the period that precede feature level 7, on links that have been edited. They did not record their destination, so they count towards the current URL and its UTM values. */
+  readonly assumedClicks?: number;
   /** Clicks in the period whose referrer, browser, os or rule was not stored, because they precede feature level 6 or their quarter hour had too many combinations. Breakdowns count them as other or unknown. */
   readonly omitted?: ReadonlyArray<ClickShare>;
   /** The most clicked links of the period, if requested. */
@@ -3019,6 +3023,8 @@ export interface SharedStats {
   readonly title?: string;
   /** The shared campaign. */
   readonly utmCampaign?: string;
+  /** True if total, bots and previews cover only the period, because those of all time could include other campaigns. */
+  readonly hidesTotals?: boolean;
   /** True if the links of other owners are not included. */
   readonly isOfOneOwner?: boolean;
   /** The redirect.organization option. */

@@ -141,6 +141,9 @@ export const scimLevel = 6;
 /** From this level on, a deactivation is marked until it is in the audit log. */
 export const deactivationAuditLevel = 7;
 
+/** From this level on, click statistics count the visits that are sent to the `expiredUrl` of a link. */
+export const fallbackVisitLevel = 7;
+
 /** From this level on, a shared report can have a title and cover a UTM campaign. */
 export const campaignReportLevel = 7;
 

@@ -229,6 +229,19 @@ test("a link's page shows the clicks of each destination, in UTC if the browser 
   await expectRanking(page, 'Countries', ['France 3 100%']);
 });
 
+test('visits that an expired or used-up link sends to its fallback URL are listed as not included', async () => {
+  const link = { url: 'https://example.com/', expiredUrl: 'https://example.com/over', tags: ['over'] };
+  const expiresAt = new Date(Date.now() - 60_000).toISOString();
+  await site.api.importLinks({ body: { links: [{ ...link, code: 'ended', expiresAt }] } });
+  await site.api.createLink({ body: { ...link, code: 'once', maxVisits: 1 } });
+  for (const code of ['ended', 'ended', 'once', 'once'])
+    await fetch(`${site.cluster.node(1).redirect}/${code}?qr`, { redirect: 'manual' });
+  const page = await site.open('/overview?tag=over');
+  await signIn(page, adminToken);
+  await expectText(page, 'Not included: 3 visits sent to the fallback URL after expiry.');
+  await expectClicks(page, 1);
+});
+
 test("a member shares a tag's statistics with someone who has no account, and revokes them", async () => {
   const link = { url: 'https://example.com/', tags: ['client'] };
   await addLink({ ...link, code: 'mine', creatorId: 'max' }, [{ count: 3, country: 'DE' }, { country: 'FR' }]);

@@ -6,7 +6,8 @@ import { operation } from '../operation.ts';
 import { read, write } from '../permissions.ts';
 import type { Permission } from '../permissions.ts';
 import { cursor, describedEnum, positive, timestamp, timestampMs } from '../schemas.ts';
-import { clickStats, selection, statsParameters } from './clicks.ts';
+import { clickStats } from './click-stats.ts';
+import { selection, statsParameters } from './clicks.ts';
 
 /** An owner grant satisfies these for the links of that owner. */
 export const sharingPermissions: readonly Permission[] = [read('links', 'all'), write('links', 'all')];
@@ -62,6 +63,7 @@ export const sharedStats = clickStats
     utmSources: true,
     utmMediums: true,
     utmCampaigns: true,
+    assumedClicks: true,
     omitted: true,
     topLinks: true,
     caveats: true,
@@ -72,6 +74,12 @@ export const sharedStats = clickStats
     code: z.string().optional().describe('The shared link.'),
     title: z.string().optional().describe('The title of the report, or else of the shared link.'),
     utmCampaign: z.string().optional().describe('The shared campaign.'),
+    hidesTotals: z
+      .boolean()
+      .optional()
+      .describe(
+        'True if total, bots and previews cover only the period, because those of all time could include other campaigns.',
+      ),
     isOfOneOwner: z.boolean().optional().describe('True if the links of other owners are not included.'),
     organization: z.string().optional().describe('The redirect.organization option.'),
     logo: z.string().optional().describe('The redirect.logo option, a data URL.'),

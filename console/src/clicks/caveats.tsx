@@ -30,6 +30,7 @@ export function excludedFrom({
   const visits = [
     period.bots > 0 && plural(period.bots, 'bot visit'),
     period.previews > 0 && plural(period.previews, 'link preview'),
+    period.fallbacks !== undefined && `${plural(period.fallbacks, 'visit')} sent to the fallback URL after expiry`,
   ].filter((text) => text !== false);
   if (!deleted?.total) return deleted?.complete === false ? [...visits, 'deleted links'] : visits;
   const clicks = `${plural(deleted.clicks ?? 0, 'click')} in this period, ${deleted.total.toLocaleString('en')} in all`;

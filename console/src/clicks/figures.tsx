@@ -7,6 +7,8 @@ import { hrefWith } from './filters.ts';
 import { spanText, utcDaysOf } from './periods.ts';
 import { countText } from './ranking.tsx';
 
+export type ShownStats = Api.ClickStats & Pick<Api.SharedStats, 'hidesTotals'>;
+
 const percent = new Intl.NumberFormat('en', { style: 'percent', signDisplay: 'exceptZero' });
 
 /** The change against the previous period. It renders nothing if that period had no clicks. */
@@ -20,7 +22,7 @@ export function Change({ stats: { period, previous } }: { readonly stats: Api.Cl
   );
 }
 
-export function Figures({ stats }: { readonly stats: Api.ClickStats }): VNode {
+export function Figures({ stats }: { readonly stats: ShownStats }): VNode {
   const { total, period, previous, coverage, caveats = [] } = stats;
   const { scans = 0, timeZone } = period;
   const scanNote = caveats.includes('utcBreakdowns') ? `${spanText(utcDaysOf(period))}, UTC` : 'Included in clicks';
@@ -47,9 +49,11 @@ export function Figures({ stats }: { readonly stats: Api.ClickStats }): VNode {
           </a>
         )}
       </Figure>
-      <Figure label="All time" note={caveats.includes('totalsUnfiltered') ? 'Without filters' : totalNote}>
-        {count(total)}
-      </Figure>
+      {!stats.hidesTotals && (
+        <Figure label="All time" note={caveats.includes('totalsUnfiltered') ? 'Without filters' : totalNote}>
+          {count(total)}
+        </Figure>
+      )}
     </dl>
   );
 }

@@ -12,6 +12,7 @@ import { visitBreakdown } from './breakdowns.tsx';
 import { excludedFrom, Footnotes, Warnings } from './caveats.tsx';
 import { ClickChart } from './click-chart.tsx';
 import { Figures } from './figures.tsx';
+import type { ShownStats } from './figures.tsx';
 import { FilterChips } from './filter-chips.tsx';
 import type { Chosen } from './filters.ts';
 import { PeriodPicker, ZonePicker } from './period-picker.tsx';
@@ -25,7 +26,7 @@ export const sampleTag = 'sample-data';
 export const topLinksMax = 100;
 
 interface StatisticsProps {
-  readonly query: Query<Api.ClickStats>;
+  readonly query: Query<ShownStats>;
   readonly chosen: Chosen;
   /** Shown beside the period. */
   readonly selectors?: ComponentChildren;
@@ -46,7 +47,7 @@ export function Statistics({ query, chosen, selectors, actions, cardsOf }: Stati
         {(stats) => (
           <div class="statistics stack" aria-busy={query.isLoading}>
             <Warnings stats={stats} />
-            {stats.total + stats.bots + stats.previews === 0 && !stats.coverage?.deleted ? (
+            {isUnvisited(stats) ? (
               <Empty icon="chart" title="No clicks yet">
                 Clicks appear here within seconds of a visit to a short URL or a scan of its QR code.
               </Empty>
@@ -61,7 +62,11 @@ export function Statistics({ query, chosen, selectors, actions, cardsOf }: Stati
   );
 }
 
-function Summary({ stats }: { readonly stats: Api.ClickStats }): VNode {
+function isUnvisited({ total, bots, previews, period, coverage, hidesTotals }: ShownStats): boolean {
+  return total + bots + previews === 0 && (period.fallbacks ?? coverage?.deleted ?? hidesTotals) === undefined;
+}
+
+function Summary({ stats }: { readonly stats: ShownStats }): VNode {
   return (
     <section class="card click-summary" aria-label="Clicks">
       <Figures stats={stats} />

@@ -253,6 +253,13 @@ test("a campaign's report has a title and the logo, and the figures that its sen
     expect(await clicksOf(report, query), query).toBe('status 404');
   await share({ tag: 'spring' });
   expect((await list(ann, 'utmCampaign=Sale')).reports).toHaveLength(2);
+
+  await api.links.update('print', { url: 'https://example.com/?utm_campaign=hidden' }, options);
+  const visits = [{ at: '2030-03-10', count: 7_919_000 }];
+  await api.request('POST', '/api/v1/clicks:import', { body: { code: 'print', visits }, ...admin });
+  expect([await clicksOf(report), await clicksOf(report, 'codes=print')]).toEqual([30, 20]);
+  for (const query of ['top=5', 'codes=print', 'utmSource=none'])
+    expect(JSON.stringify((await read(report, query)).body), query).not.toMatch(/hidden|7919\d{3}/);
 });
 
 test('reads are rate-limited per report, and wrong tokens do not count', async () => {

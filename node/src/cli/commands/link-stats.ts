@@ -67,6 +67,8 @@ function notesOf({ period, coverage, omitted = [], assumedClicks }: ClickStats):
     notes.push(
       `the top links are chosen from current links with ${counted(linkClicks, 'click')}; add --current-links to count only those`,
     );
+  if (period.fallbacks)
+    notes.push(`not included: ${counted(period.fallbacks, 'visit')} sent to the fallback URL after expiry`);
   if (deleted?.links)
     notes.push(
       `not included: ${linksOf(deleted, 'deleted link')} with ${counted(deleted.clicks ?? 0, 'click')} in the period`,

@@ -124,7 +124,7 @@ test("a tag's statistics include the clicks of expired links, and state those of
     });
   expect(clickCsv(await get('clicks?tag=a'))).toContain('\nunlisted,clicksOfDeletedLinks,4\r');
   expect((await get('clicks?tag=a&country=DE')).coverage?.deleted).toMatchObject({ clicks: 0, total: 4 });
-  expect(await get('clicks?domain=other.example')).toMatchObject({ total: 0 });
+  expect(await get('clicks?domain=other.example')).toMatchObject({ status: 422, field: 'domain' });
 });
 
 test('daily sums have up to 50 referrers, and a period lists up to 100; the rest count as "other"', async () => {

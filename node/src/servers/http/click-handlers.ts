@@ -70,7 +70,13 @@ function pointJson({ startMs, clicks }: ClickStats['period']['series'][number]) 
 export function statsJson(stats: ClickStats) {
   const { allTime, period, previous, topLinks, topTags, utm, coverage, caveats, counting, partial } = stats;
   const { fromMs, toMs, series, countries, devices, browsers, referrers, interval, timeZone } = period;
-  const counts = { clicks: period.clicks, bots: period.bots, previews: period.previews, scans: period.scans };
+  const counts = {
+    clicks: period.clicks,
+    bots: period.bots,
+    previews: period.previews,
+    scans: period.scans,
+    fallbacks: period.fallbacks || undefined,
+  };
   return {
     total: allTime.clicks,
     bots: allTime.bots,

@@ -73,9 +73,11 @@ export function sharedReportHandlers(services: Services): Handlers<typeof shared
       const link = await reports.linkOf(report, options);
       if ((tag ?? utmCampaign ?? link) === undefined || (await issuerState(services, report)).status !== 'active')
         throw noReport();
+      const stats = await reports.stats(report, await withStoredNames(query), options);
       // Parsing drops the fields that the schema does not list.
       return sharedStats.parse({
-        ...statsJson(await reports.stats(report, await withStoredNames(query), options)),
+        ...statsJson(stats),
+        hidesTotals: stats.hidesTotals,
         code,
         tag,
         utmCampaign,

@@ -4,6 +4,7 @@ import type { Socket } from 'node:net';
 import { joinCode } from '@shortlink/common/domains.ts';
 import { isRedirectStatus, statusConflictOf } from '@shortlink/common/link-attributes.ts';
 import type { ConditionalLink } from '../../core/statemachine/reads/resolution.ts';
+import { fallbackRevision } from '../../services/click-storage/click-series.ts';
 import { isCodePath } from '../../services/links/fields/link-codes.ts';
 import { findLink } from '../../services/links/visit/find-link.ts';
 import type { LinkQuery, Match } from '../../services/links/visit/find-link.ts';
@@ -152,7 +153,8 @@ export class Responder {
     }
     if (resolution.kind === 'conditional' && (slot.form === undefined || acceptsForm(resolution)))
       return this.#evaluate(slot, code, resolution, remainder);
-    if (resolution.kind === 'gone' || resolution.kind === 'unavailable') return this.#withoutRedirect(slot, resolution);
+    if (resolution.kind === 'gone') return this.#gone(slot, code, resolution);
+    if (resolution.kind === 'unavailable') return this.#withoutRedirect(slot, resolution);
     this.#notFound(slot, resolution.kind === 'notFound' && resolution.reason === 'blocked' ? 'blocked' : undefined);
   }
 
@@ -177,6 +179,7 @@ export class Responder {
     const { ageMs, options } = link;
     const status = ageMs === undefined && statusConflictOf(options) === undefined ? options.redirectStatus : undefined;
     const finish = (outcome: GateOutcome): void => {
+      if (outcome.kind === 'gone') return this.#gone(slot, code, outcome);
       if (outcome.kind !== 'redirect') return this.#withoutRedirect(slot, outcome);
       const response = isRedirectStatus(status)
         ? responses.redirect(outcome.url, link.expiresAtMs, slot.close, status)
@@ -201,19 +204,23 @@ export class Responder {
     });
   }
 
-  #withoutRedirect(slot: Slot, outcome: Exclude<GateOutcome, { readonly kind: 'redirect' }>): void {
+  #gone(slot: Slot, code: string, outcome: Extract<GateOutcome, { readonly kind: 'gone' }>): void {
+    const { count, onVisit, pages, responses } = this.#context;
+    count('gone');
+    const { expiredUrl, reason = 'deleted' } = outcome;
+    const redirect = expiredUrl && responses.temporaryRedirect(expiredUrl, slot);
+    if (redirect)
+      onVisit?.(code, { createRevision: fallbackRevision, creatorId: '', url: expiredUrl }, this.#socket, slot.head);
+    this.#send(slot, redirect ?? responses.page(410, pages.add(reason, slot)));
+  }
+
+  #withoutRedirect(slot: Slot, outcome: Exclude<GateOutcome, { readonly kind: 'redirect' | 'gone' }>): void {
     const { count, pages, responses } = this.#context;
     switch (outcome.kind) {
       case 'notFound':
         return this.#notFound(slot);
       case 'scheduled':
         return this.#notFound(slot, 'scheduled');
-      case 'gone': {
-        count('gone');
-        const { expiredUrl, reason = 'deleted' } = outcome;
-        const redirect = expiredUrl && responses.temporaryRedirect(expiredUrl, slot);
-        return this.#send(slot, redirect ?? responses.page(410, pages.add(reason, slot)));
-      }
       case 'unavailable':
         count('unavailable');
         return this.#send(slot, responses.page(503, pages.add('unavailable', slot)));

@@ -9,7 +9,7 @@ export const hourMs = 3_600_000;
 export const dayMs = 24 * hourMs;
 
 /** The persisted names of the totals in a series head. */
-export const kindSums = { person: 'n', bot: 'bots', preview: 'previews' } as const;
+export const kindSums = { person: 'n', bot: 'bots', preview: 'previews', fallback: 'fallbacks' } as const;
 
 /** UTC days, by their number since 1970. `end` is exclusive. */
 export interface Days {
@@ -32,6 +32,9 @@ export function kindCounts(sums: Sums): KindCounts {
   const count = (kind: keyof typeof kindSums): number => sums.get(kindSums[kind]) ?? 0;
   return { clicks: count('person'), bots: count('bot'), previews: count('preview') };
 }
+
+/** The create revision of a visit that was sent to a fallback URL, until its link has been looked up. */
+export const fallbackRevision = -1;
 
 export interface CountedLink extends LinkIdentity {
   readonly code: string;

@@ -24,9 +24,12 @@ export type Detail = (typeof details)[number];
 /** How many combinations of a quarter hour are kept before each detail is dropped. */
 const keptBefore: Readonly<Record<Detail, number>> = { referrer: 1000, browser: 400, os: 200, rule: 1000 };
 
+/** `fallback` is a person who was sent to the `expiredUrl` of a link. */
+export type CountedVisitor = Omit<Visitor, 'kind'> & { readonly kind: Visitor['kind'] | 'fallback' };
+
 /** The details that have few values, and are therefore stored as one term. */
 export interface Profile {
-  readonly kind: Visitor['kind'];
+  readonly kind: CountedVisitor['kind'];
   readonly device: string;
   readonly os: string;
   readonly browser: string;
@@ -70,7 +73,7 @@ export function routeOf(term: string): { readonly country: string; readonly dest
     : { country: term.slice(0, at), destination: term.slice(at + 1) };
 }
 
-export function combinationOf(visitor: Visitor, ruleId = 0): string {
+export function combinationOf(visitor: CountedVisitor, ruleId = 0): string {
   const { kind, device = '', system: os = '', browser = '', app = '', isScan = false, country = '' } = visitor;
   const profile = profileTerm({ kind, device, os, browser, app, isScan, rule: ruleName(ruleId) });
   return joinTerms([profile, country, visitor.hasReferrer ? (visitor.referrerHost ?? 'other') : '']);
@@ -82,7 +85,7 @@ export function profileTerm({ kind, device, os, browser, app, isScan, rule }: Pr
 
 export function profileOf(term: string): Profile {
   const [kind, device = '', os = '', browser = '', app = '', scan, rule = ''] = term.split('|');
-  const known = kind === 'bot' || kind === 'preview' ? kind : 'person';
+  const known = kind === 'bot' || kind === 'preview' || kind === 'fallback' ? kind : 'person';
   return { kind: known, device, os, browser, app, isScan: scan === 'qr', rule };
 }
 

@@ -6,12 +6,11 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
 import { RateLimiter } from '@shortlink/common/rate-limiter.ts';
 import { teamNameOf } from '@shortlink/common/team-names.ts';
+import { normalizeUtm } from '@shortlink/common/utm-values.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { hashOf, idOfToken, newToken } from '../access/secrets.ts';
 import type { ClickQuery, ClickService, ClickStats } from '../clicks/clicks.ts';
-import { normalizeUtm } from '../common/src/utm-values.ts';
-import { normalizeCode } from '../links/fields/link-codes.ts';
 import { checkCreatorId, checkExpiry } from '../links/fields/link-fields.ts';
 import type { OwnerRestriction } from '../links/fields/link-fields.ts';
 import { codeFilter, tagFilter } from '../links/fields/link-filters.ts';
@@ -146,27 +145,22 @@ export class SharedReports {
   }
 
   /** `query` can only narrow the report, because the click service sees no link that the report does not cover. */
-  async stats(report: Report, query: ClickQuery, { deadlineMs }: CallOptions): Promise<ClickStats> {
-    const { code, tag, creatorId } = report;
-    if (report.utmCampaign !== undefined) return this.#campaignStats(report, query, { deadlineMs });
+  async stats(
+    report: Report,
+    query: ClickQuery,
+    { deadlineMs }: CallOptions,
+  ): Promise<ClickStats & { readonly hidesTotals?: true }> {
+    const { code, tag, creatorId, utmCampaign = query.utmCampaign } = report;
+    if (report.utmCampaign !== undefined && normalizeUtm(query.utmCampaign ?? report.utmCampaign) !== utmCampaign)
+      throw new ServiceError('notFound', 'this campaign is not in the report', { field: 'utmCampaign' });
     const codes = query.codes ?? (code === undefined ? undefined : [code]);
     const clicks = this.#dependencies.clicks.within((link) => covers(report, link));
     const selector = codes === undefined ? { tag, creatorId } : { codes };
-    const stats = await clicks.stats({ ...query, ...selector }, { deadlineMs }).catch(ignoreMissing);
-    if (stats === undefined) throw notInReport();
-    return stats;
-  }
-
-  /** `codes` hides the other links, because as a selector it would replace the campaign. */
-  async #campaignStats(report: Report, { codes, ...query }: ClickQuery, options: CallOptions): Promise<ClickStats> {
-    const { tag, utmCampaign, creatorId } = report;
-    if (query.utmCampaign !== undefined && normalizeUtm(query.utmCampaign) !== utmCampaign)
-      throw new ServiceError('notFound', 'this campaign is not in the report', { field: 'utmCampaign' });
-    const chosen = codes && new Set(codes.map(normalizeCode));
-    const clicks = this.#dependencies.clicks.within((link) => covers(report, link) && chosen?.has(link.code) !== false);
-    const stats = await clicks.stats({ ...query, tag, utmCampaign, creatorId }, options);
-    if (chosen !== undefined && stats.coverage.links !== chosen.size) throw notInReport();
-    return stats;
+    const stats = await clicks.stats({ ...query, ...selector, utmCampaign }, { deadlineMs }).catch(ignoreMissing);
+    if (stats === undefined) throw new ServiceError('notFound', 'this link is not in the report', { field: 'codes' });
+    if (report.utmCampaign === undefined || !stats.caveats.includes('totalsUnfiltered')) return stats;
+    // The links may have served other campaigns, whose clicks the all-time totals would reveal.
+    return { ...stats, allTime: stats.period, hidesTotals: true };
   }
 
   async #selectionOf(
@@ -198,10 +192,6 @@ export class SharedReports {
 /** The same error for every cause, because the holder of a token must not learn what became of a link or a person. */
 export function noReport(): ServiceError {
   return new ServiceError('notFound', 'this report does not exist, or is no longer shared', { field: 'token' });
-}
-
-function notInReport(): ServiceError {
-  return new ServiceError('notFound', 'this link is not in the report', { field: 'codes' });
 }
 
 /** A campaign is not tested here, because it selects visits by the values that their links had at the time. */

@@ -16,6 +16,7 @@ import { serveCalls } from '../../engine/client/calls.ts';
 import { remainingMs } from '../../ports/deadline.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { VisitQueue } from '../../servers/redirect/visit-queue.ts';
+import { fallbackRevision } from '../../services/click-storage/click-series.ts';
 import { ClickFolder } from '../../services/clicks/fold/click-folder.ts';
 import { newClickReader } from '../../services/clicks/query/click-reader.ts';
 import type { ClickReader } from '../../services/clicks/query/click-reader.ts';
@@ -70,7 +71,7 @@ function countBatch(queue: VisitQueue, classifier: VisitorClassifier, recorder: 
     if (visit === undefined) break;
     const visitor = classifier.classify(visit.head, visit.peerAddress);
     recorder.add(visit, visitor, atMs);
-    kinds[visitor.kind]++;
+    if (visit.createRevision !== fallbackRevision) kinds[visitor.kind]++;
   }
   for (const kind of ['person', 'bot', 'preview'] as const)
     metrics.add('shortlink_node_visits_total', kinds[kind], { result: kind });

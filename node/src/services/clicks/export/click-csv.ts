@@ -43,7 +43,12 @@ interface CsvCoverage {
 export interface CsvStats extends Breakdowns, Omit<KindCounts, 'clicks'> {
   readonly total: number;
   readonly period: KindCounts &
-    Bounds & { readonly interval: string; readonly timeZone?: string; readonly scans?: number };
+    Bounds & {
+      readonly interval: string;
+      readonly timeZone?: string;
+      readonly scans?: number;
+      readonly fallbacks?: number | undefined;
+    };
   readonly previous?: (Bounds & { readonly clicks: number }) | undefined;
   readonly topLinks?: readonly { readonly code: string; readonly clicks: number }[] | undefined;
   readonly caveats?: readonly string[];
@@ -56,7 +61,7 @@ export function clickCsv(
   filters: Filters = {},
 ): string {
   const { previous, topLinks = [], caveats = [], coverage } = breakdowns;
-  const { timeZone = 'UTC', scans = 0 } = period;
+  const { timeZone = 'UTC', scans = 0, fallbacks } = period;
   const rows = ['dimension,name,count'];
   const add = (dimension: string, shares: readonly Share[]): void => {
     for (const { name, clicks } of shares) rows.push(`${dimension},${csvCell(name)},${clicks}`);
@@ -64,6 +69,7 @@ export function clickCsv(
   add('total', kinds({ clicks: total, bots, previews }));
   add('period', kinds(period));
   if (scans > 0) add('period', [{ name: 'scans', clicks: scans }]);
+  if (fallbacks) add('period', [{ name: 'fallbacks', clicks: fallbacks }]);
   if (previous !== undefined) add('previous', [{ name: 'clicks', clicks: previous.clicks }]);
   const local = new LocalDays(timeZone);
   const nameOf = (start: string): string =>

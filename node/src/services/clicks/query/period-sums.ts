@@ -3,6 +3,7 @@
 // total, the series and the breakdowns agree in any time zone.
 import { scanCells } from '../../../core/statemachine/rows/click-cells.ts';
 import type { CellBlock, Dictionary } from '../../../core/statemachine/rows/click-cells.ts';
+import { kindSums } from '../../click-storage/click-series.ts';
 import type { KindCounts } from '../../click-storage/click-series.ts';
 import { details, omitted, profileOf, routeOf } from '../../click-storage/combinations.ts';
 import type { Detail, Profile } from '../../click-storage/combinations.ts';
@@ -24,6 +25,8 @@ export interface PeriodCounts extends KindCounts {
 }
 
 export interface PeriodStats extends PeriodCounts {
+  /** The people who were sent to a fallback URL. */
+  readonly fallbacks: number;
   /** One point per interval, including intervals without clicks. */
   readonly series: readonly { readonly startMs: number; readonly clicks: number }[];
   readonly countries: readonly Share[];
@@ -73,7 +76,7 @@ export class PeriodSums {
   readonly #first: number;
   readonly #end: number;
   readonly #byQuarter: Float64Array;
-  readonly #counts = { clicks: 0, bots: 0, previews: 0, scans: 0 };
+  readonly #counts = { clicks: 0, bots: 0, previews: 0, scans: 0, fallbacks: 0 };
   readonly #profiles = new Map<string, ProfileTerm>();
   readonly #countries = new Map<string, Term>();
   readonly #referrers = new Map<string, Term>();
@@ -136,7 +139,7 @@ export class PeriodSums {
       if (profile.kind === 'person') this.#addClicks(quarter, count);
       if (quarter < this.#first) return;
       if (profile.kind !== 'person') {
-        counts[profile.kind === 'bot' ? 'bots' : 'previews'] += count;
+        counts[kindSums[profile.kind]] += count;
         return;
       }
       if (profile.isScan) counts.scans += count;

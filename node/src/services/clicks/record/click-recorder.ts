@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Counts the visits of one node, in the format of the cluster's feature level.
+import { fallbackRevision } from '../../click-storage/click-series.ts';
 import type { CountedLink, VisitTarget } from '../../click-storage/click-series.ts';
 import { storesDestinations } from '../../click-storage/former-urls.ts';
 import { storesSegments } from '../../click-storage/stored-clicks.ts';
@@ -12,6 +13,7 @@ import { VisitTally } from '../daily/visit-tally.ts';
 import { newClickBuffer } from './click-buffer.ts';
 import type { ClickBuffer } from './click-buffer.ts';
 import { CombinationTally } from './combination-tally.ts';
+import { FallbackVisits } from './fallback-visits.ts';
 
 interface RecorderOptions extends BufferOptions {
   readonly flushMs: number;
@@ -25,16 +27,19 @@ export class ClickRecorder {
   readonly #buffers: readonly [CountBuffer, ClickBuffer];
   readonly #dailySums: VisitTally;
   readonly #combinations: CombinationTally;
+  readonly #fallbacks: FallbackVisits;
 
   constructor(options: RecorderOptions) {
     this.#shards = options.shards;
     this.#buffers = [newCountBuffer(options), newClickBuffer(options)];
     this.#dailySums = new VisitTally({ ...options, buffer: this.#buffers[0], shape: clickShape(options.keepDays) });
     this.#combinations = new CombinationTally({ ...options, buffer: this.#buffers[1] });
+    this.#fallbacks = new FallbackVisits(options, this.#combinations);
   }
 
   add(link: CountedLink & VisitTarget, visitor: Visitor, atMs: number): void {
-    if (storesDestinations(this.#shards)) this.#combinations.add(link, visitor, atMs);
+    if (link.createRevision === fallbackRevision) this.#fallbacks.add(link.code, visitor, atMs);
+    else if (storesDestinations(this.#shards)) this.#combinations.add(link, visitor, atMs);
     else if (storesSegments(this.#shards)) this.#combinations.add({ ...link, destinationId: undefined }, visitor, atMs);
     else this.#dailySums.add(link, visitor, atMs);
   }
@@ -57,6 +62,7 @@ export class ClickRecorder {
 
   /** Returns the number of visits that were not confirmed in time. */
   async close(timeoutMs: number): Promise<number> {
+    if (!this.#fallbacks.isEmpty) await this.#fallbacks.flush();
     this.drain();
     const unconfirmed = await Promise.all(this.#buffers.map(async (buffer) => buffer.close(timeoutMs)));
     return unconfirmed.reduce((sum, count) => sum + count);

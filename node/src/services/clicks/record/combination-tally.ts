@@ -6,10 +6,10 @@ import type { CancelTimer } from '../../../ports/clock.ts';
 import { overviewSeries } from '../../click-storage/click-series.ts';
 import type { CountedLink, VisitTarget } from '../../click-storage/click-series.ts';
 import { combinationOf, quarterMs, withDestination } from '../../click-storage/combinations.ts';
+import type { CountedVisitor } from '../../click-storage/combinations.ts';
 import { afterFlushDelay } from '../../click-storage/flush-delay.ts';
 import type { FlushTimes } from '../../click-storage/flush-delay.ts';
 import { linkSeries } from '../../shared/link-series.ts';
-import type { Visitor } from '../../visitors/visitors.ts';
 import type { ClickBuffer } from './click-buffer.ts';
 
 interface TallyOptions extends FlushTimes {
@@ -41,7 +41,7 @@ export class CombinationTally {
     this.#options = options;
   }
 
-  add(link: CountedLink & VisitTarget, visitor: Visitor, atMs: number): void {
+  add(link: CountedLink & VisitTarget, visitor: CountedVisitor, atMs: number): void {
     const quarter = Math.floor(atMs / quarterMs);
     if (quarter !== this.#quarter) this.drain();
     this.#quarter = quarter;
