@@ -337,3 +337,17 @@ test('if the console is behind nginx as documented, a member can view and downlo
   await choose(page, 'Export', 'CSV of chart and breakdowns');
   await expectText(page, 'The period has too many intervals');
 });
+
+test('the figures of a tag with more links than a query examines are marked as incomplete', async () => {
+  const link = { url: 'https://example.com/', tags: ['bulk'] };
+  for (const batch of ['a', 'b', 'c', 'd'])
+    await site.api.importLinks({
+      body: { links: Array.from({ length: 500 }, (_, i) => ({ ...link, code: `bulk-${batch}${i}` })) },
+    });
+  await addLink({ ...link, code: 'bulk' }, [{ count: 5 }]);
+  const page = await site.open('/overview?tag=bulk');
+  await signIn(page, adminToken);
+  await openTab(page, 'Tags');
+  await expectRanking(page, 'Tags', ['bulk 5+ 100%']);
+  await expectText(page, 'Incomplete: not all links could be examined');
+});

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { newQueuedScrypt } from '../../adapters/system/queued-scrypt.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { TrustedProxies } from '../../adapters/visitors/trusted-proxies.ts';
+import { fallbackRevision } from '../../services/click-storage/click-series.ts';
 import type { NewLink } from '../../services/links/fields/link-fields.ts';
 import { isPassword } from '../../services/links/fields/passwords.ts';
 import { newLinksService } from '../../services/links/links.ts';
@@ -68,7 +69,7 @@ beforeEach(async () => {
     status: 307,
     maxAgeSeconds: 30,
     maxConnections: 200,
-    onVisit: (code) => counted.push(code),
+    onVisit: (code, link) => counted.push(link.createRevision === fallbackRevision ? 'fallback' : code),
     onError: (error) => expect.fail(String(error)),
   });
   ({ port } = await server.listen({ host: '127.0.0.1', port: 0 }));
@@ -100,7 +101,7 @@ it('a link redirects to its URL from validFrom until it expires, and to expiredU
   expect(await get()).toMatch(/^HTTP\/1.1 302 Found\r\nLocation: \S+secret\r\nCache-Control: private, no-store/);
   shards.nowMs += 1000;
   expect(outcome(await get())).toBe(`302 ${expiredUrl}`);
-  expect(counted).toEqual(['a']);
+  expect(counted).toEqual(['a', 'fallback']);
 });
 
 it('does not use expiredUrl for a disabled or deleted link', async () => {

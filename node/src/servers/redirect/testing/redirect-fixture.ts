@@ -8,7 +8,6 @@ import { systemClock } from '../../../adapters/system/system-clock.ts';
 import { systemTimers } from '../../../adapters/system/system-timers.ts';
 import type { Domain } from '../../../core/cluster/cluster-map.ts';
 import type { Shards } from '../../../ports/shards.ts';
-import { fallbackRevision } from '../../../services/click-storage/click-series.ts';
 import type { NewLink } from '../../../services/links/fields/link-fields.ts';
 import { newLinksService } from '../../../services/links/links.ts';
 import { LinkGate } from '../../../services/links/visit/link-gate.ts';
@@ -84,8 +83,7 @@ export async function startRedirects(settings: Settings = {}) {
     status: 301,
     maxAgeSeconds: 30,
     maxConnections: 200,
-    onVisit: (code, { url, ruleUrl, createRevision }) => {
-      if (createRevision === fallbackRevision) return;
+    onVisit: (code, { url, ruleUrl }) => {
       counted.push(code);
       countedUrls.push(url);
       ruleUrls.push(ruleUrl);
