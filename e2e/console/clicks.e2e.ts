@@ -270,7 +270,7 @@ test("a member shares a tag's statistics with someone who has no account, and re
 test("a contributor sees what a campaign's report covers, and its reader gets the same period, zone and filter", async () => {
   const url = 'https://example.com/?utm_campaign=autumn';
   const at = '2026-03-01T20:00:00Z';
-  await site.api.putTeam({ name: 'brand', body: { members: ['cam'] } });
+  await site.api.setTeam({ name: 'brand', body: { members: ['cam'] } });
   await addLink({ url, code: 'leaflet', creatorId: 'team:brand' }, [{ at, count: 7, country: 'DE' }, { at }, {}]);
   await addLink({ url, code: 'rival', creatorId: 'zoe' }, [{ at, count: 50, country: 'DE' }]);
   const { token } = await site.api.createApiKey({ body: { name: 'cam', role: 'contributor', creatorId: 'cam' } });

@@ -174,7 +174,7 @@ test(
     expect(await shell('user integrations rafael@example.com')).toMatch(/hooks.example.com.*reporting/s);
     await press(admin, 'Actions for Ann Lee');
     await admin.getByRole('menuitem', { name: 'Delete' }).click();
-    await expectText(admin, 'They have created no webhooks or service keys');
+    await expectText(admin, 'They have created no webhooks, service keys or shared reports');
     await press(admin, 'Cancel');
     await navigate(admin, 'API keys');
     await capture(admin, 'api-keys-with-people', 'reporting');

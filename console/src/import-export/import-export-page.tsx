@@ -78,7 +78,7 @@ function Steps({ current }: { readonly current: number }): VNode {
 
 function ExportCard(): VNode {
   const [status, setStatus] = useState(
-    'NDJSON keeps everything, including history and deleted links. CSV opens in a spreadsheet. To export only some links, or expired ones as CSV, filter the link list.',
+    'NDJSON keeps everything, including history and deleted links. CSV opens in a spreadsheet. To export only some links, filter the link list.',
   );
   const download = async (format: ExportFormat): Promise<void> => setStatus(await downloadLinks(format, {}, setStatus));
   return (

@@ -13,9 +13,10 @@ import { VisitTally } from '../daily/visit-tally.ts';
 import { newClickBuffer } from './click-buffer.ts';
 import type { ClickBuffer } from './click-buffer.ts';
 import { CombinationTally } from './combination-tally.ts';
+import type { FallbackOptions } from './fallback-visits.ts';
 import { FallbackVisits } from './fallback-visits.ts';
 
-interface RecorderOptions extends BufferOptions {
+interface RecorderOptions extends FallbackOptions {
   readonly flushMs: number;
   readonly maxFlushMs: number;
   readonly maxBytes: number;

@@ -6,12 +6,17 @@ import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import type { CancelTimer } from '../../../ports/clock.ts';
 import { callWithin } from '../../../ports/deadline.ts';
+import type { Shards } from '../../../ports/shards.ts';
 import { ruleIdOf } from '../../click-storage/combinations.ts';
 import type { BufferOptions } from '../../series/batch-buffer.ts';
 import { currentMap, retryMoved, shardOfCode } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import type { Visitor } from '../../visitors/visitors.ts';
 import type { CombinationTally } from './combination-tally.ts';
+
+export interface FallbackOptions extends BufferOptions {
+  readonly shards: Pick<Shards, 'map' | 'read' | 'write'>;
+}
 
 interface Waiting {
   readonly code: string;
@@ -26,7 +31,7 @@ const lookupMaxMs = 2000;
 const historiesPerRead = 50;
 
 export class FallbackVisits {
-  readonly #options: BufferOptions;
+  readonly #options: FallbackOptions;
   readonly #tally: CombinationTally;
   #waiting: Waiting[] = [];
   /** Includes the visits whose lookup has started. */
@@ -34,7 +39,7 @@ export class FallbackVisits {
   #counting: Promise<void> = Promise.resolve();
   #cancelTimer: CancelTimer | undefined;
 
-  constructor(options: BufferOptions, tally: CombinationTally) {
+  constructor(options: FallbackOptions, tally: CombinationTally) {
     this.#options = options;
     this.#tally = tally;
   }
