@@ -1,23 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shows a destination as an icon, a short text and chips for its campaign.
+// Shows a destination as a short text and chips for its campaign.
 import type { VNode } from 'preact';
 import { withoutScheme } from '../addresses/short-url.ts';
 import { readableUrl } from '../text/readable-url.ts';
 import { Icon } from '../ui/icon.tsx';
-import { tintOf } from '../ui/tint.ts';
 import { untagged, utmNames, utmValuesOf } from './utm.ts';
 import type { UtmName } from './utm.ts';
-
-/** The initial of the site, in the site's own color. A favicon would tell the site who looks at the link. */
-export function DestinationIcon({ url }: { readonly url: string }): VNode {
-  const host = URL.canParse(url) ? new URL(url).hostname : '';
-  const [, name] = /([a-z][\w-]*)\.(?:(?:com?|org|net|gov|ac)\.[a-z]{2}|[a-z]+)$/.exec(host) ?? [];
-  return (
-    <span class="site-icon tinted" style={tintOf(name ?? host)} aria-hidden="true">
-      {name === undefined || name.startsWith('xn--') ? <Icon name="globe" /> : name[0]}
-    </span>
-  );
-}
 
 export function DestinationText({ url }: { readonly url: string }): VNode {
   return (

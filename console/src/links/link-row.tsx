@@ -10,12 +10,13 @@ import { ExpiryDialog } from '../link/expiry-dialog.tsx';
 import { deleteLinks, setDisabled } from '../link/link-actions.ts';
 import { ManagedBadge } from '../link/managed.tsx';
 import { Restrictions } from '../link/restrictions.tsx';
+import { utmValuesOf } from '../link/utm.ts';
 import { duplicateLink } from '../new-link/duplicate.ts';
 import { teamNameOf, useOwnerNames } from '../owners/owner-names.ts';
 import { QrDialog } from '../qr/qr-dialog.tsx';
 import { isDomainRemoved } from '../state/domains.ts';
 import { canEdit } from '../state/session.ts';
-import { formatDate, formatTime, plural } from '../text/format.ts';
+import { formatDate, plural } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
 import { Button } from '../ui/button.tsx';
 import { CopyButton, copyOrThrow } from '../ui/copy-button.tsx';
@@ -34,7 +35,7 @@ interface RowProps {
   readonly selection: Selection;
 }
 
-const shownTags = 2;
+const shownLabels = 2;
 /** The statuses in which a link does not lead to its destination. */
 const problems: Partial<Record<Api.LinkStatus, string | undefined>> = {
   ...statusLabels,
@@ -57,16 +58,8 @@ export function LinkRow({ link, selection, domains }: RowProps & { readonly doma
         <ManagedBadge creatorId={creatorId} />
         <Restrictions link={link} />
       </LinkSummary>
-      <div class="link-labels">
-        <div class="badges">
-          <CampaignChips url={link.url} only={['source', 'campaign']} />
-        </div>
-        <Tags tags={link.tags ?? []} />
-      </div>
-      <div class="link-origin wide-only">
-        {creatorId && <Owner id={creatorId} />}
-        <Created at={link.createdAt} />
-      </div>
+      <Labels link={link} />
+      <div class="link-origin wide-only">{creatorId && <Owner id={creatorId} />}</div>
       <span class="link-clicks" data-any={(link.clicks ?? 0) > 0}>
         {plural(link.clicks ?? 0, 'click')}
       </span>
@@ -75,9 +68,11 @@ export function LinkRow({ link, selection, domains }: RowProps & { readonly doma
   );
 }
 
-function Tags({ tags }: { readonly tags: readonly string[] }): VNode {
+function Labels({ link: { url, tags = [] } }: { readonly link: Api.Link }): VNode {
+  const shownTags = utmValuesOf(url).campaign === undefined ? shownLabels : shownLabels - 1;
   return (
-    <div class="badges">
+    <div class="link-labels">
+      <CampaignChips url={url} only={['campaign']} />
       {tags.slice(0, shownTags).map((tag) => (
         <button
           key={tag}
@@ -117,16 +112,6 @@ function Owner({ id }: { readonly id: string }): VNode {
     >
       {teamNameOf(id) !== undefined && <Icon name="team" />}
     </button>
-  );
-}
-
-function Created({ at }: { readonly at: string }): VNode {
-  const date = new Date(at);
-  const part = date.getFullYear() === new Date().getFullYear() ? 'day' : 'year';
-  return (
-    <time class="muted" dateTime={at} title={`Created ${formatTime(at)}`}>
-      {date.toLocaleDateString(undefined, { month: 'short', [part]: 'numeric' })}
-    </time>
   );
 }
 

@@ -3,7 +3,8 @@ import type { Api } from '@shortlink/client';
 import { splitCode } from '@shortlink/client/codes.ts';
 import type { ComponentChildren, VNode } from 'preact';
 import { shortUrl, withoutScheme } from '../addresses/short-url.ts';
-import { DestinationIcon, DestinationText } from '../link/destination.tsx';
+import { DestinationText } from '../link/destination.tsx';
+import { utmValuesOf } from '../link/utm.ts';
 
 interface SummaryProps {
   readonly link: Api.Link;
@@ -13,9 +14,10 @@ interface SummaryProps {
   readonly children?: ComponentChildren;
 }
 
-/** Identifies a link in a list. Its title comes first, or its short URL if it has none. */
+/** Identifies a link in a list. Its title comes first, or its short URL if it has none, and then its channel. */
 export function LinkSummary({ link, copyButton, children }: SummaryProps): VNode {
   const { code, title, url } = link;
+  const { source } = utmValuesOf(url);
   const host = link.domain ?? withoutScheme(shortUrl('')).slice(0, -1);
   const address = (
     <span class="link-address">
@@ -28,9 +30,15 @@ export function LinkSummary({ link, copyButton, children }: SummaryProps): VNode
   );
   return (
     <div class="link-summary">
-      <DestinationIcon url={url} />
       <div class="link-heading">
-        {title ? <bdi class="truncate">{title}</bdi> : address}
+        <span class="link-title">
+          {title ? <bdi class="truncate">{title}</bdi> : address}
+          {source && (
+            <span class="link-channel truncate">
+              · <bdi>{source}</bdi>
+            </span>
+          )}
+        </span>
         {children}
       </div>
       <div class="link-detail">
