@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { eventually } from '../harness/wait.ts';
 import { adminToken, useSite } from './testing/site.ts';
-import { capture, expectAccessible, expectText, field, navigate, signIn } from './testing/steps.ts';
+import { capture, expectAccessible, expectText, field, navigate, press, signIn } from './testing/steps.ts';
 
 const site = useSite({ authentication: true, set: ['events.keepDays=30'] });
 
@@ -15,18 +15,32 @@ test('shows, filters and exports the audit log', async () => {
   await api.updateLink({ code: 'docs', body: { rules: [{ devices: ['ios'], url: 'https://apps.example/docs' }] } });
   await api.setTeam({ name: 'sales', body: { members: ['ann'] } });
   await api.transferLink({ body: { code: 'docs', creatorId: '<b>ann</b>' } });
+  await api.putDomain({ domain: 'brand.example', body: {} });
+  await api.createLink({ body: { code: 'hello', domain: 'brand.example', url: 'https://example.com/' } });
   await api.blockLink({ body: { code: 'spam' } });
   await expect(api.purgeLink({ body: { code: 'none' } })).rejects.toMatchObject({ status: 404 });
   const page = await site.open();
   await signIn(page, adminToken);
   await navigate(page, 'Audit log');
-  for (const text of ['Sign-in with a key', 'Failed: notFound', 'to <b>ann</b>', 'Destination, Title'])
+  for (const text of [
+    'Signed in with a key',
+    'Tried to purge the link Not found',
+    'to <b>ann</b>',
+    'Destination, Title',
+  ])
     await expectText(page, text);
   for (const text of ['Rule: https://apps.example/docs', 'Added members: ann']) await expectText(page, text);
   await capture(page, 'audit', 'kept for 30 days');
+  await expectText(page, 'Created brand.example/hello');
+  expect(await page.getByRole('main').innerText()).not.toMatch(/api\/v1|session:|team:|@brand/);
+  await page.getByRole('row', { name: 'Saved the team sales' }).getByRole('button', { name: 'Details' }).click();
+  await capture(page, 'audit-details', 'PUT /api/v1/teams/sales');
+  await press(page, 'Done');
 
   const rows = page.locator('tbody tr');
   await rows.getByRole('button').first().click();
+  await field(page, 'Link').fill('brand.example/hello');
+  await expect.poll(async () => rows.count()).toBe(1);
   await field(page, 'Link').fill(' /spam');
   await expect.poll(async () => rows.count()).toBe(2);
   await field(page, 'Event').selectOption('Blocked');

@@ -2,12 +2,13 @@
 import type { Api } from '@shortlink/client';
 import type { EventQuery } from '@shortlink/client/event-pages.ts';
 import type { VNode } from 'preact';
+import { codeOfShortUrl } from '../addresses/short-url.ts';
 import { ActorName } from '../owners/owner-name.tsx';
 import { setParam } from '../state/route.ts';
 import { Field } from '../ui/field.tsx';
 import { Icon } from '../ui/icon.tsx';
 import { Select } from '../ui/select.tsx';
-import { eventLabels } from './event-table.tsx';
+import { eventLabels } from './event-text.tsx';
 
 const periods = [
   ['', 'Any time'],
@@ -17,8 +18,10 @@ const periods = [
   ['720', 'Last 30 days'],
 ] as const;
 
-export function filterOf(params: URLSearchParams): EventQuery {
-  const [code, actor, type] = [params.get('code')?.trim().replace(/^\//, ''), params.get('actor'), params.get('type')];
+export function filterOf(params: URLSearchParams, domains: readonly Api.Domain[]): EventQuery {
+  const code = codeOfShortUrl(params.get('code')?.trim() ?? '', domains).replace(/^\//, '');
+  const actor = params.get('actor');
+  const type = params.get('type');
   const hours = Number(params.get('hours'));
   return {
     ...(code && { code }),
@@ -36,7 +39,7 @@ export function AuditFilters({ params }: { readonly params: URLSearchParams }): 
   const actor = params.get('actor');
   return (
     <search class="audit-filters">
-      <Field label="Link" placeholder="Short code" {...bound('code')} />
+      <Field label="Link" placeholder="Code or short URL" {...bound('code')} />
       <Select label="Event" options={[['', 'All events'], ...Object.entries(eventLabels)]} {...bound('type')} />
       <Select<string> label="Period" options={periods} {...bound('hours')} />
       {actor && (

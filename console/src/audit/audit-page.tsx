@@ -5,6 +5,7 @@ import { eventPages } from '@shortlink/client/event-pages.ts';
 import type { EventQuery } from '@shortlink/client/event-pages.ts';
 import type { VNode } from 'preact';
 import { api } from '../state/api.ts';
+import { useDomains } from '../state/domains.ts';
 import { route } from '../state/route.ts';
 import { saveFile } from '../state/save-file.ts';
 import { useStore } from '../state/store.ts';
@@ -19,15 +20,19 @@ import { EventTable } from './event-table.tsx';
 
 export function AuditPage(): VNode {
   const { params } = useStore(route);
+  const domains = useDomains();
   const audit = useQuery('audit', async (options) => (await api.getCluster({}, options)).audit).data;
-  const query = usePagedQuery(String(params), async (page, options) => {
-    const { events, cursor, more } = await api.listEvents({ ...filterOf(params), ...page, order: 'newest' }, options);
+  const query = usePagedQuery(`${params} ${filterOf(params, domains).code}`, async (page, options) => {
+    const { events, cursor, more } = await api.listEvents(
+      { ...filterOf(params, domains), ...page, order: 'newest' },
+      options,
+    );
     return { events, nextCursor: more ? cursor : undefined };
   });
   return (
     <>
       <PageHeader title="Audit log" subtitle={subtitleOf(audit)}>
-        <Button icon="download" onClick={async () => download(filterOf(params))}>
+        <Button icon="download" onClick={async () => download(filterOf(params, domains))}>
           Export
         </Button>
       </PageHeader>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { VNode } from 'preact';
-import { useOwnerNames } from './owner-names.ts';
+import { useOwnerNames, userNames } from './owner-names.ts';
 
 const shortIdLength = 'user:'.length + 8;
 
@@ -9,15 +9,17 @@ export function OwnerName({ id }: { readonly id: string }): VNode {
   return <bdi>{useOwnerNames()(id)}</bdi>;
 }
 
-/** Shows who made a change. A person's name is followed by the start of their ID, because they chose that name. */
+/** Shows who made a change. People choose their names, so the start of the ID distinguishes namesakes. */
 export function ActorName({ id }: { readonly id: string }): VNode {
   const nameOf = useOwnerNames();
   // A key may be named like a team, but teams do not act.
-  const name = id.startsWith('user:') ? nameOf(id) : id;
+  if (!/^user:[0-9a-f]{24}$/.test(id)) return <bdi>{id}</bdi>;
+  const name = nameOf(id);
+  const hasNamesake = [...userNames.value].some(([otherId, other]) => other === name && otherId !== id);
   return (
     <span title={id}>
-      <bdi>{name}</bdi>
-      {name !== id && <span class="muted"> ({id.slice(0, shortIdLength)})</span>}
+      <bdi>{name === id ? 'Deleted person' : name}</bdi>
+      {hasNamesake && <span class="muted"> ({id.slice(0, shortIdLength)})</span>}
     </span>
   );
 }
