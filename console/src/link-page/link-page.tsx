@@ -15,8 +15,10 @@ import { ManagedNotice } from '../link/managed.tsx';
 import { RestoreButton } from '../link/restore-button.tsx';
 import { listHref } from '../state/list-place.ts';
 import { route, setParam } from '../state/route.ts';
+import { canEdit } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { useQuery } from '../state/use-query.ts';
+import { MissingLink, OtherOwnerNotice } from '../teams/switch-offers.tsx';
 import { Button } from '../ui/button.tsx';
 import { Icon } from '../ui/icon.tsx';
 import { useTitle } from '../ui/layout.tsx';
@@ -39,15 +41,7 @@ export function LinkPage({ code }: { readonly code: string }): VNode {
       </a>
       {!query.data && <h1>{title}</h1>}
       <Loaded query={query} subject="the link">
-        {(state) =>
-          state ? (
-            <Details {...state} />
-          ) : (
-            <Empty icon="search" title="Link not found">
-              This link does not exist, is no longer in the trash, or you do not have access to it.
-            </Empty>
-          )
-        }
+        {(state) => (state ? <Details {...state} /> : <MissingLink code={code} />)}
       </Loaded>
     </>
   );
@@ -85,6 +79,7 @@ function Details(state: LinkState): VNode {
         </Notice>
       )}
       {!isDeleted && <ManagedNotice creatorId={link.creatorId} />}
+      <OtherOwnerNotice link={link} />
       <Tabs
         label="Link"
         tabs={[
@@ -96,6 +91,7 @@ function Details(state: LinkState): VNode {
         onChange={(name) => setParam('tab', name === 'analytics' ? '' : name)}
       >
         {tab === 'analytics' && <Analytics {...state} />}
+        {tab === 'settings' && !canEdit() && <small>Your role can view links, but not change them.</small>}
         {tab === 'settings' && <LinkForm link={link} isEditable={isEditable} />}
         {tab === 'history' && <History link={link} isEditable={isEditable} />}
       </Tabs>

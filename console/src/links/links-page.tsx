@@ -10,6 +10,7 @@ import { useListPlace } from '../state/list-place.ts';
 import { route } from '../state/route.ts';
 import { canEdit } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
+import { OtherOwnersHint } from '../teams/switch-offers.tsx';
 import { Icon } from '../ui/icon.tsx';
 import { PageHeader } from '../ui/layout.tsx';
 import { Menu } from '../ui/menu.tsx';
@@ -48,6 +49,7 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
         {({ links, total, complete, isFiltered }) => (
           <div class="stack" aria-busy={query.isLoading}>
             {!complete && <Notice tone="warn">The search index is incomplete, so some links may not be listed.</Notice>}
+            {links.length === 0 && <OtherOwnersHint />}
             {links.length > 0 ? (
               <div class="list">
                 <ListHeader

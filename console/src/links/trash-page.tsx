@@ -12,6 +12,7 @@ import { nodeSettings } from '../state/node-settings.ts';
 import { route } from '../state/route.ts';
 import { session } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
+import { OtherOwnersHint } from '../teams/switch-offers.tsx';
 import { invalidField } from '../text/error-text.ts';
 import { formatTime, plural } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
@@ -81,6 +82,7 @@ export function TrashPage(): VNode {
         {({ links, total, complete }) => (
           <div class="stack" aria-busy={query.isLoading}>
             {!complete && <Notice tone="warn">The search index is incomplete, so some links may not be listed.</Notice>}
+            {links.length === 0 && <OtherOwnersHint />}
             {links.length === 0 ? (
               <Empty
                 icon="trash"

@@ -2,10 +2,10 @@
 // Tracks who is signed in.
 import { ShortlinkError } from '@shortlink/client';
 import type { Api } from '@shortlink/client';
-import { api, hasStatus } from './api.ts';
+import { api, apiFor, hasStatus } from './api.ts';
 import { recall, remember } from './storage.ts';
 import { Store } from './store.ts';
-import { team } from './team.ts';
+import { recallTeam, rememberTeam, selectableTeams, team } from './team.ts';
 
 interface SessionState {
   readonly status: 'loading' | 'failed' | 'signedOut' | 'signedIn';
@@ -15,6 +15,11 @@ interface SessionState {
   /** Undefined until the console has loaded. */
   readonly methods?: Api.SignInMethods;
 }
+
+const teamsTimeoutMs = 5000;
+
+/** The user's own creator ID, which the session does not report while a team is selected. */
+let memberId: string | undefined;
 
 export const session = new Store<SessionState>({ status: 'loading' });
 
@@ -28,7 +33,7 @@ export async function loadSession(): Promise<void> {
   // During an upgrade, a node of an earlier release may respond, which lacks this operation.
   const request = api.getSignInMethods().catch(() => ({}));
   try {
-    const user = await currentUser();
+    const user = await startingUser();
     if (user.userId !== undefined) remember('signedOut', '');
     session.set({ status: 'signedIn', user, methods: await request });
   } catch (error) {
@@ -37,8 +42,32 @@ export async function loadSession(): Promise<void> {
 }
 
 export async function signIn(token: string): Promise<void> {
-  const user = await api.createSession({ body: { token } });
-  continueAs(team.value === undefined ? user : await currentUser());
+  await api.createSession({ body: { token } });
+  continueAs(await startingUser());
+}
+
+/** Selects the remembered team, or else the user's only team. A session that had expired keeps its selection. */
+async function startingUser(): Promise<Api.Session> {
+  if (session.value.user !== undefined) return currentUser();
+  const user = await apiFor(undefined).getSession();
+  memberId = user.authentication ? user.creatorId : undefined;
+  team.set(memberId === undefined ? undefined : await startingTeam(memberId));
+  if (memberId !== undefined && (team.value ?? recallTeam(memberId)) !== undefined) rememberTeam(memberId, 'tab');
+  return team.value === undefined ? user : currentUser();
+}
+
+async function startingTeam(id: string): Promise<string | undefined> {
+  const remembered = recallTeam(id);
+  if (remembered === '') return undefined;
+  try {
+    const names = selectableTeams(
+      await apiFor(undefined).listTeams({}, { signal: AbortSignal.timeout(teamsTimeoutMs) }),
+    );
+    return names.length === 1 ? names[0] : names.find((name) => name === remembered);
+  } catch {
+    // The console must also open during an outage, to show the cluster screen.
+    return remembered;
+  }
 }
 
 /** Deselects a team that the user no longer belongs to. */
@@ -52,7 +81,7 @@ async function currentUser(): Promise<Api.Session> {
 
 /** If this fails, the team stays selected, and the next denied request tries again. */
 function leaveTeam(): void {
-  selectTeam(undefined).catch(() => undefined);
+  actFor(undefined).catch(() => undefined);
 }
 
 function isTeamDenied(error: unknown): boolean {
@@ -61,6 +90,11 @@ function isTeamDenied(error: unknown): boolean {
 
 /** Acts for a team from now on, or for the user themselves. */
 export async function selectTeam(name: string | undefined): Promise<void> {
+  await actFor(name);
+  if (memberId !== undefined) rememberTeam(memberId, 'browser');
+}
+
+async function actFor(name: string | undefined): Promise<void> {
   const previous = team.value;
   team.set(name);
   try {
@@ -74,12 +108,14 @@ export async function selectTeam(name: string | undefined): Promise<void> {
 
 /** Continues with a session that was started in another tab, if there is one. */
 export function resumeSession(): void {
-  currentUser().then(continueAs, () => undefined);
+  startingUser().then(continueAs, () => undefined);
 }
 
 function continueAs(user: Api.Session): void {
   const previous = session.value.user ?? user;
-  const isSameUser = (['name', 'role', 'creatorId'] as const).every((field) => previous[field] === user[field]);
+  const isSameUser = (['name', 'userId', 'role', 'creatorId'] as const).every(
+    (field) => previous[field] === user[field],
+  );
   if (isSameUser) session.set({ ...session.value, status: 'signedIn', user });
   // Reloading discards everything that the previous user loaded or typed.
   else location.reload();

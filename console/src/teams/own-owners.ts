@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+import { jobs } from '../jobs/jobs.ts';
+import { api } from '../state/api.ts';
+import { selectTeam } from '../state/session.ts';
+import { selectableTeams } from '../state/team.ts';
+import { useQuery } from '../state/use-query.ts';
+
+export interface OwnOwner {
+  /** Undefined for the user themselves. */
+  readonly team: string | undefined;
+  readonly label: string;
+  readonly creatorId: string | undefined;
+}
+
+/** Returns the owners that the user can act for: themselves, and then their teams. */
+export async function loadOwnOwners(options: { signal: AbortSignal }): Promise<readonly OwnOwner[]> {
+  const list = await api.listTeams({}, options);
+  const teams = selectableTeams(list).map((team) => ({ team, label: team, creatorId: `team:${team}` }));
+  return [{ team: undefined, label: 'Personal', creatorId: list.memberId }, ...teams];
+}
+
+export function useOwnOwners(): readonly OwnOwner[] | undefined {
+  return useQuery('own owners', loadOwnOwners).data;
+}
+
+export async function switchTo({ team }: OwnOwner): Promise<void> {
+  // The remaining requests of an import or a bulk action would act for the other owner.
+  if (jobs.value.size > 0) throw new Error('wait for the running task, or dismiss it, before you switch');
+  await selectTeam(team);
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+// Explains what the selected team hides or makes read-only, and offers the selection that does not.
+import type { Api } from '@shortlink/client';
+import type { VNode } from 'preact';
+import { editableScope } from '../link/editable.ts';
+import { OwnerName } from '../owners/owner-name.tsx';
+import { apiFor, hasStatus } from '../state/api.ts';
+import { session } from '../state/session.ts';
+import { team } from '../state/team.ts';
+import { useQuery } from '../state/use-query.ts';
+import { Button } from '../ui/button.tsx';
+import { Empty, Notice, Skeleton } from '../ui/states.tsx';
+import { loadOwnOwners, switchTo, useOwnOwners } from './own-owners.ts';
+import type { OwnOwner } from './own-owners.ts';
+
+const searchedOwnersMax = 20;
+const offeredOwnersMax = 3;
+
+/** Only a member's reads depend on the selection. */
+const seesOneOwner = (): boolean => session.value.user?.role === 'member';
+
+interface LinkProps {
+  readonly link: Api.Link;
+}
+
+/** Tells a contributor why they cannot change a link. */
+export function OtherOwnerNotice({ link }: LinkProps): VNode | null {
+  const isOwn = (editableScope().creatorId ?? link.creatorId) === link.creatorId;
+  return isOwn || link.blocked === true ? null : <OwnerNotice link={link} />;
+}
+
+function OwnerNotice({ link: { creatorId } }: LinkProps): VNode | null {
+  const owners = useOwnOwners();
+  if (owners === undefined) return null;
+  const owner = owners.find((one) => one.creatorId === creatorId);
+  if (owner === undefined || creatorId === undefined)
+    return <small>Only its owner, editors and administrators can change this link or share its statistics.</small>;
+  return (
+    <Notice tone="warn" action={<Button onClick={async () => switchTo(owner)}>Switch to {owner.label} to edit</Button>}>
+      This link belongs to {owner.team === undefined ? 'you' : <OwnerName id={creatorId} />}.
+    </Notice>
+  );
+}
+
+/** Looks for the link among the user's other owners before it reports that there is none. */
+export function MissingLink({ code }: { readonly code: string }): VNode {
+  const { data: owner, isLoading } = useQuery(code, async (options) =>
+    seesOneOwner() ? findOwner(code, options) : null,
+  );
+  if (isLoading) return <Skeleton />;
+  if (!owner)
+    return (
+      <Empty icon="search" title="Link not found">
+        This link does not exist, is no longer in the trash, or you do not have access to it.
+      </Empty>
+    );
+  return (
+    <Empty
+      icon="team"
+      title={owner.team === undefined ? 'This is one of your personal links' : `This link belongs to ${owner.team}`}
+      action={
+        <Button variant="primary" onClick={async () => switchTo(owner)}>
+          Switch to {owner.label}
+        </Button>
+      }
+    >
+      {currentView()}
+    </Empty>
+  );
+}
+
+async function findOwner(code: string, options: { signal: AbortSignal }): Promise<OwnOwner | null> {
+  const others = (await loadOwnOwners(options)).filter((owner) => owner.team !== team.value);
+  for (const owner of others.slice(0, searchedOwnersMax)) {
+    const api = apiFor(owner.team);
+    try {
+      // Only the history has a deleted or expired link.
+      await api.getLink({ code }, options).catch(async () => api.linkHistory({ code }, options));
+      return owner;
+    } catch (error) {
+      if (![403, 404, 410, 412].some((status) => hasStatus(error, status))) throw error;
+    }
+  }
+  return null;
+}
+
+function currentView(): string {
+  return `You are viewing only ${team.value === undefined ? 'your personal links' : `the links of ${team.value}`}.`;
+}
+
+/** Accompanies an empty list, which may have entries for another owner. */
+export function OtherOwnersHint(): VNode | null {
+  return seesOneOwner() ? <OwnersHint /> : null;
+}
+
+function OwnersHint(): VNode | null {
+  const others = useOwnOwners()?.filter((owner) => owner.team !== team.value) ?? [];
+  if (others.length === 0) return null;
+  return (
+    <div class="actions other-owners">
+      <span class="muted">{currentView()}</span>
+      {others.slice(0, offeredOwnersMax).map((owner) => (
+        <Button key={owner.label} onClick={async () => switchTo(owner)}>
+          Switch to {owner.label}
+        </Button>
+      ))}
+    </div>
+  );
+}
