@@ -69,6 +69,7 @@ FROM sources AS node-bundles
 COPY api api
 COPY client client
 COPY console console
+COPY docs/team-setup.md docs/
 COPY node node
 RUN node tools/image/write-bundles.ts node /out
 

@@ -30,3 +30,10 @@ test('the license file covers direct and indirect dependencies', () => {
   for (const name of ['preact', 'fflate', 'yaml', 'bootstrap-icons', 'country-flag-icons'])
     expect(files['licenses.txt']).toMatch(new RegExp(`^${name}\n\n.`, 'm'));
 });
+
+test('the setup guide has the steps that the checklist links to, and no unrendered Markdown', () => {
+  const guide = files['setup.html'] ?? '';
+  for (const [i, topic] of ['colleagues', 'domains', 'links', 'country', 'backups'].entries())
+    expect(guide).toMatch(new RegExp(`id="step-${i + 2}">.* ${topic}<`));
+  expect(guide).not.toMatch(/`|\*\*|\]\(|<p>(?:[-|#>!]|\d\.)/);
+});

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'rolldown';
 import type { PreRenderedChunk } from 'rolldown';
+import { renderGuide } from './guide.ts';
 import { pictureModules, readPictures } from './pictures.ts';
 
 interface BundledConsole {
@@ -28,6 +29,7 @@ export async function bundleConsole(): Promise<BundledConsole> {
     ...readPictures(),
     ...Object.fromEntries(scripts.map(({ fileName, code }) => [fileName, code])),
     'console.css': Object.values(readFolder('styles')).join('\n'),
+    'setup.html': renderGuide(),
     'licenses.txt': licensesOf(modules),
   };
   return { files, modules };

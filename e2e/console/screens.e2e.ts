@@ -134,7 +134,7 @@ test('the screens that a member sees on their first visit pass the accessibility
   await capture(page, 'personal-keys', 'laptop');
 });
 
-test('the administration screens pass the accessibility checks and show no raw user IDs', { timeout }, async () => {
+test('the administration screens pass the accessibility checks and show no internal IDs', { timeout }, async () => {
   using receiver = await startReceiver();
   receiver.secret = (await site.api.createWebhook({ body: { url: receiver.url } })).secret;
   await site.api.createApiKey({ body: { name: 'reporting', role: 'viewer' } });
@@ -152,13 +152,12 @@ test('the administration screens pass the accessibility checks and show no raw u
     People: 'ann@example.com',
     Teams: 'Amara Okafor (sample)',
     Webhooks: 'HTTP 204',
-    'Audit log': '/users/Ann Lee',
+    'Audit log': 'Disabled the account of Ann Lee',
     'API keys': 'reporting',
   })) {
     await navigate(page, label);
     await capture(page, label.toLowerCase().replace(' ', '-'), text);
-    // The start of an ID may follow a name, to tell equal names apart.
-    expect(await page.locator('body').innerText(), label).not.toMatch(/(?<!\w \()user:|[0-9a-f]{24}/);
+    expect(await page.locator('body').innerText(), label).not.toMatch(/\b(?:user|session|team):|api\/v1|[0-9a-f]{16}/);
   }
   await press(page, 'New key');
   await capture(page, 'new-key', 'New API key');

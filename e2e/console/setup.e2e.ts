@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test } from 'vitest';
 import { useSite } from './testing/site.ts';
-import { expectAccessible, expectCodes, expectText, press } from './testing/steps.ts';
+import { capture, expectCodes, expectText, press } from './testing/steps.ts';
 
 // This file is not a country database, so that step must remain.
 const set = ['links.publicUrl=https://go.example.com', `redirect.countryFile=${import.meta.filename}`];
@@ -15,12 +15,18 @@ test('the setup checklist follows the state of the cluster, and stays hidden onc
     .filter({ hasText: 'host of short URLs' })
     .getByRole('img', { name: 'Done' })
     .waitFor();
-  await expectAccessible(page);
-  await page.screenshot({ path: '.reports/console/setup.png' });
+  await capture(page, 'setup', 'Add your colleagues');
+  const step = page.getByRole('listitem').filter({ hasText: 'by country' });
+  const [guide] = await Promise.all([page.context().waitForEvent('page'), step.getByRole('link').click()]);
+  expect(await guide.locator(':target').innerText()).toBe('5. Count clicks by country');
+  await capture(guide, 'setup-guide', 'GeoLite2');
+  await guide.close();
 
   await site.api.createLink({ body: { code: 'first', url: 'https://example.com/' } });
   const json = { windowMs: 0, intervalMs: 0, keepMs: 0, jobs: [], last: { name: 'daily' } };
   await page.route(/backups:status/, async (route) => route.fulfill({ json }));
+  // Returning from the guide's tab refreshes the page. A headless browser does not send this event.
+  await page.evaluate(`document.dispatchEvent(new Event('visibilitychange'))`);
   await expectText(page, '2 steps left');
   // The checklist collapses once there are links.
   await page.getByText('Set up for a team').click();
@@ -31,4 +37,12 @@ test('the setup checklist follows the state of the cluster, and stays hidden onc
   await page.reload();
   await expectCodes(page, ['first']);
   expect(await page.getByText('Set up for a team').count()).toBe(0);
+});
+
+test('a screen whose script cannot be downloaded offers a reload', async () => {
+  const page = await site.open();
+  await page.route(/console-import/, async (route) => route.fulfill({ status: 404 }), { times: 1 });
+  await page.getByRole('navigation').getByRole('link', { name: 'Import and export' }).click();
+  await press(page, 'Reload');
+  await expectText(page, 'Drop a file here');
 });

@@ -22,7 +22,7 @@ const accounts = {
 async function expectNames(page: Page, route: string, text: string): Promise<void> {
   await page.evaluate(`location.hash = '${route}'`);
   await page.getByRole('main').getByText(text).filter({ visible: true }).first().waitFor();
-  expect(await page.locator('body').innerText()).not.toMatch(/(?<!\()user:|[0-9a-f]{24}/);
+  expect(await page.locator('body').innerText()).not.toMatch(/user:|[0-9a-f]{24}/);
 }
 
 async function transferTo(page: Page, label: string): Promise<void> {
@@ -74,6 +74,10 @@ test(
     await press(root, 'Create and adopt them');
     await root.getByRole('dialog').waitFor({ state: 'detached' });
     await capture(root, 'teams', 'Amara Okafor (sample)');
+    await root
+      .getByRole('row', { name: /^growth/ })
+      .getByText('Ann Lee')
+      .waitFor();
 
     await expectNames(ann, '/links/plan', 'Ann Lee');
     await choose(ann, 'More actions', 'Transfer');
@@ -81,7 +85,7 @@ test(
     await press(ann, 'Switch team: Personal');
     await ann.getByRole('menuitemradio', { name: 'growth' }).click();
     await openTab(ann, 'History');
-    await capture(ann, 'transferred', 'by Ann Lee (user:');
+    await capture(ann, 'transferred', 'by Ann Lee');
     await navigate(ann, 'Links');
     await expectCodes(ann, ['old', 'plan']);
     await choose(ann, 'Actions for /old', 'Delete');

@@ -21,7 +21,7 @@ export function ApiKeysPage({ user }: { readonly user: Api.Session }): VNode {
   const [token, setToken] = useState<string>();
   const forPeople = useStore(session).methods?.oidc
     ? 'People create their own personal keys.'
-    : 'Without single sign-on, people also sign in with one.';
+    : 'The keys of those added under People appear here too.';
   return (
     <>
       <PageHeader title="API keys" subtitle={`Programs send a key as a bearer token. ${forPeople}`}>

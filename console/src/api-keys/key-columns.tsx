@@ -2,18 +2,12 @@
 import type { Api } from '@shortlink/client';
 import type { ComponentChildren } from 'preact';
 import { capitalize } from '../text/format.ts';
+import { NameWithId } from '../ui/name-with-id.tsx';
 import { Time } from '../ui/time.tsx';
 
 type Cell = (key: Api.PersonalKey) => ComponentChildren;
 
-export const nameCell: Cell = ({ name, id }) => (
-  <>
-    <strong>{name}</strong>
-    <small>
-      <code>{id}</code>
-    </small>
-  </>
-);
+export const nameCell: Cell = ({ name, id }) => <NameWithId name={name} id={id} />;
 
 /** The columns that every table of keys has. */
 export const usageColumns: Readonly<Record<string, Cell>> = {

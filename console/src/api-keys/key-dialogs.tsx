@@ -6,11 +6,13 @@ import { useState } from 'preact/hooks';
 import { ExpiryField } from '../link/expiry-field.tsx';
 import { api, apiUrl } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
-import { capitalize, fromLocalInput, toLocalInput } from '../text/format.ts';
+import { fromLocalInput, toLocalInput } from '../text/format.ts';
 import { CopyButton } from '../ui/copy-button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
 import { Notice } from '../ui/states.tsx';
+import { RoleField } from './role-field.tsx';
+import type { Role } from './role-field.tsx';
 
 interface Closable {
   readonly onClose: () => void;
@@ -19,15 +21,6 @@ interface Closable {
 interface KeyProps extends Closable {
   readonly apiKey: Api.ApiKey;
 }
-
-const roles = [
-  ['viewer', 'Reads all links.'],
-  ['member', 'Sees and manages only their own links.'],
-  ['contributor', 'Reads all links, and manages their own.'],
-  ['editor', 'Manages all links.'],
-  ['auditor', 'Reads all links, people, keys and the audit log.'],
-  ['admin', 'Manages links, API keys and the cluster.'],
-] as const;
 
 const rateField = {
   label: 'Requests per minute',
@@ -40,7 +33,7 @@ export function CreateDialog({
   onClose,
 }: Closable & { readonly onCreated: (token: string) => void }): VNode {
   const [name, setName] = useState('');
-  const [role, setRole] = useState<(typeof roles)[number][0]>('member');
+  const [role, setRole] = useState<Role>('member');
   const [expiry, setExpiry] = useState('');
   const [rate, setRate] = useState('');
   const run = async (): Promise<void> => {
@@ -53,15 +46,7 @@ export function CreateDialog({
     <Dialog title="New API key" action={{ label: 'Create key', run }} onClose={onClose}>
       <Field label="Name" required value={name} onChange={setName} />
       <SharedNameWarning name={name.trim().normalize()} />
-      <fieldset class="choices">
-        <legend>Role</legend>
-        {roles.map(([value, description]) => (
-          <label key={value}>
-            <input type="radio" name="role" checked={role === value} onChange={() => setRole(value)} />
-            <strong>{capitalize(value)}</strong> <small>{description}</small>
-          </label>
-        ))}
-      </fieldset>
+      <RoleField role={role} onChange={setRole} />
       <ExpiryField label="Expires" value={expiry} onChange={setExpiry} />
       <Field {...rateField} value={rate} onChange={setRate} />
     </Dialog>

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
+import { isColleague, unrevokedKeys } from '../people/colleagues.ts';
 import { api } from '../state/api.ts';
 import { session } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
@@ -22,13 +23,18 @@ export function useOwners(): readonly Owner[] {
   const isAdmin = useStore(session).user?.role === 'admin';
   const nameOf = useOwnerNames();
   const { data } = useQuery('owners', async (options) => {
-    const [list, users] = await Promise.all([api.listTeams({}, options), isAdmin ? allUsers(options) : []]);
-    return { ...list, users };
+    const [list, users, keys] = await Promise.all([
+      api.listTeams({}, options),
+      isAdmin ? allUsers(options) : [],
+      isAdmin ? unrevokedKeys(options) : [],
+    ]);
+    return { ...list, users, colleagues: keys.filter(isColleague) };
   });
-  const { memberId, teams = [], users = [] } = data ?? {};
+  const { memberId, teams = [], users = [], colleagues = [] } = data ?? {};
   const people = new Map([...userNames.value].filter(([id, name]) => name !== id));
   for (const { id, name, email, emailUnverified } of users)
     people.set(`user:${id}`, email === undefined ? name : `${name} (${email}${emailUnverified ? ', unverified' : ''})`);
+  for (const { creatorId, name } of colleagues) people.set(creatorId, `${name} (${creatorId}, with a key)`);
   const owners = [
     ...(memberId === undefined ? [] : [{ value: memberId, text: `${nameOf(memberId)} (you)`, isOwn: true }]),
     ...teams.map(({ creatorId, isMember }) => ({ value: creatorId, text: nameOf(creatorId), isOwn: isMember })),

@@ -4,11 +4,13 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { TransferAllDialog } from '../owners/transfer-all-dialog.tsx';
 import { allUsers } from '../owners/use-owners.ts';
+import { GuideLink } from '../setup/guide-link.tsx';
 import { api } from '../state/api.ts';
 import { canAdminister, session } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { refreshQueries, useQuery } from '../state/use-query.ts';
 import { capitalize, plural } from '../text/format.ts';
+import { Button } from '../ui/button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
 import { PageHeader, Table } from '../ui/layout.tsx';
@@ -16,30 +18,84 @@ import { Menu } from '../ui/menu.tsx';
 import { Empty, Loaded } from '../ui/states.tsx';
 import { Time } from '../ui/time.tsx';
 import { showToast } from '../ui/toasts.ts';
+import { AddDialog, InvitationDialog } from './colleague-dialogs.tsx';
+import { ColleagueTable } from './colleague-table.tsx';
+import { isColleague, unrevokedKeys } from './colleagues.ts';
+import type { Invitation } from './colleagues.ts';
 import { Integrations } from './integrations.tsx';
 
 const shownPeople = 100;
 const shownGroups = 3;
 
+async function loadPeople(options: { signal: AbortSignal }) {
+  const [people, keys, list] = await Promise.all([
+    allUsers(options),
+    unrevokedKeys(options),
+    api.listTeams({}, options),
+  ]);
+  return { ...list, people, colleagues: keys.filter(isColleague) };
+}
+
 export function PeoplePage({ user }: { readonly user: Api.Session }): VNode {
-  const query = useQuery('people', allUsers);
+  const query = useQuery('people', loadPeople);
   const { oidc } = useStore(session).methods ?? {};
-  const empty = oidc ? (
-    <Empty icon="person" title="No one has signed in yet">
-      Register <code>{oidc.redirectUri}</code> as the redirect URI with {oidc.name}.
-    </Empty>
-  ) : (
-    <Empty icon="person" title="Single sign-on is off">
-      To let people sign in with your identity provider, start the nodes with <code>oidc.issuer</code>.
-    </Empty>
-  );
+  const [dialog, setDialog] = useState<VNode>();
+  const [invitation, setInvitation] = useState<Invitation>();
+  const context = { teams: query.data?.teams ?? [], onInvited: setInvitation, onClose: () => setDialog(undefined) };
   return (
     <>
-      <PageHeader title="People" subtitle="Everyone who has used single sign-on. Roles follow the provider’s groups." />
+      <PageHeader
+        title="People"
+        subtitle={
+          oidc
+            ? 'Everyone who has used single sign-on. Roles follow the provider’s groups.'
+            : 'Each person signs in with a key of their own.'
+        }
+      >
+        {!oidc && user.authentication && canAdminister() && (
+          <Button
+            variant="primary"
+            icon="plus"
+            disabled={!query.data}
+            onClick={() => setDialog(<AddDialog {...context} />)}
+          >
+            Add person
+          </Button>
+        )}
+      </PageHeader>
       <Loaded query={query} subject="people">
-        {(people) => (people.length === 0 ? empty : <PeopleTable people={people} ownId={user.userId} />)}
+        {({ people, colleagues, memberId }) => (
+          <>
+            {people.length > 0 && <PeopleTable people={people} ownId={user.userId} />}
+            {people.length === 0 && (oidc !== undefined || colleagues.length === 0) && <NoPeople user={user} />}
+            {colleagues.length > 0 && (
+              <ColleagueTable {...context} colleagues={colleagues} ownId={memberId} onOpen={setDialog} />
+            )}
+          </>
+        )}
       </Loaded>
+      {dialog ?? (invitation && <InvitationDialog {...invitation} onClose={() => setInvitation(undefined)} />)}
     </>
+  );
+}
+
+function NoPeople({ user }: { readonly user: Api.Session }): VNode {
+  const { oidc } = useStore(session).methods ?? {};
+  if (oidc)
+    return (
+      <Empty icon="person" title="No one has signed in yet">
+        Register <code>{oidc.redirectUri}</code> as the redirect URI with {oidc.name}.
+      </Empty>
+    );
+  return user.authentication ? (
+    <Empty icon="person" title="No people yet">
+      Add your colleagues here, or <GuideLink step={2}>turn on single sign-on</GuideLink>.
+    </Empty>
+  ) : (
+    <Empty icon="person" title="Authentication is off">
+      Anyone who can reach this port has full access. To add people, start the nodes with{' '}
+      <code>auth.adminTokenFile</code>.
+    </Empty>
   );
 }
 

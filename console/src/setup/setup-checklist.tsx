@@ -4,19 +4,25 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { hasPublicBase } from '../addresses/short-url.ts';
 import { useBackupStatus } from '../cluster/backups.tsx';
+import { isColleague } from '../people/colleagues.ts';
+import { api } from '../state/api.ts';
 import { nodeSettings } from '../state/node-settings.ts';
 import { session } from '../state/session.ts';
 import { recall, remember } from '../state/storage.ts';
+import { useQuery } from '../state/use-query.ts';
 import { plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Disclosure } from '../ui/disclosure.tsx';
 import { Icon } from '../ui/icon.tsx';
+import { GuideLink } from './guide-link.tsx';
 
 interface Step {
   readonly title: string;
   readonly advice: string;
   /** Undefined while the state is unknown. The step is then not listed. */
   readonly isDone: boolean | undefined;
+  /** Its number in the guide. */
+  readonly guideStep: number;
   /** The screen for this step, if the console has one. */
   readonly href?: string;
 }
@@ -33,7 +39,13 @@ export function SetupChecklist({ hasLinks }: { readonly hasLinks: boolean }): VN
 function Checklist({ hasLinks, onHide }: { readonly hasLinks: boolean; readonly onHide: () => void }): VNode | null {
   const { data: backups } = useBackupStatus();
   const hasBackup = backups === undefined ? undefined : backups?.last !== undefined && backups.problem === undefined;
-  const steps = stepsOf(hasLinks, hasBackup).filter(({ isDone }) => isDone !== undefined);
+  const { data: hasPeople } = useQuery(
+    'people',
+    async (options) =>
+      session.value.methods?.oidc !== undefined ||
+      (await api.listApiKeys({ limit: 1000 }, options)).apiKeys.some(isColleague),
+  );
+  const steps = stepsOf(hasLinks, hasBackup, hasPeople).filter(({ isDone }) => isDone !== undefined);
   const remaining = steps.filter(({ isDone }) => isDone === false).length;
   if (remaining === 0) return null;
   return (
@@ -44,7 +56,7 @@ function Checklist({ hasLinks, onHide }: { readonly hasLinks: boolean; readonly 
       startsOpen={!hasLinks}
     >
       <ol class="setup-steps">
-        {steps.map(({ title, advice, isDone, href }) => (
+        {steps.map(({ title, advice, isDone, guideStep, href }) => (
           <li key={title}>
             <span
               class={isDone === true ? 'step good' : 'step'}
@@ -55,7 +67,11 @@ function Checklist({ hasLinks, onHide }: { readonly hasLinks: boolean; readonly 
             </span>
             <div>
               {href === undefined || isDone === true ? title : <a href={href}>{title}</a>}
-              {isDone === false && <p class="muted">{advice}</p>}
+              {isDone === false && (
+                <p class="muted">
+                  {advice} <GuideLink step={guideStep}>Read the guide</GuideLink>
+                </p>
+              )}
             </div>
           </li>
         ))}
@@ -67,34 +83,40 @@ function Checklist({ hasLinks, onHide }: { readonly hasLinks: boolean; readonly 
   );
 }
 
-function stepsOf(hasLinks: boolean, hasBackup: boolean | undefined): readonly Step[] {
+function stepsOf(hasLinks: boolean, hasBackup: boolean | undefined, hasPeople: boolean | undefined): readonly Step[] {
   return [
     {
       title: 'Choose the host of short URLs',
       advice:
         'Visitors may be unable to open short URLs until you set links.publicUrl, or LINKS_HOST with Docker Compose.',
       isDone: hasPublicBase,
+      guideStep: 3,
     },
     {
-      title: 'Turn on single sign-on',
-      advice: 'Set oidc.issuer and the other options for your provider.',
-      isDone: session.value.methods?.oidc !== undefined,
+      title: 'Add your colleagues',
+      advice: 'Add each person, or turn on single sign-on.',
+      isDone: hasPeople,
+      guideStep: 2,
+      href: '#/people',
     },
     {
       title: 'Add your links',
       advice: 'Load a file from another shortener, or a spreadsheet.',
       isDone: hasLinks,
+      guideStep: 4,
       href: '#/transfer',
     },
     {
       title: 'Count clicks by country',
       advice: 'Set redirect.countryFile to an unpacked database in MMDB format.',
       isDone: nodeSettings.hasCountryDatabase,
+      guideStep: 5,
     },
     {
       title: 'Keep a current backup',
       advice: 'Set objectStore.url and backup.url, then check the status.',
       isDone: hasBackup,
+      guideStep: 6,
       href: '#/cluster',
     },
   ];

@@ -5,6 +5,7 @@ import { useState } from 'preact/hooks';
 import { OwnerName } from '../owners/owner-name.tsx';
 import { teamNameOf } from '../owners/owner-names.ts';
 import { useOwners } from '../owners/use-owners.ts';
+import { emailAddress } from '../people/colleagues.ts';
 import { api, hasStatus } from '../state/api.ts';
 import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
@@ -16,7 +17,7 @@ const linesOf = (text: string): string[] =>
     .split('\n')
     .map((line) => line.trim())
     .filter((line) => line !== '');
-const isPerson = (creatorId: string): boolean => creatorId.startsWith('user:');
+const isPerson = (creatorId: string): boolean => creatorId.startsWith('user:') || emailAddress.test(creatorId);
 
 /** Creates a team, or edits `team`. */
 export function TeamDialog({

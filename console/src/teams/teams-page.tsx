@@ -4,6 +4,7 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { OwnerName } from '../owners/owner-name.tsx';
 import { TransferAllDialog } from '../owners/transfer-all-dialog.tsx';
+import { allUsers } from '../owners/use-owners.ts';
 import { api } from '../state/api.ts';
 import { canAdminister } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
@@ -12,10 +13,16 @@ import { Dialog } from '../ui/dialog.tsx';
 import { PageHeader, Table } from '../ui/layout.tsx';
 import { Menu } from '../ui/menu.tsx';
 import { Empty, Loaded } from '../ui/states.tsx';
+import { membersOf } from './members.ts';
 import { TeamDialog } from './team-dialog.tsx';
 
+const collapsedBadges = 4;
+
 export function TeamsPage(): VNode {
-  const query = useQuery('teams', async (options) => (await api.listTeams({}, options)).teams);
+  const query = useQuery('teams', async (options) => {
+    const [{ teams }, people] = await Promise.all([api.listTeams({}, options), allUsers(options)]);
+    return teams.map((team) => ({ ...team, id: team.name, everyone: membersOf(team, people) }));
+  });
   const [dialog, setDialog] = useState<VNode>();
   const onClose = (): void => setDialog(undefined);
   const edit = (team?: Api.Team): void => setDialog(<TeamDialog team={team} onClose={onClose} />);
@@ -46,7 +53,7 @@ export function TeamsPage(): VNode {
       </a>
     ),
     Groups: ({ groups = [] }: Api.Team) => <Badges items={groups} />,
-    Members: ({ members = [] }: Api.Team) => <Badges items={members} />,
+    Members: ({ everyone }: { readonly everyone: readonly string[] }) => <Badges items={everyone} />,
     ...(canAdminister() && { Actions: actions }),
   };
   return (
@@ -66,7 +73,7 @@ export function TeamsPage(): VNode {
             </Empty>
           ) : (
             <div class="card access">
-              <Table rows={teams.map((team) => ({ ...team, id: team.name }))} columns={columns} />
+              <Table rows={teams} columns={columns} />
             </div>
           )
         }
@@ -77,8 +84,8 @@ export function TeamsPage(): VNode {
 }
 
 function Badges({ items }: { readonly items: readonly string[] }): VNode {
-  // An auditor cannot open the dialog that lists the rest.
-  const shownBadges = canAdminister() ? 4 : items.length;
+  const [isExpanded, setExpanded] = useState(false);
+  const shownBadges = isExpanded ? items.length : collapsedBadges;
   return (
     <div class="badges">
       {items.length === 0 && <span class="muted">None</span>}
@@ -87,7 +94,11 @@ function Badges({ items }: { readonly items: readonly string[] }): VNode {
           <OwnerName id={item} />
         </span>
       ))}
-      {items.length > shownBadges && <span class="badge">+{items.length - shownBadges}</span>}
+      {items.length > collapsedBadges && (
+        <button type="button" class="badge" aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)}>
+          {isExpanded ? 'Show fewer' : `${items.length - shownBadges} more`}
+        </button>
+      )}
     </div>
   );
 }

@@ -8,6 +8,7 @@ import { capitalize, plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { PageHeader, Table } from '../ui/layout.tsx';
 import { Menu } from '../ui/menu.tsx';
+import { NameWithId } from '../ui/name-with-id.tsx';
 import { Empty, Loaded, Notice } from '../ui/states.tsx';
 import { Time } from '../ui/time.tsx';
 import { showToast } from '../ui/toasts.ts';
@@ -112,10 +113,8 @@ function Actions({ webhook, setDialog, setSecret }: ActionsProps): VNode {
 const columns: Readonly<Record<string, (webhook: Api.Webhook) => VNode | string>> = {
   Receiver: ({ id, url, types }) => (
     <>
-      <strong class="breakable">{url}</strong>
-      <small title={types.join('\n')}>
-        <code>{id}</code> · {types.length > 1 ? plural(types.length, 'event type') : types[0]}
-      </small>
+      <NameWithId name={url} id={id} />
+      <small title={types.join('\n')}>{types.length > 1 ? plural(types.length, 'event type') : types[0]}</small>
     </>
   ),
   Status: ({ status, pauseReason }) => (

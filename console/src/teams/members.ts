@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Api } from '@shortlink/client';
+
+type Person = Pick<Api.User, 'id' | 'groups' | 'role' | 'disabled'>;
+
+/** As on the server, the case of ASCII letters is ignored in a group that is an email address. */
+function folded(group: string): string {
+  return group.includes('@') ? group.replaceAll(/[A-Z]+/g, (letters) => letters.toLowerCase()) : group;
+}
+
+/** Returns the creator IDs of a team's listed members, and of the people who have access through its groups. */
+export function membersOf(
+  { members = [], groups = [] }: Pick<Api.Team, 'members' | 'groups'>,
+  people: readonly Person[],
+): readonly string[] {
+  const wanted = new Set(groups.map(folded));
+  const byGroup = people.filter(
+    (one) => !one.disabled && one.role !== undefined && one.groups.some((group) => wanted.has(folded(group))),
+  );
+  return [...new Set([...members, ...byGroup.map(({ id }) => `user:${id}`)])];
+}
