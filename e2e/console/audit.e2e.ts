@@ -22,12 +22,7 @@ test('shows, filters and exports the audit log', async () => {
   const page = await site.open();
   await signIn(page, adminToken);
   await navigate(page, 'Audit log');
-  for (const text of [
-    'Signed in with a key',
-    'Tried to purge the link Not found',
-    'to <b>ann</b>',
-    'Destination, Title',
-  ])
+  for (const text of ['Signed in with a key', 'Tried to purge a link Not found', 'to <b>ann</b>', 'Destination, Title'])
     await expectText(page, text);
   for (const text of ['Rule: https://apps.example/docs', 'Added members: ann']) await expectText(page, text);
   await capture(page, 'audit', 'kept for 30 days');

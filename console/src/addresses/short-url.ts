@@ -17,7 +17,8 @@ export function shortUrl(code: string): string {
 }
 
 export const defaultHost: string = withoutScheme(base);
-export const isLoopback: boolean = /^(?:(?:.+\.)?localhost|127(?:\.\d+){3}|\[::1\])$/.test(hostNameOf(base));
+export const loopbackHost = /^(?:(?:.+\.)?localhost|127(?:\.\d+){3}|\[::1\])$/;
+export const isLoopback: boolean = loopbackHost.test(hostNameOf(base));
 export const hasPublicBase: boolean = !isLoopback && !isBaseGuessed;
 
 /** Says why visitors may be unable to open the short URL of this code, if there is a reason. */

@@ -7,9 +7,9 @@ import { capitalize } from '../text/format.ts';
 
 /** By operation or gRPC method. Each starts with a regular verb, and may end with a path parameter or a detail. */
 const phrases: Readonly<Record<string, string>> = {
-  purgeLink: 'purge the link',
-  blockLink: 'block the link',
-  unblockLink: 'unblock the link',
+  purgeLink: 'purge a link',
+  blockLink: 'block a link',
+  unblockLink: 'unblock a link',
   putBan: 'add a ban on {value}',
   deleteBan: 'lift the ban on {value}',
   blockMatchingLinks: 'block the links of {target}',

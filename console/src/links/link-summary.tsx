@@ -31,7 +31,7 @@ export function LinkSummary({ link, copyButton, children }: SummaryProps): VNode
   return (
     <div class="link-summary">
       <div class="link-heading">
-        <span class="link-title">
+        <span class="link-name">
           {title ? <bdi class="truncate">{title}</bdi> : address}
           {source && (
             <span class="link-channel truncate">

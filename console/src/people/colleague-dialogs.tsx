@@ -3,6 +3,7 @@
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { loopbackHost } from '../addresses/short-url.ts';
 import { RoleField } from '../api-keys/role-field.tsx';
 import type { Role } from '../api-keys/role-field.tsx';
 import { CopyButton } from '../ui/copy-button.tsx';
@@ -104,6 +105,9 @@ export function InvitationDialog({
         <code class="grow invitation">{message}</code>
         <CopyButton text={message} />
       </div>
+      {loopbackHost.test(location.hostname) && (
+        <Notice tone="warn">This address works only on your computer. Replace it with one that they can reach.</Notice>
+      )}
     </Dialog>
   );
 }
