@@ -5,7 +5,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { splitCode } from '@shortlink/common/domains.ts';
 import { exclusiveOption, haveSameIdentity } from '../links/reuse/link-identity.ts';
 import type { WantedLink } from '../links/reuse/link-identity.ts';
-import type { ReuseContext } from '../links/reuse/reuse-links.ts';
+import type { ReuseContext } from '../links/write/reuse-links.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../shared/find-shard.ts';
 import { suffixLength } from './import-plan.ts';

@@ -33,8 +33,6 @@ import type { LinkPolicy } from '../fields/link-fields.ts';
 import { withPasswordHash } from '../fields/passwords.ts';
 import { LinkFinder } from '../reuse/link-finder.ts';
 import type { FinderDependencies } from '../reuse/link-finder.ts';
-import { reuseOrCreate } from '../reuse/reuse-links.ts';
-import type { ReuseContext } from '../reuse/reuse-links.ts';
 import type {
   CheckedRequest,
   CreateOutcome,
@@ -46,6 +44,8 @@ import type {
 import { withWarnings } from './link-warnings.ts';
 import { checkNewLink, createLinkCommand, createLinksCommand } from './new-links.ts';
 import type { CheckedLink, CreateContext } from './new-links.ts';
+import { reuseOrCreate } from './reuse-links.ts';
+import type { ReuseContext } from './reuse-links.ts';
 import { drawRoutingHint, routedTo } from './routing-hint.ts';
 import { creationErrors } from './write-rules.ts';
 

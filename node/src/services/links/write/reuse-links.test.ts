@@ -12,8 +12,8 @@ import { memorySearch } from '../../testing/memory-search.ts';
 import type { NewLink } from '../fields/link-fields.ts';
 import { newLinksService } from '../links.ts';
 import type { LinksService } from '../links.ts';
-import type { FinderDependencies } from './link-finder.ts';
-import { derivedCode } from './link-identity.ts';
+import type { FinderDependencies } from '../reuse/link-finder.ts';
+import { derivedCode } from '../reuse/link-identity.ts';
 
 const url = 'https://example.org/';
 const options = { deadlineMs: Infinity };

@@ -8,13 +8,13 @@ import type { CallOptions } from '../../../ports/shards.ts';
 import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
 import { requestKey } from '../../shared/idempotency-keys.ts';
 import { anonymousCreatorId } from '../fields/link-fields.ts';
-import type { CheckedRequest, Settle } from '../write/create-request.ts';
-import { withWarnings } from '../write/link-warnings.ts';
-import { createLinkCommand } from '../write/new-links.ts';
-import type { CreateContext } from '../write/new-links.ts';
-import { derivedCodesMax } from './link-finder.ts';
-import type { LinkFinder } from './link-finder.ts';
-import type { WantedLink } from './link-identity.ts';
+import { derivedCodesMax } from '../reuse/link-finder.ts';
+import type { LinkFinder } from '../reuse/link-finder.ts';
+import type { WantedLink } from '../reuse/link-identity.ts';
+import type { CheckedRequest, Settle } from './create-request.ts';
+import { withWarnings } from './link-warnings.ts';
+import { createLinkCommand } from './new-links.ts';
+import type { CreateContext } from './new-links.ts';
 
 export interface ReuseContext extends CreateContext {
   readonly finder: LinkFinder;
