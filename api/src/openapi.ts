@@ -61,7 +61,13 @@ function operationObject(operationId: string, operation: Operation, components: 
   const { csv, ndjson, mediaTypes, alternative } = response;
   const otherForms = Object.entries({ 'text/csv': csv, 'application/x-ndjson': ndjson, ...mediaTypes })
     .filter(([, text]) => text !== undefined)
-    .map(([type, text]) => [type, { schema: { type: 'string', description: text } }] as const);
+    .map(
+      ([type, text]) =>
+        [
+          type,
+          { schema: { type: 'string', ...(type.startsWith('image/') && { format: 'binary' }), description: text } },
+        ] as const,
+    );
   const forms = {
     ...(response.schema && content('application/json', response.schema)),
     ...Object.fromEntries(otherForms),

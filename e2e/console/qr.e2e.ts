@@ -42,16 +42,22 @@ const scanScript = `{
   ({ text, pixels, correction, color: at(0, 0), background: at(-2, -2), center: at(modules >> 1, modules >> 1) });
 }`;
 
+async function scanImage(page: Page, type: string, bytes: Buffer): Promise<Omit<Scan, 'file'>> {
+  await using scanner = await page.context().newPage();
+  await scanner.setContent(`<img src="data:${type};base64,${bytes.toString('base64')}">`);
+  await scanner.addScriptTag({ path: createRequire(import.meta.url).resolve('jsqr') });
+  return await scanner.evaluate<Scan>(scanScript);
+}
+
 /** Downloads the QR code as PNG and as SVG, and decodes each file in a separate page. */
 async function scanDownloads(page: Page): Promise<readonly Scan[]> {
   const scans: Scan[] = [];
   for (const [format, type] of Object.entries({ PNG: 'image/png', SVG: 'image/svg+xml' })) {
     const [download] = await Promise.all([page.waitForEvent('download'), press(page, `Download ${format}`)]);
-    const scanner = await page.context().newPage();
-    await scanner.setContent(`<img src="data:${type};base64,${readFileSync(await download.path(), 'base64')}">`);
-    await scanner.addScriptTag({ path: createRequire(import.meta.url).resolve('jsqr') });
-    scans.push({ ...(await scanner.evaluate<Scan>(scanScript)), file: download.suggestedFilename() });
-    await scanner.close();
+    scans.push({
+      ...(await scanImage(page, type, readFileSync(await download.path()))),
+      file: download.suggestedFilename(),
+    });
   }
   return scans;
 }
@@ -154,4 +160,26 @@ test('a design with an SVG logo, no background and a print width can be shared w
   ]);
   const chunk = png.subarray(png.indexOf('pHYs'));
   expect([chunk.readUInt32BE(4), chunk.readUInt32BE(13)]).toEqual([32_000, crc32(chunk.subarray(0, 13))]);
+});
+
+test('the images of the API decode to the same URL', async () => {
+  const page = await site.open();
+  for (const [code, pixels, correction] of [
+    ['api/café', 301, 'H'],
+    ['文'.repeat(85), 1024, 'M'],
+    ['small', 128, 'L'],
+  ] as const) {
+    await site.api.createLink({ body: { url: 'https://example.com/', code } });
+    for (const format of ['png', 'svg']) {
+      const response = await page.request.get('api/v1/links:qr', { params: { code, format, pixels, correction } });
+      const scan = await scanImage(page, response.headers()['content-type'] ?? '', await response.body());
+      expect(scan).toMatchObject({
+        text: `https://go.example.com/${encodeURI(code)}?qr`,
+        pixels,
+        background: '#ffffff',
+      });
+      // The script cannot locate the format bits within the wider margin of a PNG image.
+      if (format === 'svg') expect(scan.correction).toBe(correction);
+    }
+  }
 });

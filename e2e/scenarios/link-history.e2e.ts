@@ -27,7 +27,7 @@ async function stateAt(node: TestNode) {
   const histories = await Promise.all(['a', 'b', 'y', 'z'].map(async (code) => links.history(code)));
   const trash = [];
   for await (const link of links.trash()) trash.push(link);
-  return { histories, trash };
+  return { histories, trash, reused: await links.create({ url, reuse: true }) };
 }
 
 async function expectRedirect(cluster: TestCluster, code: string, location: string): Promise<void> {
@@ -57,6 +57,8 @@ async function changeLinks(cluster: TestCluster): Promise<void> {
     attributes.notes,
   );
   for (const code of ['b', 'y', 'z']) await links.create({ url, code, ...attributes });
+  const racers = await Promise.all(cluster.nodes.map(async (node) => linksAt(node).create({ url, reuse: true })));
+  expect(racers.filter(({ reused }) => reused !== true)).toHaveLength(1);
   await links.update('a', { url: `${url}wrong` });
   for (const code of ['b', 'z']) await links.delete(code);
   await run(cluster, 'shard', 'upload', '--all', '--wait');
@@ -82,7 +84,7 @@ async function changeLinks(cluster: TestCluster): Promise<void> {
   );
 }
 
-it('link attributes, history and the trash survive an upload to chunks, kill -9 and a cluster restore', async () => {
+it('link attributes, history, the trash and reuse survive an upload to chunks, kill -9 and a cluster restore', async () => {
   await using store = directoryStore();
   using directory = mkdtempDisposableSync(join(tmpdir(), 'shortlink-history-'));
   const set = [
@@ -90,6 +92,8 @@ it('link attributes, history and the trash survive an upload to chunks, kill -9 
     'chunks.checkpointEveryMs=1000',
     'expiry.collectIntervalMs=200',
     'raft.compactEntries=50',
+    // Only the stored key can then lead to the reused link.
+    'search.enabled=false',
   ];
   await using lost = await TestCluster.start({ nodes: 3, shards: 2, set });
   await changeLinks(lost);
@@ -97,6 +101,7 @@ it('link attributes, history and the trash survive an upload to chunks, kill -9 
   expect(state.histories.map(({ length }) => length)).toEqual([4, 20, 3, 2]);
   expect(state.trash.map(({ code, reason }) => `${code} ${reason}`)).toEqual(['y expired', 'a deleted', 'z deleted']);
   expect(await stateAt(lost.node(2))).toEqual(state);
+  expect(await run(lost, 'link', 'create', url, '--reuse')).toContain(state.reused.code);
   await checkpointed(lost, 2);
   for (const node of lost.nodes) await node.kill();
 

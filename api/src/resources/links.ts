@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations on short links.
 import { limits } from '@shortlink/common/limits.ts';
+import { qrCorrections, qrFormats, qrPixels } from '@shortlink/common/qr-options.ts';
 import { z } from 'zod';
 import { attributeChangeFields, attributeFields } from '../link-attributes.ts';
 import { optionChangeFields, optionFields } from '../link-options.ts';
@@ -165,6 +166,33 @@ export const linkOperations = {
     summary: 'Get a link',
     headers: ['consistency'],
     response: { status: 200, description: 'The link.', schema: link, headers: etag },
+    permissions: policy.link.read,
+  }),
+  getQrCode: operation({
+    method: 'GET',
+    path: '/api/v1/links:qr',
+    tag: 'links',
+    summary: 'Get the QR code of a link',
+    description:
+      'The image is black on white, and encodes the short URL with `?qr`, so visits count as scans. A node that listens on all interfaces needs `links.publicUrl`.',
+    parameters: {
+      code: z.string().describe('The short code.'),
+      format: z.enum(qrFormats).default('svg').describe('The image format.'),
+      pixels: z
+        .int()
+        .min(qrPixels.min)
+        .max(qrPixels.max)
+        .default(qrPixels.default)
+        .describe('The width and height. A PNG image is enlarged if a module would have fewer than 2 pixels.'),
+      correction: z.enum(qrCorrections).default('M').describe('The error correction level.'),
+    },
+    response: {
+      status: 200,
+      description: 'The image.',
+      mediaTypes: { 'image/svg+xml': 'With format=svg.', 'image/png': 'With format=png.' },
+    },
+    errors: ['notFound', 'gone', 'preconditionFailed'],
+    access: 'api',
     permissions: policy.link.read,
   }),
   updateLink: operation({

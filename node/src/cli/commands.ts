@@ -35,6 +35,7 @@ import { linkCheck } from './commands/link-check.ts';
 import { linkBlock, linkTransfer, linkUnblock } from './commands/link-control.ts';
 import { linkExportClicks } from './commands/link-export-clicks.ts';
 import { linkHistory, linkPurge, linkRestore, linkTrash } from './commands/link-history.ts';
+import { linkQr } from './commands/link-qr.ts';
 import { linkSearch, linkTags } from './commands/link-search.ts';
 import { linkStats } from './commands/link-stats.ts';
 import { linkCreate, linkDelete, linkGet, linkList, linkUpdate } from './commands/link.ts';
@@ -83,6 +84,7 @@ export const shortlink: Program = {
     linkStats,
     linkExportClicks,
     linkTags,
+    linkQr,
     linkCheck,
     reportShare,
     reportList,

@@ -55,7 +55,10 @@ const url = 'https://example.com/';
 async function start(role: Role) {
   const live = await startLive();
   const { server: _, errors: __, ...services } = live;
-  const [api, grpc] = await Promise.all([startApi(services), startGrpc(services)]);
+  const [api, grpc] = await Promise.all([
+    startApi({ ...services, shortUrlBase: 'https://s.example' }),
+    startGrpc(services),
+  ]);
   onTestFinished(async () => void (await Promise.all([live.server.close(), api.server.close(), grpc.close()])));
   const teamOptions = { ...options, checkNew: async () => undefined };
   await live.teams.put({ name: 'ops', groups: [], members: ['ann'] }, teamOptions);

@@ -55,6 +55,13 @@ export function clientOf(api: Api): Methods {
   return apiMethods(async (request) => sendRequest(api, request));
 }
 
+/** Returns the bytes of an operation that responds with an image. @throws CliError */
+export async function fetchImage(api: Api, path: string): Promise<Uint8Array> {
+  const image = await sendRequest(api, { method: 'GET', path, headers: { accept: 'image/*' } });
+  if (image instanceof Uint8Array) return image;
+  throw new CliError('failed', 'the response is not an image; check that --api points to the HTTP API');
+}
+
 /** Tries the nodes in turn until one responds or the timeout expires, and returns the parsed body. @throws CliError */
 export async function sendRequest(api: Api, request: ApiRequest): Promise<unknown> {
   if (request.isAtMostOnce === true) return sendAtMostOnce(api, request);
@@ -108,12 +115,14 @@ export function isForbidden(error: unknown): error is CliError {
   return error instanceof CliError && isRecord(error.cause) && error.cause['status'] === 403;
 }
 
+type Reply = { readonly result: unknown } | (Failure & { readonly isRejected?: boolean });
+
 async function attempt(
   api: Api,
   endpoint: string,
   { path, headers, ...init }: ApiRequest & { readonly signal: AbortSignal },
   hinted: HintedAttempt,
-): Promise<{ readonly result: unknown } | (Failure & { readonly isRejected?: boolean })> {
+): Promise<Reply> {
   const url = `${endpoint.replace(/\/$/, '')}${path}`;
   const authorization = api.token === undefined ? {} : { authorization: `Bearer ${api.token}` };
   const team = api.team === undefined ? {} : { [teamHeader]: api.team };
@@ -128,16 +137,24 @@ async function attempt(
         headers: { accept: 'application/json', ...authorization, ...team, ...ack, ...headers, ...hint },
       });
     response = await hinted(send);
+    if (isRequestedImage(response, headers)) return { result: new Uint8Array(await response.arrayBuffer()) };
     text = await response.text();
   } catch (error) {
     const { reason, isConnectionRefused } = networkFailure(error);
     return { failure: `${url}: ${reason}`, isConnectionRefused };
   }
-  const { ok, status } = response;
   reportHeaders(api, response.headers);
-  const body = parseObject(text);
-  const ignoredAck = ok ? ackProblem(ack, response) : undefined;
+  const ignoredAck = response.ok ? ackProblem(ack, response) : undefined;
   if (ignoredAck !== undefined) throw new CliError('failed', ignoredAck);
+  return replyOf(url, response, parseObject(text));
+}
+
+function isRequestedImage({ ok, headers }: Response, sent: ApiRequest['headers']): boolean {
+  return ok && sent['accept'] === 'image/*' && headers.get('content-type')?.startsWith('image/') === true;
+}
+
+/** @throws CliError unless another node may succeed */
+function replyOf(url: string, { ok, status }: Response, body: JsonRecord | undefined): Reply {
   // The write is committed, but did not reach its acknowledgement level in time. Do not fail over, because another node
   // would wait for the same replicas.
   if (body?.['committed'] === true) throw new CliError('unavailable', textOf(body['detail']) ?? '');

@@ -35,3 +35,15 @@ it('a retry of a batch create is deduplicated even if the original request arriv
   expect(await cluster.chunks.atRest(create('applied'))).toEqual(applied);
   expect(await cluster.chunks.atRest(create('delayed'))).toEqual(delayed);
 });
+
+it('a node that starts after a split derives the same codes for reuse', async () => {
+  const cluster = await ReshardingCluster.start();
+  const reusing = rows.map((row) => ({ ...row, reuse: true }));
+  const create = async () =>
+    cluster.chunks.atRest(newLinksService(cluster.dependencies, policy).createBatch(reusing, timeout));
+  const before = await create();
+  await cluster.begin(splitAt(1, 'i'));
+  await cluster.untilEnded();
+  expect(cluster.ids).toEqual([2, 3]);
+  expect(await create()).toMatchObject(before.map((one) => one.ok && { link: { code: one.link.code, reused: true } }));
+});

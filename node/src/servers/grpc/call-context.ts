@@ -15,6 +15,8 @@ export interface GrpcContext {
   readonly metrics: MetricsSink;
   readonly clock: Clock;
   readonly limits: GrpcLimits;
+  /** The `links.publicUrl` option. */
+  readonly linksUrl?: string | undefined;
   /** The timeout of a call, or of one message in a stream, unless the client's deadline is earlier. */
   readonly timeoutMs: number;
   /** Called with unexpected errors, for which the client receives INTERNAL. */

@@ -34,7 +34,7 @@ export function changesHandlers(context: GrpcContext, changes: ChangeService): R
       return create(ChangeResponseSchema, {
         revision: BigInt(revision),
         results: results.map((result, i) =>
-          create(PartResultSchema, { result: resultOf(parts[i]?.part.case, result) }),
+          create(PartResultSchema, { result: resultOf(parts[i]?.part.case, result, context.linksUrl) }),
         ),
       });
     }),
@@ -80,10 +80,10 @@ function changeOf({ part }: Part, index: number): Change {
 }
 
 /** Returns the response that this part would have received as a standalone request. */
-function resultOf(requestType: Part['part']['case'], result: ChangeResult): PartResult['result'] {
+function resultOf(requestType: Part['part']['case'], result: ChangeResult, linksUrl = ''): PartResult['result'] {
   switch (result.kind) {
     case 'link': {
-      const link = linkMessage(result.link);
+      const link = linkMessage(result.link, linksUrl);
       return requestType === 'createLink'
         ? { case: 'createLink', value: create(CreateLinkResponseSchema, { link }) }
         : { case: 'updateLink', value: create(UpdateLinkResponseSchema, { link }) };

@@ -18,6 +18,7 @@ import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { NewLink } from '../../services/links/fields/link-fields.ts';
 import type { LinkChanges } from '../../services/links/write/change-links.ts';
 import type { SavedLink } from '../../services/links/write/link-warnings.ts';
+import { shortUrlOf } from '../shared/short-url.ts';
 import { millisecondsOf, numberOf, textOf, timestampOf } from './values.ts';
 
 /** @throws ServiceError invalid */
@@ -95,7 +96,8 @@ function attributeChangesOf(request: UpdateLinkRequest): LinkChanges {
   return changes;
 }
 
-export function linkMessage(link: Link): LinkMessage {
+/** @param linksUrl the `links.publicUrl` option, which watch events omit */
+export function linkMessage(link: Link, linksUrl?: string): LinkMessage {
   const message = create(LinkSchema, {
     code: link.code,
     url: link.url,
@@ -105,6 +107,7 @@ export function linkMessage(link: Link): LinkMessage {
     ...(link.expiresAtMs === undefined ? {} : { expireTime: timestampOf(link.expiresAtMs) }),
     disabled: link.disabled,
     revision: BigInt(link.revision),
+    shortUrl: linksUrl === undefined ? '' : (shortUrlOf(link.code, linksUrl) ?? ''),
   });
   return Object.assign(message, publicAttributesOf(link), optionFieldsOf(link));
 }

@@ -28,12 +28,13 @@ const requestId = fc.oneof(
   fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }),
   fc.constantFrom(0n, 127n, 128n, 2n ** 53n - 1n, 2n ** 53n, 2n ** 64n - 1n),
 );
+const linksUrl = fc.constantFrom('', 'https://s.example/');
 
 test('encodeLinkResponse matches the output of the generic encoder for create and get responses', () => {
   fc.assert(
-    fc.property(requestId, link, (id, value) => {
-      const bytes = encodeLinkResponse(id, value);
-      const message = linkMessage(value);
+    fc.property(requestId, link, linksUrl, (id, value, base) => {
+      const bytes = encodeLinkResponse(id, value, base);
+      const message = linkMessage(value, base);
       const general = toBinary(
         MutateResponseSchema,
         create(MutateResponseSchema, { requestId: id, outcome: { case: 'create', value: { link: message } } }),
@@ -47,10 +48,10 @@ test('encodeLinkResponse matches the output of the generic encoder for create an
 
 test('concatenated link results equal the generic encoding of a batch response', () => {
   fc.assert(
-    fc.property(fc.array(link, { maxLength: 4 }), (links) => {
-      const results = links.map((value) => ({ outcome: { case: 'link' as const, value: linkMessage(value) } }));
+    fc.property(fc.array(link, { maxLength: 4 }), linksUrl, (links, base) => {
+      const results = links.map((value) => ({ outcome: { case: 'link' as const, value: linkMessage(value, base) } }));
       const general = toBinary(BatchCreateLinksResponseSchema, create(BatchCreateLinksResponseSchema, { results }));
-      expect(Buffer.concat(links.map(encodeLinkResult)).equals(general)).toBe(true);
+      expect(Buffer.concat(links.map((value) => encodeLinkResult(value, base))).equals(general)).toBe(true);
     }),
   );
 });

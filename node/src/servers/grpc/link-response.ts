@@ -7,31 +7,34 @@ import { publicAttributesOf } from '@shortlink/common/link-attributes.ts';
 import { originalCreationMs, originalUpdateMs } from '@shortlink/common/link-origin.ts';
 import { LinkSchema } from '@shortlink/proto/links.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
+import { shortUrlOf } from '../shared/short-url.ts';
 import { optionFieldsOf } from './link-message.ts';
 
 /** The Protobuf wire types that a link uses. */
 const varintType = 0;
 const bytesType = 2;
 const maxVarintBytes = 10;
+/** Its tag has a second byte. */
+const shortUrlField = 42;
 
 /**
  * Encodes a stream response with one link: `{ request_id, create | get: { link } }`. MutateResponse and ReadResponse
  * use the same field numbers for these fields, so one encoder serves both.
  */
-export function encodeLinkResponse(requestId: bigint, link: Link): Buffer {
-  return encodeWithLink(requestId, 2, link);
+export function encodeLinkResponse(requestId: bigint, link: Link, linksUrl: string): Buffer {
+  return encodeWithLink(requestId, 2, link, linksUrl);
 }
 
 /**
  * Encodes a BatchCreateLinksResponse with a single link. Protobuf merges the repeated fields of concatenated messages,
  * so a full batch response is built by concatenating these single-link responses.
  */
-export function encodeLinkResult(link: Link): Buffer {
-  return encodeWithLink(0n, 1, link);
+export function encodeLinkResult(link: Link, linksUrl: string): Buffer {
+  return encodeWithLink(0n, 1, link, linksUrl);
 }
 
 /** Encodes a message in which `field` is a nested message whose first field is the link. */
-function encodeWithLink(requestId: bigint, field: number, link: Link): Buffer {
+function encodeWithLink(requestId: bigint, field: number, link: Link, linksUrl: string): Buffer {
   const urlBytes = Buffer.byteLength(link.url);
   const codeBytes = Buffer.byteLength(link.code);
   const creatorBytes = Buffer.byteLength(link.creatorId);
@@ -39,7 +42,10 @@ function encodeWithLink(requestId: bigint, field: number, link: Link): Buffer {
   const updated = timestampSize(originalUpdateMs(link));
   const expires = link.expiresAtMs === undefined ? 0 : timestampSize(link.expiresAtMs);
   const attributes = attributeFields(link);
+  const shortUrl = shortUrlOf(link.code, linksUrl);
+  const shortUrlBytes = shortUrl === undefined ? 0 : Buffer.byteLength(shortUrl);
   const linkSize =
+    (shortUrl === undefined ? 0 : 1 + nestedSize(shortUrlBytes)) +
     (attributes?.length ?? 0) +
     textSize(codeBytes) +
     textSize(urlBytes) +
@@ -63,12 +69,13 @@ function encodeWithLink(requestId: bigint, field: number, link: Link): Buffer {
   if (link.disabled) writer.varint(7, 1);
   if (link.revision !== 0) writer.varint(8, link.revision);
   if (attributes !== undefined) writer.raw(attributes);
+  if (shortUrl !== undefined) writer.text(shortUrlField, shortUrl, shortUrlBytes);
   return writer.finish();
 }
 
 /**
- * Encodes the link's attributes with the generic encoder. They have the highest field numbers, so the result can be
- * appended to the other fields.
+ * Encodes the link's attributes with the generic encoder. Their field numbers follow those of the basic fields, so the
+ * result can be appended.
  */
 function attributeFields(link: Link): Uint8Array | undefined {
   const attributes = publicAttributesOf(link);
@@ -105,7 +112,7 @@ class ResponseWriter {
   }
 
   nested(field: number, bytes: number): void {
-    this.#bytes[this.#length++] = (field << 3) | bytesType;
+    this.#varint((field << 3) | bytesType);
     this.#varint(bytes);
   }
 

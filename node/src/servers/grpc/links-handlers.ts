@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the gRPC calls that create, read, update, delete and list links (links.v1).
 import { create } from '@bufbuild/protobuf';
+import { limits } from '@shortlink/common/limits.ts';
 import {
   BatchCreateLinksResponseSchema,
   CreateLinkResponseSchema,
@@ -48,6 +49,8 @@ import { encodedUnary, unary } from './unary.ts';
 import { missingField, numberOf, readAs, textOf } from './values.ts';
 
 const defaultPageSize = 100;
+/** What `short_url` adds to its base: a percent-encoded code, and a scheme, tag and length. */
+const shortPathMaxBytes = 3 * limits.codeMaxBytes + 16;
 
 /** A response with one link. Most responses have this form, so it has a dedicated encoder. */
 interface OneLink {
@@ -59,13 +62,17 @@ type MutateOutcome = MutateResponse['outcome'] | OneLink;
 type ReadOutcome = ReadResponse['outcome'] | OneLink;
 
 export function linksHandlers(context: GrpcContext, links: LinksService): RawHandlers<typeof LinksContract> {
-  const calls = linksCalls(links);
+  const { linksUrl = '' } = context;
+  const calls = linksCalls(links, linksUrl);
   const creates = new RequestBatcher(links.createMany, ({ link }): MutateOutcome => linkOutcome(link));
+  const outcomeOfRead = (read: LinkRead): ReadOutcome => readOutcome(read, linksUrl);
   const { method } = LinksContract;
   return {
     createLink: unary(context, method.createLink, calls.create),
     batchCreateLinks: encodedUnary(context, method.batchCreateLinks.input, async (request, deadlineMs, actor) =>
-      Buffer.concat((await calls.batchCreate(request, deadlineMs, actor)).map(encodeResult)),
+      Buffer.concat(
+        (await calls.batchCreate(request, deadlineMs, actor)).map((outcome) => encodeResult(outcome, linksUrl)),
+      ),
     ),
     getRoutingHint: unary(context, method.getRoutingHint, async () =>
       create(GetRoutingHintResponseSchema, { routingHint: links.routingHint() ?? '' }),
@@ -76,47 +83,49 @@ export function linksHandlers(context: GrpcContext, links: LinksService): RawHan
     listLinks: unary(context, method.listLinks, calls.list),
     mutate: pipelined<MutateRequest, MutateOutcome>(context, {
       decode: (bytes) => decodeMessage(MutateRequestSchema, bytes),
-      encode: encodeMutateResponse,
-      encodeError: (requestId, error) => encodeMutateResponse(requestId, { case: 'error', value: errorMessage(error) }),
+      encode: (requestId, outcome) => encodeMutateResponse(requestId, outcome, linksUrl),
+      encodeError: (requestId, error) =>
+        encodeMutateResponse(requestId, { case: 'error', value: errorMessage(error) }, linksUrl),
       start: ({ mutation }, exchange) => {
         if (mutation.case === 'create')
           creates.add({ ...createRequestOf(mutation.value), actor: exchange.actor }, exchange);
-        else settle(mutate(calls, mutation, exchange), exchange);
+        else settle(mutate(calls, mutation, exchange, linksUrl), exchange);
       },
     }),
     read: pipelined<ReadRequest, ReadOutcome>(context, {
       decode: (bytes) => decodeMessage(ReadRequestSchema, bytes),
-      encode: encodeReadResponse,
-      encodeError: (requestId, error) => encodeReadResponse(requestId, { case: 'error', value: errorMessage(error) }),
+      encode: (requestId, outcome) => encodeReadResponse(requestId, outcome, linksUrl),
+      encodeError: (requestId, error) =>
+        encodeReadResponse(requestId, { case: 'error', value: errorMessage(error) }, linksUrl),
       start: ({ read }, exchange) => {
         const { deadlineMs, actor } = exchange;
-        if (read.case === 'get') settle(readLink(links, read.value, deadlineMs, actor).then(readOutcome), exchange);
+        if (read.case === 'get') settle(readLink(links, read.value, deadlineMs, actor).then(outcomeOfRead), exchange);
         else settle(readOther(calls, read, deadlineMs), exchange);
       },
     }),
   };
 }
 
-function encodeMutateResponse(requestId: bigint, outcome: MutateOutcome): Buffer {
-  if (outcome.case === 'link') return encodeLinkResponse(requestId, outcome.value);
+function encodeMutateResponse(requestId: bigint, outcome: MutateOutcome, linksUrl: string): Buffer {
+  if (outcome.case === 'link') return encodeLinkResponse(requestId, outcome.value, linksUrl);
   return encodeMessage(MutateResponseSchema, create(MutateResponseSchema, { requestId, outcome }));
 }
 
-function encodeReadResponse(requestId: bigint, outcome: ReadOutcome): Buffer {
-  if (outcome.case === 'link') return encodeLinkResponse(requestId, outcome.value);
+function encodeReadResponse(requestId: bigint, outcome: ReadOutcome, linksUrl: string): Buffer {
+  if (outcome.case === 'link') return encodeLinkResponse(requestId, outcome.value, linksUrl);
   return encodeMessage(ReadResponseSchema, create(ReadResponseSchema, { requestId, outcome }));
 }
 
-function encodeResult(outcome: CreateOutcome): Buffer {
+function encodeResult(outcome: CreateOutcome, linksUrl: string): Buffer {
   return outcome.ok
-    ? encodeLinkResult(outcome.link)
-    : encodeMessage(BatchCreateLinksResponseSchema, batchResponse([outcome]));
+    ? encodeLinkResult(outcome.link, linksUrl)
+    : encodeMessage(BatchCreateLinksResponseSchema, batchResponse([outcome], linksUrl));
 }
 
-function batchResponse(outcomes: readonly CreateOutcome[]): BatchCreateLinksResponse {
+function batchResponse(outcomes: readonly CreateOutcome[], linksUrl: string): BatchCreateLinksResponse {
   const results = outcomes.map((outcome) => ({
     outcome: outcome.ok
-      ? { case: 'link' as const, value: linkMessage(outcome.link) }
+      ? { case: 'link' as const, value: linkMessage(outcome.link, linksUrl) }
       : { case: 'error' as const, value: errorMessage(outcome.error) },
   }));
   return create(BatchCreateLinksResponseSchema, { results });
@@ -129,14 +138,14 @@ function linkOutcome(link: Link): OneLink {
 type LinkRead = Awaited<ReturnType<typeof readLink>>;
 
 /** The dedicated link encoder writes neither the age of stale data nor `expired`. */
-function readOutcome(read: LinkRead): ReadOutcome {
+function readOutcome(read: LinkRead, linksUrl: string): ReadOutcome {
   const { value, ageField } = read;
   if (ageField.age === undefined && !value.expired) return linkOutcome(value.link);
-  return { case: 'get', value: getResponse(read) };
+  return { case: 'get', value: getResponse(read, linksUrl) };
 }
 
-function getResponse({ value: { link, expired }, ageField }: LinkRead): GetLinkResponse {
-  return create(GetLinkResponseSchema, { link: linkMessage(link), expired, ...ageField });
+function getResponse({ value: { link, expired }, ageField }: LinkRead, linksUrl: string): GetLinkResponse {
+  return create(GetLinkResponseSchema, { link: linkMessage(link, linksUrl), expired, ...ageField });
 }
 
 function createRequestOf({ link, idempotencyKey, routingHint }: CreateLinkRequest): CreateRequest {
@@ -149,7 +158,7 @@ function hintOf(text: string): string | undefined {
 
 type LinksCalls = ReturnType<typeof linksCalls>;
 
-function linksCalls(links: LinksService) {
+function linksCalls(links: LinksService, linksUrl: string) {
   return {
     create: async ({ link, idempotencyKey, routingHint }: CreateLinkRequest, deadlineMs: number, actor: Caller) => {
       const created = await links.create(newLinkOf(link, 'link'), {
@@ -158,7 +167,7 @@ function linksCalls(links: LinksService) {
         idempotencyKey: textOf(idempotencyKey),
         near: hintOf(routingHint),
       });
-      return create(CreateLinkResponseSchema, { link: linkMessage(created) });
+      return create(CreateLinkResponseSchema, { link: linkMessage(created, linksUrl) });
     },
     batchCreate: async (request: BatchCreateLinksRequest, deadlineMs: number, actor: Caller) => {
       const rows = request.links.map((link, i) => newLinkOf(link, `links[${i}]`));
@@ -166,7 +175,7 @@ function linksCalls(links: LinksService) {
       return links.createBatch(rows, { ...options, near: hintOf(request.routingHint) });
     },
     get: async (request: GetLinkRequest, deadlineMs: number, actor: Caller) =>
-      getResponse(await readLink(links, request, deadlineMs, actor)),
+      getResponse(await readLink(links, request, deadlineMs, actor), linksUrl),
     update: async (request: UpdateLinkRequest, deadlineMs: number, actor: Caller) => {
       const options = {
         deadlineMs,
@@ -175,7 +184,7 @@ function linksCalls(links: LinksService) {
         ifCreator: actor.writeOwner,
       };
       const link = await links.update(request.code, changesOf(request), options);
-      return create(UpdateLinkResponseSchema, { link: linkMessage(link) });
+      return create(UpdateLinkResponseSchema, { link: linkMessage(link, linksUrl) });
     },
     delete: async ({ code, ifRevision, idempotencyKey }: DeleteLinkRequest, deadlineMs: number, actor: Caller) => {
       const options = {
@@ -189,13 +198,18 @@ function linksCalls(links: LinksService) {
     },
     list: async ({ creatorId, pageSize, pageToken, consistency }: ListLinksRequest, deadlineMs: number) => {
       const limit = pageSize === 0 ? defaultPageSize : pageSize;
-      const query = { creatorId, limit, cursor: textOf(pageToken), maxBytes: pageMaxBytes };
+      const query = {
+        creatorId,
+        limit,
+        cursor: textOf(pageToken),
+        maxBytes: pageMaxBytes - limit * (linksUrl.length + shortPathMaxBytes),
+      };
       const { value: page, ageField } = await readAs({ consistency, deadlineMs }, async (options) =>
         links.list(query, options),
       );
       const { cursor } = page;
       return create(ListLinksResponseSchema, {
-        links: page.links.map(linkMessage),
+        links: page.links.map((link) => linkMessage(link, linksUrl)),
         nextPageToken: cursor ?? '',
         ...ageField,
       });
@@ -209,12 +223,13 @@ async function mutate(
   calls: LinksCalls,
   mutation: Mutation,
   { deadlineMs, actor }: Pick<Exchange<MutateOutcome>, 'deadlineMs' | 'actor'>,
+  linksUrl: string,
 ): Promise<MutateOutcome> {
   switch (mutation.case) {
     case 'batchCreate':
       return {
         case: 'batchCreate',
-        value: batchResponse(await calls.batchCreate(mutation.value, deadlineMs, actor)),
+        value: batchResponse(await calls.batchCreate(mutation.value, deadlineMs, actor), linksUrl),
       } as const;
     case 'update':
       return { case: 'update', value: await calls.update(mutation.value, deadlineMs, actor) } as const;

@@ -13,6 +13,7 @@ import { problemOfError } from './error-body.ts';
 import { RawResponse } from './handler.ts';
 import type { Handlers } from './handler.ts';
 import { linkJson } from './link-json.ts';
+import { qrResponse } from './qr-image.ts';
 
 export function linkHandlers(
   links: LinksService,
@@ -47,6 +48,8 @@ export function linkHandlers(
       const used = options.consistency === 'linearizable' ? await links.usedVisits(link, options) : 0;
       return { ...linkJson(link, linksUrl), usedVisits: used || undefined };
     },
+    getQrCode: async ({ code, ...image }, { options }) =>
+      qrResponse(shortUrlOf((await links.get(code, options)).code, shortUrlBase), image),
     updateLink: async ({ code, body }, { options }) =>
       linkJson(await links.update(code, { ...linkChangesOf(body), ifRevision: options.ifRevision }, options), linksUrl),
     deleteLink: async ({ code }, { options }) => {

@@ -115,12 +115,21 @@ function live(needs: Needs, parameter: keyof Target) {
   return { name: 'watch', needs, run };
 }
 
+async function getQrCode({ origin, token, team = '' }: Caller, { code }: Target): Promise<boolean> {
+  const headers = { authorization: `Bearer ${token}`, [teamHeader]: team };
+  const response = await fetch(`${origin}/api/v1/links:qr?code=${code}`, { headers });
+  if (![200, 403, 404].includes(response.status)) throw new Error(await response.text());
+  return (await response.text()).startsWith('<svg');
+}
+
 const fresh = ({ code, creatorId }: Target) => ({ url, code: `${code}-new`, creatorId });
 const links = LinksService.method;
 const { change } = ChangeService.method;
 
 export const linkOperations: readonly LinkOperation[] = [
   http('getLink', 'read', async (api, { code }) => api.getLink({ code })),
+  { name: 'getQrCode', needs: 'read', run: getQrCode },
+  http('createLink', 'create', async (api, { creatorId }) => api.createLink({ body: { url, creatorId, reuse: true } })),
   http('listLinks', 'read', async (api, { creatorId }) => api.listLinks({ creatorId, limit: 1000 })),
   http('linkHistory', 'read', async (api, { code }) => api.linkHistory({ code })),
   http('listTrash', 'read', async (api) => api.listTrash({ limit: 1000 })),
