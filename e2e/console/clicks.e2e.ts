@@ -290,7 +290,7 @@ test("a contributor sees what a campaign's report covers, and its reader gets th
   const reader = await site.open(shared.split('#')[1], { timezoneId: 'America/Los_Angeles' });
   await expectRanking(reader, 'Links', ['/leaflet 7 100%']);
   await reader.getByRole('heading', { name: 'Autumn <b>sale</b>' }).waitFor();
-  await expect.poll(async () => reader.evaluate('document.querySelector(".own-logo").naturalWidth')).toBe(90);
+  await expect.poll(async () => reader.evaluate('document.querySelector(".own-logo")?.naturalWidth')).toBe(90);
 });
 
 test('if the console is behind nginx as documented, a member can view and download the clicks of their links', async ({

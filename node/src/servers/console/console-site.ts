@@ -42,7 +42,7 @@ const assetHeaders = {
     "script-src 'self'",
     "style-src 'self'",
     // An SVG logo for a QR code can be decoded only as an image, in which it runs no script and loads nothing.
-    "img-src 'self' blob: data:",
+    "img-src 'self' blob:",
     "connect-src 'self'",
     "base-uri 'none'",
     "form-action 'none'",
