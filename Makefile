@@ -49,7 +49,7 @@ sim: $(STAMP) ## Run the full tier's simulations and the mutants
 	@$(NODE) tools/run-tests.ts full sim
 	@$(NODE) tools/run-tests.ts full mutants
 
-conformance-data: ## Download the third-party Raft scripts and histories that some tests need
+conformance-data: ## Download the third-party data that some tests need
 	@tools/ci/conformance-data.sh "$${CONFORMANCE_DATA:-.data/conformance}"
 
 # URL is where the site will be published. Without it, the site works at the root of any host.

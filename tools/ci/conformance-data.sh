@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Usage: conformance-data.sh DIRECTORY
-# Downloads the Raft test scripts of etcd and the histories of Porcupine, with their licenses, at pinned commits.
+# Downloads the Raft test scripts of etcd and the histories of Porcupine, with their licenses, and labelled user agents
+# and referrers, all at pinned commits.
 set -eu
 target=$1
 work=$(mktemp -d)
@@ -31,3 +32,13 @@ find "$target/linearizability" -type f -size 0 -delete
 # Porcupine states the verdicts in its tests, as in `checkJepsen(t, 2, true)`.
 awk -F '[(), ]+' '/^\tcheckJepsen\(t, / { printf "etcd_%03d.log %slinearizable\n", $3, ($4 == "true" ? "" : "not-") }' \
   "$porcupine/porcupine_test.go" > "$target/linearizability/jepsen/expected.txt"
+
+check_out matomo-org/device-detector 3856a28692d45317d3f15f6f81ca31a06067182a
+check_out monperrus/crawler-user-agents 7c7f9f254f16fcbc7d0fcb60d0a188897c00b050
+check_out snowplow-referer-parser/referer-parser b70173e763f803ce03d5b484949cc625ade21184
+matomo=$work/matomo-org/device-detector/Tests
+mkdir -p "$target/visitors/device-detector"
+cp "$matomo"/fixtures/*.yml "$matomo/Parser/Client/fixtures/browser.yml" "$matomo/Parser/Client/fixtures/mobile_app.yml" \
+  "$target/visitors/device-detector"
+cp "$work/monperrus/crawler-user-agents/crawler-user-agents.json" \
+  "$work/snowplow-referer-parser/referer-parser/resources/referers.yml" "$target/visitors"

@@ -3,6 +3,7 @@
 // client sends.
 import Bowser from 'bowser';
 import { isbot } from 'isbot';
+import { isMobileBrowser } from './mobile-browsers.ts';
 import { appOf } from './sources.ts';
 
 export type Device = 'desktop' | 'mobile' | 'tablet' | 'tv';
@@ -16,7 +17,7 @@ export interface UserAgent {
   readonly app?: string | undefined;
   /** The operating system, as redirect rules name it. */
   readonly system?: string | undefined;
-  /** True for a library or tool that is used both by scanners and by programs that act for a person. */
+  /** True for a tool that both scanners and people use, and for a mobile browser whose header resembles a bot's. */
   readonly isAmbiguous?: boolean | undefined;
 }
 
@@ -58,6 +59,7 @@ const ambiguousClients =
 const browsers: ReadonlySet<string> = new Set(
   Object.keys(Bowser.BROWSER_MAP).map((id) => Bowser.BROWSER_MAP[id] ?? id),
 );
+/** Every value of `browser`. */
 export const browserNames: readonly string[] = [...browsers, 'HTTP client'];
 const devices: readonly Device[] = ['desktop', 'mobile', 'tablet', 'tv'];
 const systems = ['ios', 'android', 'windows', 'macos', 'linux'];
@@ -73,7 +75,8 @@ export function classifyUserAgent(header: string): UserAgent {
   if (previewFetchers.test(text)) return { kind: 'preview' };
   if (httpClients.test(text)) return { kind: 'person', browser: 'HTTP client' };
   if (ambiguousClients.test(text)) return { kind: 'person', browser: 'HTTP client', isAmbiguous: true };
-  if (isbot(text)) return { kind: 'bot' };
+  const resemblesBot = isbot(text);
+  if (resemblesBot && !isMobileBrowser(text)) return { kind: 'bot' };
   try {
     const parser = Bowser.getParser(text, true);
     const [browser, platform] = [parser.getBrowserName(), parser.getPlatformType()];
@@ -86,10 +89,11 @@ export function classifyUserAgent(header: string): UserAgent {
       device: devices.find((device) => device === platform),
       browser: browsers.has(browser) ? browser : undefined,
       app: appOf(text),
+      isAmbiguous: resemblesBot,
     };
   } catch {
     // Ignore parser errors. An uncaught error would terminate the process, which a request header must never be able to
     // do.
-    return { kind: 'person' };
+    return { kind: 'person', isAmbiguous: resemblesBot };
   }
 }

@@ -4,6 +4,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { userAgents } from '../../../../e2e/harness/user-agents.ts';
 import { preferredLanguage } from './language.ts';
 import { referrerHost } from './referrer.ts';
+import { sourceOf } from './sources.ts';
 import { mayBeAutomatic } from './user-agent.ts';
 import { VisitorClassifier } from './visitors.ts';
 
@@ -135,4 +136,47 @@ test.each([
   ['/qr', false],
 ])('checks whether a request for %s is a QR code scan (expected: %s)', (target, isScan) => {
   expect(classifier.classify(`GET ${target} HTTP/1.1\r\nReferer: /b?qr \r\n\r\n`, 'peer').isScan).toBe(isScan);
+});
+
+const android = (model: string, suffix = ''): string =>
+  `User-Agent: Mozilla/5.0 (Linux; Android 14; ${model}) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Mobile Safari/537.36${suffix}`;
+const iPhone = (suffix: string): string =>
+  `User-Agent: Mozilla/5.0 (iPhone; CPU iPhone OS 17_4 like Mac OS X) AppleWebKit/605.1.15 (KHTML, like Gecko) ${suffix}`;
+
+test.each([
+  [iPhone('GoogleLens/310.0 Mobile/21E219 Safari/604.1 [WebViewInline]'), 'ios'],
+  [iPhone('Mobile/21E219 DailyNews/3.1'), 'ios'],
+  [android('K; wv', ' MicroMessenger/8.0 Process/tools'), 'android'],
+  [android('Discovery 5'), 'android'],
+])('counts a click despite the name of the app or device in %s', (field, system) => {
+  const visitor = classify([field]);
+  expect(visitor).toMatchObject({ kind: 'person', system });
+  expect(mayBeAutomatic(visitor)).toBe(true);
+});
+
+test.each([
+  android('K; wv', ' ExampleBot/1.0'),
+  android('ExampleBot/1.0'),
+  android('Discovery 5', ' Chrome-Lighthouse'),
+])('recognizes the bot in %s', (field) => expect(classify([field]).kind).toBe('bot'));
+
+test.each([
+  [' MetaIAB Facebook', 'Facebook'],
+  [' Barcelona 355.0.0 Android', 'Threads'],
+  [' WA4A/2.25', 'WhatsApp'],
+  [' [WAiOS/2.25]', 'WhatsApp'],
+  ['Snapchat12.1', 'Snapchat'],
+])('attributes a web view that ends in "%s" to %s', (suffix, app) => {
+  expect(classify([android('K; wv', suffix)]).app).toBe(app);
+});
+
+test.each([
+  ['pinterest.de', 'Pinterest'],
+  ['pinterest.com.au', 'Pinterest'],
+  ['pinterest.example.de', 'pinterest.example.de'],
+  ['com.instagram.barcelona', 'Threads'],
+  ['com.snapchat.android', 'Snapchat'],
+  ['com.microsoft.office.outlook', 'Outlook'],
+])('attributes the referrer %s to %s', (host, source) => {
+  expect(sourceOf(host)).toBe(source);
 });
