@@ -151,7 +151,7 @@ export interface Methods {
   }, options?: CallOptions) => Promise<FetchedTitle>;
   /** List domains. */
   readonly listDomains: (input?: Record<string, never>, options?: CallOptions) => Promise<DomainList>;
-  /** Add a domain, or replace its settings. Links of the default domain no longer resolve on the hosts of another domain. If `creators` or `reservedCodes` is omitted, it keeps its value. */
+  /** Add a domain, or replace its settings. Links of the default domain no longer resolve on the hosts of another domain. If `creators`, `reservedCodes`, `caseInsensitive` or `previewPage` is omitted, it keeps its value. */
   readonly putDomain: (input: {
     /** A host name, or default for the domain of all other hosts. */
     readonly domain: string;
@@ -1694,6 +1694,10 @@ export interface Domain {
   readonly creators?: ReadonlyArray<string>;
   /** Codes that only administrators can use, in any letter case and with any path beneath. */
   readonly reservedCodes?: ReadonlyArray<string>;
+  /** Whether lower-case codes match in any letter case, as they always do on a go-link domain. */
+  readonly caseInsensitive?: boolean;
+  /** Whether `/CODE+` shows the destination of an unrestricted link. */
+  readonly previewPage?: boolean;
   /** True if a ShortLinkCluster declares the domain. Its operator reverts other changes. */
   readonly managed?: boolean;
 }
@@ -1713,6 +1717,10 @@ export interface DomainSettings {
   readonly creators?: ReadonlyArray<string>;
   /** Codes that only administrators can use, in any letter case and with any path beneath. */
   readonly reservedCodes?: ReadonlyArray<string>;
+  /** Whether lower-case codes match in any letter case, as they always do on a go-link domain. */
+  readonly caseInsensitive?: boolean;
+  /** Whether `/CODE+` shows the destination of an unrestricted link. */
+  readonly previewPage?: boolean;
 }
 
 export interface EventDestination {

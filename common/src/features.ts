@@ -164,6 +164,11 @@ export const features = {
     feature: 'clicks by former destination',
     page: 'analytics.md#read-statistics',
   },
+  domainSwitches: {
+    level: redirectSettingLevel,
+    feature: 'case-insensitive domains and preview pages',
+    page: 'domains.md#case-insensitive-codes-and-preview-pages',
+  },
   scimGroups: { level: scimGroupLevel, feature: 'SCIM groups', page: 'sign-in.md#deactivate-people-with-scim' },
   scimIndexes: {
     level: recordIndexLevel,

@@ -19,13 +19,20 @@ const restrictions = {
   ),
   reservedCodes: restriction('Codes that only administrators can use, in any letter case and with any path beneath.'),
 };
+const switches = {
+  caseInsensitive: z
+    .boolean()
+    .optional()
+    .describe('Whether lower-case codes match in any letter case, as they always do on a go-link domain.'),
+  previewPage: z.boolean().optional().describe('Whether `/CODE+` shows the destination of an unrestricted link.'),
+};
 const name = z.string().describe('A host name, or default for the domain of all other hosts.');
 const managed = z
   .boolean()
   .optional()
   .describe('True if a ShortLinkCluster declares the domain. Its operator reverts other changes.');
 const domain = z
-  .object({ name, aliases, ...destinations, ...restrictions, managed })
+  .object({ name, aliases, ...destinations, ...restrictions, ...switches, managed })
   .meta({ id: 'Domain', description: 'Only administrators and auditors see `creators` and `reservedCodes`.' });
 const byName = {
   path: '/api/v1/domains/{domain}',
@@ -52,9 +59,9 @@ export const domainOperations = {
     method: 'PUT',
     summary: 'Add a domain, or replace its settings',
     description:
-      'Links of the default domain no longer resolve on the hosts of another domain. If `creators` or `reservedCodes` is omitted, it keeps its value.',
+      'Links of the default domain no longer resolve on the hosts of another domain. If `creators`, `reservedCodes`, `caseInsensitive` or `previewPage` is omitted, it keeps its value.',
     body: z
-      .strictObject({ aliases: aliases.optional(), ...destinations, ...restrictions })
+      .strictObject({ aliases: aliases.optional(), ...destinations, ...restrictions, ...switches })
       .meta({ id: 'DomainSettings' }),
     response: { status: 200, description: 'The domain.', schema: domain },
     errors: ['conflict', 'preconditionFailed'],

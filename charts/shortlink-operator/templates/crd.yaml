@@ -1040,6 +1040,12 @@ spec:
                           type: string
                           description: A code.
                           maxLength: 255
+                      caseInsensitive:
+                        type: boolean
+                        description: Whether lower-case codes match in any letter case, as they always do on a go-link domain.
+                      previewPage:
+                        type: boolean
+                        description: Whether `/CODE+` shows the destination of an unrestricted link.
                 webhooks:
                   type: object
                   description: Delivery of events to webhooks. Requires release 0.4 on the nodes.

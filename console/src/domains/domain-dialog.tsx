@@ -9,6 +9,8 @@ import { api } from '../state/api.ts';
 import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
 import { Notice } from '../ui/states.tsx';
+import { DomainSwitches } from './domain-switches.tsx';
+import type { SwitchChanges } from './domain-switches.tsx';
 
 interface DomainDialogProps {
   /** Without it, the dialog adds a domain. */
@@ -39,11 +41,13 @@ export function DomainDialog({ domain, onSaved, onClose }: DomainDialogProps): V
   const storedReserved = domain?.reservedCodes?.join(', ') ?? '';
   const [creators, setCreators] = useState(storedCreators);
   const [reserved, setReserved] = useState(storedReserved);
+  const [switches, setSwitches] = useState<SwitchChanges>({});
   const run = async (): Promise<void> => {
     const host = name.trim().replaceAll(/^https?:\/\/|\/$/gi, '');
     if (domain === undefined && (await api.listDomains()).domains.some((one) => one.name === hostNameOf(host)))
       throw new Error(`the domain ${host} already exists`);
     const body = {
+      ...switches,
       aliases: itemsOf(aliases, /[\s,;]/),
       // An omitted list is kept, and nodes of release 0.4 reject these fields. A creator ID may contain spaces.
       ...(creators !== storedCreators && { creators: itemsOf(creators, /[,;\n]/) }),
@@ -88,6 +92,7 @@ export function DomainDialog({ domain, onSaved, onClose }: DomainDialogProps): V
         value={reserved}
         onChange={setReserved}
       />
+      <DomainSwitches domain={domain} changes={switches} onChange={setSwitches} />
     </Dialog>
   );
 }

@@ -37,6 +37,7 @@ export const fieldLabels: Readonly<Partial<Record<Field, string>>> = {
   password: 'Password',
   maxVisits: 'Visit limit',
   rules: 'Rules',
+  redirectStatus: 'Redirect status',
   status: 'Status',
   enabled: 'Active',
 };

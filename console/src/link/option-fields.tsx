@@ -4,14 +4,16 @@ import type { Api } from '@shortlink/client';
 import { booleanOptionNames, booleanOptions, settableOptionNames } from '@shortlink/client/boolean-options.gen.ts';
 import type { VNode } from 'preact';
 import { plural } from '../text/format.ts';
+import { Checkbox } from '../ui/checkbox.tsx';
 import { DateTimeField } from '../ui/date-time-field.tsx';
 import { Disclosure } from '../ui/disclosure.tsx';
-import { Field, FieldNote } from '../ui/field.tsx';
+import { Field } from '../ui/field.tsx';
 import type { FieldProps } from '../ui/field.tsx';
 import type { OptionField } from './draft.ts';
 import { PasswordField } from './password-field.tsx';
 import { PathFields } from './path-fields.tsx';
 import { RuleFields } from './rule-fields.tsx';
+import { StatusField } from './status-field.tsx';
 
 interface OptionProps {
   readonly bind: (name: OptionField | 'url') => FieldProps;
@@ -42,7 +44,7 @@ function AccessFields({ bind, link }: OptionProps): VNode {
   return (
     <Disclosure
       title="Access and schedule"
-      hint="Password, visit limit, start time and fallback URL"
+      hint="Password, visit limit, start time, fallback URL and redirect status"
       startsOpen={settableOptionNames.filter(isAccessField).some((name) => bind(name).value !== '')}
     >
       <div class="field-grid">
@@ -58,23 +60,13 @@ function AccessFields({ bind, link }: OptionProps): VNode {
           <BooleanOption key={name} {...bind(name)} hint={booleanOptions[name].description} />
         ))}
       </div>
+      <div class="field-grid">
+        <StatusField {...bind('redirectStatus')} />
+      </div>
     </Disclosure>
   );
 }
 
-function BooleanOption({ label, hint, value, error, readOnly, onChange }: FieldProps): VNode {
-  return (
-    <label class="check">
-      <input
-        type="checkbox"
-        checked={value !== ''}
-        disabled={readOnly}
-        onChange={(event) => onChange(event.currentTarget.checked ? 'Yes' : '')}
-      />
-      <span>
-        {label} <span class="muted">{hint}</span>
-        <FieldNote error={error} />
-      </span>
-    </label>
-  );
+function BooleanOption({ value, onChange, ...field }: FieldProps): VNode {
+  return <Checkbox {...field} checked={value !== ''} onChange={(checked) => onChange(checked ? 'Yes' : '')} />;
 }

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The draft of the form for new links, and the requests that it leads to.
 import type { Api } from '@shortlink/client';
-import { defaultDomain } from '@shortlink/client/codes.ts';
 import { draftOf, newLinkOf } from '../link/draft.ts';
 import type { Draft } from '../link/draft.ts';
-import { isGoLinkDomain } from '../link/go-link-domains.ts';
 import { splitUrls } from '../link/typed-urls.ts';
 import { api, hasStatus } from '../state/api.ts';
 import { Store } from '../state/store.ts';
@@ -34,18 +32,17 @@ export function valuesOf(typed: Typed, fetchedTitle = ''): Values {
   return { ...typed, confirmVisit, title };
 }
 
-export function codeOf({ code }: Pick<Values, 'code'>, domain = defaultDomain): string {
-  const path = code.trim().replace(/^\//, '');
-  return isGoLinkDomain(domain) ? path.toLowerCase() : path;
+export function codeOf({ code }: Pick<Values, 'code'>): string {
+  return code.trim().replace(/^\//, '');
 }
 
 /** One link of a submission. Its `channels` are its own channel, if it has one. */
 export type Planned = Values & { readonly typedUrl: string };
 
 /** Returns a link for each URL, or for each channel of the one URL. */
-export function plannedLinks(values: Values, domain: string): readonly Planned[] {
+export function plannedLinks(values: Values): readonly Planned[] {
   const urls = splitUrls(values.url);
-  const code = urls.length > 1 ? '' : codeOf(values, domain);
+  const code = urls.length > 1 ? '' : codeOf(values);
   return (urls.length === 0 ? [''] : urls).flatMap((url) => {
     const link = { ...values, url, typedUrl: url, code };
     return values.channels.length === 0
@@ -69,7 +66,7 @@ export async function createLinks(values: Values, domain: string, isConfirmation
     throw new InputError('url', `paste at most ${linksMax} URLs at once, or import the ${length} as a file`);
   if (length > 1 && values.channels.length > 1)
     throw new InputError('url', `enter one URL for several channels, not ${length}`);
-  const planned = plannedLinks(values, domain);
+  const planned = plannedLinks(values);
   const links: Api.Link[] = [];
   const remaining: Planned[] = [];
   let error: Error | undefined;

@@ -3,7 +3,7 @@ import type { Api } from '@shortlink/client';
 import { defaultDomain } from '@shortlink/client/codes.ts';
 import type { VNode } from 'preact';
 import { defaultHost } from '../addresses/short-url.ts';
-import { isGoLinkDomain } from '../link/go-link-domains.ts';
+import { ignoresCase } from '../link/go-link-domains.ts';
 import type { FieldProps } from '../ui/field.tsx';
 import { Icon } from '../ui/icon.tsx';
 
@@ -42,7 +42,7 @@ export function ShortUrlField({ domains, domain, onDomainChange, code, isSeveral
       <span class="muted">/</span>
       <input
         type="text"
-        class={isGoLinkDomain(domain) ? 'lower-case' : undefined}
+        class={ignoresCase(domains, domain) ? 'lower-case' : undefined}
         aria-label="Custom code"
         aria-invalid={code.error !== undefined}
         aria-describedby="code-note"

@@ -40,7 +40,7 @@ export function ShortenForm({ domains }: { readonly domains: readonly Api.Domain
   const form = useNewLink(domains, () => {
     for (const set of [setUtm, setOptions, setTouched]) set(false);
   });
-  const { values, domain } = form;
+  const { values } = form;
   const isRequested = useStore(isFormRequested);
   useLayoutEffect(() => {
     if (optionNames.some((name) => name === form.invalidField)) setOptions(true);
@@ -82,7 +82,7 @@ export function ShortenForm({ domains }: { readonly domains: readonly Api.Domain
         <div class="shorten-panels">
           {hasUtm && <CampaignPanel form={form} />}
           {hasOptions && <OptionsPanel form={form} />}
-          <LinkPreview links={plannedLinks(values, domain)} />
+          <LinkPreview links={plannedLinks(values)} />
         </div>
       )}
       <ErrorNotice error={form.error} />
@@ -123,7 +123,7 @@ function OptionsPanel({ form: { bind, values, domain } }: { readonly form: NewLi
         <TagsField {...bind('tags')} />
         <LinkExpiryField {...bind('expiresAt')} />
       </div>
-      <OptionFields bind={bind} code={joinCode(codeOf(values, domain) || 'code', domain)} />
+      <OptionFields bind={bind} code={joinCode(codeOf(values) || 'code', domain)} />
     </div>
   );
 }

@@ -7,6 +7,7 @@ import { withUrl } from '../link/campaign.ts';
 import { draftFields, fieldLabels } from '../link/draft.ts';
 import type { DraftField } from '../link/draft.ts';
 import { addTitles, useFetchedTitle } from '../link/fetch-title.ts';
+import { ignoresCase } from '../link/go-link-domains.ts';
 import { rememberCampaign } from '../link/recent-utm.ts';
 import { hasStatus } from '../state/api.ts';
 import { recall, remember } from '../state/storage.ts';
@@ -47,10 +48,11 @@ export interface NewLinkForm {
 export function useNewLink(domains: readonly Api.Domain[], onCleared: () => void): NewLinkForm {
   const ref = useRef<HTMLFormElement>(null);
   const typed = useStore(newLinkDraft);
-  const values = valuesOf(typed, useFetchedTitle(typed.title === undefined ? typed.url : ''));
   const [created, setCreated] = useState<Created>();
   const chosen = typed.domain ?? recall('domain') ?? defaultDomain;
   const domain = domains.length === 0 || domains.some(({ name }) => name === chosen) ? chosen : defaultDomain;
+  const code = ignoresCase(domains, domain) ? typed.code.toLowerCase() : typed.code;
+  const values = valuesOf({ ...typed, code }, useFetchedTitle(typed.title === undefined ? typed.url : ''));
   usePrefill();
   const finish = async (links: readonly Api.Link[], remaining: readonly Planned[]): Promise<void> => {
     // Whatever the user has typed since submitting is kept.
@@ -80,7 +82,7 @@ export function useNewLink(domains: readonly Api.Domain[], onCleared: () => void
     change: (next) => newLinkDraft.set(next),
     bind: (name) => ({
       label: name === 'code' ? 'Custom code' : fieldLabels[name],
-      value: values[name],
+      value: name === 'code' ? typed.code : values[name],
       error: errors.of(name),
       onChange: (value) => {
         errors.onEdit(name);
@@ -98,7 +100,7 @@ export function useNewLink(domains: readonly Api.Domain[], onCleared: () => void
     isBusy,
     invalidField: invalidField(error),
     error: errors.general,
-    takenCode: isTaken ? joinCode(codeOf(values, domain), domain) : undefined,
+    takenCode: isTaken ? joinCode(codeOf(values), domain) : undefined,
     created,
     onRestored: async (link) => {
       errors.onEdit('code');

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { VNode } from 'preact';
 import { useId } from 'preact/hooks';
+import { FieldNote } from './field.tsx';
+import type { FieldProps } from './field.tsx';
 import { Icon } from './icon.tsx';
 
 interface SelectProps<Value> {
@@ -11,12 +13,23 @@ interface SelectProps<Value> {
   readonly readOnly?: boolean;
 }
 
-export function Select<Value>({ label, ...control }: SelectProps<Value>): VNode {
+export function Select<Value>({
+  label,
+  hint,
+  error,
+  ...control
+}: SelectProps<Value> & Pick<FieldProps, 'hint' | 'error'>): VNode {
   const id = useId();
   return (
     <div class="field">
       <label for={id}>{label}</label>
-      <Control id={id} {...control} />
+      <Control
+        id={id}
+        aria-invalid={error !== undefined}
+        aria-describedby={(error ?? hint) && `${id}-note`}
+        {...control}
+      />
+      <FieldNote id={`${id}-note`} hint={hint} error={error} />
     </div>
   );
 }

@@ -146,10 +146,12 @@ spec:
   domains:
     - aliases:
         - www.brand.example
+      caseInsensitive: true
       creators:
         - k8s-key:web/*
       name: brand.example
       notFoundUrl: https://example.com/not-found
+      previewPage: true
       reservedCodes:
         - login
       rootUrl: https://example.com/

@@ -768,6 +768,12 @@ export const shortLinkClusterSchema: Schema = {
                   "maxLength": 255
                 },
                 "x-kubernetes-list-type": "atomic"
+              },
+              "caseInsensitive": {
+                "type": "boolean"
+              },
+              "previewPage": {
+                "type": "boolean"
               }
             }
           },

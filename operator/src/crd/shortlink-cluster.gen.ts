@@ -541,6 +541,10 @@ export interface DomainsItemSpec {
   readonly creators?: readonly string[];
   /** Codes that only administrators can use, in any letter case and with any path beneath. */
   readonly reservedCodes?: readonly string[];
+  /** Whether lower-case codes match in any letter case, as they always do on a go-link domain. */
+  readonly caseInsensitive?: boolean;
+  /** Whether `/CODE+` shows the destination of an unrestricted link. */
+  readonly previewPage?: boolean;
 }
 
 /** Delivery of events to webhooks. Requires release 0.4 on the nodes. */

@@ -171,6 +171,8 @@ export interface DeclaredDomain {
   readonly notFoundUrl?: string;
   readonly creators?: readonly string[];
   readonly reservedCodes?: readonly string[];
+  readonly caseInsensitive?: boolean;
+  readonly previewPage?: boolean;
 }
 
 export interface RejectedDomain {

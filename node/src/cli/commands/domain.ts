@@ -11,6 +11,7 @@ import { apiOf, clientFlags } from '../client/client-flags.ts';
 import { findOwner } from '../client/find-owner.ts';
 import { cells } from '../output/cells.ts';
 import { printResult } from '../output/print-result.ts';
+import { switchOf } from './switch-flags.ts';
 
 const hostArgument = { name: 'host', help: 'the host name, such as go.example.com' } as const;
 const listFlag = {
@@ -42,7 +43,13 @@ const settingFlags = {
     unit: 'CODE',
     help: "Codes that only administrators can use. The list is replaced as a whole; pass '' to empty it.",
   },
+  'case-insensitive': { kind: 'bool', default: false, help: 'Match lower-case codes in any letter case.' },
+  'preview-page': { kind: 'bool', default: false, help: 'Show the destination of an unrestricted link at /CODE+.' },
   ...clientFlags,
+} as const;
+const removalFlags = {
+  'no-case-insensitive': { kind: 'bool', default: false, help: 'Turn off --case-insensitive.' },
+  'no-preview-page': { kind: 'bool', default: false, help: 'Turn off --preview-page.' },
 } as const;
 
 interface Settings {
@@ -51,6 +58,8 @@ interface Settings {
   readonly reserve: readonly string[];
   readonly 'root-url': string | undefined;
   readonly 'not-found-url': string | undefined;
+  readonly 'case-insensitive': boolean;
+  readonly 'preview-page': boolean;
 }
 
 export const domainAdd = command({
@@ -77,9 +86,9 @@ export const domainAdd = command({
 
 export const domainUpdate = command({
   path: ['domain', 'update'],
-  summary: 'Change the aliases, destinations or restrictions of a domain',
+  summary: 'Change the settings of a domain',
   args: [{ name: 'host', help: 'the name of the domain, or default' }],
-  flags: settingFlags,
+  flags: { ...settingFlags, ...removalFlags },
   run: async ({ flags, args, io }) => {
     const client = clientOf(apiOf(flags));
     const before = await existingDomain(client, nameOf(args));
@@ -143,6 +152,8 @@ async function putDomain(client: Methods, before: Domain, flags: Settings): Prom
     reservedCodes: itemsOf(flags.reserve),
     rootUrl: (flags['root-url'] ?? before.rootUrl) || undefined,
     notFoundUrl: (flags['not-found-url'] ?? before.notFoundUrl) || undefined,
+    caseInsensitive: switchOf(flags, 'case-insensitive'),
+    previewPage: switchOf(flags, 'preview-page'),
   };
   return client.putDomain({ domain: before.name, body });
 }
@@ -155,9 +166,21 @@ function itemsOf(given: readonly string[]): readonly string[] | undefined {
 function domainTable(domains: readonly Domain[]): string {
   const list = (items: readonly string[] = []): string | undefined => items.join(', ') || undefined;
   return renderTable(
-    ['domain', 'aliases', 'root url', 'not-found url', 'creators', 'reserved'],
+    ['domain', 'aliases', 'root url', 'not-found url', 'creators', 'reserved', 'options'],
     domains.map((one) =>
-      cells(one.name, list(one.aliases), one.rootUrl, one.notFoundUrl, list(one.creators), list(one.reservedCodes)),
+      cells(
+        one.name,
+        list(one.aliases),
+        one.rootUrl,
+        one.notFoundUrl,
+        list(one.creators),
+        list(one.reservedCodes),
+        list(switchesOf(one)),
+      ),
     ),
   );
+}
+
+function switchesOf({ caseInsensitive = false, previewPage = false }: Domain): readonly string[] {
+  return [...(caseInsensitive ? ['case-insensitive'] : []), ...(previewPage ? ['preview-page'] : [])];
 }

@@ -15,6 +15,7 @@ import type { BooleanOptionName, settableOptionNames, TextOptionName } from '@sh
 import { readSmallFile } from '@shortlink/common/read-small-file.ts';
 import { maxRules } from '@shortlink/common/redirect-rules.ts';
 import { parseRule } from '../output/rule-text.ts';
+import { switchOf } from './switch-flags.ts';
 
 const removal = "Pass '' to remove.";
 const { validFromMs, maxVisits, redirectStatus } = optionAttributes;
@@ -71,7 +72,10 @@ export const optionRemovalFlags = {
 } as const;
 
 type OptionFlags = Readonly<
-  Record<'valid-from' | 'password' | 'password-file' | 'max-visits' | 'redirect-status' | TextFlag, string | undefined> &
+  Record<
+    'valid-from' | 'password' | 'password-file' | 'max-visits' | 'redirect-status' | TextFlag,
+    string | undefined
+  > &
     Partial<Record<BooleanFlag | keyof typeof optionRemovalFlags, boolean>> & { rule: readonly string[] }
 >;
 type Options = { readonly [Name in (typeof settableOptionNames)[number]]: LinkChanges[Name] | undefined };
@@ -85,15 +89,9 @@ export async function optionsOfFlags(flags: OptionFlags): Promise<Options> {
     password: await passwordOf(flags),
     maxVisits: orRemoval(flags['max-visits'], (text) => wholeNumberOf('max-visits', text)),
     redirectStatus: orRemoval(flags['redirect-status'], (text) => wholeNumberOf('redirect-status', text)),
-    ...mapBooleanOptions((name) => booleanOf(flags, booleanOptions[name].flag)),
+    ...mapBooleanOptions((name) => switchOf(flags, booleanOptions[name].flag)),
     rules: rules.length === 0 ? undefined : rules.filter((text) => text.trim() !== '').map(parseRule),
   };
-}
-
-function booleanOf(flags: OptionFlags, flag: BooleanFlag): boolean | undefined {
-  const [isOn, isOff] = [flags[flag] === true, flags[`no-${flag}`] === true];
-  if (isOn && isOff) throw new CliError('usage', `--${flag} cannot be combined with --no-${flag}`);
-  return isOn || isOff ? isOn : undefined;
 }
 
 function orRemoval<T>(text: string | undefined, parse: (text: string) => T): T | null | undefined {

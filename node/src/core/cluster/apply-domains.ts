@@ -20,7 +20,7 @@ export function applyDomainCommand(state: MetaState, map: ClusterMap, command: D
     return others.length === domains.length
       ? unchanged(state, map)
       : changed(state, { ...map, domains: others }, undefined);
-  const domain = withRestrictions(command.domain, domains);
+  const domain = withKeptSettings(command.domain, domains);
   for (const other of others) {
     const shared = hostsOf(other).find((host) => hostsOf(domain).includes(host));
     if (shared !== undefined) return rejected(state, `the host ${shared} already belongs to the domain ${other.name}`);
@@ -33,9 +33,16 @@ export function applyDomainCommand(state: MetaState, map: ClusterMap, command: D
   return changed(state, { ...map, domains: all }, undefined);
 }
 
-/** Keeps the restrictions that `domain` omits, so that a client that does not know them cannot lift them. */
-function withRestrictions(domain: Domain, domains: readonly Domain[]): Domain {
+/** Keeps the newer settings that `domain` omits, so that a client that does not know them cannot reset them. */
+function withKeptSettings(domain: Domain, domains: readonly Domain[]): Domain {
   const before = domains.find(({ name }) => name === domain.name);
   const { creators = before?.creators, reservedCodes = before?.reservedCodes } = domain;
-  return { ...domain, ...(creators && { creators }), ...(reservedCodes && { reservedCodes }) };
+  const { caseInsensitive = before?.caseInsensitive, previewPage = before?.previewPage, ...rest } = domain;
+  return {
+    ...rest,
+    ...(creators && { creators }),
+    ...(reservedCodes && { reservedCodes }),
+    ...(caseInsensitive === true && { caseInsensitive }),
+    ...(previewPage === true && { previewPage }),
+  };
 }

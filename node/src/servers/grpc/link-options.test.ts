@@ -92,6 +92,16 @@ it('link options can be set, read and cleared over gRPC', async () => {
   expect(cleared?.validFrom).toBeUndefined();
 });
 
+it('a redirect status can be set, read and exchanged for another option over gRPC', async () => {
+  const client = serviceClient(LinksService, grpc.client);
+  const request = create(LinksService.method.createLink.input, { link: { url, code: 'a', redirectStatus: 308 } });
+  expect((await client.createLink(request, asApp)).link).toMatchObject({ redirectStatus: 308 });
+  const update = async (...clearAttributes: string[]) =>
+    client.updateLink(create(UpdateLinkRequestSchema, { code: 'a', maxVisits: 1, clearAttributes }), asApp);
+  await expect(update()).rejects.toMatchObject({ code: status.INVALID_ARGUMENT });
+  expect((await update('redirect_status')).link).toMatchObject({ redirectStatus: 0, maxVisits: 1 });
+});
+
 it('only administrators can purge a link', async () => {
   await grpc.links.create({ url, code: 'a' }, options);
   const client = serviceClient(LinkAdminService, grpc.client);

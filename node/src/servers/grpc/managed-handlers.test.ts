@@ -97,6 +97,7 @@ describe('managed domains', () => {
     aliases: ['WWW.b.example'],
     rootUrl: 'HTTPS://Example.com',
     reservedCodes: ['/Login'],
+    caseInsensitive: true,
   };
   const name = 'xn--bcher-kva.example';
 
@@ -105,11 +106,11 @@ describe('managed domains', () => {
     expect(await sync(untidy)).toEqual([]);
     const expected = await stored();
     expect(expected).toMatchObject([
-      { name, rootUrl: 'https://example.com/', reservedCodes: ['login'], managed: true },
+      { name, rootUrl: 'https://example.com/', reservedCodes: ['login'], caseInsensitive: true, managed: true },
     ]);
     await sync(untidy);
     expect(audited()).toMatchObject([{ target: `domain:${name}` }]);
-    await domains.put({ name, aliases: [], creators: ['ann'] }, call);
+    await domains.put({ name, aliases: [], creators: ['ann'], caseInsensitive: false, previewPage: true }, call);
     await sync(untidy);
     expect(await stored()).toEqual(expected);
     await domains.remove(name, call);

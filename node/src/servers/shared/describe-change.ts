@@ -18,6 +18,16 @@ export function describeKey(describe: Describe, key: ApiKey): void {
 }
 
 export function describeDomain(describe: Describe, domain: Domain): void {
-  const { name, aliases, rootUrl, notFoundUrl, creators, reservedCodes, managed } = domain;
-  describe(`domain:${name}`, { aliases, rootUrl, notFoundUrl, creators, reservedCodes, managed });
+  const { name, aliases, rootUrl, notFoundUrl, creators, reservedCodes, caseInsensitive, previewPage, managed } =
+    domain;
+  describe(`domain:${name}`, {
+    aliases,
+    rootUrl,
+    notFoundUrl,
+    creators,
+    reservedCodes,
+    caseInsensitive,
+    previewPage,
+    managed,
+  });
 }

@@ -3,7 +3,7 @@
 import { defaultDomain, domainLimits, hostsOf } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
-import { banLevel } from '@shortlink/common/levels.ts';
+import { banLevel, redirectSettingLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
 import type { DomainCommand } from '../../core/cluster/meta-commands.ts';
@@ -25,7 +25,7 @@ import type { RejectedDomain } from './sync-domains.ts';
 export interface DomainService {
   /** The default domain comes first. */
   list(options: CallOptions): Promise<readonly Domain[]>;
-  /** Adds a domain, or replaces its settings. Omitted creators and reserved codes are kept. */
+  /** Adds a domain, or replaces its settings. Omitted creators, reserved codes and switches are kept. */
   put(domain: Domain, options: WriteOptions): Promise<Domain>;
   /** Removes a domain but keeps its links, which work again if the domain is added back. */
   remove(name: string, options: WriteOptions): Promise<void>;
@@ -50,7 +50,7 @@ export function newDomainService(dependencies: ServiceDependencies, destinations
       return [stored ?? { name: defaultDomain, aliases: [] }, ...domains.filter((one) => one !== stored)];
     },
     put: async (given, options) => {
-      const domain = checkDomain(given, destinations);
+      const domain = await withStorableSwitches(dependencies, checkDomain(given, destinations), options);
       const isRestricted = [domain.creators, domain.reservedCodes].some(
         (list) => list !== undefined && list.length > 0,
       );
@@ -77,6 +77,19 @@ export function newDomainService(dependencies: ServiceDependencies, destinations
       });
     },
   };
+}
+
+/** Below their feature level the switches are off, so a request may turn them off, but the command must omit them. */
+async function withStorableSwitches(
+  dependencies: ServiceDependencies,
+  domain: Domain,
+  options: CallOptions,
+): Promise<Domain> {
+  const { caseInsensitive, previewPage, ...rest } = domain;
+  if (caseInsensitive !== true && previewPage !== true)
+    return levelOf(dependencies.shards.map()) < redirectSettingLevel ? rest : domain;
+  await requireLevel(dependencies, features.domainSwitches, options);
+  return domain;
 }
 
 function checkDomain(given: Domain, destinations: DestinationPolicy): Domain {
@@ -106,7 +119,16 @@ function checkDomain(given: Domain, destinations: DestinationPolicy): Domain {
   const reservedCodes = given.reservedCodes && [
     ...new Set(given.reservedCodes.map((code) => inField('reservedCodes', () => reservedCodeOf(code)))),
   ];
-  return { name, aliases, rootUrl: urlOf('rootUrl'), notFoundUrl: urlOf('notFoundUrl'), creators, reservedCodes };
+  return {
+    name,
+    aliases,
+    rootUrl: urlOf('rootUrl'),
+    notFoundUrl: urlOf('notFoundUrl'),
+    creators,
+    reservedCodes,
+    caseInsensitive: given.caseInsensitive,
+    previewPage: given.previewPage,
+  };
 }
 
 function creatorOf(text: string): string {

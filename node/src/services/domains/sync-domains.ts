@@ -59,6 +59,7 @@ async function rejectionsOf(
   return rejected;
 }
 
-function settingsText({ creators = [], reservedCodes = [], ...rest }: Domain): string {
-  return canonicalJson({ ...rest, creators, reservedCodes });
+function settingsText(domain: Domain): string {
+  const { creators = [], reservedCodes = [], caseInsensitive = false, previewPage = false } = domain;
+  return canonicalJson({ ...domain, creators, reservedCodes, caseInsensitive, previewPage });
 }

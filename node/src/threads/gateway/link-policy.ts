@@ -19,12 +19,18 @@ export function linkPolicy(
 ): LinkPolicy {
   const ownHosts = new Set(ownHostSet([...config.links.ownHosts, ...publicHosts(config.links.publicUrl)]));
   const domainHosts = new Set<string>();
+  const goLinkDomains = goLinkDomainSet(config.redirect.goLinkDomains);
+  const caseInsensitiveDomains = new Set(goLinkDomains);
   // Links must not point to a node of this cluster, because such redirects could form a loop.
   onMap((map) => {
     for (const host of ownHostSet(map.nodes.flatMap((node) => [node.addresses.redirect, node.addresses.api])))
       ownHosts.add(host);
     domainHosts.clear();
     for (const host of map.domains?.flatMap(hostsOf) ?? []) domainHosts.add(host);
+    caseInsensitiveDomains.clear();
+    for (const name of goLinkDomains) caseInsensitiveDomains.add(name);
+    for (const domain of map.domains ?? [])
+      if (domain.caseInsensitive === true) caseInsensitiveDomains.add(domain.name);
   });
   const { allowedDestinations: allowed, blockedDestinations: blocked } = config.links;
   const schemes = new Set(config.links.schemes);
@@ -33,7 +39,7 @@ export function linkPolicy(
     destinations,
     hasCountryDatabase: countryFileCheck(config.redirect.countryFile),
     codeLength: config.links.codeLength,
-    goLinkDomains: goLinkDomainSet(config.redirect.goLinkDomains),
+    caseInsensitiveDomains,
     ...retentionOf(config.links),
     eraseWithinMs: config.objectStore.url === '' ? undefined : config.streams.eraseWithinMs,
     backupKeepMs: config.backup.url === '' ? undefined : config.backup.keepMs,

@@ -5,7 +5,15 @@ import { canonicalJson } from '@shortlink/common/canonical-json.ts';
 import type { DomainsItemSpec, ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { allowedRoles } from '../../reconcile/keys/key-access.ts';
 
-const settings = ['aliases', 'rootUrl', 'notFoundUrl', 'creators', 'reservedCodes'] as const;
+const settings = [
+  'aliases',
+  'rootUrl',
+  'notFoundUrl',
+  'creators',
+  'reservedCodes',
+  'caseInsensitive',
+  'previewPage',
+] as const;
 
 /** @param before undefined for a new cluster */
 export function declaredChanges(before: ShortLinkCluster | undefined, after: ShortLinkCluster): readonly string[] {
@@ -16,7 +24,7 @@ function domainChanges(before: readonly DomainsItemSpec[], after: readonly Domai
   const written = after.flatMap((domain) => {
     const old = named(before, domain.name);
     if (old === undefined) return [`creates the domain ${domain.name}, or replaces all of its settings if it exists`];
-    const changed = settings.filter((name) => canonicalJson(old[name] ?? []) !== canonicalJson(domain[name] ?? []));
+    const changed = settings.filter((name) => canonicalJson(old[name] || []) !== canonicalJson(domain[name] || []));
     return changed.length === 0 ? [] : [`changes ${changed.join(', ')} of the domain ${domain.name}`];
   });
   const released = before.filter(({ name }) => named(after, name) === undefined);

@@ -69,6 +69,14 @@ describe('a ShortLink', () => {
     expect([await stored(), rig.kubectl.get('docs')]).toEqual(before);
   });
 
+  it('sets a redirect status, also on a new disabled link, and exchanges it for another option', async () => {
+    expect(await apply('docs', { redirectStatus: 301, disabled: true })).toMatchObject({ reason: 'Synced' });
+    expect(await stored()).toMatchObject({ redirectStatus: 301, disabled: true });
+    expect(await apply('docs', { redirectStatus: 301, forwardQuery: true })).toMatchObject({ reason: 'Invalid' });
+    expect(await apply('docs', { forwardQuery: true })).toMatchObject({ reason: 'Synced' });
+    expect(await stored()).not.toHaveProperty('redirectStatus');
+  });
+
   it('clears the fields that are removed from the spec', async () => {
     await apply('docs', untidy);
     expect(await apply('docs')).toMatchObject({ reason: 'Synced', observedGeneration: 2 });

@@ -27,7 +27,7 @@ export interface LinkPolicy extends LinkRetention {
   readonly destinations: DestinationPolicy;
   readonly codeLength: number;
   /** The domains on which lower-case codes match in any case. */
-  readonly goLinkDomains?: ReadonlySet<string> | undefined;
+  readonly caseInsensitiveDomains?: ReadonlySet<string> | undefined;
   /** Whether rules with countries can match. */
   readonly hasCountryDatabase?: (() => boolean) | undefined;
   /** How long a purged link can stay in the object store. Undefined without an object store. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the link that a visitor's path refers to. The candidates are, in order: the exact code, its repairs
-// (`pasted-code.ts`), the same in lower case on go-link domains, and the first path segment, if that link accepts a
-// remainder. They are resolved concurrently, and the first one that exists decides, even if it does not redirect.
+// (`pasted-code.ts`), the same in lower case on case-insensitive domains, and the first path segment, if that link
+// accepts a remainder. They are resolved concurrently, and the first that exists decides, even if it does not redirect.
 //
 // Without a quorum, a miss is only known to have been true some time ago. A template or a lower-case code may then
 // still redirect, with that age, but every other outcome is `unavailable`.

@@ -51,7 +51,7 @@ interface Step {
 function newCluster(ignoresCase: boolean) {
   const shards = new FakeShards(['a']);
   const destinations = { schemes: new Set(['https']), ownHosts: new Set<string>() };
-  const policy = { destinations, codeLength: 8, goLinkDomains: new Set(ignoresCase ? ['default'] : []) };
+  const policy = { destinations, codeLength: 8, caseInsensitiveDomains: new Set(ignoresCase ? ['default'] : []) };
   const context = { ...fakeDependencies(shards), policy };
   const links = newLinksService(context, policy);
   const resolver = newRedirectService(shards, { consistency: 'linearizable', clock: systemClock, timeoutMs: 1000 });

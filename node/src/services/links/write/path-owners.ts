@@ -21,14 +21,14 @@ const destination = { url: '', expiresAtMs: undefined, createRevision: 0, creato
 const plain: Resolution = { kind: 'found', ...destination };
 const template: Resolution = { kind: 'conditional', ...destination, options: { forwardPath: true }, isEarly: false };
 
-export function isGoLinkDomain({ goLinkDomains }: LinkPolicy, domain = defaultDomain): boolean {
-  return goLinkDomains?.has(domain) === true;
+export function isCaseInsensitive({ caseInsensitiveDomains }: LinkPolicy, domain = defaultDomain): boolean {
+  return caseInsensitiveDomains?.has(domain) === true;
 }
 
-/** Whether the code is on a go-link domain, but matches only in its own letter case. */
+/** Whether the code is on a case-insensitive domain, but matches only in its own letter case. */
 export function matchesOneCase(policy: LinkPolicy, code: string): boolean {
   const { path, domain } = splitCode(code);
-  return isGoLinkDomain(policy, domain) && path !== path.toLowerCase();
+  return isCaseInsensitive(policy, domain) && path !== path.toLowerCase();
 }
 
 /** Returns the codes whose holders `divertedCodes` needs, or none if the code cannot divert any path. */
@@ -61,12 +61,12 @@ export function divertedCodes(
 }
 
 /**
- * Besides its own path, a code on a go-link domain can take other spellings from links that its path does not reach:
+ * Besides its own path, a code on a case-insensitive domain can take other spellings from links that its path does not reach:
  * `Inc` takes `Inc.` from `inc.`, and `hr/x` takes `HR/x` from `HR`. Without an index, only the usual ones are found.
  */
 function affectedPaths(policy: LinkPolicy, code: string): readonly LinkQuery[] {
   const { path, domain } = splitCode(code);
-  const ignoresCase = isGoLinkDomain(policy, domain);
+  const ignoresCase = isCaseInsensitive(policy, domain);
   const paths = [path];
   if (matchesOneCase(policy, code)) paths.push(`${path}.`, `${path}...`);
   else if (ignoresCase && path.includes('/'))

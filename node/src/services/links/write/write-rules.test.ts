@@ -16,11 +16,11 @@ const bob = asOwner('bob');
 const admin = { deadlineMs, actor: { name: 'root', isAdmin: true } };
 const forbidden = { kind: 'forbidden', field: 'code' };
 
-async function withTemplates(goLinkDomains: readonly string[] = []) {
+async function withTemplates(caseInsensitiveDomains: readonly string[] = []) {
   const shards = new FakeShards(['i']);
   const dependencies = fakeDependencies(shards);
   const destinations = { schemes: new Set(['https']), ownHosts: new Set<string>() };
-  const policy = { destinations, codeLength: 8, goLinkDomains: new Set(goLinkDomains) };
+  const policy = { destinations, codeLength: 8, caseInsensitiveDomains: new Set(caseInsensitiveDomains) };
   const links = newLinksService(dependencies, policy);
   await links.create({ url, code: 'jira/old' }, asOwner('bob'));
   await links.create({ url, code: 'jira', urlTemplate: `${url}{1}` }, asOwner('ann'));
@@ -153,7 +153,7 @@ it('lets an owner revive a code that predates another owner’s template', async
   await expect(links.restore('jira/old', bob)).resolves.toMatchObject({ disabled: false });
 });
 
-it('rejects a template on a code with capitals on a go-link domain, in every kind of write', async () => {
+it('rejects a template on a code with capitals on a case-insensitive domain, in every kind of write', async () => {
   const { links, changes, importLinks } = await withTemplates(['default']);
   const rejected = 'forwardPath requires a custom code in lower case';
   const forwardPath = true;

@@ -37,7 +37,7 @@ import { checkNotBanned, checkPlacement } from './brand-rules.ts';
 import { holderOf, readHolders } from './code-holders.ts';
 import type { Holder } from './code-holders.ts';
 import type { CreateContext } from './new-links.ts';
-import { divertedCodes, isGoLinkDomain, matchesOneCase, relatedCodes } from './path-owners.ts';
+import { divertedCodes, isCaseInsensitive, matchesOneCase, relatedCodes } from './path-owners.ts';
 
 interface Creation {
   readonly link: {
@@ -281,7 +281,7 @@ function admitsMoreVisits(before: Link, after: Link, nowMs: number): boolean {
 }
 
 /**
- * On a go-link domain, `hr/x` would divert visitors of a template `HR`, and its creator cannot be expected to find every
+ * On a case-insensitive domain, `hr/x` would divert visitors of a template `HR`, and its creator cannot be expected to find every
  * such spelling. @throws ServiceError forbidden
  */
 function checkTemplateCode(
@@ -290,10 +290,10 @@ function checkTemplateCode(
   domain: string | undefined,
   { urlTemplate }: PathOptions,
 ): void {
-  if (code === undefined ? !isGoLinkDomain(policy, domain) : !matchesOneCase(policy, code)) return;
+  if (code === undefined ? !isCaseInsensitive(policy, domain) : !matchesOneCase(policy, code)) return;
   const field = urlTemplate ? 'urlTemplate' : 'forwardPath';
   const example = code === undefined ? '' : `, such as "${joinCode(splitCode(code).path.toLowerCase(), domain)}"`;
-  const message = `on a go-link domain, ${field} requires a custom code in lower case${example}`;
+  const message = `on a case-insensitive domain, ${field} requires a custom code in lower case${example}`;
   throw new ServiceError('forbidden', message, { field });
 }
 
