@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { expect, it } from 'vitest';
 import type { Command } from '../core/statemachine/commands/table.ts';
@@ -106,6 +107,45 @@ it('lease: a change is not visible before it is released, even on a replica that
   const seen = await api.read('lease');
   expect(seen).toMatchObject({ usedBarrier: true, result: { link: { url: next } } });
   expect(other?.deps.leaseBoard.read(shard) && other.replicas.byShard.get(shard)?.leases.isHeld).not.toBe(true);
+});
+
+it.for([
+  ['read', 'closed'],
+  ['resolve', 'closed'],
+  ['read', 'replaced'],
+  ['resolve', 'replaced'],
+] as const)('L-I3: %s hides an unreleased change if its replica is %s during the read', async ([method, event]) => {
+  const { cluster, leader, follower } = await leasedCluster();
+  const holder = defined(
+    cluster.engines.find((engine) => engine !== leader && engine !== follower),
+    'a third node',
+  );
+  const replica = defined(follower.replicas.byShard.get(shard), 'a replica');
+  cluster.network.cut(holder.nodeId);
+  const options = { consistency: 'linearizable', deadlineMs: Infinity } as const;
+  void apiAt(cluster, leader).shards.write(shard, [update(next)], options);
+  await cluster.until('the change is applied', () => replica.leases.isWaiting);
+  let hasHappened = false;
+  const { shards } = apiAt(cluster, follower, () => {
+    if (hasHappened) return;
+    hasHappened = true;
+    if (event === 'replaced') return replica.leases.replaced();
+    follower.replicas.byShard.delete(shard);
+    replica.close('removed');
+  });
+  let hasResponded = false;
+  const reading =
+    method === 'read'
+      ? shards.read(shard, [{ type: 'link', code: 'a' }], options)
+      : shards.resolve(shard, ['a'], options);
+  void reading.then(async ([result]) => result).then(() => (hasResponded = true));
+  const servesOldUrl = (): boolean => holder.replicas.byShard.get(shard)?.leases.isHeld === true;
+  await cluster.until('a response, or the end of the lease', () => hasResponded || !servesOldUrl());
+  expect({ hasHappened, servesOldUrl: servesOldUrl() }).toEqual({ hasHappened: true, servesOldUrl: false });
+  // Without the closed replica, the shard has no quorum.
+  if (event === 'replaced') await cluster.until('a response', () => hasResponded);
+  // The engine asks this after it has read from a chunk on behalf of another node.
+  expect(replica.leases.isChanging('a')).toBe(event === 'closed');
 });
 
 it('lease: a read uses a barrier if the link changes or the lease is withdrawn during the read', async () => {

@@ -38,6 +38,7 @@ import type { LinkCache } from './link-cache/link-cache.ts';
 import { RegionalResolver } from './link-cache/regional-resolver.ts';
 import { LocalChanges } from './local-changes.ts';
 import { isSeparable, isUnapplied, movedError, ownersOfCommands, ownersOfReads, sendToOwners } from './new-owners.ts';
+import { ReleaseCheck } from './release-check.ts';
 import { TieredReader } from './tiered-reader.ts';
 
 export interface ShardsClientOptions {
@@ -209,12 +210,13 @@ export class ShardsClient implements Shards {
       if (link !== undefined) return [link];
     }
     if (options.consistency !== 'stale' && tiers !== undefined) {
+      const check = new ReleaseCheck(this.#options, shard);
       const local = await this.#readLocal(shard, deadlineMs, async (view) =>
         tiers.read(shard, view, operations, { deadlineMs, isHot: options.isHot }),
       );
       if (local !== undefined) {
-        const mayShowChange = operations.some((operation) => this.#mayShowChange(shard, operation));
-        if (!mayShowChange || (await this.#released(shard, deadlineMs))) return local;
+        const mayShowChange = operations.some((one) => readRevealsChange(one, (code) => check.isChanging(code)));
+        if (!mayShowChange || (await check.released(deadlineMs))) return local;
         // The wait also fails if the local replica is removed, in which case the read is forwarded.
         if (this.#isLate(deadlineMs))
           throw new ServiceError('unavailable', 'timed out waiting for a change to the link to be confirmed');
@@ -248,6 +250,7 @@ export class ShardsClient implements Shards {
       withView: async (view: ReadView, missing: readonly ReadOp[]) => tiers.read(shard, view, missing, { deadlineMs }),
       withNewView: async (missing: readonly ReadOp[]) => this.read(shard, missing, { consistency, deadlineMs }),
     };
+    const check = new ReleaseCheck(this.#options, shard);
     const resolver = new ConfirmedResolver(cache, reads, shard, codes);
     const local = await this.#readLocal(shard, deadlineMs, async (view) =>
       view.isClosed === true ? [] : resolver.resolve(view),
@@ -256,8 +259,8 @@ export class ShardsClient implements Shards {
       return local.map((resolution, i) => {
         const code = codes[i] ?? '';
         if (resolution instanceof Promise)
-          return resolution.then(async (later) => this.#whenReleased(shard, code, later, deadlineMs));
-        return this.#isChanging(shard, code) ? this.#whenReleased(shard, code, resolution, deadlineMs) : resolution;
+          return resolution.then(async (later) => this.#whenReleased(check, code, later, deadlineMs));
+        return check.isChanging(code) ? this.#whenReleased(check, code, resolution, deadlineMs) : resolution;
       });
     }
     const forwarded =
@@ -277,31 +280,16 @@ export class ShardsClient implements Shards {
     return promise.finally(cancel);
   }
 
-  #isChanging(shard: ShardId, code: string): boolean {
-    const { linkVersions } = this.#options;
-    return linkVersions?.isChanging(linkVersions.bucketOf(shard, code)) === true;
-  }
-
-  /** Whether the result may reveal a link change that other lease holders have not seen. Check after the read. */
-  #mayShowChange(shard: ShardId, operation: ReadOp): boolean {
-    return readRevealsChange(operation, (code) => this.#isChanging(shard, code));
-  }
-
-  async #released(shard: ShardId, deadlineMs: number): Promise<boolean> {
-    const leftMs = Math.max(1, deadlineMs - this.#options.clock.monotonicMs());
-    return new Promise((resolve) => this.#options.engine.released(shard, leftMs, resolve));
-  }
-
   /** Delays a result until no other replica can still return the link's previous state, or reads it again. */
   async #whenReleased(
-    shard: ShardId,
+    check: ReleaseCheck,
     code: string,
     resolution: LinkResolution | undefined,
     deadlineMs: number,
   ): DeferredResolution {
-    if (!this.#isChanging(shard, code) || (await this.#released(shard, deadlineMs))) return resolution;
+    if (!check.isChanging(code) || (await check.released(deadlineMs))) return resolution;
     if (this.#isLate(deadlineMs)) return undefined;
-    const [again] = await this.read(shard, [{ type: 'link', code }], { consistency: 'linearizable', deadlineMs });
+    const [again] = await this.read(check.shard, [{ type: 'link', code }], { consistency: 'linearizable', deadlineMs });
     return again && resolutionOf(again);
   }
 

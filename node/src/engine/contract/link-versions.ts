@@ -5,6 +5,8 @@ import type { ShardId } from '@shortlink/common/ids.ts';
 
 /** The table size, a power of two. Collisions only cause extra cache misses. */
 const bucketCount = 2 ** 18;
+/** The word after the table. */
+const epochIndex = 2 * bucketCount;
 
 /**
  * Keeps the link caches of all threads coherent through per-code versions in shared memory (H-I12). The engine
@@ -19,7 +21,7 @@ export class LinkVersions {
   /** The shared memory; it can be posted to other threads. */
   readonly words: Int32Array<SharedArrayBuffer>;
 
-  constructor(words: Int32Array<SharedArrayBuffer> = new Int32Array(new SharedArrayBuffer(8 * bucketCount))) {
+  constructor(words: Int32Array<SharedArrayBuffer> = new Int32Array(new SharedArrayBuffer(4 * (epochIndex + 1)))) {
     this.words = words;
   }
 
@@ -41,6 +43,16 @@ export class LinkVersions {
   /** Returns whether a link in this bucket has an unsettled change. */
   isChanging(bucket: number): boolean {
     return Atomics.load(this.words, 2 * bucket + 1) !== 0;
+  }
+
+  /** While this number stays the same, an applied change stops counting as unsettled only by being released. */
+  get epoch(): number {
+    return Atomics.load(this.words, epochIndex);
+  }
+
+  /** The engine calls this before it discards changes that a read may have seen. */
+  advanceEpoch(): void {
+    Atomics.add(this.words, epochIndex, 1);
   }
 
   /** Returns a code's bucket, which is its fixed index in the table. */

@@ -14,12 +14,10 @@ import type { LeaseRequest, LeaseMessage } from '../../core/lease/lease-message.
 import { driftMarginMs, leaseLengthMs, maxRoundTripMs, remoteRenewIntervalMs } from '../../core/lease/lease-times.ts';
 import type { Entry, LogIndex } from '../../core/raft/model/types.ts';
 import type { RawNode } from '../../core/raft/raw-node.ts';
-import type { Clock } from '../../ports/clock.ts';
-import type { LeaseBoard } from '../contract/lease-board.ts';
-import type { LinkVersions } from '../contract/link-versions.ts';
 import type { Machine } from '../machines/machine.ts';
 import { bootstrapEntry } from '../storage/bootstrap-log.ts';
 import type { GroupLog, KnownChanges } from '../storage/group-log.ts';
+import type { LeaseDeps } from './lease-deps.ts';
 import { ReleaseQueue } from './release-queue.ts';
 import type { ReleaseWaiter } from './release-queue.ts';
 
@@ -28,20 +26,6 @@ import type { ReleaseWaiter } from './release-queue.ts';
  * range of a signed 32-bit millisecond difference, so that comparisons never wrap around.
  */
 const longAgoMs = 2 ** 30;
-
-/** Dependencies shared by all replicas on a node. */
-export interface LeaseDeps {
-  readonly clock: Clock;
-  readonly linkVersions: LinkVersions;
-  readonly leaseBoard: LeaseBoard;
-  /** False if this node neither requests nor grants leases. It still honours other nodes' leases. */
-  readonly hasLeases: boolean;
-  /** The clock that reads use for expiry; 0 while it is not trusted. */
-  readonly readNowMs: () => number;
-  /** Returns whether two replicas of a shard are in different regions. */
-  readonly areCrossRegion: (shard: ShardId, one: ReplicaId, other: ReplicaId) => boolean;
-  readonly sendLease: (shard: ShardId, message: LeaseMessage) => void;
-}
 
 /** The replica that the leases belong to. */
 export interface LeasedReplica {
@@ -166,7 +150,9 @@ export class ReplicaLeases {
   isChanging(code: string): boolean {
     const { linkVersions } = this.#deps;
     return (
-      this.#settled < this.#unknownUpTo || linkVersions.isChanging(linkVersions.bucketOf(this.#replica.shard, code))
+      this.#closedBecause !== undefined ||
+      this.#settled < this.#unknownUpTo ||
+      linkVersions.isChanging(linkVersions.bucketOf(this.#replica.shard, code))
     );
   }
 
@@ -251,7 +237,7 @@ export class ReplicaLeases {
   replaced(): void {
     this.end();
     this.#earlier.replaced(this.#deps.clock.monotonicMs());
-    this.#forget(this.#changes.truncateFrom(0));
+    this.#abandonChanges();
     this.#unknownUpTo = this.#replica.machine.appliedIndex;
     this.advance();
   }
@@ -278,7 +264,7 @@ export class ReplicaLeases {
   close(message: string): void {
     this.leave();
     this.#closedBecause = message;
-    this.#forget(this.#changes.truncateFrom(0));
+    this.#abandonChanges();
     this.#waiting.failAll(message);
   }
 
@@ -390,6 +376,12 @@ export class ReplicaLeases {
     const { shard, machine } = this.#replica;
     const timeMs = Math.max(machine.status().timeMs, this.#deps.readNowMs());
     this.#deps.leaseBoard.publish(shard, { ...lease, slot: machine.slot, timeMs, publishedMs: nowMs });
+  }
+
+  /** L-I3: Reads in progress may have seen these changes, and can no longer wait for their release. */
+  #abandonChanges(): void {
+    if (this.hasChanges) this.#deps.linkVersions.advanceEpoch();
+    this.#forget(this.#changes.truncateFrom(0));
   }
 
   #forget(changes: readonly { readonly buckets: Iterable<number> }[]): void {

@@ -28,7 +28,7 @@ import {
 } from '../storage/directory.ts';
 import type { ReplicaRecord } from '../storage/directory.ts';
 import { entryKey, hardStateKey, releasedKey, truncationKey } from '../storage/engine-keys.ts';
-import type { LeaseDeps } from './replica-leases.ts';
+import type { LeaseDeps } from './lease-deps.ts';
 import { Replica } from './replica.ts';
 import type { Replicas } from './replicas.ts';
 import type { SnapshotTransfers } from './snapshot-transfers.ts';

@@ -19,12 +19,12 @@ import type { WriteRequest } from '../wire/respond.ts';
 import { Acknowledgements } from './acknowledgements.ts';
 import { FollowerSilence } from './follower-silence.ts';
 import { LearnerLags } from './learner-lags.ts';
+import type { LeaseDeps } from './lease-deps.ts';
 import { isLowPriorityWrite } from './low-priority.ts';
 import { ProposalPace } from './proposal-pace.ts';
 import { ProposalQueue } from './proposal-queue.ts';
 import { ReadTracker } from './read-tracker.ts';
 import { ReplicaLeases } from './replica-leases.ts';
-import type { LeaseDeps } from './replica-leases.ts';
 import { SnapshotPauses } from './snapshot-pauses.ts';
 import { SpareFollowers } from './spare-followers.ts';
 
