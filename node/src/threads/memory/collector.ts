@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Polls the calling thread's heap, and collects it when `decide` says so. Each thread has its own copy of this module.
 import { getHeapStatistics } from 'node:v8';
+import { trimAllocator } from '../../adapters/system/trim-allocator.ts';
 import { decide, restart } from './collection-policy.ts';
 import type { Decision, History, Policy, Reason, Sample } from './collection-policy.ts';
 import { processCounter } from './process-counter.ts';
@@ -38,7 +39,9 @@ export function startCollector(policy: Policy): void {
     const isRequested = requests !== handledRequests && policy.thread !== 'redirect';
     handledRequests = requests;
     if (reason !== undefined || isRequested) {
-      collectGarbage(isRequested || shrinkingReasons.has(reason) ? 'last-resort' : 'regular');
+      const shouldShrink = isRequested || shrinkingReasons.has(reason);
+      collectGarbage(shouldShrink ? 'last-resort' : 'regular');
+      if (shouldShrink) trimAllocator();
       releasedBytes = 0;
       history = restart(measure(), history, reason);
     }
