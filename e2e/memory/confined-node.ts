@@ -16,6 +16,8 @@ export const token = 'admin-token';
 
 interface Observation {
   readonly peakMib: number;
+  /** The value of `activity` at the peak. */
+  readonly peakActivity: string;
   readonly finalMib: number;
   readonly oomKills: number;
   /** The responses that the visitor received. */
@@ -35,6 +37,8 @@ async function statusOf(url: string, request: RequestInit = {}): Promise<number>
 
 export class ConfinedNode {
   readonly node: TestNode;
+  /** Describes what the test is sending. */
+  activity = '';
   readonly #cluster: TestCluster;
   readonly #group: Cgroup;
 
@@ -83,19 +87,25 @@ export class ConfinedNode {
   /** Follows a link and samples the memory, until the returned function is called. */
   observe(): () => Promise<Observation> {
     let peakBytes = 0;
+    let peakActivity = '';
     const statuses: number[] = [];
     const done = new AbortController();
     const visit = async (): Promise<void> => {
       for (; !done.signal.aborted; await sleep(100)) statuses.push(await statusOf(`${this.node.redirect}/open`));
     };
     const visits = visit();
-    const sampler = setInterval(() => (peakBytes = Math.max(peakBytes, this.#group.anonymousBytes)), 10);
+    const sampler = setInterval(() => {
+      const bytes = this.#group.anonymousBytes;
+      if (bytes <= peakBytes) return;
+      peakBytes = bytes;
+      peakActivity = this.activity;
+    }, 10);
     return async () => {
       done.abort();
       clearInterval(sampler);
       await visits;
       const finalMib = Math.round(this.#group.anonymousBytes / mib);
-      return { peakMib: Math.round(peakBytes / mib), finalMib, oomKills: this.#group.oomKills, statuses };
+      return { peakMib: Math.round(peakBytes / mib), peakActivity, finalMib, oomKills: this.#group.oomKills, statuses };
     };
   }
 

@@ -24,6 +24,7 @@ import {
   framed,
   sendFrames,
 } from '../../node/src/servers/testing/costly-protobuf.ts';
+import { incompleteHeaders, openedStreams } from '../../node/src/servers/testing/http2-frames.ts';
 import { eventually } from '../harness/wait.ts';
 import { cgroupProblem } from './cgroup.ts';
 import { ConfinedNode, token } from './confined-node.ts';
@@ -40,6 +41,7 @@ async function atOnce<T>(count: number, send: () => Promise<T>): Promise<Readonl
 
 /** Repeats a request while the node is overloaded, because such a response promises that a retry can succeed. */
 async function settled<T>(what: string, send: () => Promise<T>): Promise<T | undefined> {
+  confined.activity = what;
   let result: T | undefined;
   const isFinal = async (): Promise<boolean> => {
     result = await send();
@@ -63,7 +65,8 @@ async function call(method: DescMethod, frames: Buffer, credential?: string): Pr
 }
 
 /** Opens the connections first, then sends `data` on all of them, and reads nothing for a while. */
-async function stall(port: number | string, count: number, data: string): Promise<void> {
+async function stall(port: number | string, count: number, data: Buffer | string): Promise<void> {
+  confined.activity = `${count} times ${data.length} bytes to port ${port}`;
   const sockets = [];
   const bytes = Buffer.from(data);
   for (let i = 0; i < count; i++) {
@@ -77,8 +80,10 @@ async function stall(port: number | string, count: number, data: string): Promis
 }
 
 async function expectSurvival(name: string, finish: ReturnType<ConfinedNode['observe']>): Promise<void> {
-  const { peakMib, finalMib, oomKills, statuses } = await finish();
-  console.log(`${name}: peak of ${peakMib} MiB, ${finalMib} MiB afterwards, ${statuses.length} visits`);
+  const { peakMib, peakActivity, finalMib, oomKills, statuses } = await finish();
+  console.log(
+    `${name}: peak of ${peakMib} MiB (${peakActivity}), ${finalMib} MiB afterwards, ${statuses.length} visits`,
+  );
   expect(oomKills).toBe(0);
   expect(new Set(statuses)).toEqual(new Set([302]));
   const errors = confined.node.log.split('\n').filter((line) => line.includes('"level":50'));
@@ -115,6 +120,7 @@ test(`${burst} bodies at once for each HTTP reader`, async () => {
   ];
   for (const target of targets)
     for (const isChunked of [false, true]) {
+      confined.activity = target.url;
       const statuses = await atOnce(burst, async () => sendBody({ ...target, method: 'POST', isChunked }));
       expect
         .soft(
@@ -130,9 +136,25 @@ test(`${burst} calls at once for each kind of gRPC method`, async () => {
   const kinds = [LinksService.method.createLink, put, mutate, streamRange, StreamService.method.appendLarge];
   for (const method of [...kinds, Health.method.check, ...Peer.methods]) {
     const long = defined(costlyMessages(method.input, largestBytes).get('long'), 'a long message');
+    confined.activity = method.name;
     const compressed = framed(long, true);
     for (const frames of [framed(long), Buffer.concat(Array.from({ length: 8 }, () => compressed))])
       expect.soft(await atOnce(burst, async () => call(method, frames, token)), method.name).not.toContain('internal');
+  }
+});
+
+test('many streams and incomplete headers on the gRPC and peer ports', async () => {
+  const { grpc, peerPort } = confined.node;
+  const grpcPort = new URL(`http://${grpc}`).port;
+  const targets = [
+    { port: grpcPort, headers: callHeaders(KvService.method.put), streams: 1000 },
+    { port: grpcPort, headers: callHeaders(KvService.method.mutate, token), streams: 1000 },
+    { port: peerPort, headers: callHeaders(Peer.method.exchange), streams: 256 },
+  ];
+  for (const { port, headers, streams } of targets) {
+    await stall(port, 40, openedStreams(headers, streams));
+    await stall(port, 10, openedStreams({ ...headers, padding: 'x'.repeat(3000) }, streams, 19));
+    await stall(port, 2000, incompleteHeaders(headers));
   }
 });
 
@@ -180,6 +202,8 @@ test('deep, wide and long bodies on every route of the API port', async () => {
         const request = { method, url: confined.node.api + path, body, token, isChunked };
         // A sign-in is unavailable, because there is no identity provider.
         if (operation?.response.status === 303) expect(await sendBody(request)).toBeOneOf([400, 503]);
+        // A SCIM search ignores unknown attributes.
+        else if (path.endsWith('/.search') && shape === 'long') await expectStatus(shape, request, /200|413/);
         else await expectStatus(shape, request, readsBody ? /^4/ : /^[234]|501/);
       }
 });

@@ -18,6 +18,7 @@ import { serveCalls } from './engine/client/calls.ts';
 import { callWithin } from './ports/deadline.ts';
 import { loadConsoleBundle } from './servers/console/console-bundle.ts';
 import { ConsoleSite, shortUrlBase } from './servers/console/console-site.ts';
+import { defaultGrpcLimits } from './servers/grpc/grpc-limits.ts';
 import type { ServedHosts } from './servers/served-hosts.ts';
 import { copiesOfRequest } from './servers/shared/body-cost.ts';
 import { checkFree } from './servers/shared/listen.ts';
@@ -40,7 +41,7 @@ import { LiveWorker } from './threads/live/live-worker.ts';
 import { groupMetrics } from './threads/main/group-metrics.ts';
 import { openRooms } from './threads/main/node-rooms.ts';
 import type { NodeRooms } from './threads/main/node-rooms.ts';
-import { newRequestMemory } from './threads/memory/request-limiter.ts';
+import { http2Connections, newRequestMemory } from './threads/memory/request-limiter.ts';
 import { RedirectWorker } from './threads/redirect/redirect-worker.ts';
 import { SearchWorker } from './threads/search/search-worker.ts';
 import { newConnectionPool } from './threads/shared/connection-budget.ts';
@@ -295,7 +296,8 @@ function startRedirects(
 
 function apiMemory(config: Config) {
   const { requestBytes, outputBytes } = memorySizes(config);
-  const limits = { pipelinesMaxBytes: requestBytes / copiesOfRequest, outputMaxBytes: outputBytes };
+  const maxConnections = Math.min(defaultGrpcLimits.maxConnections, http2Connections(config));
+  const limits = { maxConnections, pipelinesMaxBytes: requestBytes / copiesOfRequest, outputMaxBytes: outputBytes };
   return { memory: newRequestMemory(config), limits };
 }
 

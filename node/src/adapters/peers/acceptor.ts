@@ -2,6 +2,7 @@
 import { status } from '@grpc/grpc-js';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import type { Clock, Timers } from '../../ports/clock.ts';
+import { shortened } from './first-message.ts';
 import { decodeHello, encodeHello, rejectionOf, senderOf } from './hello.ts';
 import type { Self, Sender } from './hello.ts';
 import type { LinkTable } from './link-table.ts';
@@ -47,7 +48,7 @@ export class Acceptor {
     };
     const reject = (reason: string, caller = addressOf(call)): void => {
       end();
-      this.#logRejection(caller, reason);
+      this.#logRejection(shortened(caller), shortened(reason));
       call.emit('error', { code: status.FAILED_PRECONDITION, details: reason });
     };
     call.on('data', (bytes: Buffer) => {

@@ -21,6 +21,7 @@ import { Channels, serverCredentials, serverOptions } from './channels.ts';
 import { Dialer } from './dialer.ts';
 import { exchangeMethod } from './exchange-call.ts';
 import { limitFirstMessage } from './first-message.ts';
+import type { PeerMemory } from './first-message.ts';
 import { FormationClient } from './formation-client.ts';
 import { FrameEncoder } from './frame-codec.ts';
 import type { Self } from './hello.ts';
@@ -55,6 +56,8 @@ export interface GrpcPeersOptions {
   readonly snapshotBytesPerSecond: number;
   /** The number of snapshots that may arrive at once; 8 by default. */
   readonly maxSnapshots?: number;
+  /** Undefined if the node has no memory limit. */
+  readonly memory?: PeerMemory | undefined;
   /** Raft messages to a peer are dropped while more than this many bytes are queued for it. */
   readonly queueMaxBytes: number;
   readonly handler: PeerHandler;
@@ -83,7 +86,7 @@ class GrpcTransport implements Peers {
   readonly #dialers = new Map<NodeId, Dialer>();
   readonly #snapshots: SnapshotSender;
   readonly #formationClient: FormationClient;
-  readonly #server = new Server({ ...serverOptions, interceptors: [limitFirstMessage()] });
+  readonly #server: Server;
   readonly #unflushed = new Set<PeerLink>();
   #addresses: ReadonlyMap<NodeId, string> = new Map();
   #started = false;
@@ -93,6 +96,7 @@ class GrpcTransport implements Peers {
   constructor(options: GrpcPeersOptions) {
     this.#options = options;
     const { self, timers, observer, clock, handler } = options;
+    this.#server = new Server({ ...serverOptions, interceptors: [limitFirstMessage(options.memory)] });
     this.#channels = new Channels(options.tls);
     this.#links = new LinkTable(handler, observer);
     this.#formationClient = new FormationClient(this.#channels, timers);

@@ -9,6 +9,7 @@ import { SnapshotDoneSchema } from '@shortlink/proto/peer.ts';
 import type { SnapshotChunk, SnapshotDone } from '@shortlink/proto/peer.ts';
 import type { CancelTimer, Timers } from '../../ports/clock.ts';
 import type { PeerHandler, SnapshotSink } from '../../ports/peers.ts';
+import { shortened } from './first-message.ts';
 import type { Self } from './hello.ts';
 import type { PeersObserver } from './peers-observer.ts';
 
@@ -17,9 +18,6 @@ import type { PeersObserver } from './peers-observer.ts';
  * needed to send one part at the lowest rate limit.
  */
 const stallTimeoutMs = 120_000;
-
-/** Rejections quote the IDs of an unverified sender, in the log and in the response. Real IDs are much shorter. */
-const idMaxChars = 256;
 
 export interface SnapshotReceiverOptions {
   readonly maxReceiving: number;
@@ -86,7 +84,7 @@ class IncomingSnapshot {
   refuse(why: string): void {
     if (this.#isFinished) return;
     this.#finish();
-    this.#options.observer.log('warn', 'rejected an incoming snapshot', { why });
+    this.#options.observer.log('warn', 'rejected an incoming snapshot', { why: shortened(why) });
     this.#sink?.abort();
     this.#done({ code: status.FAILED_PRECONDITION, details: why });
   }
@@ -112,8 +110,6 @@ class IncomingSnapshot {
   #open({ header }: SnapshotChunk): string | undefined {
     const { self, handler } = this.#options;
     if (header === undefined) return 'the first part has no header';
-    if ([header.clusterId, header.fromNodeId, header.toNodeId].some((id) => id.length > idMaxChars))
-      return 'the header contains an invalid ID';
     if (header.clusterId === '' || header.clusterId !== self.clusterId())
       return `the snapshot belongs to cluster ${header.clusterId}, not this cluster`;
     if (header.toNodeId !== self.nodeId)

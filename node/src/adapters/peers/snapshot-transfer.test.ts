@@ -148,7 +148,7 @@ const part = (sequence: number, text: string) => ({ sequence, data: utf8(text), 
 
 it.each([
   ['no header', [part(0, 'x')], 'no header', []],
-  ['an ID too long to quote', [{ header: { ...header, clusterId: 'd'.repeat(100_000) } }], 'invalid ID', []],
+  ['an oversized header', [{ header: { ...header, clusterId: 'd'.repeat(100_000) } }], 'exceeds 65536 bytes', []],
   ['a header from another cluster', [{ header: { ...header, clusterId: 'd' } }], 'cluster d', []],
   ['a header addressed to another node', [{ header: { ...header, toNodeId: 'node-x' } }], 'for node node-x', []],
   ['a missing part', [first, part(1, 'x'), part(3, 'z')], 'part 3, expected 2', ['node-a: h', 'x', 'abort']],
@@ -165,6 +165,12 @@ it.each([
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler });
   expect(await sendRawParts(b.address, parts)).toContain(words);
   expect(handler.snapshotEvents).toEqual(events);
+});
+
+it('a rejection quotes only the start of a long ID', async () => {
+  const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler });
+  const parts = [{ header: { ...header, clusterId: '😀'.repeat(15_000) } }];
+  expect(await sendRawParts(b.address, parts)).toMatch(/belongs to cluster 😀{1,256}.?$/u);
 });
 
 it('a node rejects snapshots until it belongs to a cluster', async () => {

@@ -53,6 +53,7 @@ import { waitUntilQuiet } from '../shared/late-clients.ts';
 import { boundAddress, handshakeTimeoutMs, listen, openConnections } from '../shared/listen.ts';
 import type { RemovalWatch } from '../shared/removal-watch.ts';
 import type { RequestMemory } from '../shared/request-memory.ts';
+import { StreamPacer } from '../shared/stream-pacer.ts';
 import { adminHandlers } from './admin-handlers.ts';
 import { auditedCall } from './audited-calls.ts';
 import { authorization } from './authorization.ts';
@@ -218,7 +219,12 @@ export class GrpcServer {
     };
     this.#listener = tls === undefined ? createServer(inject) : newTlsListener(tls, inject);
     this.#listener.maxConnections = limits.maxConnections;
+    this.#listener.on('drop', () => options.metrics.add('shortlink_node_api_connections_dropped_total', 1));
     this.#connections = openConnections(this.#listener);
+    if (options.memory !== undefined) {
+      const pacer = new StreamPacer(options.memory);
+      this.#listener.on('connection', (socket: Socket) => pacer.add(socket)).once('close', () => pacer.stop());
+    }
     options.removal?.onSweep(() => this.#sendGoAway());
     options.removal?.onRemoved(() => this.#drainStreams());
   }

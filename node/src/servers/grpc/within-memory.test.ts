@@ -13,7 +13,8 @@ import {
 } from '@shortlink/proto/kv.ts';
 import { BatchCreateLinksRequestSchema } from '@shortlink/proto/links.ts';
 import { AppendLargeRequestSchema, StreamService } from '@shortlink/proto/streams.ts';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { noMetrics } from '../../telemetry/sink.ts';
 import { RequestMemory } from '../shared/request-memory.ts';
 import { apiToken } from '../testing/api-fixture.ts';
 import { callHeaders, framed, sendFrames } from '../testing/costly-protobuf.ts';
@@ -122,4 +123,21 @@ test('a false wire type does not hide values from the measurement', () => {
     messageCost(BatchCreateLinksRequestSchema, Buffer.alloc(2000, Buffer.from([tag, 0])));
   expect(links(0x08)).toBe(links(0x0a));
   expect(links(0x0a)).toBeGreaterThan(500_000);
+});
+
+test('streams that stall at the start of a message are reset when they exceed the memory', async () => {
+  const { session } = await start(new RequestMemory(4 * mib, () => mib));
+  const firstPiece = framed(Buffer.alloc(20_000)).subarray(0, 100);
+  const streams = Array.from({ length: 300 }, () => session.request(callHeaders(KvService.method.mutate, apiToken)));
+  for (const stream of streams) stream.on('error', () => {}).write(firstPiece);
+  await expect.poll(() => streams[0]?.closed).toBe(true);
+  expect(streams.at(-1)?.closed).toBe(false);
+});
+
+test('a connection beyond the limit is dropped and counted', async () => {
+  const add = vi.fn<() => void>();
+  const grpc = await startGrpc({ limits: { maxConnections: 1 }, metrics: { ...noMetrics, add } });
+  onTestFinished(async () => grpc.close());
+  for (let i = 0; i < 2; i++) connect(`http://127.0.0.1:${grpc.port}`).on('error', () => {});
+  await expect.poll(() => add.mock.calls).toEqual([['shortlink_node_api_connections_dropped_total', 1]]);
 });

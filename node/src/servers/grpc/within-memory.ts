@@ -27,7 +27,7 @@ export interface CallRules {
   readonly isEssential: boolean;
   /** Set if the method's responses continue until the client cancels the call. */
   readonly isSubscription: boolean;
-  /** The server's long-lived calls, whose unsent responses no reservation covers. */
+  /** The server's long-lived calls, whose unsent responses and first pieces of input no reservation covers. */
   readonly streams: Set<BufferHolder>;
   /** Undefined if the node has no memory limit, or the method is public. */
   readonly memory: RequestMemory | undefined;
@@ -40,6 +40,8 @@ const uploadMaxBytes = bodyCost(limits.streamMessageMaxBytes);
 /** Decompression needs twice its output, so a step fits in the memory that a message of the previous step needs. */
 const stepFactor = 5;
 const firstStepBytes = 36 * 1024;
+/** The largest HTTP/2 frame. */
+const pieceMaxBytes = 16 * 1024;
 const releases = new WeakMap<Uint8Array, () => void>();
 
 /** The handler of a request stream must call this for each message, once it no longer needs the message. */
@@ -74,6 +76,8 @@ class Admission implements BufferHolder {
   #reservation = noReservation;
   #stopWaiting: (() => void) | undefined;
   #arrivingBytes = 0;
+  /** What the newest message can hold before `onBuffered` reports it. */
+  #firstPieceBytes = 0;
   /** The memory of the delivered messages. */
   #pendingBytes = 0;
   /** The memory in which an upload collects its released messages. */
@@ -91,6 +95,8 @@ class Admission implements BufferHolder {
         if (length > rules.maxBytes) throw tooLarge(rules.maxBytes);
         if (!rules.method.requestStream) this.#reservation.expect(bodyCost(length));
         this.#compressed.push(isCompressed);
+        this.#firstPieceBytes = Math.min(length, pieceMaxBytes);
+        if (this.#isLongLived) rules.memory?.output.charge(this.#firstPieceBytes);
       },
       onBuffered: (bytes) => {
         // The size of a public message is small, but a client could send each byte in a frame of its own.
@@ -103,7 +109,7 @@ class Admission implements BufferHolder {
   }
 
   get bytes(): number {
-    return copiesOfResponse * this.#unsentBytes;
+    return copiesOfResponse * this.#unsentBytes + (this.#compressed.length > 0 ? this.#firstPieceBytes : 0);
   }
 
   close(): void {

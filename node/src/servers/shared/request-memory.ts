@@ -67,8 +67,8 @@ interface Entry {
 
 export class RequestMemory {
   /**
-   * Input is also limited to the thread's share. It arrives in small buffers, whose memory glibc rarely returns to the
-   * system, so a burst that filled all spare memory would leave the process permanently short of it.
+   * Input is also limited to the thread's share. Otherwise anonymous clients could hold all spare memory, and leave none
+   * for large requests.
    */
   readonly input: BufferBudget;
   readonly output: BufferBudget;
@@ -89,6 +89,10 @@ export class RequestMemory {
     this.output = new BufferBudget(guaranteedBufferBytes, spareBytes);
     const defaults = { largestRequestBytes: Infinity, isShortageLasting: () => false };
     this.#process = { ...defaults, oversizedBytes: new BigInt64Array(1), ...process };
+  }
+
+  get spareBytes(): number {
+    return this.#spareBytes();
   }
 
   get isShort(): boolean {

@@ -35,8 +35,9 @@ import { StoreCorruptError, StoreFailedError } from '../../ports/kv-engine.ts';
 import type { PeerHandler, Peers } from '../../ports/peers.ts';
 import type { SearchEndpoint } from '../../ports/search-index.ts';
 import { publicKeyText } from '../../servers/auth/signed-token.ts';
+import { http2Connections, newRequestMemory } from '../memory/request-limiter.ts';
 import { connectSearch } from '../search/connect-search.ts';
-import { limitPeerConnections } from '../shared/connection-budget.ts';
+import { limitPeerConnections, pacePeerStreams } from '../shared/connection-budget.ts';
 import { shortageOf } from '../shared/disk-shortage.ts';
 import type { EngineThreadCommand, EngineReport, EngineThreadData } from '../shared/messages.ts';
 import { atOnce, callTime, portChannel, soon } from '../shared/port-channel.ts';
@@ -55,6 +56,7 @@ const root = new ThreadRoot<EngineThreadData, EngineThreadCommand, EngineReport>
 });
 const { config, keeper, openFiles } = root.data;
 const { parts, metrics, logger, fatal } = root;
+const memory = newRequestMemory(config);
 const reportIntervalMs = 1000;
 const healthIntervalMs = 500;
 /**
@@ -141,6 +143,7 @@ function newTransport(nodeId: string, open: OpenParts, observer: PeersObserver, 
     tls: peerCertificates(),
     snapshotBytesPerSecond: config.snapshot.bytesPerSecond,
     maxSnapshots: Math.floor(memorySizes(config).snapshotBytes / flowControlWindowBytes),
+    memory,
     queueMaxBytes: 2 * config.raft.maxInflightBytes,
     handler: peerHandler(open),
     observer,
@@ -215,7 +218,9 @@ async function start(): Promise<(command: EngineThreadCommand) => void> {
   open.engine = engine;
   zone?.onZone((name) => engine.self.useZone(name));
   parts.defer(() => zone?.stop());
-  parts.defer(limitPeerConnections(peerConnections(openFiles), observer, systemClock));
+  const maxConnections = Math.min(peerConnections(openFiles), http2Connections(config));
+  parts.defer(limitPeerConnections(maxConnections, observer, systemClock));
+  if (memory !== undefined) parts.defer(pacePeerStreams(memory));
   await transport.start();
   open.ticker = new Ticker(engine, new IdleMode(engine, config.raft), config.raft.tickMs);
   parts.defer(() => open.ticker?.stop());

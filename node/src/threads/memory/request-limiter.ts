@@ -7,7 +7,7 @@ import { RequestMemory } from '../../servers/shared/request-memory.ts';
 import { pollMs, usableShare } from './collection-policy.ts';
 import { collectIfDue, shrinkHeaps } from './collector.ts';
 import { processCounter } from './process-counter.ts';
-import { usedBytes } from './process-usage.ts';
+import { bytesBelow } from './process-usage.ts';
 import { Shortage } from './shortage.ts';
 
 const oversizedBytes = processCounter('oversizedBytes');
@@ -15,6 +15,8 @@ const oversizedBytes = processCounter('oversizedBytes');
 const tight = { spareBytes: 64 * 2 ** 20, sampleMs: 5 };
 /** A password hash is brief and has a known size, so it may use half of the memory that requests leave free. */
 const hashingShare = (1 + usableShare) / 2;
+/** A session and an incomplete header block. Node.js does not report such a block, so every connection may have one. */
+const http2ConnectionBytes = 192 * 1024;
 
 /** Returns the limiter for the calling thread's requests, or undefined if the node has no memory limit. */
 export function newRequestMemory(config: Config): RequestMemory | undefined {
@@ -26,7 +28,7 @@ export function newRequestMemory(config: Config): RequestMemory | undefined {
     const ageMs = performance.now() - sample.atMs;
     if (ageMs >= (sample.spareBytes < tight.spareBytes ? tight.sampleMs : pollMs.growing)) {
       collectIfDue();
-      sample = { atMs: performance.now(), spareBytes: memoryBytes * usableShare - usedBytes() };
+      sample = { atMs: performance.now(), spareBytes: bytesBelow(memoryBytes * usableShare) };
       shortage.observe(sample.spareBytes, sample.atMs);
     }
     return sample.spareBytes;
@@ -38,5 +40,10 @@ export function newRequestMemory(config: Config): RequestMemory | undefined {
 
 /** Returns a scrypt function that fails with `overloaded` while the process has no room for a hash. */
 export function newScryptWithinMemory({ node: { memoryBytes } }: Config): Scrypt {
-  return newQueuedScrypt((bytes) => memoryBytes === 0 || usedBytes() + bytes <= memoryBytes * hashingShare);
+  return newQueuedScrypt((bytes) => memoryBytes === 0 || bytesBelow(memoryBytes * hashingShare - bytes) >= 0);
+}
+
+/** Returns the connection limit of the gRPC port, and of the peer port. It is infinite without a memory limit. */
+export function http2Connections(config: Config): number {
+  return Math.floor(memorySizes(config).largestRequestBytes / http2ConnectionBytes);
 }

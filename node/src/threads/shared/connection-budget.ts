@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { channel as channelNamed, subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { Socket } from 'node:net';
+import { defined } from '@shortlink/common/assert.ts';
 import type { PeersObserver } from '../../adapters/peers/peers-observer.ts';
 import { RejectionLog } from '../../adapters/peers/rejection-log.ts';
 import type { Clock } from '../../ports/clock.ts';
+import type { RequestMemory } from '../../servers/shared/request-memory.ts';
+import { StreamPacer } from '../../servers/shared/stream-pacer.ts';
 import { noteConnection } from '../memory/process-usage.ts';
 
 /** A connection limit shared by several threads. */
@@ -76,6 +79,17 @@ export function limitPeerConnections(max: number, observer: PeersObserver, clock
     if (rejections.isDue(peer, message)) observer.log('warn', message, { peer, max });
   };
   return limitConnections({ max, onRejected });
+}
+
+/** Paces the HTTP/2 streams of all connections that this thread accepts. @returns a function that stops it */
+export function pacePeerStreams(memory: RequestMemory): () => void {
+  const pacer = new StreamPacer(memory);
+  const onConnection = (message: unknown): void => pacer.add(defined(socketOf(message), 'a socket'));
+  subscribe(channel, onConnection);
+  return () => {
+    unsubscribe(channel, onConnection);
+    pacer.stop();
+  };
 }
 
 /** The Node.js diagnostics channel that reports every connection accepted by this thread's servers. */
