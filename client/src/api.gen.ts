@@ -1479,11 +1479,11 @@ export interface ClickStats {
   readonly destinations?: ReadonlyArray<DestinationShare>;
   /** Clicks in the period that precede feature level 7, on links that have been edited. They did not record their destination, so they count towards the current URL and its UTM values. */
   readonly assumedClicks?: number;
-  /** Clicks in the period by the utm_source that their destination had, none, or other if that destination is no longer known. If coverage.basis is history, it needs top, and covers the current links. */
+  /** Clicks in the period by the utm_source that their destination had, none, or (unknown) if its URL is no longer kept. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmSources?: ReadonlyArray<ClickShare>;
-  /** Clicks in the period by the utm_medium that their destination had, none, or other if that destination is no longer known. If coverage.basis is history, it needs top, and covers the current links. */
+  /** Clicks in the period by the utm_medium that their destination had, none, or (unknown) if its URL is no longer kept. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmMediums?: ReadonlyArray<ClickShare>;
-  /** Clicks in the period by the utm_campaign that their destination had, none, or other if that destination is no longer known. If coverage.basis is history, it needs top, and covers the current links. */
+  /** Clicks in the period by the utm_campaign that their destination had, none, or (unknown) if its URL is no longer kept. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmCampaigns?: ReadonlyArray<ClickShare>;
   /** Clicks in the period whose referrer, browser, os or rule was not stored, because they precede feature level 6 or their quarter hour had too many combinations. Breakdowns count them as other or unknown. */
   readonly omitted?: ReadonlyArray<ClickShare>;
@@ -3007,11 +3007,11 @@ export interface SharedStats {
   readonly apps?: ReadonlyArray<ClickShare>;
   /** Like referrers, but the hosts and apps of a known service, such as Facebook, form one entry. */
   readonly sources?: ReadonlyArray<ClickShare>;
-  /** Clicks in the period by the utm_source that their destination had, none, or other if that destination is no longer known. If coverage.basis is history, it needs top, and covers the current links. */
+  /** Clicks in the period by the utm_source that their destination had, none, or (unknown) if its URL is no longer kept. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmSources?: ReadonlyArray<ClickShare>;
-  /** Clicks in the period by the utm_medium that their destination had, none, or other if that destination is no longer known. If coverage.basis is history, it needs top, and covers the current links. */
+  /** Clicks in the period by the utm_medium that their destination had, none, or (unknown) if its URL is no longer kept. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmMediums?: ReadonlyArray<ClickShare>;
-  /** Clicks in the period by the utm_campaign that their destination had, none, or other if that destination is no longer known. If coverage.basis is history, it needs top, and covers the current links. */
+  /** Clicks in the period by the utm_campaign that their destination had, none, or (unknown) if its URL is no longer kept. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmCampaigns?: ReadonlyArray<ClickShare>;
   /** Clicks in the period that precede feature level 7, on links that have been edited. They did not record their destination, so they count towards the current URL and its UTM values. */
   readonly assumedClicks?: number;

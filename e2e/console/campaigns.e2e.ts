@@ -3,7 +3,7 @@
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { useSite } from './testing/site.ts';
-import { choose, expectAccessible, expectText, field, press } from './testing/steps.ts';
+import { capture, choose, expectAccessible, expectText, field, press } from './testing/steps.ts';
 
 const site = useSite({ authentication: false, set: ['links.fetchTitles=true'] });
 const url = 'https://example.com/';
@@ -31,8 +31,8 @@ test('UTM values reach every destination, and survive a new destination and a du
   await press(page, 'Options');
   await page.getByText('Rules and A/B tests').click();
   await press(page, 'Add A/B variant');
-  await field(page, 'Redirect to').fill('example.com/b');
-  await expectText(page, 'Rule 1: 50% · Destination: 50%');
+  await page.getByRole('textbox', { name: 'Variant B' }).fill('example.com/b');
+  await expectText(page, 'Variant A: 50% · Variant B: 50%');
   await page.getByText('Access and schedule').click();
   await field(page, 'Fallback URL').fill(`${url}over`);
   await expectAccessible(page);
@@ -51,6 +51,57 @@ test('UTM values reach every destination, and survive a new destination and a du
   await press(page, 'Shorten');
   await expectText(page, '/copy is copied');
   expect(await destinationsOf('copy')).toEqual(summer);
+});
+
+test('an A/B test splits evenly, tags its variants, and keeps their clicks after it ends', async () => {
+  const code = 'tested';
+  await site.api.createLink({ body: { code, url: `${url}a?${utm}` } });
+  const page = await open(`/links/${code}?tab=settings`);
+  await page.getByText('Rules and A/B tests').click();
+  for (const letter of ['b', 'c']) {
+    await press(page, 'Add A/B variant');
+    await page.getByRole('textbox', { name: `Variant ${letter}` }).fill(`example.com/${letter}`);
+  }
+  await expectText(page, 'Variant A: 34% · Variant B: 33% · Variant C: 33%');
+  await field(page, 'Share (%)').first().fill('80');
+  await press(page, 'Save changes');
+  await expectText(page, 'shares total 113%');
+  await press(page, 'Split evenly');
+  await page.getByRole('checkbox', { name: 'Tag each variant' }).check();
+  await press(page, 'Save changes');
+  await expectText(page, 'Saved /tested');
+  await capture(page, 'ab-test-settings', 'Split evenly');
+  const tagged = (letter: string): string => `${url}${letter}?${utm}&utm_content=variant-${letter}`;
+  const rules = [
+    { percent: 33, url: tagged('b') },
+    { percent: 49, url: tagged('c') },
+  ];
+  expect(await site.api.getLink({ code })).toMatchObject({ url: tagged('a'), rules });
+
+  await press(page, 'Pick as winner: Variant C');
+  await press(page, 'Save changes');
+  await expect.poll(async () => destinationsOf(code)).toEqual([`${url}c?${utm}`, undefined, undefined]);
+  await site.api.restoreLink({ body: { code } });
+
+  const at = new Date().toISOString();
+  await site.api.importClicks({
+    body: {
+      code,
+      visits: [
+        { at, count: 3 },
+        { at, rule: tagged('b') },
+      ],
+    },
+  });
+  await page.goto(`console/#/links/${code}`);
+  await page.reload();
+  await capture(page, 'ab-test-analytics', 'Variant A, 34% share');
+  await press(page, 'End A/B test');
+  await field(page, 'Winner').selectOption('Variant B: example.com/b');
+  await capture(page, 'ab-test-end', 'The winner becomes');
+  await press(page, 'End test');
+  await page.getByRole('link', { name: /^Former example.com\/a\S+ 3 75%/ }).waitFor();
+  expect(await destinationsOf(code)).toEqual([`${url}b?${utm}`, undefined, undefined]);
 });
 
 test('offers to add the UTM values to a rule that lacks them', async () => {

@@ -220,12 +220,12 @@ test("a link's page shows the clicks of each destination, in UTC if the browser 
   await page.reload();
   await signIn(page, adminToken);
   await expectRanking(page, 'Destinations', [
-    'Rule 1, 40% split example.com/b 3 30%',
-    'Default example.com/a 5 50%',
-    'Former rule example.com/c 2 20%',
+    'Variant A, 60% share example.com/a 5 50%',
+    'Variant B, 40% share example.com/b 3 30%',
+    'Former example.com/c 2 20%',
   ]);
   expect(await field(page, 'Time zone').locator(':checked').innerText()).toBe('UTC');
-  await select(page, 'Destinations', 'Rule 1');
+  await select(page, 'Destinations', 'Variant B');
   await expectRanking(page, 'Countries', ['France 3 100%']);
 });
 

@@ -49,7 +49,9 @@ const files: readonly Generated[] = [
   { path: 'docs/reference/http-api.md', text: httpApiPage() },
   ...apiClientFiles(),
   booleanOptionsFile(),
-  ...['control-characters', 'csv-cell', 'url-template', 'yaml-bounds'].map((name) => clientCopy(root, name)),
+  ...['ab-tests', 'control-characters', 'csv-cell', 'url-template', 'yaml-bounds'].map((name) =>
+    clientCopy(root, name),
+  ),
   crdSchemaFile(crd),
   crdTypesFile('ShortLinkCluster', crd),
   crdTypesFile('ShortLink', readSchema(root, linkCrdPath)),

@@ -20,7 +20,7 @@ const utmShares = (name: string) =>
   shares
     .optional()
     .describe(
-      `Clicks in the period by the ${name} that their destination had, none, or other if that destination is no longer known. If coverage.basis is history, it needs top, and covers the current links.`,
+      `Clicks in the period by the ${name} that their destination had, none, or (unknown) if its URL is no longer kept. If coverage.basis is history, it needs top, and covers the current links.`,
     );
 
 const ruleShare = z

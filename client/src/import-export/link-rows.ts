@@ -3,6 +3,7 @@
 // access does.
 import type { ImportedLink } from '../api.gen.ts';
 import { mapBooleanOptions } from '../boolean-options.gen.ts';
+import { variantRules } from './ab-variants.ts';
 import { withCampaign, withPath } from './campaigns.ts';
 import { countOf, isNull, isOff, isSet, jsonListOf, startsWithHost, tagsOf } from './cells.ts';
 import { parseDate, precisionOf } from './dates.ts';
@@ -140,7 +141,7 @@ function linkOf(fields: Fields, reading: Reading): LinkFields {
     // Other products count every click towards the limit.
     usedVisits: usedVisits ?? (maxVisits === undefined ? undefined : clicks),
     urlTemplate: templateIn(fields.urlTemplate, reading),
-    rules: rulesOf(fields, reading),
+    rules: withVariants(rulesOf(fields, reading), fields, reading),
     redirectStatus: redirectStatusIn(fields.redirectStatus, reading),
     removalReason,
     removedAt: removalReason && restriction(fields.removedAt, 'removal date'),
@@ -176,6 +177,16 @@ function templateIn(text: string | undefined, reading: Reading): string | undefi
   if (URL.canParse(text)) return text;
   // Resolving a relative URL encodes its braces. Any warning would repeat that of the destination.
   return furtherUrlIn(text, { ...reading, warn: () => undefined })?.replaceAll(/%7B(path|[1-9])%7D/g, '{$1}');
+}
+
+function withVariants(rules: ImportedLink['rules'], fields: Fields, reading: Reading): ImportedLink['rules'] {
+  if (fields.variants === undefined && fields.splitUrl === undefined) return rules;
+  const variants = variantRules(fields, {
+    ...reading,
+    urlOf: (text) => furtherUrlIn(text, reading),
+    timeOf: (text) => timeIn(text, reading, (problem) => reading.reject(`the end of the A/B test ${problem}`)),
+  });
+  return variants.length === 0 ? rules : [...(rules ?? []), ...variants];
 }
 
 function rulesOf({ rules, iosUrl, androidUrl, countryUrls }: Fields, reading: Reading): ImportedLink['rules'] {

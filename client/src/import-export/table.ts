@@ -229,7 +229,7 @@ function withHyperlinks(row: SourceRow, hyperlinks: TableRow['hyperlinks'], { ma
   if (row.fields === undefined || hyperlinks === undefined) return row;
   const fields = { ...row.fields };
   let warning: string | undefined;
-  for (const field of ['url', 'expiredUrl', 'iosUrl', 'androidUrl', 'shortUrl'] as const) {
+  for (const field of ['url', 'expiredUrl', 'iosUrl', 'androidUrl', 'splitUrl', 'shortUrl'] as const) {
     const [text = '', target] = [fields[field], hyperlinks[mapping[field] ?? -1]];
     // The text of a short URL is what was printed, and its hyperlink often leads to the destination.
     if (target === undefined || (field === 'shortUrl' && isName(text) && text.includes('/'))) continue;

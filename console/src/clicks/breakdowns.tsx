@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the breakdowns of the statistics. Each adds up to the period's clicks, or has a note that says why not.
 import type { Api } from '@shortlink/client';
+import { firstVariantOf } from '@shortlink/client/ab-tests.gen.ts';
 import type { VNode } from 'preact';
+import { variantsOf } from '../link/variants.ts';
 import { nodeSettings } from '../state/node-settings.ts';
 import { session } from '../state/session.ts';
 import { plural } from '../text/format.ts';
@@ -119,7 +121,7 @@ export function utmBreakdowns(stats: Stats): readonly Breakdown[] {
   const all = (['utmSource', 'utmMedium', 'utmCampaign'] as const).map((filter) => {
     const { title, labelOf } = filters[filter];
     const rows = (stats[`${filter}s`] ?? []).map(({ name, clicks }) => ({
-      value: name,
+      value: name === '(unknown)' ? undefined : name,
       label: labelOf(name),
       clicks,
       isLowerBound: lacksLinks(stats),
@@ -131,33 +133,30 @@ export function utmBreakdowns(stats: Stats): readonly Breakdown[] {
 }
 
 /** Lists every current destination, also without clicks, and the former ones that had clicks. */
-export function destinationBreakdown(stats: Stats, { url, rules = [] }: Api.Link): Breakdown {
-  const { labelOf } = filters.rule;
-  const shares = stats.rules ?? [];
-  const row = (value: string, label: string, detail?: string): RankedRow => ({
+export function destinationBreakdown({ destinations }: Stats, link: Api.Link): Breakdown {
+  const { url, rules = [], urlTemplate } = link;
+  const { labelOf } = filters.destination;
+  const row = (value: string, label: string): RankedRow => ({
     value,
     label,
-    detail,
-    clicks: shares.find(({ name }) => name === value)?.clicks ?? 0,
+    detail: URL.canParse(value) ? labelOf(value) : undefined,
+    clicks: destinations?.find(({ name }) => name === value)?.clicks ?? 0,
   });
-  // Rules with the same destination are counted together.
-  const byUrl = Map.groupBy(rules.entries(), ([, rule]) => rule.url);
-  const current = [...byUrl].map(([destination, same]) => {
-    const names = same.map(([i, { percent }]) => `Rule ${i + 1}${percent === undefined ? '' : `, ${percent}% split`}`);
-    return row(destination, names.join('; '), labelOf(destination));
-  });
-  const former = shares
-    .filter(({ name }) => name !== 'none' && name !== 'other' && !byUrl.has(name))
-    .map(({ name }) => row(name, 'Former rule', URL.canParse(name) ? labelOf(name) : undefined));
-  const notes = [
-    former.length > 0 && 'Editing a rule’s URL restarts its count, but not the default’s.',
-    intervalNote(stats, sumOf(shares)),
+  const variants = variantsOf(link).map((one) => ({ url: one.url, name: `${one.name}, ${one.share}% share` }));
+  const uses = [
+    ...rules.slice(0, firstVariantOf(rules)).map((rule, i) => ({ url: rule.url, name: `Rule ${i + 1}` })),
+    ...(variants.length > 0 ? variants : [{ url, name: rules.length > 0 ? 'Default' : 'Current' }]),
+    ...(urlTemplate === undefined ? [] : [{ url: urlTemplate, name: 'Template' }]),
   ];
+  // Rules with the same destination are counted together.
+  const byUrl = Map.groupBy(uses, (use) => use.url);
+  const current = [...byUrl].map(([one, same]) => row(one, same.map(({ name }) => name).join('; ')));
+  const former = destinations?.filter(({ name }) => name !== 'other' && !byUrl.has(name));
   return {
     title: 'Destinations',
-    filter: 'rule',
-    rows: [...current, row('none', 'Default', labelOf(url)), ...former],
+    filter: 'destination',
+    // A node of an earlier release reports no destinations.
+    rows: former === undefined ? [] : [...current, ...former.map(({ name }) => row(name, 'Former'))],
     remainders: [{ ...row('other', labelOf('other')), value: undefined }],
-    note: notes.filter(Boolean).join(' '),
   };
 }

@@ -15,8 +15,15 @@ type Caveat = NonNullable<Api.ClickStats['caveats']>[number];
 
 const footnotes: Readonly<Partial<Record<Caveat, string>>> = {
   roundedOffset: 'Older clicks are stored per UTC hour, so their days start up to 30 minutes from midnight.',
+  destinationAssumed:
+    'Older clicks did not record their destination, so they count towards the link’s current URL and UTM values.',
   retention: 'The oldest days of this period are no longer kept.',
 };
+
+/** The API reports assumed destinations as a caveat only if they affect a filter, but breakdowns need the note too. */
+export function caveatsOf({ caveats = [], assumedClicks }: Api.ClickStats): readonly Caveat[] {
+  return assumedClicks === undefined ? caveats : [...new Set<Caveat>([...caveats, 'destinationAssumed'])];
+}
 
 function countOf({ links, complete }: Api.ExcludedLinks, noun: string): string {
   return `${complete ? '' : 'at least '}${plural(links, noun)}`;

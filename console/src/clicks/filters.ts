@@ -26,7 +26,9 @@ function countryLabel(code: string): string {
 function ruleLabel(name: string): string {
   if (name === 'none') return 'Default destination';
   if (name === 'other') return 'Not recorded';
-  return /^rule-[0-9a-f]{8}$/.test(name) ? 'Former rule' : readableUrl(name).replace(/^https?:\/\//, '');
+  return /^(?:rule|destination)-[0-9a-f]{8}$/.test(name)
+    ? 'Former destination'
+    : readableUrl(name).replace(/^https?:\/\//, '');
 }
 
 export const filters = {
@@ -43,7 +45,8 @@ export const filters = {
   device: { title: 'Device', labelOf: spelled },
   os: { title: 'System', labelOf: spelled },
   browser: { title: 'Browser', labelOf: capitalize },
-  rule: { title: 'Destination', labelOf: ruleLabel },
+  rule: { title: 'Rule', labelOf: ruleLabel },
+  destination: { title: 'Destination', labelOf: ruleLabel },
   scan: { title: 'QR scans', labelOf: (value) => (value === 'true' ? 'Only' : 'Excluded') },
 } as const satisfies Record<string, Filter>;
 
@@ -53,7 +56,7 @@ export type Chosen = Readonly<Partial<Record<FilterName, string>>>;
 export const visitFilters = ['source', 'referrer', 'country', 'device', 'os', 'browser', 'scan'] as const;
 export const utmFilters = ['utmSource', 'utmMedium', 'utmCampaign'] as const;
 /** The API accepts either these or a link. */
-const linkSelectors: readonly FilterName[] = ['tag', 'creator', 'domain', ...utmFilters];
+const linkSelectors: readonly FilterName[] = ['tag', 'creator', 'domain'];
 
 /** Returns those of a screen's filters that the route sets. */
 export function chosenIn(params: URLSearchParams, names: readonly FilterName[]): Chosen {
@@ -74,6 +77,7 @@ export function queryOf({
   os,
   browser,
   rule,
+  destination,
   ...rest
 }: Chosen) {
   const list = (value: string | undefined): string[] | undefined => (value === undefined ? undefined : [value]);
@@ -89,6 +93,7 @@ export function queryOf({
     os: list(os),
     browser: list(browser),
     rule: list(rule),
+    destination: list(destination),
   };
 }
 

@@ -1,19 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
+import { variantsOf } from '../link/variants.ts';
 import { api } from '../state/api.ts';
 import { route } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
 import { destinationBreakdown } from './breakdowns.tsx';
+import { EndTestButton } from './end-test.tsx';
 import { ExportMenu } from './export-menu.tsx';
 import { chosenIn, queryOf, visitFilters } from './filters.ts';
 import { ShareButton } from './share-dialog.tsx';
 import { Statistics, visitCards } from './statistics.tsx';
 import { useClicks } from './use-clicks.ts';
 
-/** The statistics of one link, with its clicks per destination if it has or had rules. */
-export function LinkStatistics({ link, canShare }: { readonly link: Api.Link; readonly canShare: boolean }): VNode {
-  const chosen = chosenIn(useStore(route).params, [...visitFilters, 'rule']);
+/** The statistics of one link, with its clicks per destination if it has had several. */
+export function LinkStatistics({ link, canEdit }: { readonly link: Api.Link; readonly canEdit: boolean }): VNode {
+  const chosen = chosenIn(useStore(route).params, [...visitFilters, 'rule', 'destination']);
   const selection = { ...queryOf(chosen), code: link.code };
   const query = useClicks(selection, async (period, options) => api.getClicks({ ...period, ...selection }, options));
   return (
@@ -22,7 +24,8 @@ export function LinkStatistics({ link, canShare }: { readonly link: Api.Link; re
       chosen={chosen}
       actions={
         <>
-          {canShare && <ShareButton subject={{ code: link.code }} />}
+          {canEdit && variantsOf(link).length > 0 && <EndTestButton link={link} />}
+          {canEdit && <ShareButton subject={{ code: link.code }} />}
           <ExportMenu selection={selection} />
         </>
       }

@@ -30,9 +30,8 @@ const ownersMax = 10;
 
 /** Divides the other filters of the screen into those that the page of a report has, and those that it lacks. */
 export function filtersOf(params: URLSearchParams, { code, utmCampaign }: Subject): Record<'kept' | 'dropped', Chosen> {
-  if (code !== undefined) return { kept: chosenIn(params, visitFilters), dropped: chosenIn(params, ['rule']) };
   const utm = utmFilters.filter((name) => name !== 'utmCampaign' || utmCampaign === undefined);
-  return { kept: chosenIn(params, [...utm, ...visitFilters]), dropped: chosenIn(params, ['domain']) };
+  return { kept: chosenIn(params, [...utm, ...visitFilters]), dropped: chosenIn(params, code === undefined ? ['domain'] : ['rule', 'destination']) };
 }
 
 export async function loadPreview(

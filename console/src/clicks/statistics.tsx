@@ -9,7 +9,7 @@ import { Empty, Loaded } from '../ui/states.tsx';
 import { BreakdownCards } from './breakdown-cards.tsx';
 import type { BreakdownCard } from './breakdown-cards.tsx';
 import { visitBreakdown } from './breakdowns.tsx';
-import { excludedFrom, Footnotes, Warnings } from './caveats.tsx';
+import { caveatsOf, excludedFrom, Footnotes, Warnings } from './caveats.tsx';
 import { ClickChart } from './click-chart.tsx';
 import { Figures } from './figures.tsx';
 import type { ShownStats } from './figures.tsx';
@@ -72,7 +72,7 @@ function Summary({ stats }: { readonly stats: ShownStats }): VNode {
       <Figures stats={stats} />
       <ClickChart series={[{ stats }]} />
       <footer>
-        <Footnotes excluded={[...excludedFrom(stats), ...uncharted(stats)]} caveats={stats.caveats ?? []} />
+        <Footnotes excluded={[...excludedFrom(stats), ...uncharted(stats)]} caveats={caveatsOf(stats)} />
         <ZonePicker zone={stats.period.timeZone} />
       </footer>
     </section>

@@ -111,7 +111,7 @@ function Analytics({ link, removal }: LinkState): VNode {
       {link.tags?.includes(sampleTag) && (
         <Notice tone="warn">This is a sample link. Its past clicks are invented.</Notice>
       )}
-      <LinkStatistics link={link} canShare={mayEdit(link)} />
+      <LinkStatistics link={link} canEdit={mayEdit(link)} />
     </>
   );
 }

@@ -4,11 +4,13 @@
 // Replacing or adding a destination therefore loses nothing. A destination's own value, such as the `utm_content` of
 // one variant, stays in its text and takes precedence.
 import type { Api } from '@shortlink/client';
+import { firstVariantOf } from '@shortlink/client/ab-tests.gen.ts';
 import { parameterOf, withParameter } from '@shortlink/client/url-parameters.ts';
 import { parseRules, rowsOf, rowsText } from './rule-rows.ts';
 import { completeUrl, splitUrls } from './typed-urls.ts';
 import { campaignOf, utmNames, utmPairsOf, withCampaign, withoutCampaign } from './utm.ts';
 import type { UtmName, UtmValues } from './utm.ts';
+import { isTagged, withVariantTag } from './variants.ts';
 
 export const destinationFields = ['url', 'utm', 'expiredUrl', 'urlTemplate', 'rules'] as const;
 
@@ -20,11 +22,19 @@ type Stored = Pick<Api.Link, 'url' | 'expiredUrl' | 'urlTemplate' | 'rules'>;
 /** Applies a campaign function to all destinations. In a template, braces would be placeholders. */
 function mapStored(link: Stored, campaign: string, map: (url: string, campaign: string) => string): Stored {
   const { url, expiredUrl, urlTemplate, rules = [] } = link;
+  // Visitors who reach another destination take no part in the test, and must not count for variant A.
+  const campaignFor = (variant?: number): string => (isTagged(campaign) ? withVariantTag(campaign, variant) : campaign);
+  const first = firstVariantOf(rules);
   return {
     url: map(url, campaign),
-    ...(expiredUrl && { expiredUrl: map(expiredUrl, campaign) }),
-    ...(urlTemplate && { urlTemplate: map(urlTemplate, campaign.replaceAll(/[{}]/g, encodeURIComponent)) }),
-    ...(rules.length > 0 && { rules: rules.map((rule) => ({ ...rule, url: map(rule.url, campaign) })) }),
+    ...(expiredUrl && { expiredUrl: map(expiredUrl, campaignFor()) }),
+    ...(urlTemplate && { urlTemplate: map(urlTemplate, campaignFor().replaceAll(/[{}]/g, encodeURIComponent)) }),
+    ...(rules.length > 0 && {
+      rules: rules.map((rule, i) => ({
+        ...rule,
+        url: map(rule.url, campaignFor(i < first ? undefined : i - first + 1)),
+      })),
+    }),
   };
 }
 

@@ -10,6 +10,7 @@ import { plural } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
 import { showToast } from '../ui/toasts.ts';
 import { lastRemoval } from './link-state.ts';
+import { warningsOf } from './variants.ts';
 
 export async function deleteLinks(links: readonly Api.Link[]): Promise<void> {
   const canUndo = await hasHistory();
@@ -89,7 +90,7 @@ export async function setExpiry(links: readonly Api.Link[], expiresAt: string | 
 /** Unlike `updateLinks`, throws on failure, so that the form can show the error. */
 export async function saveLink(link: Api.Link, body: Api.LinkChanges): Promise<Api.Link> {
   const saved = await api.updateLink({ code: link.code, ifRevision: link.revision, body });
-  const text = [`Saved ${linkName(link.code)}`, ...(saved.warnings ?? [])].join(', but ');
+  const text = [`Saved ${linkName(link.code)}`, ...warningsOf(saved)].join(', but ');
   showToast({ text, undo: await undoAction(hasExpired(link) ? [] : [revertStep(link, saved)]) });
   return saved;
 }

@@ -14,9 +14,11 @@ import { PasswordField } from './password-field.tsx';
 import { PathFields } from './path-fields.tsx';
 import { RuleFields } from './rule-fields.tsx';
 import { StatusField } from './status-field.tsx';
+import { VariantFields } from './variant-fields.tsx';
+import { variantsOf } from './variants.ts';
 
 interface OptionProps {
-  readonly bind: (name: OptionField | 'url') => FieldProps;
+  readonly bind: (name: OptionField | 'url' | 'utm') => FieldProps;
   /** The full code, or a placeholder for a generated one. */
   readonly code: string;
   /** The stored link, unless the form creates one. */
@@ -30,7 +32,7 @@ export function OptionFields(props: OptionProps): VNode {
   const { bind, code, link } = props;
   return (
     <>
-      <RuleFields {...bind('rules')} />
+      <RuleFields {...bind('rules')}><VariantFields bind={bind} canEnd={link !== undefined && variantsOf(link).length > 0} /></RuleFields>
       <AccessFields {...props} />
       <PathFields bind={bind} code={code} isNew={link === undefined}>
         <BooleanOption {...bind('forwardPath')} hint={booleanOptions.forwardPath.description} />

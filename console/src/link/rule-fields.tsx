@@ -8,10 +8,9 @@ import { Field, FieldNote } from '../ui/field.tsx';
 import type { FieldProps } from '../ui/field.tsx';
 import { Select } from '../ui/select.tsx';
 import { Notice } from '../ui/states.tsx';
-import { rowsOf, rowsText, sharesOf } from './rule-rows.ts';
+import { blankRow, maxRules, partsOf, rowsText } from './rule-rows.ts';
 import type { RuleRow } from './rule-rows.ts';
 
-const maxRules = 20;
 const devices = {
   '': 'Any',
   mobile: 'Phone',
@@ -24,24 +23,25 @@ const devices = {
   linux: 'Linux',
 };
 
-const blankRow: RuleRow = { devices: '', languages: '', countries: '', percent: '', url: '' };
-
-export function RuleFields({ label, value, onChange, error, readOnly = false }: FieldProps): VNode {
-  const rows = rowsOf(value);
-  const setRows = (next: readonly RuleRow[]): void => onChange(rowsText(next));
+/** `children` edit the variants of an A/B test, which follow the other rules. */
+export function RuleFields({ label, value, onChange, error, readOnly = false, children }: FieldProps): VNode {
+  const { rules: rows, variants } = partsOf(value);
+  const setRows = (next: readonly RuleRow[]): void => onChange(rowsText([...next, ...variants]));
   return (
     <Disclosure
       title="Rules and A/B tests"
       hint="Route by device, language or country, or split the visitors"
-      startsOpen={rows.length > 0}
+      startsOpen={value !== ''}
     >
       <div class="rules" role="group" aria-label={label}>
-        <small>
-          The first rule that matches a visitor replaces the destination. A rule with a share takes only that part of
-          its visitors, and the others continue to the next rule.
-        </small>
+        {rows.length > 0 && (
+          <small>
+            The first rule that matches a visitor replaces the destination. A rule with a share takes only that part of
+            its visitors, and the others continue to the next rule.
+          </small>
+        )}
         {rows.map((row, i) => {
-          const bind = (name: keyof RuleRow): Omit<FieldProps, 'label'> => ({
+          const bind = (name: Exclude<keyof RuleRow, 'share'>): Omit<FieldProps, 'label'> => ({
             value: row[name],
             readOnly,
             onChange: (text) => setRows(rows.with(i, { ...row, [name]: text })),
@@ -63,45 +63,22 @@ export function RuleFields({ label, value, onChange, error, readOnly = false }: 
             </div>
           );
         })}
-        <FieldNote error={error} />
-        <Split rows={rows} />
         {!nodeSettings.hasCountryDatabase && rows.some(({ countries }) => countries.trim() !== '') && (
           <Notice tone="warn">
             Rules with countries never match, because the server has no country database. An administrator can set one
             with <code>redirect.countryFile</code>.
           </Notice>
         )}
-        {!readOnly && rows.length < maxRules && (
+        {!readOnly && rows.length + variants.length < maxRules && (
           <div class="badges">
             <Button icon="plus" onClick={() => setRows([...rows, blankRow])}>
               Add rule
             </Button>
-            <Button icon="plus" onClick={() => setRows([...rows, { ...blankRow, percent: '50' }])}>
-              Add A/B variant
-            </Button>
           </div>
         )}
+        {children}
+        <FieldNote error={error} />
       </div>
     </Disclosure>
-  );
-}
-
-/** Shares compound, so two rules with 50% take a half and a quarter of the visitors. */
-function Split({ rows }: { readonly rows: readonly RuleRow[] }): VNode | null {
-  const shares = sharesOf(rows);
-  if (shares.length < 2) return null;
-  const hasConditions = shares.length <= rows.length;
-  return (
-    <output class="split" aria-label="Split">
-      <span class="split-bar" aria-hidden="true">
-        {shares.map(({ name, percent }) => (
-          <span key={name} style={{ flexGrow: percent }} />
-        ))}
-      </span>
-      <small>
-        {hasConditions && 'Of the visitors that no other rule takes: '}
-        {shares.map(({ name, percent }) => `${name}: ${Number(percent.toFixed(1))}%`).join(' · ')}
-      </small>
-    </output>
   );
 }

@@ -5,6 +5,7 @@ import { useState } from 'preact/hooks';
 import { AddressWarning } from '../addresses/address-warning.tsx';
 import { shortUrl, withoutScheme } from '../addresses/short-url.ts';
 import { CampaignChips, DestinationText } from '../link/destination.tsx';
+import { warningsOf } from '../link/variants.ts';
 import { QrDialog } from '../qr/qr-dialog.tsx';
 import { canAdminister } from '../state/session.ts';
 import { linkName } from '../text/link-name.ts';
@@ -53,11 +54,12 @@ export function CreatedLinks({ links, isCopied, lacksConfirmation }: Created): V
         {isCopied ? 'copied to your clipboard.' : 'ready.'}
         {lacksConfirmation && <p>Visitors are not asked to confirm, because that requires feature level 5.</p>}
       </Notice>
-      {only?.warnings?.map((warning) => (
-        <Notice key={warning} tone="warn">
-          The link was saved, but {warning}.
-        </Notice>
-      ))}
+      {only &&
+        warningsOf(only).map((warning) => (
+          <Notice key={warning} tone="warn">
+            The link was saved, but {warning}.
+          </Notice>
+        ))}
       {!only && (
         <div class="created-rows">
           {links.map((link) => (

@@ -61,7 +61,7 @@ export const optionFlags = {
     oneItemPerFlag: true,
     verbatim: true,
     maxItems: maxRules,
-    help: `Conditions and a destination, such as 'device=ios language=de,fr country=CH URL', or 'percent=50 URL' for an A/B test. Repeat the flag; the first match wins, and the list is replaced as a whole. ${removal}`,
+    help: `Conditions and a destination, such as 'device=ios language=de,fr country=CH URL', or 'percent=50 URL' for an A/B test, which takes half of the visits that earlier rules leave. Repeat the flag; the first match wins, and the list is replaced as a whole. ${removal}`,
   },
   'redirect-status': { kind: 'string', unit: 'STATUS', help: `${redirectStatus.description} ${removal}` },
 } as const;

@@ -171,6 +171,15 @@ test('an import that is retried after an edit counts once', async () => {
 test('the clicks of a destination that is no longer kept belong to no other campaign', async () => {
   await click(3);
   for (const letter of 'abcdef') await edit(`${summer}#${letter.repeat(8000)}`);
-  expect((await get('?code=hello')).utmCampaigns).toEqual([{ name: 'other', clicks: 3 }]);
+  expect((await get('?code=hello')).utmCampaigns).toEqual([{ name: '(unknown)', clicks: 3 }]);
   expect(await get('?utmCampaign=summer')).toMatchObject({ period: { clicks: 0 }, caveats: ['filterIncomplete'] });
+});
+
+test('saving percents that total 100 stores them unchanged, and warns with the effective split', async () => {
+  const rules = [
+    { percent: 70, url: spring },
+    { percent: 30, url: summer },
+  ];
+  const { body } = await api.request('PATCH', '/api/v1/links/hello', { body: { rules } });
+  expect(body).toMatchObject({ rules, warnings: [expect.stringContaining('70%, 9%')] });
 });

@@ -7,6 +7,7 @@ import { appendStream } from '../../../core/statemachine/testing/stream-commands
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import { create, engineAt, readOne, write } from '../../testing/engine-client.ts';
 import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
+import { encodeFormerDestinations, formerDestinationsKey } from '../../../core/statemachine/rows/former-destinations.ts';
 
 const stream = '{hello}.log';
 
@@ -21,6 +22,7 @@ async function stateOf(chunks: ChunkCluster) {
     await readOne(chunks.cluster, engine, { type: 'link', code: 'hello' }),
     await readOne(chunks.cluster, engine, { type: 'kvGet', key: utf8('hello') }),
     await readOne(chunks.cluster, engine, { type: 'stream', name: stream, from: 1, maxBytes: 1_000_000 }),
+ await readOne(chunks.cluster, engine, { type: 'record', key: formerDestinationsKey('hello') }),
   ];
 }
 
@@ -48,12 +50,13 @@ it('a transaction can update rows that are stored in chunks, and all of its chan
     { link: { url: 'https://new/' } },
     { row: { value: utf8('new') } },
     { head: { next: 3 } },
+ { records: [{ value: encodeFormerDestinations(1, ['https://old/']) }] },
   ]);
   await old.until('a checkpoint', () => old.objects('/checkpoints/').length > before);
 
   const { platters } = await rebuildInMemory(rebuildContext(old.bucket, old.cluster.nowMs, 7), 1, {});
   const fresh = await ChunkCluster.start({ nodes: 1, bucket: old.bucket, platters });
-  const [link, pair, log] = await stateOf(fresh);
-  expect([link, log]).toEqual([state[0], state[2]]);
+  const [link, pair, log, former] = await stateOf(fresh);
+  expect([link, log, former]).toEqual([state[0], state[2], state[3]]);
   expect(pair).toMatchObject({ row: { value: utf8('new') } });
 });

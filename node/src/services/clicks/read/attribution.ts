@@ -53,12 +53,12 @@ export function urlsOf(link: AttributedLink): string[] {
   return [...(link.formerUrls ?? []), ...destinationsOf(link).map(({ url }) => url)];
 }
 
-/** Returns a function that finds the UTM values of a link's targets. They are `other` if the URL is not known. */
+/** Returns a function that finds the UTM values of a link's targets. They are `(unknown)` if the URL is not kept. */
 export function utmOfTargets(link: AttributedLink): (target: string) => UtmValues {
   const urls = new Map(urlsOf(link).map((url) => [idOfUrl(url), url]));
   return (target) => {
     const url = isAssumed(target) ? link.url : urls.get(target);
-    return url === undefined ? byUtmField(() => 'other') : utmOf(url);
+    return url === undefined ? byUtmField(() => '(unknown)') : utmOf(url);
   };
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Explains why a link that was saved will not do what its author probably intended. These are warnings, because
 // released clients store such links successfully.
+import { splitWarning } from '@shortlink/common/ab-tests.ts';
 import { joinCode, splitCode } from '@shortlink/common/domains.ts';
 import { acceptsRemainder } from '@shortlink/common/url-template.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
@@ -34,6 +35,8 @@ export function withWarnings(policy: LinkPolicy, link: Link, isNewCode = false):
   const group = urlTemplate?.includes('{') === false ? /\$([1-9])(?![\d.,])/.exec(urlTemplate)?.[1] : undefined;
   if (group !== undefined)
     warnings.push(`"$${group}" in urlTemplate is sent as it is; write {${group}} for a segment of the path, or {path}`);
+  const split = link.rules && splitWarning(link.rules);
+  if (split !== undefined) warnings.push(split);
   if (isNewCode && matchesOneCase(policy, code))
     warnings.push('a code with capitals matches only in that spelling; a lower-case code would match in any case');
   return warnings.length === 0 ? link : { ...link, warnings };
