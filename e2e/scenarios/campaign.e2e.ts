@@ -59,24 +59,33 @@ test(
   },
 );
 
-test('a reused link keeps the clicks of each campaign without history, in chunks and after a crash', { timeout: 300_000 }, async () => {
-  await using cluster = await TestCluster.start({ nodes: 3, shards: 1, set: ['links.historyDays=0'] });
-  const { api } = connect({ nodes: [cluster.node(0).api], timeoutMs: 60_000 });
-  const code = 'poster';
-  const urlOf = (campaign: string): string => `https://example.com/?utm_campaign=${campaign}`;
-  await api.createLink({ body: { code, url: urlOf('spring') } });
-  for (const [next, visits] of Object.entries({ summer: 3, autumn: 2 })) {
-    expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
-    for (let i = 0; i < visits; i++) await fetch(`${cluster.node(i).redirect}/${code}`, { redirect: 'manual' });
-    // These clicks are still buffered.
-    await api.updateLink({ code, body: { url: urlOf(next) } });
-  }
-  const utmCampaigns = [{ name: 'spring', clicks: 3 }, { name: 'summer', clicks: 2 }];
-  await expect.poll(async () => api.getClicks({ code }), { timeout: 60_000 }).toMatchObject({ utmCampaigns });
-  const { out } = await cli(cluster, 'link', 'stats', '--destination', urlOf('summer'), '--output', 'csv');
-  expect(out).toContain(`destination,${urlOf('summer')},2\nutmSource,none,2`);
-  await cluster.node(1).kill();
-  await expect.poll(async () => api.getClicks({ utmCampaign: 'spring' }), { timeout: 60_000 }).toMatchObject({ destinations: [{ name: urlOf('spring'), clicks: 3, former: true }] });
-  await cluster.node(2).kill();
-  expect(await api.getClicks({ code })).toMatchObject({ utmCampaigns, partial: true });
-});
+test(
+  'a reused link keeps the clicks of each campaign without history, in chunks and after a crash',
+  { timeout: 300_000 },
+  async () => {
+    await using cluster = await TestCluster.start({ nodes: 3, shards: 1, set: ['links.historyDays=0'] });
+    const { api } = connect({ nodes: [cluster.node(0).api], timeoutMs: 60_000 });
+    const code = 'poster';
+    const urlOf = (campaign: string): string => `https://example.com/?utm_campaign=${campaign}`;
+    await api.createLink({ body: { code, url: urlOf('spring') } });
+    for (const [next, visits] of Object.entries({ summer: 3, autumn: 2 })) {
+      expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
+      for (let i = 0; i < visits; i++) await fetch(`${cluster.node(i).redirect}/${code}`, { redirect: 'manual' });
+      // These clicks are still buffered.
+      await api.updateLink({ code, body: { url: urlOf(next) } });
+    }
+    const utmCampaigns = [
+      { name: 'spring', clicks: 3 },
+      { name: 'summer', clicks: 2 },
+    ];
+    await expect.poll(async () => api.getClicks({ code }), { timeout: 60_000 }).toMatchObject({ utmCampaigns });
+    const { out } = await cli(cluster, 'link', 'stats', '--destination', urlOf('summer'), '--output', 'csv');
+    expect(out).toContain(`destination,${urlOf('summer')},2\nutmSource,none,2`);
+    await cluster.node(1).kill();
+    await expect
+      .poll(async () => api.getClicks({ utmCampaign: 'spring' }), { timeout: 60_000 })
+      .toMatchObject({ destinations: [{ name: urlOf('spring'), clicks: 3, former: true }] });
+    await cluster.node(2).kill();
+    expect(await api.getClicks({ code })).toMatchObject({ utmCampaigns, partial: true });
+  },
+);

@@ -62,6 +62,8 @@ test.each([
   { testVariants: 'two' },
   { splitURL: b, splitPercent: -1 },
 ])('rejects %j, unless the test is ignored', async (fields) => {
-  expect((await readRows(json(fields))).rows).toMatchObject([{ message: expect.stringContaining('A/B test') as string }]);
+  expect((await readRows(json(fields))).rows).toMatchObject([
+    { message: expect.stringContaining('A/B test') as string },
+  ]);
   expect(await read(json(fields), { columns: { variants: '', splitUrl: '' } })).toEqual([{ code: 'x', url }]);
 });

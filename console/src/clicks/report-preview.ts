@@ -31,7 +31,10 @@ const ownersMax = 10;
 /** Divides the other filters of the screen into those that the page of a report has, and those that it lacks. */
 export function filtersOf(params: URLSearchParams, { code, utmCampaign }: Subject): Record<'kept' | 'dropped', Chosen> {
   const utm = utmFilters.filter((name) => name !== 'utmCampaign' || utmCampaign === undefined);
-  return { kept: chosenIn(params, [...utm, ...visitFilters]), dropped: chosenIn(params, code === undefined ? ['domain'] : ['rule', 'destination']) };
+  return {
+    kept: chosenIn(params, [...utm, ...visitFilters]),
+    dropped: chosenIn(params, code === undefined ? ['domain'] : ['rule', 'destination']),
+  };
 }
 
 export async function loadPreview(

@@ -32,7 +32,9 @@ export function OptionFields(props: OptionProps): VNode {
   const { bind, code, link } = props;
   return (
     <>
-      <RuleFields {...bind('rules')}><VariantFields bind={bind} canEnd={link !== undefined && variantsOf(link).length > 0} /></RuleFields>
+      <RuleFields {...bind('rules')}>
+        <VariantFields bind={bind} canEnd={link !== undefined && variantsOf(link).length > 0} />
+      </RuleFields>
       <AccessFields {...props} />
       <PathFields bind={bind} code={code} isNew={link === undefined}>
         <BooleanOption {...bind('forwardPath')} hint={booleanOptions.forwardPath.description} />

@@ -3,9 +3,9 @@
 import { restOf } from '@shortlink/client/ab-tests.gen.ts';
 import type { VNode } from 'preact';
 import { Button } from '../ui/button.tsx';
+import { Checkbox } from '../ui/checkbox.tsx';
 import { Field } from '../ui/field.tsx';
 import type { FieldProps } from '../ui/field.tsx';
-import { Checkbox } from '../ui/checkbox.tsx';
 import { destinationFields, withTypedCampaign } from './campaign.ts';
 import type { Destinations } from './campaign.ts';
 import { blankRow, maxRules, partsOf, rowsText, splitEvenly } from './rule-rows.ts';

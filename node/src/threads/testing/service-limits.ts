@@ -23,7 +23,11 @@ const options = { deadlineMs: Infinity };
 export async function countClick({ clicks, counters }: Config): Promise<void> {
   const link = { code: 'code', createRevision: 1, creatorId: 'ann' };
   const queue = new VisitQueue(newVisitMemory(clicks.queueBytes));
-  queue.add(link.code, link, '127.0.0.1', { bytes: Buffer.from('GET /code'), start: 0, end: 9 });
+  queue.add(link.code, { ...link, url: 'https://example.com/' }, '127.0.0.1', {
+    bytes: Buffer.from('GET /code'),
+    start: 0,
+    end: 9,
+  });
   expect(queue.take()).toMatchObject(link);
   const shards = new FakeShards();
   const tools = { ...fakeDependencies(shards), timers: systemTimers, metrics: noMetrics, ...counters, ...clicks };

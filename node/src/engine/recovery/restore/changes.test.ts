@@ -2,12 +2,15 @@
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { expect, it } from 'vitest';
 import type { AtomicChange, ChangePart } from '../../../core/statemachine/commands/atomic-change.ts';
+import {
+  encodeFormerDestinations,
+  formerDestinationsKey,
+} from '../../../core/statemachine/rows/former-destinations.ts';
 import { dedup, kvPut, updateLink } from '../../../core/statemachine/testing/commands.ts';
 import { appendStream } from '../../../core/statemachine/testing/stream-commands.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import { create, engineAt, readOne, write } from '../../testing/engine-client.ts';
 import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
-import { encodeFormerDestinations, formerDestinationsKey } from '../../../core/statemachine/rows/former-destinations.ts';
 
 const stream = '{hello}.log';
 
@@ -22,7 +25,7 @@ async function stateOf(chunks: ChunkCluster) {
     await readOne(chunks.cluster, engine, { type: 'link', code: 'hello' }),
     await readOne(chunks.cluster, engine, { type: 'kvGet', key: utf8('hello') }),
     await readOne(chunks.cluster, engine, { type: 'stream', name: stream, from: 1, maxBytes: 1_000_000 }),
- await readOne(chunks.cluster, engine, { type: 'record', key: formerDestinationsKey('hello') }),
+    await readOne(chunks.cluster, engine, { type: 'record', key: formerDestinationsKey('hello') }),
   ];
 }
 
@@ -50,7 +53,7 @@ it('a transaction can update rows that are stored in chunks, and all of its chan
     { link: { url: 'https://new/' } },
     { row: { value: utf8('new') } },
     { head: { next: 3 } },
- { records: [{ value: encodeFormerDestinations(1, ['https://old/']) }] },
+    { records: [{ value: encodeFormerDestinations(1, ['https://old/']) }] },
   ]);
   await old.until('a checkpoint', () => old.objects('/checkpoints/').length > before);
 
