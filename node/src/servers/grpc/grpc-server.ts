@@ -82,6 +82,8 @@ import { writeAhead } from './write-ahead.ts';
 
 export interface GrpcServerOptions {
   readonly links: LinksService;
+  /** The `links.publicUrl` option. */
+  readonly linksUrl?: string | undefined;
   readonly kv: KvService;
   readonly events: EventService;
   readonly caches: CacheService;

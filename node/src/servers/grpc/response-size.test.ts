@@ -13,7 +13,7 @@ import type { GrpcFixture } from './testing/grpc-fixture.ts';
 
 let grpc: GrpcFixture;
 beforeEach(async () => {
-  grpc = await startGrpc();
+  grpc = await startGrpc({ linksUrl: `https://s.example/${'a'.repeat(200)}` });
 });
 afterEach(async () => grpc.close());
 
