@@ -80,8 +80,8 @@ export function NewReport({
       </div>
       {choice && screen && <Coverage subject={subject} choice={choice} screen={screen} />}
       <small>
-        It opens in {zoneLabel(zoneOf(params))} time. Anyone with the URL can change the period and filters, and sees
-        codes, titles and UTM values
+        The report opens in {zoneLabel(zoneOf(params))} time. Anyone with the URL can change the period and filters, and
+        sees codes, titles and UTM values
         {subject.code === undefined && ', also of links that match later'}. Destinations and owners stay private.
       </small>
       <SignInCondition creatorId={creatorId} days={days} />
@@ -112,14 +112,16 @@ function Coverage({
 }): VNode {
   const [dropped] = Object.keys(filtersOf(route.value.params, subject).dropped) as FilterName[];
   const isOtherOwner = (subject.creatorId ?? choice.creatorId) !== choice.creatorId;
-  const covered = `Covers ${plural(choice.links, 'link')} with ${plural(choice.clicks, 'click')}`;
-  if (!dropped && !isOtherOwner && choice.links === screen.links) return <p>{covered}, as on your screen.</p>;
+  const covered = `Covers ${choice.isComplete ? '' : 'at least '}${plural(choice.links, 'link')} with ${plural(choice.clicks, 'click')}`;
+  // Clicks arrive between the queries, so they decide only if the links were too many to count.
+  const isSame = choice.links === screen.links && (screen.isComplete || choice.clicks === screen.clicks);
+  if (!dropped && !isOtherOwner && isSame) return <p>{covered}, as on your screen.</p>;
   return (
     <Notice tone="warn">
       {covered}. Your screen shows {plural(screen.links, 'link')} with {plural(screen.clicks, 'click')}.{' '}
       {dropped && `A report cannot keep the filter by ${filters[dropped].title.toLowerCase()}. `}
       {subject.code === undefined &&
-        `It leaves out ${choice.creatorId === undefined ? '' : 'the links of other owners, and '}blocked links.`}
+        `The report leaves out ${choice.creatorId === undefined ? '' : 'the links of other owners, and '}blocked links.`}
     </Notice>
   );
 }

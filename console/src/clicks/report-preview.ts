@@ -12,6 +12,7 @@ import type { Subject } from './report-subject.ts';
 interface Counts {
   readonly links: number;
   readonly clicks: number;
+  readonly isComplete: boolean;
 }
 
 export interface Choice extends Counts {
@@ -47,7 +48,7 @@ export async function loadPreview(
     const utmCampaign = subject.utmCampaign ?? filters.utmCampaign;
     const query = { ...periodOf(params, Date.now()), ...queryOf(filters), ...subject, utmCampaign, ...more };
     const { coverage, period } = await api.getClicks(query, options);
-    return { links: coverage?.links ?? 0, clicks: period.clicks };
+    return { links: coverage?.links ?? 0, clicks: period.clicks, isComplete: coverage?.complete !== false };
   };
   const screen = await count({ ...kept, ...dropped });
   if (subject.code !== undefined) {

@@ -85,6 +85,7 @@ async function start(owner: string) {
     device: ['unknown'],
     os: ['unknown'],
     browser: ['HTTP client'],
+    destination: ['https://example.com/'],
     referrer: ['direct'],
     source: ['direct'],
     q: ['example'],
