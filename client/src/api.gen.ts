@@ -1610,6 +1610,8 @@ export interface CreatedSharedReport {
   readonly needsSignIn?: boolean;
   readonly createdAt: string;
   readonly createdBy: string;
+  /** The key that created the report. Revoking it stops the report permanently. */
+  readonly keyId?: string;
   readonly expiresAt?: string;
   readonly token: string;
   /** The page of the report, if api.publicUrl is set. */
@@ -2969,6 +2971,8 @@ export interface SharedReport {
   readonly needsSignIn?: boolean;
   readonly createdAt: string;
   readonly createdBy: string;
+  /** The key that created the report. Revoking it stops the report permanently. */
+  readonly keyId?: string;
   readonly expiresAt?: string;
 }
 
@@ -3333,6 +3337,8 @@ export interface UserIntegrations {
     readonly creatorId?: string;
     readonly createdAt: string;
     readonly createdBy: string;
+    /** The key that created the report. Revoking it stops the report permanently. */
+    readonly keyId?: string;
     readonly expiresAt?: string;
   }>;
 }

@@ -270,16 +270,18 @@ test("a member shares a tag's statistics with someone who has no account, and re
 test("a contributor sees what a campaign's report covers, and its reader gets the same period, zone and filter", async () => {
   const url = 'https://example.com/?utm_campaign=autumn';
   const at = '2026-03-01T20:00:00Z';
-  await site.api.setTeam({ name: 'brand', body: { members: ['cam'] } });
+  await site.api.setTeam({ name: 'brand', body: { members: ['cam@example.com'] } });
   await addLink({ url, code: 'leaflet', creatorId: 'team:brand' }, [{ at, count: 7, country: 'DE' }, { at }, {}]);
   await addLink({ url, code: 'rival', creatorId: 'zoe' }, [{ at, count: 50, country: 'DE' }]);
-  const { token } = await site.api.createApiKey({ body: { name: 'cam', role: 'contributor', creatorId: 'cam' } });
+  const { token } = await site.api.createApiKey({
+    body: { name: 'cam', role: 'contributor', creatorId: 'cam@example.com' },
+  });
   const view = 'utmCampaign=autumn&country=DE&days=custom&from=2026-03-02&to=2026-03-02';
   const page = await site.open(`/overview?${view}`, { timezoneId: 'Asia/Tokyo' });
   await signIn(page, token);
   await press(page, 'Share');
   await expectText(page, 'Covers 1 link with 7 clicks. Your screen shows 2 links with 57 clicks.');
-  await field(page, 'Links of').selectOption('cam (0 links)');
+  await field(page, 'Links of').selectOption({ index: 1 });
   await expectText(page, 'Covers 0 links');
   await field(page, 'Links of').selectOption('Team brand (1 link)');
   await expectAccessible(page);
@@ -291,6 +293,12 @@ test("a contributor sees what a campaign's report covers, and its reader gets th
   await expectRanking(reader, 'Links', ['/leaflet 7 100%']);
   await reader.getByRole('heading', { name: 'Autumn <b>sale</b>' }).waitFor();
   await expect.poll(async () => reader.evaluate('document.querySelector(".own-logo")?.naturalWidth')).toBe(90);
+
+  const admin = await site.open('/people');
+  await signIn(admin, adminToken);
+  await choose(admin, 'Actions for cam', 'Remove');
+  await expectText(admin, 'Autumn <b>sale</b> (Team brand)');
+  await expectAccessible(admin);
 });
 
 test('if the console is behind nginx as documented, a member can view and download the clicks of their links', async ({

@@ -153,6 +153,11 @@ test(
     const ann = await openProvider(browser, `${publicUrl}/console/`);
     await press(ann, 'ann');
     await shorten(ann, 'https://example.com/');
+    await ann.goto(`${publicUrl}/console/#/overview?tag=spring`);
+    await press(ann, 'Share');
+    await expectText(ann, 'suspended if you do not sign in for 30 days');
+    await press(ann, 'Create URL');
+    await expectText(ann, 'Its sender must sign in by');
 
     const { out } = await cli(cluster, 'api-key', 'create', 'my laptop', '--personal', '--expires-in', '90d');
     const admin = await openProvider(browser, out.slice(out.indexOf('http')));

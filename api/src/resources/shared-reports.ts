@@ -40,6 +40,7 @@ export const sharedReport = z
       .describe('True if that time has passed, and is why the issuer is unauthorized.'),
     createdAt: timestamp,
     createdBy: z.string(),
+    keyId: z.string().optional().describe('The key that created the report. Revoking it stops the report permanently.'),
     expiresAt: timestamp.optional(),
   })
   .meta({ id: 'SharedReport' });

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a shared report covers, and who may share it.
+import type { Api } from '@shortlink/client';
 import { teamNameOf } from '../owners/owner-names.ts';
 import { api, apiFor } from '../state/api.ts';
 import { session } from '../state/session.ts';
@@ -11,6 +12,21 @@ export function subjectName({ code, tag, utmCampaign }: Subject): string {
   if (code !== undefined) return linkName(code);
   if (utmCampaign === undefined) return `Tag “${tag}”`;
   return `Campaign “${utmCampaign}”${tag === undefined ? '' : `, tag “${tag}”`}`;
+}
+
+/** Returns the reports of a subject, newest first. */
+export async function allReports(
+  { code, tag, utmCampaign }: Subject,
+  options: { signal: AbortSignal },
+): Promise<readonly Api.SharedReport[]> {
+  const reports: Api.SharedReport[] = [];
+  let cursor: string | undefined;
+  do {
+    const page = await api.listSharedReports({ code, tag, utmCampaign, cursor }, options);
+    reports.push(...page.reports);
+    cursor = page.nextCursor;
+  } while (cursor !== undefined);
+  return reports.toSorted((a, b) => b.createdAt.localeCompare(a.createdAt));
 }
 
 /** Whether the user can share only their own links, or those of their teams. */

@@ -4,7 +4,6 @@ import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { OwnerName } from '../owners/owner-name.tsx';
-import { api } from '../state/api.ts';
 import { session } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
 import { useSubmit } from '../state/use-submit.ts';
@@ -15,7 +14,7 @@ import { Dialog } from '../ui/dialog.tsx';
 import { ErrorNotice, Loaded, Notice } from '../ui/states.tsx';
 import { NewReport } from './new-report.tsx';
 import type { CreatedReport } from './new-report.tsx';
-import { apiOf, isRestricted, ownOwners, subjectName } from './report-subject.ts';
+import { allReports, apiOf, isRestricted, ownOwners, subjectName } from './report-subject.ts';
 import type { Subject } from './report-subject.ts';
 
 const obstacles: Readonly<Partial<Record<Api.SharedReport['status'], string>>> = {
@@ -45,17 +44,7 @@ function ShareDialog({
 }): VNode {
   const [created, setCreated] = useState<CreatedReport>();
   const owners = useQuery('owners', ownOwners).data ?? [];
-  const { code, tag, utmCampaign } = subject ?? {};
-  const query = useQuery('reports', async (options) => {
-    const reports: Api.SharedReport[] = [];
-    let cursor: string | undefined;
-    do {
-      const page = await api.listSharedReports({ code, tag, utmCampaign, cursor }, options);
-      reports.push(...page.reports);
-      cursor = page.nextCursor;
-    } while (cursor !== undefined);
-    return reports.toSorted((a, b) => b.createdAt.localeCompare(a.createdAt));
-  });
+  const query = useQuery('reports', async (options) => allReports(subject ?? {}, options));
   const onRevoked = (id: string): void => setCreated((last) => (last?.id === id ? undefined : last));
   return (
     <Dialog

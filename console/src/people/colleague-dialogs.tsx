@@ -13,6 +13,7 @@ import { Icon } from '../ui/icon.tsx';
 import { Notice } from '../ui/states.tsx';
 import { addColleague, changeTeams, removeColleague, replaceKey, teamsOf } from './colleagues.ts';
 import type { Colleague, Invitation } from './colleagues.ts';
+import { TeamReports } from './team-reports.tsx';
 
 export interface ColleagueContext {
   readonly teams: readonly Api.Team[];
@@ -83,6 +84,7 @@ export function RemoveDialog({ colleague, onClose }: ColleagueProps): VNode {
         Every key of {colleague.creatorId} is revoked, which signs them out and stops the reports that they shared. They
         leave their teams. Their links keep working; to give those to someone else, transfer them first.
       </p>
+      <TeamReports colleagueId={colleague.creatorId} />
       {colleague.role === 'admin' && (
         <Notice tone="warn">Other API keys and webhooks that they created work until you remove them.</Notice>
       )}

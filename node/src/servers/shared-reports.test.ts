@@ -190,7 +190,7 @@ test('a report stops when its key is revoked', async () => {
   const report = await share({ code: 'poster' });
   await api.apiKeys.revoke(ann.id, options);
   expect(await clicksOf(report)).toBe('status 404');
-  expect((await list(admin)).reports).toMatchObject([{ status: 'issuerUnauthorized' }]);
+  expect((await list(admin)).reports).toMatchObject([{ status: 'issuerUnauthorized', keyId: ann.id }]);
 });
 
 test("a team's report stops if its sender is disabled, demoted or removed from the team, but not if they are absent", async () => {

@@ -233,7 +233,7 @@ function principalOfEntry(entry: TokenEntry): Principal {
     : scopedPrincipal(identity, entry.scope);
 }
 
-function apiKeyIdOf(principalId: string | undefined): string | undefined {
+export function apiKeyIdOf(principalId: string | undefined): string | undefined {
   return principalId?.startsWith(apiKeyPrefix) === true ? principalId.slice(apiKeyPrefix.length) : undefined;
 }
 

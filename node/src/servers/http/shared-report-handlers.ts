@@ -17,6 +17,7 @@ import type { SharedReports } from '../../services/shared-reports/shared-reports
 import type { Report, StoredReport } from '../../services/shared-reports/storage/report-records.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import { authenticationDisabled, missingPermission } from '../auth/authorization.ts';
+import { apiKeyIdOf } from '../auth/principal-resolver.ts';
 import { actingFor } from '../auth/team-principals.ts';
 import { statsJson } from './click-handlers.ts';
 import type { Context, Handlers } from './handler.ts';
@@ -120,6 +121,7 @@ export function reportJson({ id, value, expiresAtMs }: StoredReport): Omit<Repor
     creatorId,
     createdAt: formatTimestamp(createdAtMs),
     createdBy,
+    keyId: apiKeyIdOf(value.issuerId),
     expiresAt,
   };
 }
