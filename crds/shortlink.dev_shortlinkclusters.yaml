@@ -2024,6 +2024,15 @@ spec:
                   type: object
                   description: The HTTP API and the console.
                   properties:
+                    compatibility:
+                      type: array
+                      description: APIs of other shorteners that the API port also serves. Also set `spec.links.publicUrl`. Requires release 0.6 on the nodes.
+                      maxItems: 2
+                      x-kubernetes-list-type: set
+                      items:
+                        type: string
+                        description: '`yourls` serves `/yourls-api.php`, and `shlink` serves `/rest`.'
+                        enum: [yourls, shlink]
                     publicUrl:
                       type: string
                       description: Base URL at which browsers reach the HTTP API, including any path prefix, such as `https://links.example.com`. Requires release 0.4 on the nodes.

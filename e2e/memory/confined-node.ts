@@ -56,7 +56,7 @@ export class ConfinedNode {
     const basePort = await freeBasePort(1);
     const publicUrl = `http://127.0.0.1:${basePort + 100}`;
     const oidc = [`api.publicUrl=${publicUrl}`, `oidc.issuer=${publicUrl}/issuer`, 'oidc.clientId=shortlink'];
-    const set = [`auth.tokensFile=${tokensFile}`, ...oidc];
+    const set = [`auth.tokensFile=${tokensFile}`, 'api.compatibility=yourls,shlink', ...oidc];
     const cluster = await TestCluster.start({ nodes: 1, data, basePort, set, hasResp: true, isDetached: true });
     const confined = new ConfinedNode(cluster, new Cgroup('requests', limitMib * mib));
     const { node } = confined;

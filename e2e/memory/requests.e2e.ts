@@ -15,7 +15,14 @@ import { LinksService } from '@shortlink/proto/links.ts';
 import { Peer } from '@shortlink/proto/peer.ts';
 import { StreamService } from '@shortlink/proto/streams.ts';
 import { beforeAll, beforeEach, expect, test, vi } from 'vitest';
-import { apiRoutes, costlyJson, filledArrays, listOf, sendBody } from '../../node/src/servers/testing/costly-json.ts';
+import {
+  apiRoutes,
+  costlyForms,
+  costlyJson,
+  filledArrays,
+  listOf,
+  sendBody,
+} from '../../node/src/servers/testing/costly-json.ts';
 import type { BodyRequest } from '../../node/src/servers/testing/costly-json.ts';
 import {
   allGrpcMethods,
@@ -113,6 +120,8 @@ test(`${burst} bodies at once for each HTTP reader`, async () => {
     { url: `${api}/api/v1/shared-reports:read`, body: long },
     { url: `${api}/api/v1/admin/level:raise`, token, body: long },
     { url: `${api}/scim/v2/Users`, token, body: long },
+    { url: `${api}/rest/v3/short-urls`, token, body: costlyJson(65_000).wide },
+    ...costlyForms(65_000).map((form) => ({ url: `${api}/yourls-api.php`, ...form })),
     { url: `${live}/api/v1/tokens`, token, body: long },
     { url: `${live}/api/v1/rooms/messages?room=a`, token, body: long },
     { url: `${live}/streams/json`, token, body: listOf('{}', 200_000) },
@@ -176,6 +185,11 @@ test('incomplete headers and pipelined requests without credentials', async () =
     await stall(new URL(origin).port, 3000, `GET / HTTP/1.1\r\nA: ${'a'.repeat(60_000)}`);
     await stall(new URL(origin).port, burst, 'GET /x HTTP/1.1\r\nHost: a\r\n\r\n'.repeat(4000));
   }
+});
+
+test('incomplete YOURLS forms without credentials', async () => {
+  const head = 'POST /yourls-api.php HTTP/1.1\r\nHost: a\r\nContent-Length: 65000\r\n\r\n';
+  await stall(new URL(confined.node.api).port, 3000, head + 'a'.repeat(64_000));
 });
 
 test('forms and incomplete headers on the redirect port', async () => {

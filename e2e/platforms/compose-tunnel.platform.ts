@@ -46,6 +46,12 @@ test(
     setDefaultCACertificates([await installation.rootCertificate()]);
     expect(await visitThrough({ port, token: '' }, 'https://go.test/unknown', other)).toMatchObject({ status: 404 });
 
+    const yourls = `/yourls-api.php?action=version&signature=${await installation.adminToken()}`;
+    expect(await overHttp('go.test', yourls)).toBe('404');
+    env['API_COMPATIBILITY'] = 'yourls';
+    await start('private_ranges');
+    expect(await overHttp('go.test', yourls)).toBe('200');
+
     await start('192.0.2.0/24 2001:db8::/32');
     expect(await overHttp('go.test', '/hello')).toBe('308 https://go.test/hello');
   },

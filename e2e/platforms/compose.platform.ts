@@ -102,6 +102,30 @@ test('Caddy issues certificates for a new domain and its alias, but not for unkn
   await expect(visitThrough(proxy, 'https://other.test/hello')).rejects.toThrow('tlsv1 alert internal error');
 });
 
+test('API_COMPATIBILITY serves each enabled API on LINKS_HOST, and its keys stay out of the logs', async () => {
+  const paths = ['yourls-api.php', 'rest/v3/short-urls/shorten'];
+  const query = `action=version&longUrl=${url}&signature=${proxy.token}&apiKey=${proxy.token}`;
+  const statusOf = async (path: string) =>
+    (await visitThrough(proxy, `https://go.test/${path}?${query}`, { 'x-api-key': proxy.token })).status;
+  for (const code of paths) await clientThrough(proxy).links.create({ url, code });
+  for (const [apis, statuses] of [
+    ['', [302, 302]],
+    ['shlink', [302, 200]],
+    ['yourls,shlink', [200, 200]],
+  ] as const) {
+    env['API_COMPATIBILITY'] = apis;
+    await compose('up', '--detach', '--wait');
+    await untilServing();
+    expect(await Promise.all(paths.map(statusOf))).toEqual(statuses);
+  }
+  await compose('stop', 'node');
+  expect(await Promise.all(paths.map(statusOf))).toEqual([502, 502]);
+  await compose('up', '--detach', '--wait');
+  const logs = await compose('logs');
+  expect(logs).toContain('/yourls-api.php');
+  expect(logs).not.toContain(proxy.token);
+});
+
 test('if a request arrives while the node is restarting, the proxy waits for the node instead of failing', async () => {
   await compose('stop', 'node');
   const node = await compose('ps', '--all', '--quiet', 'node');

@@ -27,7 +27,8 @@ export async function visitThrough(
   url: string,
   headers: Readonly<Record<string, string>> = {},
 ): Promise<{ readonly status: number | undefined; readonly location: string | undefined }> {
-  const { host, pathname: path } = new URL(url);
+  const { host, pathname, search } = new URL(url);
+  const path = pathname + search;
   const request = get({ host: '127.0.0.1', port, path, servername: host, headers: { host, ...headers }, agent: false });
   const [response] = (await once(request, 'response')) as [IncomingMessage];
   return { status: response.resume().statusCode, location: response.headers.location };

@@ -48,6 +48,7 @@ export const nodeOptions = {
   'spec.ring.downAfter': 'ring.downAfterMs',
   'spec.ring.outAfter': 'ring.outAfterMs',
   'spec.ring.brakePercent': 'ring.brakePercent',
+  'spec.api.compatibility': 'api.compatibility',
   'spec.api.publicUrl': 'api.publicUrl',
   'spec.oidc.issuer': 'oidc.issuer',
   'spec.oidc.clientId': 'oidc.clientId',
@@ -123,6 +124,7 @@ export const nodeOptions = {
  * passed as environment variables, which older releases ignore.
  */
 export const optionReleases: Readonly<Partial<Record<string, string>>> = {
+  'api.compatibility': '0.6',
   'api.publicUrl': '0.4',
   'clicks.enabled': '0.3',
   'clicks.foldMs': '0.5',

@@ -1785,6 +1785,18 @@ export const shortLinkClusterSchema: Schema = {
         "api": {
           "type": "object",
           "properties": {
+            "compatibility": {
+              "type": "array",
+              "maxItems": 2,
+              "items": {
+                "type": "string",
+                "enum": [
+                  "yourls",
+                  "shlink"
+                ]
+              },
+              "x-kubernetes-list-type": "set"
+            },
             "publicUrl": {
               "type": "string",
               "pattern": "^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?(/[A-Za-z0-9._~/-]*)?$",

@@ -71,6 +71,18 @@ test('forms and multipart bodies carry the key as the signature or the password'
   expect((await post(new URLSearchParams(fields))).status).toBe(403);
 });
 
+test('accepts the unquoted part names that .NET sends', async () => {
+  const { send } = await startCompatibleApi();
+  const parts = Object.entries({ signature: apiToken, action: 'version' }).map(
+    ([name, value]) =>
+      `--b\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Disposition: form-data; name=${name}\r\n\r\n${value}\r\n`,
+  );
+  const headers = { 'content-type': 'multipart/form-data; boundary="b"' };
+  expect((await send('/yourls-api.php', { method: 'POST', headers, body: `${parts.join('')}--b--\r\n` })).status).toBe(
+    200,
+  );
+});
+
 test.each([
   ['application/json', '{}', 415],
   ['multipart/form-data; boundary=b', '--b\r\nContent-Disposition: form-data; name="url"\r\n\r\nhttps://cut', 400],
