@@ -11,6 +11,7 @@ import { GrpcServer } from './servers/grpc/grpc-server.ts';
 import type { GrpcServerOptions } from './servers/grpc/grpc-server.ts';
 import { ApiServer } from './servers/http/api-server.ts';
 import type { ApiServerOptions } from './servers/http/api-server.ts';
+import { compatibleApis } from './servers/http/compatibility/compatible-apis.ts';
 import type { LiveTarget } from './servers/http/live-location.ts';
 import type { ClientAccess } from './threads/gateway/client-access.ts';
 
@@ -53,7 +54,7 @@ export function newApiServers(
     const certificate = one.isTls ? access.tlsCertificate : access.certificate;
     assert(!one.isTls || certificate !== undefined, 'option validation guarantees that a TLS port has a certificate');
     const live = liveTarget(config, { isTls: one.isTls, hasCertificate: access.certificate !== undefined });
-    const { compatibility } = config.api;
+    const compatibility = compatibleApis(config.api.compatibility);
     const all = { ...options, live, compatibility, origins: config.live.origins, tls: certificate?.tls };
     const server = one.kind === 'api' ? new ApiServer(all) : new GrpcServer(all);
     certificate?.onChange((next) => server.useCertificate(next));

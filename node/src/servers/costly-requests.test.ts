@@ -8,6 +8,7 @@ import { Health } from '@shortlink/proto/health.ts';
 import { Peer } from '@shortlink/proto/peer.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { startGrpc } from './grpc/testing/grpc-fixture.ts';
+import { compatibleApis } from './http/compatibility/compatible-apis.ts';
 import type { SingleSignOn } from './http/sign-in-handlers.ts';
 import { RequestMemory } from './shared/request-memory.ts';
 import { adminToken, startApi } from './testing/api-fixture.ts';
@@ -24,7 +25,7 @@ import {
 /** The size of a deep or wide body fits the memory, but its values do not. A long body does not fit at all. */
 const size = { dense: 10_000, long: 20_000 };
 const newMemory = (): RequestMemory => new RequestMemory(2 ** 24, () => Infinity, { largestRequestBytes: 128 * 1024 });
-const compatibility = ['yourls', 'shlink'];
+const compatibility = compatibleApis(['yourls', 'shlink']);
 const methods = (await allGrpcMethods()).filter(({ parent }) => parent.typeName !== Peer.typeName);
 
 test('every HTTP route rejects deep, wide and long bodies before it parses them', async () => {

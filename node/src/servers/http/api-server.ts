@@ -28,7 +28,6 @@ import type { RequestMemory, Reservation } from '../shared/request-memory.ts';
 import { requestTarget } from '../shared/request-target.ts';
 import { UnsentResponses } from '../shared/unsent-responses.ts';
 import { audited, isAudited } from './audited-requests.ts';
-import { CompatibleApis, isCompatibilityPath } from './compatibility/compatible-apis.ts';
 import { HttpError, problemResponse } from './error-body.ts';
 import type { DescribeChange, Handlers } from './handler.ts';
 import { apiHandlers } from './handlers.ts';
@@ -42,11 +41,18 @@ import { sendPieces } from './send-pieces.ts';
 import { isScimPath, serveScim } from './serve-scim.ts';
 import { sessionTokenOf } from './session-cookie.ts';
 
+/** Returns undefined if the path is not its own. */
+type ServeOtherApi = (
+  path: string,
+  message: IncomingMessage,
+  response: ServerResponse,
+) => Promise<ApiResponse> | undefined;
+
 export interface ApiServerOptions extends ApiServices, HostPolicy {
   /** The `live.origins` option. Pages from these origins may call the API if authentication is configured. */
   readonly origins?: readonly string[] | undefined;
-  /** The `api.compatibility` option. */
-  readonly compatibility?: readonly string[] | undefined;
+  /** Creates the APIs of other shorteners, on top of this server's handlers. */
+  readonly compatibility?: (options: ApiServerOptions, handlers: Handlers<typeof operations>) => ServeOtherApi;
   readonly acks: Acks;
   readonly consoleSite?: ConsoleSite;
   readonly readiness?: SharedReadiness;
@@ -74,14 +80,14 @@ export class ApiServer {
   readonly #listener: HttpListener;
   readonly #route = newRouter(operations);
   readonly #handlers: Handlers<typeof operations>;
-  readonly #compatible: CompatibleApis;
+  readonly #serveOtherApi: ServeOtherApi | undefined;
   readonly #draining = new AbortController();
   readonly #unsent: UnsentResponses | undefined;
 
   constructor(options: ApiServerOptions) {
     this.#options = options;
     this.#handlers = apiHandlers(options);
-    this.#compatible = new CompatibleApis(options, this.#handlers);
+    this.#serveOtherApi = options.compatibility?.(options, this.#handlers);
     const { idleTimeoutMs, tls, removal, memory } = options;
     this.#unsent = memory && new UnsentResponses(memory.output);
     this.#listener = new HttpListener(
@@ -142,7 +148,8 @@ export class ApiServer {
     const { path, query } = requestTarget(message.url ?? '/');
     if (isConsolePath(path)) return this.#serveConsole(message, path);
     if (isScimPath(path)) return serveScim(this.#options, message, response);
-    if (isCompatibilityPath(path)) return this.#compatible.serve(path, message, response);
+    const other = this.#serveOtherApi?.(path, message, response);
+    if (other !== undefined) return other;
     const { id, operation, pathValues } = this.#route(message.method ?? '', path);
     if (this.#options.strictHostCheck === true || !lenientOperations.has(id)) this.#checkHost(message);
     // Browsers send a cross-origin POST without a CORS preflight unless the request has a JSON body, so any web page

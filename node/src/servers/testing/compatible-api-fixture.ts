@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // A test API that also serves the APIs of YOURLS and Shlink.
 import { expect, onTestFinished } from 'vitest';
+import { compatibleApis } from '../http/compatibility/compatible-apis.ts';
 import { adminToken, apiToken, startApi } from './api-fixture.ts';
 
 export async function startCompatibleApi(options: Parameters<typeof startApi>[0] = {}) {
   const api = await startApi({
-    compatibility: ['yourls', 'shlink'],
+    compatibility: compatibleApis(['yourls', 'shlink']),
     shortUrlBase: 'https://go.example.com',
     ...options,
   });

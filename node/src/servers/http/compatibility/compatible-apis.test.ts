@@ -6,17 +6,18 @@ import { RequestMemory } from '../../shared/request-memory.ts';
 import { apiToken } from '../../testing/api-fixture.ts';
 import { startCompatibleApi } from '../../testing/compatible-api-fixture.ts';
 import { signedIn } from '../../testing/signed-in.ts';
+import { compatibleApis } from './compatible-apis.ts';
 
 const url = 'https://example.org/';
 const create = { action: 'shorturl', url };
 const createPaths = [`/yourls-api.php?action=shorturl&url=${url}`, `/rest/v3/short-urls/shorten?longUrl=${url}`];
 
 test.each([
-  [undefined, [404, 404]],
+  [[], [404, 404]],
   [['yourls'], [200, 404]],
   [['shlink'], [404, 200]],
-])('serves only the APIs in %j', async (compatibility, statuses) => {
-  const { yourls, shlink } = await startCompatibleApi({ compatibility });
+])('serves only the APIs in %j', async (enabled, statuses) => {
+  const { yourls, shlink } = await startCompatibleApi({ compatibility: compatibleApis(enabled) });
   expect([(await yourls(create)).status, (await shlink('GET', '/health')).status]).toEqual(statuses);
 });
 

@@ -9,34 +9,20 @@ import { assert, defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { callWithin } from '../../../ports/deadline.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
-import type { Acks } from '../../../services/acks/acks.ts';
 import { withDeadline } from '../../shared/deadline.ts';
-import type { HostPolicy } from '../../shared/host-check.ts';
 import { newIncomingMessage } from '../../shared/node-http.ts';
-import type { SharedReadiness } from '../../shared/ready-route.ts';
 import { RequestBody } from '../../shared/request-body.ts';
 import { copiesOfResponse } from '../../shared/request-memory.ts';
-import type { RequestMemory } from '../../shared/request-memory.ts';
+import type { ApiServerOptions } from '../api-server.ts';
 import { isAudited } from '../audited-requests.ts';
 import { HttpError } from '../error-body.ts';
 import type { Handlers } from '../handler.ts';
-import type { ApiServices } from '../handlers.ts';
 import { invoke } from '../invoke.ts';
 import type { ApiResponse } from '../invoke.ts';
 import { RequestAuthentication } from '../request-authentication.ts';
 import { credentialsOf } from '../request-credentials.ts';
 
-export interface CompatibilityServices
-  extends Pick<ApiServices, 'authenticator' | 'singleSignOn' | 'clock' | 'shortUrlBase'>, HostPolicy {
-  readonly compatibility?: readonly string[] | undefined;
-  readonly acks: Acks;
-  readonly readiness?: SharedReadiness;
-  readonly timeoutMs: number;
-  readonly memory?: RequestMemory | undefined;
-  readonly onError: (error: unknown) => void;
-}
-
-export type ApiHandlers = Handlers<typeof operations>;
+type ApiHandlers = Handlers<typeof operations>;
 export type Output<Id extends keyof ApiHandlers> = OutputOf<(typeof operations)[Id]>;
 /** Path and query parameters. */
 export type CallParameters = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;
@@ -44,7 +30,7 @@ export type CallParameters = Readonly<Record<string, string | number | boolean |
 export const bodyMaxBytes = 64 * 1024;
 
 export class Exchange {
-  readonly services: CompatibilityServices;
+  readonly services: ApiServerOptions;
   readonly message: IncomingMessage;
   readonly #handlers: ApiHandlers;
   readonly #response: ServerResponse;
@@ -53,12 +39,7 @@ export class Exchange {
   #body: RequestBody | undefined;
   #largestResponseBytes = 0;
 
-  constructor(
-    services: CompatibilityServices,
-    handlers: ApiHandlers,
-    message: IncomingMessage,
-    response: ServerResponse,
-  ) {
+  constructor(services: ApiServerOptions, handlers: ApiHandlers, message: IncomingMessage, response: ServerResponse) {
     this.services = services;
     this.message = message;
     this.#handlers = handlers;
