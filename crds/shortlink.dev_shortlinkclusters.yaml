@@ -2027,6 +2027,7 @@ spec:
                     compatibility:
                       type: array
                       description: APIs of other shorteners that the API port also serves. Also set `spec.links.publicUrl`. Requires release 0.6 on the nodes.
+                      default: []
                       maxItems: 2
                       x-kubernetes-list-type: set
                       items:

@@ -1787,6 +1787,7 @@ export const shortLinkClusterSchema: Schema = {
           "properties": {
             "compatibility": {
               "type": "array",
+              "default": [],
               "maxItems": 2,
               "items": {
                 "type": "string",

@@ -1079,7 +1079,7 @@ export interface ApiSpec {
    * APIs of other shorteners that the API port also serves. Also set `spec.links.publicUrl`. Requires release 0.6 on
    * the nodes.
    */
-  readonly compatibility?: readonly ('yourls' | 'shlink')[];
+  readonly compatibility: readonly ('yourls' | 'shlink')[];
   /**
    * Base URL at which browsers reach the HTTP API, including any path prefix, such as `https://links.example.com`.
    * Requires release 0.4 on the nodes.
