@@ -19,6 +19,7 @@ import {
 
 const tiers: Readonly<Record<string, () => Stage[]>> = {
   lint: lintStages,
+  // Scripts written for release 0.5 can name this tier.
   static: () => verifyStages().filter(({ report }) => report === 'check'),
   verify: verifyStages,
   changed: () => changedStages(process.env['SINCE'] ?? 'HEAD'),

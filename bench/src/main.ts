@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { mkdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { isReleased } from '../../compat/tools/releases.ts';
 import { describeMachine, isInMemory } from './machine/machine.ts';
 import { Processes } from './machine/processes.ts';
 import { parseCommandLine, usage } from './options.ts';
@@ -15,6 +16,7 @@ import { benchClickCpu } from './workloads/click-cpu.ts';
 import { benchClickStorage } from './workloads/click-storage.ts';
 import { benchClicks } from './workloads/clicks.ts';
 import { benchCold } from './workloads/cold.ts';
+import { benchCosts } from './workloads/costs.ts';
 import { benchEventReads, benchEventWrites } from './workloads/events.ts';
 import { benchEveryday } from './workloads/everyday.ts';
 import { benchFailover } from './workloads/failover.ts';
@@ -34,6 +36,7 @@ import { benchScale } from './workloads/scale.ts';
 import { benchSeal } from './workloads/seal.ts';
 import { benchSearch } from './workloads/search.ts';
 import { benchSeries } from './workloads/series.ts';
+import { benchShorteners } from './workloads/shorteners.ts';
 import { benchSize } from './workloads/size.ts';
 import type { SizePlan } from './workloads/size.ts';
 import { benchSoak } from './workloads/soak.ts';
@@ -71,6 +74,7 @@ function planOf({ flags }: Invocation, directory: string): BenchPlan {
     measureMs: flags.seconds * 1000,
     rounds: flags.rounds,
     warmUpWrites: flags['warm-up-writes'],
+    release: isReleased(flags.release) ? flags.release : undefined,
     isSelected: (row) => flags.rows.split('|').some((text) => row.toLowerCase().includes(text.toLowerCase())),
     progress,
     note,
@@ -101,6 +105,10 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
   switch (workload) {
     case 'profile':
       return profileNode(plan, processes);
+    case 'costs':
+      return costs({ ...plan, shouldRecord: flags.record }, processes);
+    case 'shorteners':
+      return benchShorteners({ ...plan, kutt: flags.kutt }, processes);
     case 'chunk':
       return benchChunk(sized, processes);
     case 'cold':
@@ -164,6 +172,12 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     case 'soak':
       return soak({ ...plan, minutes: flags.minutes, perSecond: flags.rate }, processes);
   }
+}
+
+async function costs(...args: Parameters<typeof benchCosts>): Promise<Report> {
+  const report = await benchCosts(...args);
+  if (report.regressions.length > 0) process.exitCode = exitFailure;
+  return report;
 }
 
 async function soak(...args: Parameters<typeof benchSoak>): Promise<Report> {

@@ -2,6 +2,7 @@
 import { flagsHelp } from '@shortlink/common/cli/help.ts';
 import { parseToolFlags } from '@shortlink/common/cli/tool-flags.ts';
 import type { RawValues } from '@shortlink/common/options.ts';
+import { isReleased, releasedVersions } from '../../compat/tools/releases.ts';
 import { urlSourceOf } from './urls/url-source.ts';
 import type { UrlSource } from './urls/url-source.ts';
 import { everydayRates } from './workloads/plan.ts';
@@ -11,6 +12,8 @@ export const workloads = [
   'redirects',
   'streams',
   'release',
+  'costs',
+  'shorteners',
   'everyday',
   'all',
   'profile',
@@ -67,8 +70,15 @@ const flags = {
   rows: {
     kind: 'string',
     default: '',
-    help: 'Measure only the report rows whose name contains this text, or one of several separated by | (workloads: writes, release, import, everyday, scale).',
+    help: 'Measure only the report rows whose name contains this text, or one of several separated by | (workloads: writes, release, costs, import, everyday, scale).',
   },
+  release: {
+    kind: 'string',
+    default: '',
+    help: 'The release to compare with instead of the latest (workload: release), or to measure instead of this checkout (workload: costs).',
+  },
+  record: { kind: 'bool', default: false, help: 'Save the counts in bench/costs.json (workload: costs).' },
+  kutt: { kind: 'string', default: '', help: 'Directory in which Kutt is installed (workload: shorteners).' },
   rounds: { kind: 'int', default: 3, min: 1, max: 100, help: 'Rounds per system; results are medians.' },
   clients: {
     kind: 'list',
@@ -185,6 +195,8 @@ export function parseCommandLine(argv: readonly string[]): Invocation | string {
   const [name = 'all', ...more] = words;
   const workload = workloads.find((known) => known === name);
   if (workload === undefined) wrong.push(`${name} is not one of ${workloads.join(', ')}`);
+  if (values.release !== '' && !isReleased(values.release))
+    wrong.push(`--release must be one of ${releasedVersions.join(', ')}`);
   if (more.length > 0) wrong.push(`unexpected arguments: ${more.join(' ')}`);
   if (workload === undefined || wrong.length > 0) return wrong.join('\n');
   const urls = urlSourceOf(values.urls);
@@ -199,7 +211,9 @@ export function usage(): string {
     '  redirects  redirects of cached links, with and without click counting, compared with nginx',
     '  streams    durable appends, and delivery of messages to 100 consumers',
     '  release    redirects and creates in this checkout, compared with the latest release',
-    `  everyday   CPU use, memory and latency at ${everydayRates.createsPerSecond} creates and ${everydayRates.redirectsPerSecond} redirects per second, compared with the latest release; a small team`,
+    '  costs      heap bytes and messages between threads per create, redirect and click, compared with bench/costs.json',
+    '  shorteners creates, redirects, memory and counted clicks of one node, compared with chhoto-url and Kutt',
+    `  everyday   CPU use, memory and latency at ${everydayRates.createsPerSecond} creates and ${everydayRates.redirectsPerSecond} redirects per second, compared with the latest release, etcd and nginx; a small team`,
     '  all        redirects and writes (the default)',
     '  profile    CPU profile of one node, by thread',
     '  seal       latency of creates during uploads to the object store, and the disk space reclaimed',
@@ -233,7 +247,7 @@ export function usage(): string {
     '  idle-streams  startup, memory, creates and redirects of a node with --streams streams, compared with an empty node',
     '  soak       whether memory use grows over time under a mixed load',
     '',
-    'The reference systems (etcd, nginx, redis-server) and the load generator wrk must be in PATH.',
+    'The reference systems (etcd, nginx, redis-server, chhoto-url) and the load generator wrk must be in PATH.',
     '',
     flagsHelp(flags),
   ].join('\n');

@@ -105,6 +105,7 @@ export function fullStages(): Stage[] {
     // The harnesses of earlier releases use both workers' ports, and E2E_PROGRAM would replace their CLI.
     vitest('processes-released', ['processes'], files.releasedCommands),
     vitest('memory-limits', ['bundles'], files.memoryLimits, files.memoryRequests),
+    stage('costs', [node, 'bench/src/main.ts', 'costs']),
     vitest('mixed-versions-slow', ['bundles'], slow, files.mixedVersions),
     vitest('package', ['package']),
     onKind(vitest('compose', ['platforms'], ...composeTests)),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { execFileSync, spawn } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
+import type { ChildProcess, SpawnOptions } from 'node:child_process';
 import { closeSync, openSync, readFileSync, accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,6 +12,7 @@ export interface ProgramToStart {
   readonly logFile: string;
   /** Environment variables that the program receives in addition to those of the current process. */
   readonly env?: Readonly<Record<string, string>> | undefined;
+  readonly options?: Pick<SpawnOptions, 'cwd' | 'uid' | 'gid'>;
 }
 
 const stopTimeoutMs = 15_000;
@@ -36,6 +37,7 @@ export class Processes {
     // Give each program its own session, as `shortlink dev` does. Linux divides CPU time first among sessions, and then
     // among the processes of each session.
     const child = spawn(program.command, program.args, {
+      ...program.options,
       stdio: ['ignore', log, log],
       detached: true,
       env: { ...process.env, ...program.env },

@@ -8,7 +8,7 @@ import { fieldSets } from './browser-pool.ts';
 export interface WrkPlan {
   readonly command: string;
   readonly script: string;
-  /** A file with one code on each line. */
+  /** A file with one code or request body on each line. */
   readonly codes: string;
   readonly url: string;
   readonly connections: number;
@@ -81,6 +81,35 @@ export function writeSamplingScript(directory: string, codes: string): Pick<WrkP
   const script = join(directory, 'sample.lua');
   writeFileSync(script, samplingScript);
   return { script, codes };
+}
+
+/** Writes a script that posts the JSON bodies in order, and the file from which it reads them. */
+export function writePostFiles(
+  directory: string,
+  headers: Readonly<Record<string, string>>,
+  bodies: readonly object[],
+): Pick<WrkPlan, 'script' | 'codes'> {
+  const all = Object.entries({ accept: 'application/json', 'content-type': 'application/json', ...headers });
+  const script = `-- SPDX-License-Identifier: Apache-2.0
+local headers = { ${all.map(([name, value]) => `["${name}"] = ${JSON.stringify(value)}`).join(', ')} }
+local requests = {}
+local at = 0
+
+function init(args)
+  for body in io.lines(args[1]) do
+    requests[#requests + 1] = wrk.format("POST", nil, headers, body)
+  end
+end
+
+function request()
+  at = at % #requests + 1
+  return requests[at]
+end
+`;
+  const files = { script: join(directory, 'post.lua'), codes: join(directory, 'bodies.txt') };
+  writeFileSync(files.script, script);
+  writeFileSync(files.codes, bodies.map((body) => `${JSON.stringify(body)}\n`).join(''));
+  return files;
 }
 
 const run = promisify(execFile);

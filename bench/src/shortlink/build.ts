@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
 import { releasedTree } from '../../../compat/tools/released-tree.ts';
 import { commitOf, releasedVersions } from '../../../compat/tools/releases.ts';
+import type { ReleasedVersion } from '../../../compat/tools/releases.ts';
 import { buildBundledProgram } from '../../../e2e/harness/bundled-program.ts';
 import { root, shortlink } from '../../../e2e/harness/program.ts';
 
@@ -30,16 +31,16 @@ export function defaultBuild(): Build {
 
 export const latestRelease = defined(releasedVersions.at(-1), 'a release');
 
-/** Returns the bundled build of the latest release, which is built on first use. */
-export async function releaseBuild(): Promise<Build> {
-  const into = join(root, '.data', `bench-package-${latestRelease}`);
+/** Returns the bundled build of a release, which is built on first use. */
+export async function releaseBuild(version: ReleasedVersion = latestRelease): Promise<Build> {
+  const into = join(root, '.data', `bench-package-${version}`);
   // The build writes this file last.
   if (!existsSync(join(into, 'package.json'))) {
-    const tree = await releasedTree(commitOf(latestRelease));
+    const tree = await releasedTree(commitOf(version));
     if ('missing' in tree) throw new Error(tree.missing);
     execFileSync(process.execPath, [join(tree.path, 'tools', 'package.ts'), '--into', into], { stdio: 'inherit' });
   }
-  return { program: join(into, 'bin', 'shortlink'), name: `bundled build of release ${latestRelease}` };
+  return { program: join(into, 'bin', 'shortlink'), name: `bundled build of release ${version}` };
 }
 
 function bundledBuild(): Build {

@@ -86,10 +86,11 @@ export async function rebuildFrom(
 export async function openRebuilt(
   processes: Processes,
   { directory, nodes, basePort, settings }: RebuildPlan,
+  env?: Readonly<Record<string, string>>,
 ): Promise<TestCluster> {
   const { program, name } = defaultBuild();
   processes.setups.add(describeSetup(name, settings, process.env));
-  const cluster = await TestCluster.open({ data: directory, nodes, basePort, program, isDetached: true });
+  const cluster = await TestCluster.open({ data: directory, nodes, basePort, program, env, isDetached: true });
   processes.add(async () => cluster.stop());
   return cluster;
 }

@@ -24,6 +24,8 @@ interface MaturePlan {
   readonly links: number;
   readonly basePort: number;
   readonly settings: readonly string[];
+  /** Environment variables for the nodes. */
+  readonly env: Readonly<Record<string, string>>;
   /** Keeps the loaded links. If it already holds them, nothing is loaded. */
   readonly loaded: string;
   /** The directory for the running copy. */
@@ -56,7 +58,7 @@ async function fromBulkLoad(processes: Processes, plan: MaturePlan): Promise<Mat
     settings: [],
   });
   await rebuildFrom(store, plan);
-  const cluster = await openRebuilt(processes, plan);
+  const cluster = await openRebuilt(processes, plan, plan.env);
   await eventually('the chunk copies', async () => hasAllCopies(cluster), copiesTimeoutMs);
   return { cluster, codeOf };
 }
@@ -72,6 +74,7 @@ async function fromCreates(processes: Processes, plan: MaturePlan, build: Build)
     nodes,
     basePort,
     program: build.program,
+    env: plan.env,
     isDetached: true,
   });
   processes.add(async () => cluster.stop());

@@ -13,21 +13,21 @@ const root = process.env['SHORTLINK_SOAK_HEAPS'] ?? '.';
 const directory = join(root, String(process.pid));
 const mallocBytes = createRequire(import.meta.url)(join(root, 'malloc-probe.node')) as () => number;
 const channel = new BroadcastChannel('collect the heap');
-let collections = 0;
+let sequence = 0;
 
 function collect(): void {
   setFlagsFromString('--expose-gc');
   const gc = runInNewContext('globalThis.gc') as (options: object) => void;
   // Other collection flavors leave free pages in a V8 pool outside the heap. Those pages would look like a native leak.
   gc({ type: 'major', execution: 'sync', flavor: 'last-resort' });
-  collections++;
+  sequence++;
   write(getHeapStatistics().used_heap_size);
 }
 
 /** Writes atomically, so that readers never see a partial file. */
 function write(heapBytes: number): void {
   const unfinished = `${directory}.${threadId}`;
-  writeFileSync(unfinished, JSON.stringify({ collections, heapBytes, mallocBytes: mallocBytes() }));
+  writeFileSync(unfinished, JSON.stringify({ sequence, heapBytes, mallocBytes: mallocBytes() }));
   renameSync(unfinished, join(directory, String(threadId)));
 }
 

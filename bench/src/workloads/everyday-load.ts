@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
 import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
+import type { ThreadCounters } from '../costs/thread-counters.ts';
 import type { Operation } from '../load/closed-loop.ts';
 import { threadCpuSeconds } from '../load/cpu-time.ts';
 import { runOpenLoop } from '../load/open-loop.ts';
@@ -24,6 +25,8 @@ export interface EverydayLoad {
   readonly connections: number;
   readonly warmUpMs: number;
   readonly measureMs: number;
+  /** The counters with which the nodes were started. */
+  readonly counters?: ThreadCounters;
 }
 
 interface Latency {
@@ -48,6 +51,8 @@ export interface EverydayResult {
   /** The fraction of redirects that missed the link cache, including the warm-up. */
   readonly missRate: number;
   readonly droppedClicks: number;
+  /** The full garbage collections of all nodes, by thread name. Empty without `counters`. */
+  readonly fullCollections: Readonly<Record<string, number>>;
 }
 
 const seed = 53;
@@ -69,14 +74,25 @@ export async function runEverydayLoad(cluster: TestCluster, load: EverydayLoad):
   await warmCaches(cluster, load);
   const before = await cacheLookups(cluster);
   const sessions = [await openCreates(cluster), await openRedirects(cluster, load)] as const;
-  const [nodes, creates, redirects] = await Promise.all([
+  const [nodes, reports = [], creates, redirects] = await Promise.all([
     sleep(warmUpMs).then(async () => usageOf(cluster.pids(), measureMs, uploadOnce(cluster.node(0)))),
+    sleep(warmUpMs).then(async () => load.counters?.during(cluster.pids(), async () => sleep(measureMs))),
     run(load.createsPerSecond, sessions[0]),
     run(load.redirectsPerSecond, sessions[1]),
   ]);
   const after = await cacheLookups(cluster);
   const missRate = (after.misses - before.misses) / (after.all - before.all);
-  return { creates, redirects, nodes, missRate, droppedClicks: (await clickCounts(cluster.nodes)).dropped };
+  const fullCollections: Record<string, number> = {};
+  for (const { thread, fullCollections: count } of reports)
+    fullCollections[thread] = (fullCollections[thread] ?? 0) + count;
+  return {
+    creates,
+    redirects,
+    nodes,
+    missRate,
+    fullCollections,
+    droppedClicks: (await clickCounts(cluster.nodes)).dropped,
+  };
 }
 
 /**

@@ -2,6 +2,7 @@
 // Measures mature clusters under the load that the system is designed for, and under that of a small team. At these
 // rates, few operations are batched, so each operation costs more CPU time than at saturation.
 import { join, resolve } from 'node:path';
+import { ThreadCounters } from '../costs/thread-counters.ts';
 import { describeMachine } from '../machine/machine.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { Processes } from '../machine/processes.ts';
@@ -10,6 +11,8 @@ import { latestRelease, releaseBuild } from '../shortlink/build.ts';
 import { startMatureCluster } from '../shortlink/mature-cluster.ts';
 import { runEverydayLoad } from './everyday-load.ts';
 import type { EverydayResult } from './everyday-load.ts';
+import { measureReferences } from './everyday-reference.ts';
+import type { ReferenceUsage } from './everyday-reference.ts';
 import { everydayRates } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
@@ -22,12 +25,14 @@ interface EverydayPlan extends BenchPlan {
 interface Row extends EverydayResult {
   readonly name: string;
   readonly links: number;
+  readonly createsPerSecond: number;
 }
 
 export interface EverydayReport {
   readonly machine: Machine;
   readonly seconds: number;
   readonly rows: readonly Row[];
+  readonly references: readonly ReferenceUsage[];
   readonly text: string;
 }
 
@@ -53,12 +58,14 @@ export async function benchEveryday(plan: EverydayPlan, processes: Processes): P
     const links = Math.min(plan.links, maxLinks);
     const folder = [name.replaceAll(/\W+/g, '-'), links, basePort].join('-');
     plan.progress(`${name}: loading ${links} links`);
+    const counters = new ThreadCounters(join(plan.directory, `${folder}-counts`), { samplesHeap: false });
     const { cluster, codeOf } = await startMatureCluster(processes, {
       release: isRelease ? await releaseBuild() : undefined,
       nodes,
       links,
       basePort,
       settings,
+      env: counters.env,
       loaded: resolve(plan.loaded || join(plan.directory, 'loaded'), folder),
       directory: join(plan.directory, folder),
     });
@@ -68,17 +75,25 @@ export async function benchEveryday(plan: EverydayPlan, processes: Processes): P
       links,
       codeOf,
       connections,
+      counters,
       warmUpMs: measureMs,
       measureMs,
     });
-    rows.push({ name, links, ...result });
+    rows.push({ name, links, ...rates, ...result });
     await processes.stopAll();
   }
-  const measured = { machine, seconds: measureMs / 1000, rows };
+  const references = plan.isSelected('etcd and nginx')
+    ? await measureReferences({ ...plan, measureMs }, processes)
+    : [];
+  const measured = { machine, seconds: measureMs / 1000, rows, references };
   return { ...measured, text: render(measured) };
 }
 
-function render({ machine, seconds, rows }: Omit<EverydayReport, 'text'>): string {
+function totalCores(users: readonly { readonly cores: number }[]): number {
+  return users.reduce((sum, { cores }) => sum + cores, 0);
+}
+
+function render({ machine, seconds, rows, references }: Omit<EverydayReport, 'text'>): string {
   const latencies = rows.flatMap(({ name, ...row }) =>
     (['creates', 'redirects'] as const).map((operation) => [
       `${name}: ${operation}`,
@@ -89,14 +104,18 @@ function render({ machine, seconds, rows }: Omit<EverydayReport, 'text'>): strin
         .join('; ') || '0',
     ]),
   );
-  const usage = rows.map(({ name, links, nodes, missRate, droppedClicks }) => [
+  const usage = rows.map(({ name, links, nodes, missRate, droppedClicks, fullCollections, createsPerSecond }) => [
     name,
     links.toLocaleString('en-US'),
-    nodes.reduce((sum, { cores }) => sum + cores, 0).toFixed(2),
+    totalCores(nodes).toFixed(2),
+    references.length > 0 && createsPerSecond === everydayRates.createsPerSecond
+      ? (totalCores(nodes) / totalCores(references)).toFixed(2)
+      : '-',
     nodes.map(({ cores }) => cores.toFixed(2)).join(' + '),
     nodes.map(({ privateBytes }) => (privateBytes / 1e6).toFixed(0)).join(', '),
     `${(missRate * 100).toFixed(0)}%`,
     String(droppedClicks),
+    String(Object.values(fullCollections).reduce((sum, count) => sum + count, 0)),
   ]);
   return [
     renderMachine(machine),
@@ -105,8 +124,19 @@ function render({ machine, seconds, rows }: Omit<EverydayReport, 'text'>): strin
     renderTable(['operation', 'p50 ms', 'p99 ms', 'failed'], latencies),
     '',
     renderTable(
-      ['cluster', 'links', 'cores', 'leader first', 'peak private MB', 'cache misses', 'clicks dropped'],
+      [
+        'cluster',
+        'links',
+        'cores',
+        'ratio to etcd + nginx',
+        'leader first',
+        'peak private MB',
+        'cache misses',
+        'clicks dropped',
+        'full GCs',
+      ],
       usage,
     ),
+    ...references.map(({ name, cores }) => `${name}: ${cores.toFixed(2)} cores`),
   ].join('\n');
 }

@@ -22,7 +22,7 @@ import { startCluster } from '../shortlink/start-cluster.ts';
 import { uploadOnce } from '../shortlink/uploads.ts';
 import { firstUrls } from '../urls/url-source.ts';
 import type { UrlSource } from '../urls/url-source.ts';
-import { secondPorts } from './plan.ts';
+import { secondPorts, smallCaches } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
 interface LinkReadsPlan extends BenchPlan {
@@ -44,8 +44,6 @@ const scenarios: readonly Scenario[] = [
   { name: 'cached', isCold: false },
   { name: 'local chunk', isCold: true },
 ];
-/** These caches hold as small a share of 100,000 links as the default ones do of many millions. */
-const smallCaches = ['redirect.cacheBytes=100KiB', 'chunks.blockCacheBytes=1MiB'];
 
 export async function benchLinkReads(plan: LinkReadsPlan, processes: Processes): Promise<{ text: string } | undefined> {
   const wrk = findProgram('wrk');

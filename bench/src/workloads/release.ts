@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Compares this checkout with the latest release to find regressions. Both versions use the default settings and run in
+// Compares this checkout with a release to find regressions. Both versions use the default settings and run in
 // alternating rounds.
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
@@ -61,7 +61,8 @@ const workloads: readonly Workload[] = [
 ];
 
 export async function benchRelease(plan: BenchPlan, processes: Processes): Promise<Comparison[]> {
-  const build = await releaseBuild();
+  const { release = latestRelease } = plan;
+  const build = await releaseBuild(release);
   const location = (i: number) => ({
     directory: join(plan.directory, String(i)),
     basePort: plan.basePort + i * secondPorts,
@@ -91,7 +92,7 @@ export async function benchRelease(plan: BenchPlan, processes: Processes): Promi
     );
     const [ours, peer] = sides.map(({ target }, i) => ({
       ...target,
-      name: i === 0 ? 'this checkout' : `release ${latestRelease}`,
+      name: i === 0 ? 'this checkout' : `release ${release}`,
       rounds: rounds[i] ?? [],
     }));
     comparisons.push({ workload, clients, ours: defined(ours, 'a result'), peer, aim: targetRatio });
