@@ -20,7 +20,7 @@ export interface Visitor extends UserAgent {
 
 const cachedHeadersMax = 4096;
 const scanRequest = /^\s*\S+ [^\s?]*\?(?:\S*&)?qr=?[& ]/;
-const usedFields = /\r\n(user-agent|accept-language|referer|x-forwarded-for|(?:sec-|x-)?purpose|x-moz):([^\r]*)/gi;
+const usedNames = /\r\n(?:user-agent|accept-language|referer|x-forwarded-for|(?:sec-|x-)?purpose|x-moz):/gi;
 
 export class VisitorClassifier {
   readonly #geolocator: Geolocator;
@@ -89,8 +89,12 @@ function detached(text: string): string {
 
 function fieldsOf(head: string) {
   const fields = { userAgent: '', languages: '', referrer: '', forwardedFor: '', isPrefetch: false };
-  for (const [, field = '', value = ''] of head.matchAll(usedFields)) {
-    const name = field.toLowerCase();
+  // Unlike `matchAll`, `test` allocates nothing. It leaves `lastIndex` after the colon, and resets it at the end.
+  while (usedNames.test(head)) {
+    const colon = usedNames.lastIndex - 1;
+    const end = head.indexOf('\r', colon);
+    const name = head.slice(head.lastIndexOf('\n', colon) + 1, colon).toLowerCase();
+    const value = head.slice(colon + 1, end === -1 ? head.length : end);
     if (name === 'user-agent') fields.userAgent = value.trim();
     else if (name === 'accept-language') fields.languages += `,${value}`;
     else if (name === 'referer') fields.referrer = value.trim();

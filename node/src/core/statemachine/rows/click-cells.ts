@@ -56,24 +56,24 @@ export function writeDictionary(
   for (const cells of all)
     for (const counts of cells.values())
       for (const one of counts.keys()) if (!combinations.has(one)) combinations.set(one, termsOf(one));
-  const dictionary: [string[], string[], string[]] = [[], [], []];
-  const numbers = new Map<string, number>();
-  let size = 1;
-  for (const axis of [2, 1, 0] as const) {
-    const sorted = [...new Set([...combinations.values()].map((terms) => terms[axis]))].sort();
-    dictionary[axis] = sorted;
-    const positions = new Map(sorted.map((term, i) => [term, i]));
-    for (const [one, terms] of combinations)
-      numbers.set(one, (numbers.get(one) ?? 0) + size * (positions.get(terms[axis]) ?? 0));
-    size *= sorted.length;
-  }
-  writeLists(writer, dictionary);
+  const listed = [...combinations.values()];
+  const positionsOf = (axis: 0 | 1 | 2): ReadonlyMap<string, number> =>
+    new Map([...new Set(listed.map((terms) => terms[axis]))].sort().map((term, i) => [term, i]));
+  const profiles = positionsOf(0);
+  const countries = positionsOf(1);
+  const referrers = positionsOf(2);
+  writeLists(writer, [[...profiles.keys()], [...countries.keys()], [...referrers.keys()]]);
+  const numberOf = (quarter: number, combination: string): number => {
+    const [profile, country, referrer] = defined(combinations.get(combination), 'a listed combination');
+    const byProfile = quarter * profiles.size + (profiles.get(profile) ?? 0);
+    const byCountry = byProfile * countries.size + (countries.get(country) ?? 0);
+    return byCountry * referrers.size + (referrers.get(referrer) ?? 0);
+  };
   return (block, cells) => {
     const first = Math.min(...cells.keys());
     const byNumber = new Map<number, number>();
     for (const [quarter, counts] of cells)
-      for (const [one, count] of counts)
-        byNumber.set((quarter - first) * size + defined(numbers.get(one), 'a listed combination'), count);
+      counts.forEach((count, one) => byNumber.set(numberOf(quarter - first, one), count));
     return writeBlock(block, first, byNumber);
   };
 }

@@ -74,7 +74,7 @@ export class CombinationTally {
     const summarize = (creatorId: string | undefined, links: readonly Tallied[]): void => {
       const counts = new Map<string, number>();
       for (const link of links)
-        for (const own of link.counts.values()) for (const [one, count] of own) addAmount(counts, one, count);
+        for (const own of link.counts.values()) own.forEach((count, one) => addAmount(counts, one, count));
       buffer.add({ series: overviewSeries(creatorId), quarter, counts, count: 0, isSummary: true });
     };
     for (const [creatorId, links] of Map.groupBy(accepted, (link) => link.creatorId)) summarize(creatorId, links);
@@ -100,6 +100,6 @@ export class CombinationTally {
 
 function countsWithDestinations(link: Tallied): Map<string, number> {
   const counts = new Map<string, number>();
-  for (const [id, own] of link.counts) for (const [one, count] of own) counts.set(withDestination(one, id), count);
+  for (const [id, own] of link.counts) own.forEach((count, one) => counts.set(withDestination(one, id), count));
   return counts;
 }
