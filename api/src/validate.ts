@@ -26,6 +26,15 @@ export function validate<Schema extends z.ZodType>(schema: Schema, value: unknow
   throw new ServiceError('invalid', `${field ?? 'the request body'} ${issue?.message}`, { field });
 }
 
+const compiledSchemas = new WeakMap<z.ZodType, z.ZodType>();
+
+/** Returns an equivalent schema that allocates less for valid input. It is compiled on first use. */
+export function compiled(schema: z.ZodType): z.ZodType {
+  const result = compiledSchemas.get(schema) ?? z.compile(schema);
+  compiledSchemas.set(schema, result);
+  return result;
+}
+
 /**
  * Shortens each array in `value` so that it ends with its first invalid item. Call it before validating a large value,
  * because Zod keeps an issue for every invalid item, which needs a hundred times the memory of the item's text.

@@ -5,6 +5,8 @@ import { copyBytes, newBytes } from './bytes.ts';
 const encoder = new TextEncoder();
 /** The largest length whose varint prefix fits in one byte. */
 const asciiMaxLength = 127;
+/** Up to this length, copying byte by byte is cheaper than allocating the view that `set` needs. */
+const loopMaxBytes = 64;
 const intLimit = 2 ** 31;
 
 /** Scratch buffers are reused across writers, because allocation dominates the cost of encoding a short record. */
@@ -87,24 +89,21 @@ export class ByteWriter {
   /** Returns the bytes for short-term use. They may be a view of a shared slab; see `newBytes`. */
   finish(): Uint8Array<ArrayBuffer> {
     const out = newBytes(this.#length);
-    out.set(this.#written());
+    if (out.length > loopMaxBytes) out.set(this.view());
+    else for (let i = 0; i < out.length; i++) out[i] = this.#bytes[i] ?? 0;
     this.#release();
     return out;
   }
 
   /** Returns the bytes in their own buffer, for long-term use. */
   finishOwned(): Uint8Array<ArrayBuffer> {
-    const out = copyBytes(this.#written());
+    const out = copyBytes(this.view());
     this.#release();
     return out;
   }
 
-  #written(): Uint8Array<ArrayBuffer> {
-    assert(this.#bytes !== finished, 'a writer was finished twice');
-    return this.#bytes.subarray(0, this.#length);
-  }
-
   #release(): void {
+    assert(this.#bytes !== finished, 'a writer was finished twice');
     keepScratch(this.#bytes);
     this.#bytes = finished;
     this.#length = 0;

@@ -5,7 +5,7 @@ import type { IncomingMessage } from 'node:http';
 import { bodyLimitsOf, isPathParameter } from '@shortlink/api/operation.ts';
 import type { InputOf, Operation } from '@shortlink/api/operation.ts';
 import { lenientOperations } from '@shortlink/api/released.ts';
-import { dropAfterFirstError, validate, validateParameter } from '@shortlink/api/validate.ts';
+import { compiled, dropAfterFirstError, validate, validateParameter } from '@shortlink/api/validate.ts';
 import { ackHeader } from '@shortlink/common/ack-level.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Acks } from '../../services/acks/acks.ts';
@@ -61,12 +61,14 @@ export async function invoke(
   const isPublic = operation.access === 'public';
   if (!isPublic) await authentication.load();
   const admitted = admit(request);
-  const { source, body } = await readWithinMemory(request);
+  const source = new RequestBody(message, isPublic ? undefined : request.reserveMemory());
+  const body = operation.body && (await readJsonBody(source, bodyLimitsOf(operation)));
+  // An anonymous caller must not be able to hold memory with a body that it never completes.
+  if (isPublic) request.reserveMemory();
   // Authenticate again, because the token may have been revoked while the body was arriving.
   if (body !== undefined && !isPublic) await authentication.load();
   const { principal, limited } = body === undefined ? admitted : admit(request);
-  const input = parametersOf(request);
-  input['body'] = operation.body && validate(operation.body, body?.value, operation.bodyName);
+  const input = inputOf(request, body);
   if (limited !== undefined) requirePermissions(limited, operation.permissions?.(input as InputOf<Operation>) ?? []);
 
   const requested = headerOptionsOf(operation, message.headers);
@@ -104,20 +106,14 @@ export async function invoke(
   }
 }
 
-/** @throws ServiceError overloaded, and the errors of `readJsonBody` */
-async function readWithinMemory({
-  operation,
-  message,
-  reserveMemory,
-}: ApiRequest): Promise<{ readonly source: RequestBody; readonly body: JsonBody | undefined }> {
-  const isPublic = operation.access === 'public';
-  const source = new RequestBody(message, isPublic ? undefined : reserveMemory());
-  const body = operation.body && (await readJsonBody(source, bodyLimitsOf(operation)));
-  // An anonymous caller must not be able to hold memory with a body that it never completes.
-  if (isPublic) reserveMemory();
-  if (operation.body !== undefined && body !== undefined && body.valueCount > manyValues)
-    dropAfterFirstError(operation.body, body.value);
-  return { source, body };
+/** @throws ServiceError invalid or malformed */
+function inputOf(request: ApiRequest, body: JsonBody | undefined): Record<string, unknown> {
+  const { body: schema, bodyName } = request.operation;
+  const input = parametersOf(request);
+  if (schema !== undefined && body !== undefined && body.valueCount > manyValues)
+    dropAfterFirstError(schema, body.value);
+  input['body'] = schema && validate(compiled(schema), body?.value, bodyName);
+  return input;
 }
 
 /** Ends a long response once its caller's credentials have expired or were revoked. */

@@ -3,6 +3,8 @@ import { assert } from '@shortlink/common/assert.ts';
 import { newBytes } from '@shortlink/common/bytes.ts';
 
 const digits = '0123456789abcdefghijklmnopqrstuvwxyz';
+/** Reused, because each create is routed several times. */
+let fraction = new Uint8Array(0);
 
 /**
  * Returns the routing key for a new link whose code has not been generated yet. The hash is mapped uniformly onto the
@@ -12,7 +14,8 @@ const digits = '0123456789abcdefghijklmnopqrstuvwxyz';
 export function routingPoint(hash: Uint8Array, length: number): Uint8Array {
   assert(hash.length > 0 && length > 0, `routing point of ${length} digits from ${hash.length} bytes`);
   // The hash is a fraction in [0, 1) with base-256 digits. Each multiplication by 36 carries out the next code digit.
-  const fraction = new Uint8Array(hash);
+  if (fraction.length !== hash.length) fraction = new Uint8Array(hash.length);
+  fraction.set(hash);
   const point = newBytes(length);
   for (let digit = 0; digit < length; digit++) {
     let carry = 0;

@@ -31,25 +31,50 @@ export function writeNewLink(writer: ByteWriter, { url, creatorId, expiresAtMs }
   writer.text(creatorId).text(url);
 }
 
-/** Reads new links in their order. */
-export class NewLinkReader {
+/** Reads new links in their order. It creates a view of a field only when that field is used. */
+export class NewLinkReader implements NewLinkRow {
+  expiresAtMs: number | undefined;
   readonly #bytes: Uint8Array;
   readonly #reader: ByteReader;
+  #tailStart = 0;
+  #creatorStart = 0;
+  #creatorEnd = 0;
+  #urlStart = 0;
 
   constructor(bytes: Uint8Array) {
     this.#bytes = bytes;
     this.#reader = new ByteReader(bytes);
   }
 
-  /** @throws DecodeError */
+  get creatorId(): Uint8Array {
+    return this.#bytes.subarray(this.#creatorStart, this.#creatorEnd);
+  }
+
+  get url(): Uint8Array {
+    return this.#bytes.subarray(this.#urlStart, this.#reader.offset);
+  }
+
+  get tail(): Uint8Array {
+    return this.#bytes.subarray(this.#tailStart, this.#reader.offset);
+  }
+
+  /** The result is valid until the next call. @throws DecodeError */
   next(): NewLinkRow {
     const reader = this.#reader;
     const hasExpiry = readFlag(reader);
-    const start = reader.offset;
-    const expiresAtMs = hasExpiry ? reader.varint() : undefined;
-    const creatorId = reader.bytes();
-    const url = reader.bytes();
-    return { expiresAtMs, creatorId, url, tail: this.#bytes.subarray(start, reader.offset) };
+    this.#tailStart = reader.offset;
+    this.expiresAtMs = hasExpiry ? reader.varint() : undefined;
+    this.#creatorStart = this.#skipText();
+    this.#creatorEnd = reader.offset;
+    this.#urlStart = this.#skipText();
+    return this;
+  }
+
+  /** Returns the offset at which the text starts. */
+  #skipText(): number {
+    const length = this.#reader.varint();
+    this.#reader.skip(length);
+    return this.#reader.offset - length;
   }
 
   /** Checks that no bytes are left. @throws DecodeError */

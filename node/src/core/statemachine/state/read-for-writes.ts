@@ -21,7 +21,7 @@ export function readForWrites(reader: StateReader, keys: readonly Uint8Array[]):
   for (let from = 0; from < keys.length;) {
     const slice = keys.slice(from, endOfSlice(keys, from));
     const values = reader.getMany(slice);
-    for (const [i, key] of slice.entries()) rows.push(shortened(key, values[i]));
+    for (const key of slice) rows.push(shortened(key, values[rows.length - from]));
     from += slice.length;
   }
   return rows;

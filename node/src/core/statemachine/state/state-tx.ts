@@ -75,7 +75,8 @@ export class StateTx {
       this.#reader,
       missing.map(({ key }) => key),
     );
-    for (const [i, row] of missing.entries()) row.value = values[i];
+    let next = 0;
+    for (const row of missing) row.value = values[next++];
   }
 
   /**
