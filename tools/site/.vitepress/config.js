@@ -4,6 +4,7 @@ import mermaid from 'mermaid';
 import { defineConfig } from 'vitepress';
 import { anchorOf } from '../anchors.ts';
 import sidebar from '../dist/sidebar.json';
+import { searchWeightOf } from '../search-weight.ts';
 
 await mermaid.preload({ types: ['flowchart', 'sequence'] });
 
@@ -28,7 +29,10 @@ export default defineConfig({
     ],
     sidebar,
     outline: [2, 3],
-    search: { provider: 'local', options: { detailedView: true } },
+    search: {
+      provider: 'local',
+      options: { detailedView: true, miniSearch: { searchOptions: { boostDocument: searchWeightOf } } },
+    },
   },
 });
 
