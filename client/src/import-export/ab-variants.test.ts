@@ -35,7 +35,6 @@ test.each([
     ],
   ],
   [{ splitURL: b, splitPercent: '20 %' }, [{ percent: 20, url: b }]],
-  [{ splitURL: b }, [{ percent: 50, url: b }]],
 ])('imports the running test %j', async (fields, rules) => {
   expect(await read(json(fields))).toMatchObject([{ rules }]);
 });
@@ -61,9 +60,16 @@ test.each([
   { testVariants: [{ percentage: 5 }] },
   { testVariants: 'two' },
   { splitURL: b, splitPercent: -1 },
+  { splitURL: b, splitPercent: 0.2 },
 ])('rejects %j, unless the test is ignored', async (fields) => {
   expect((await readRows(json(fields))).rows).toMatchObject([
     { message: expect.stringContaining('A/B test') as string },
   ]);
   expect(await read(json(fields), { columns: { variants: '', splitUrl: '' } })).toEqual([{ code: 'x', url }]);
+});
+
+test('warns if it has to assume a share', async () => {
+  expect((await readRows(json({ splitURL: b }))).rows).toMatchObject([
+    { link: { rules: [{ percent: 50 }] }, warnings: [expect.stringContaining('no percentage')] },
+  ]);
 });

@@ -20,15 +20,18 @@ export function variantRules(fields: Fields, { urlOf, timeOf, warn, reject }: Va
   const endsAt = timeOf(fields.testEndsAt);
   // Dub keeps the variants of a completed test.
   if (endsAt !== undefined && Date.parse(endsAt) <= Date.now()) return [];
-  const isValid = variants.every(({ url, share }) => isSet(url) && share >= 0);
+  // A spreadsheet can store 20% as 0.2, so such a number is ambiguous.
+  const isValid = variants.every(({ url, share }) => isSet(url) && (share === 0 || share >= 1));
   if (!isValid || Math.round(restOf(variants.map(({ share }) => share))) < 0) {
     const field = isSet(fields.variants) ? 'variants' : 'splitUrl';
     reject(
-      `each variant of the A/B test needs a URL and a percentage, with a total of at most 100; pass --columns ${field}= to import the link without the test`,
+      `each variant of the A/B test needs a URL and a percentage such as 20, with a total of at most 100; pass --columns ${field}= to import the link without the test`,
     );
     return [];
   }
   if (endsAt !== undefined) warn(`the A/B test does not end automatically on ${endsAt.slice(0, 10)}`);
+  if (!isSet(fields.variants) && fields.splitPercent === undefined)
+    warn('the A/B test has no percentage, so it splits the visits evenly');
   const others = variants.filter(({ url, share }) => share > 0 && url !== fields.url);
   const percents = percentsOfShares(others.map(({ share }) => share));
   return others.flatMap((variant, i) => {
@@ -46,7 +49,9 @@ function itemsOf({ variants, splitUrl, splitPercent }: Fields): readonly unknown
 /** A missing URL is empty, and a malformed share is NaN. */
 function variantOf(item: unknown): { readonly url: string; readonly share: number } {
   const { url, weight, percentage = weight } = isObject(item) ? item : {};
-  const digits = /^\s*(\d+(?:[.,]\d+)?)\s*%?\s*$/.exec(typeof percentage === 'string' ? percentage : '')?.[1];
+  const digits = /^\s*(\d+(?:[.,]\d+)?)\s*%?\s*$/.exec(
+    typeof percentage === 'string' ? percentage.normalize('NFKC') : '',
+  )?.[1];
   return {
     url: typeof url === 'string' ? url.trim() : '',
     share: typeof percentage === 'number' ? percentage : Number(digits?.replace(',', '.')),
