@@ -158,5 +158,9 @@ export function destinationBreakdown({ destinations }: Stats, link: Api.Link): B
     // A node of an earlier release reports no destinations.
     rows: former === undefined ? [] : [...current, ...former.map(({ name }) => row(name, 'Former'))],
     remainders: [{ ...row('other', labelOf('other')), value: undefined }],
+    note:
+      variants.length > 0
+        ? 'A URL also keeps its clicks from before the test, so choose a period within the test.'
+        : undefined,
   };
 }

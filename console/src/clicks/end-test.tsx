@@ -37,7 +37,7 @@ function EndTestDialog({ link, onClose }: { readonly link: Api.Link; readonly on
   return (
     <Dialog title="End the A/B test" action={{ label: 'End test', run }} onClose={onClose}>
       <Select label="Winner" value={winner} options={options} onChange={setWinner} />
-      <p>The winner becomes the link’s destination. Each variant keeps its clicks in the statistics.</p>
+      <p>The winner becomes the link’s destination, and the other variants stop receiving visitors.</p>
     </Dialog>
   );
 }

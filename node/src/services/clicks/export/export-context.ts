@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Describes what the figures of a file cover, because the file is passed on without the request that produced it.
+import { utmFields } from '@shortlink/common/utm-values.ts';
 import type { LinkSelector } from '../query/link-selection.ts';
 import type { ClickFilter } from '../read/click-filter.ts';
 import type { Period } from '../read/click-period.ts';
@@ -8,7 +9,6 @@ import { LocalDays } from '../read/local-days.ts';
 export type Filters = LinkSelector & ClickFilter;
 
 const linkFields = ['code', 'codes', 'tag', 'tags', 'creatorId', 'domain', 'currentLinks'] as const;
-const utmFields = ['utmSource', 'utmMedium', 'utmCampaign'] as const;
 const visitFields = [
   'country',
   'device',
