@@ -1706,6 +1706,8 @@ export interface Domain {
 
 export interface DomainList {
   readonly domains: ReadonlyArray<Domain>;
+  /** The host name in the short URLs of the default domain, if the node knows it. */
+  readonly defaultHost?: string;
 }
 
 export interface DomainSettings {

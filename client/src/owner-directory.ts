@@ -2,7 +2,7 @@
 // Matches text that a person has typed to the people, teams and API keys that the caller can see. Any text is a valid
 // creator ID, and programs rely on that, so a name that matches nobody yields a description of the problem, not an
 // error. A creator ID that already owns links is never replaced.
-import type { Methods, User } from './api.gen.ts';
+import type { Methods, Session, User } from './api.gen.ts';
 
 interface Entry {
   readonly id: string;
@@ -12,6 +12,7 @@ interface Entry {
   readonly names: readonly string[];
   /** The names that people can choose for themselves. */
   readonly claimedNames?: readonly string[];
+  readonly keyName?: string;
 }
 
 export interface OwnerMatch {
@@ -30,19 +31,28 @@ export interface OwnerMatch {
 export type NameMatching = 'none' | 'verified' | 'all';
 
 export type OwnerKind = 'person' | 'team' | 'API key';
-export const ownerKinds: readonly OwnerKind[] = ['person', 'team', 'API key'];
+const ownerKinds: readonly OwnerKind[] = ['person', 'team', 'API key'];
 
 const suggestionsMax = 3;
 
 export class OwnerDirectory {
   readonly #api: Methods;
   readonly #nobody: string;
+  /** A credential with individual grants belongs to a program, whose grants name exact creator IDs. */
+  readonly #isProgram: boolean;
   readonly #ids = new Set<string>();
   readonly #byName = new Map<string, Entry[]>();
 
-  private constructor(api: Methods, entries: readonly Entry[], nobody: string) {
+  private constructor(
+    api: Methods,
+    entries: readonly Entry[],
+    kinds: readonly OwnerKind[],
+    session: Session | undefined,
+  ) {
     this.#api = api;
-    this.#nobody = nobody;
+    const list = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(kinds);
+    this.#nobody = `no ${list}${session?.role === 'admin' ? '' : ' that you can see'}`;
+    this.#isProgram = session?.role === 'custom';
     for (const entry of entries) {
       this.#ids.add(entry.id);
       for (const name of [...entry.names, ...(entry.claimedNames ?? [])].map(folded)) {
@@ -65,13 +75,16 @@ export class OwnerDirectory {
       const id = userId === undefined ? creatorId : `user:${userId}`;
       entries.push({ id, label: `${name} (you)`, names: id.startsWith('team:') ? [] : [name] });
     }
-    const list = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(kinds);
-    return new OwnerDirectory(api, entries, `no ${list}${session?.scope === 'admin' ? '' : ' that you can see'}`);
+    return new OwnerDirectory(api, entries, kinds, session);
   }
 
   /** Whether the text is the ID or a name of a known owner. */
   has(text: string): boolean {
     return this.#ids.has(text) || this.#byName.has(folded(text));
+  }
+
+  hasKeyNamed(name: string): boolean {
+    return this.#byName.get(folded(name))?.some(({ keyName }) => keyName === name) === true;
   }
 
   async match(text: string, matching: NameMatching): Promise<OwnerMatch> {
@@ -85,7 +98,7 @@ export class OwnerDirectory {
     }
     const isVerified = first.names.some((name) => folded(name) === folded(text));
     const mayReplace = candidates.length === 1 && (matching === 'all' || (matching === 'verified' && isVerified));
-    if (mayReplace && !(await this.#ownsLinks(text))) return { id: first.id, label: first.label };
+    if (mayReplace && !this.#isProgram && !(await this.#ownsLinks(text))) return { id: first.id, label: first.label };
     const advice = candidates.slice(0, suggestionsMax).map(({ id, label }) => `for ${label}, use ${id}`);
     return { id: text, problem: `${quoted} is a separate creator ID; ${advice.join('; ')}` };
   }
@@ -160,6 +173,7 @@ async function keysOf(api: Methods): Promise<readonly Entry[]> {
         entries.push({
           id: creatorId,
           label: `the API key ${name}`,
+          keyName: name,
           names: status === 'active' ? [name, creatorId] : [],
         });
     cursor = page.nextCursor;

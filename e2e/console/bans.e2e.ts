@@ -5,7 +5,7 @@ import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { ManagedService, SyncDomainsRequestSchema } from '@shortlink/proto/managed.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { useSite } from './testing/site.ts';
-import { capture, expectAccessible, expectText, field, navigate, press } from './testing/steps.ts';
+import { capture, expectAccessible, expectCodes, expectText, field, navigate, press } from './testing/steps.ts';
 
 const site = useSite({ authentication: false });
 
@@ -43,14 +43,18 @@ test('a ban shows its links first, and lifting it leaves individual blocks', asy
 });
 
 test('an administrator restricts a domain', async () => {
+  for (const name of ['marketing', 'sales']) await site.api.setTeam({ name, body: {} });
   const page = await site.open('/domains');
   await press(page, 'Edit default');
-  await field(page, 'Who can create links').fill('team:marketing, ci bot');
+  for (const choice of ['Team marketing', 'Another creator ID…'])
+    await field(page, 'Who can create links').selectOption({ label: choice });
+  await field(page, 'Other creator IDs').fill('Sales, ci bot');
   await field(page, 'Reserved codes').fill('Login admin');
-  await page.screenshot({ path: '.reports/console/domain-restrictions.png' });
+  await press(page, 'Save');
+  await capture(page, 'domain-restrictions', '"ci bot" matches no person');
   await press(page, 'Save');
   await expectText(page, 'Restricted');
-  const restrictions = { creators: ['team:marketing', 'ci bot'], reservedCodes: ['login', 'admin'] };
+  const restrictions = { creators: ['team:marketing', 'team:sales', 'ci bot'], reservedCodes: ['login', 'admin'] };
   expect(await site.api.listDomains()).toMatchObject({ domains: [restrictions] });
 });
 
@@ -66,4 +70,18 @@ test('marks a domain that is declared in Kubernetes', async () => {
   await expectText(page, 'changes will be reverted');
   await expectAccessible(page);
   await page.screenshot({ path: '.reports/console/domain-managed.png' });
+});
+
+test('an owner filter offers the team that was meant, and its transfer is previewed', async () => {
+  await site.api.setTeam({ name: 'events', body: {} });
+  await site.api.createLink({ body: { code: 'fair', url: 'https://example.com/', creatorId: 'team:events' } });
+  const page = await site.open('/?creator=evnts');
+  await capture(page, 'unknown-owner', '"evnts" matches no person');
+  await page.goto('console/#/?creator=Events');
+  await press(page, 'Use this owner');
+  await expectCodes(page, ['fair']);
+  await page.goto('console/#/teams');
+  await press(page, 'Actions for events');
+  await page.getByRole('menuitem', { name: 'Transfer' }).click();
+  await capture(page, 'transfer-all', 'Transfers 1 link.');
 });

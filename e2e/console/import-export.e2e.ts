@@ -32,7 +32,6 @@ test('a user imports a file by dropping it and mapping its columns, and then exp
   await page.getByRole('region', { name: 'Preview' }).getByRole('cell', { name: 'tea', exact: true }).waitFor();
   await expectText(page, '<b>Tea</b>');
 
-  await expectText(page, '1 row needs attention.');
   await expectText(page, 'The URL has the scheme ftp');
   expect(await site.visit('tea')).toBe(404);
   await press(page, 'Import 1 link');
@@ -168,7 +167,7 @@ test('a user can download the rejected rows with their original values, correct 
     /^\uFEFFcode,url,title,Problem\r\nstand,ftp:\/\/example.com\/,"'=B; ""C""",.*Line 3: .*\r\n$/,
   );
   await choose(page, 'fixed.csv', rejected.replace('ftp:', 'https:'));
-  await expectText(page, 'No row was rejected.');
+  await page.getByRole('region', { name: 'Report' }).waitFor({ state: 'detached' });
   await press(page, 'Import 1 link');
   await expectText(page, 'Imported 1 link');
   expect((await site.api.getLink({ code: 'stand' })).title).toBe('=B; "C"');
@@ -199,4 +198,21 @@ test('an import can be stopped and resumed, and keeps running while the user is 
   await press(page, 'View report');
   await expectText(page, 'Imported 1,100 links');
   expect((await site.api.searchLinks({ tag: ['long'], includeTotal: true, limit: 1 })).total).toBe(2100);
+});
+
+test('the preview matches owners, reports a bad row once, and keeps its rows short on a phone', async () => {
+  await site.api.setTeam({ name: 'marketing', body: {} });
+  const page = await site.open('/transfer', { viewport: { width: 390, height: 844 } });
+  const row = (code: string, owner: string, end = '2037-03-31'): string =>
+    `${site.cluster.node(0).redirect}/${code},https://example.com/,mail,email,spring,${end},${owner}\n`;
+  const rows = [row('o1', 'Marketing'), row('o2', 'Markting'), row('o3', 'Marketing', 'soon')];
+  await choose(page, 'owners.csv', `Short URL,URL,UTM Source,UTM Medium,UTM Campaign,End date,Owner\n${rows.join('')}`);
+  await expectText(page, '2 links ready to import');
+  const box = await page.getByRole('row', { name: 'Team marketing' }).boundingBox();
+  expect(box?.height).toBeLessThan(50);
+  expect(await page.getByText(/Line 4|attention|not a configured/).count()).toBe(1);
+  await capture(page, 'import-owners', '"Markting" matches no person');
+  await press(page, 'Import 2 links');
+  await expectText(page, 'Imported 2 links');
+  expect((await site.api.getLink({ code: 'o1' })).creatorId).toBe('team:marketing');
 });

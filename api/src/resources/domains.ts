@@ -50,7 +50,15 @@ export const domainOperations = {
     response: {
       status: 200,
       description: 'The default domain, then the others by name.',
-      schema: z.object({ domains: z.array(domain) }).meta({ id: 'DomainList' }),
+      schema: z
+        .object({
+          domains: z.array(domain),
+          defaultHost: z
+            .string()
+            .optional()
+            .describe('The host name in the short URLs of the default domain, if the node knows it.'),
+        })
+        .meta({ id: 'DomainList' }),
     },
     access: 'authenticated',
   }),

@@ -24,6 +24,8 @@ export type LinkRow =
       readonly host: string | undefined;
       /** Whether the first segment of the code could be a host instead. */
       readonly mayStartWithHost?: boolean;
+      /** Whether the owner is a creator ID from this product's export, and not a name. */
+      readonly hasExactOwner?: boolean;
       readonly warnings: readonly string[];
       readonly fallback?: SourceRow['fallback'];
     }
@@ -84,7 +86,14 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
       !isExact && host === undefined && path.includes('/') && (startsWithHost(path) || path.startsWith('go/'));
     // The total belongs to the row, so it is counted once.
     const clicks = i === 0 ? link.clicks : undefined;
-    return { line, host, mayStartWithHost, warnings, link: withoutUndefined({ ...link, code, clicks }) };
+    return {
+      line,
+      host,
+      mayStartWithHost,
+      hasExactOwner: isExact,
+      warnings,
+      link: withoutUndefined({ ...link, code, clicks }),
+    };
   });
 }
 

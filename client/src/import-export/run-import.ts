@@ -26,6 +26,8 @@ export interface ImportOptions {
   readonly reuse?: boolean | undefined;
   /** Takes the links whose host is not a configured domain, instead of the default domain. */
   readonly domain?: string | undefined;
+  /** The host of the default domain, in case the node does not know it. */
+  readonly defaultHost?: string | undefined;
   /** Called after each batch with its rows that need attention. */
   readonly onBatch: (reports: readonly RowReport[], summary: ImportSummary) => Promise<void> | void;
   /** Called for each link that was created, or that already existed. */
@@ -52,12 +54,15 @@ const dryRunCodesMax = 200_000;
 export async function runImport(
   api: Pick<Methods, 'importLinks' | 'listDomains' | 'getLink'>,
   rows: AsyncIterable<readonly LinkRow[]>,
-  { onConflict, dryRun, reuse, domain: fallback, onBatch, onLink, signal }: ImportOptions,
+  { onConflict, dryRun, reuse, domain: fallback, defaultHost, onBatch, onLink, signal }: ImportOptions,
 ): Promise<ImportSummary> {
   const counts = { created: 0, exists: 0, renamed: 0, conflict: 0, skipped: 0, invalid: 0 };
   const summary: ImportSummary = { counts, hosts: new Map(), isStopped: false };
   const planned = new Map<string, Target>();
-  const domains = new DomainChoice((await api.listDomains({}, { signal })).domains, fallback);
+  const domains = new DomainChoice(
+    { ...(defaultHost && { defaultHost }), ...(await api.listDomains({}, { signal })) },
+    fallback,
+  );
   const aliases = new Aliases(domains);
   // Nodes of earlier releases reject `reuse` even if it is false.
   const settings = { onConflict, dryRun, ...(reuse === true && { reuse }) };
@@ -141,9 +146,12 @@ function causeOf(
   if (unknown !== undefined) return { culprits: links.filter((link) => unknown in link), message };
   if (place !== undefined) return { culprits: links.slice(Number(place), Number(place) + 1), message };
   const creator = /lacks the grant "write creatorId=(\S*)"/.exec(error)?.[1];
+  if (creator === undefined) return { culprits: [], message };
+  const owner = percentDecoded(creator);
+  const advice = owner.startsWith('team:') ? `pass --team ${owner.slice('team:'.length)} if you are a member, or ` : '';
   return {
-    culprits: creator === undefined ? [] : links.filter(({ creatorId }) => creatorId === percentDecoded(creator)),
-    message: 'the token may not create links for this creator; pass --columns creatorId= to ignore the column',
+    culprits: links.filter(({ creatorId }) => creatorId === owner),
+    message: `you may not create links for ${JSON.stringify(owner)}; ${advice}pass --columns creatorId= to ignore the column`,
   };
 }
 
@@ -151,9 +159,9 @@ function causeOf(
 function inDomain(row: LinkRow, domains: DomainChoice): LinkRow {
   if (row.link === undefined) return row;
   if (row.mayStartWithHost === true) return inDomain(withHostOfCode(row, domains), domains);
-  const own = row.host === undefined ? undefined : domains.of(row.host);
+  const own = row.host === undefined ? undefined : domains.ofShortUrl(row.host);
   const domain = own ?? domains.fallback;
-  if (own === undefined && domain === defaultDomain) return row;
+  if (domain === defaultDomain) return own === undefined ? row : { ...row, host: undefined };
   return { ...row, link: { ...row.link, domain }, host: own === undefined ? row.host : undefined };
 }
 
@@ -161,7 +169,7 @@ function inDomain(row: LinkRow, domains: DomainChoice): LinkRow {
 function withHostOfCode(row: Extract<LinkRow, { link: ImportedLink }>, domains: DomainChoice): LinkRow {
   const [host = '', ...path] = (row.link.code ?? '').split('/');
   const link = { ...row.link, code: path.join('/') };
-  if (domains.of(host) !== undefined) return { ...row, mayStartWithHost: false, host, link };
+  if (domains.ofShortUrl(host) !== undefined) return { ...row, mayStartWithHost: false, host, link };
   const warning = `${host} is not a configured domain, so it became part of the code; if it is a host, pass --columns shortUrl=COLUMN`;
   return { ...row, mayStartWithHost: false, warnings: [...row.warnings, warning] };
 }

@@ -2,6 +2,7 @@
 // The screen that Analytics, a link's page and a shared report have in common.
 import type { Api } from '@shortlink/client';
 import type { ComponentChildren, VNode } from 'preact';
+import { OwnerFilterNotice } from '../owners/owner-filter-notice.tsx';
 import { route } from '../state/route.ts';
 import type { Query } from '../state/use-query.ts';
 import { plural } from '../text/format.ts';
@@ -43,6 +44,9 @@ export function Statistics({ query, chosen, selectors, actions, cardsOf }: Stati
         <div class="actions">{actions}</div>
       </div>
       <FilterChips chosen={chosen} />
+      {chosen.creator && query.data?.period.clicks === 0 && (
+        <OwnerFilterNotice key={chosen.creator} text={chosen.creator} />
+      )}
       <Loaded query={query} subject="the statistics">
         {(stats) => (
           <div class="statistics stack" aria-busy={query.isLoading}>

@@ -9,6 +9,7 @@ import { api } from '../state/api.ts';
 import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
 import { Notice } from '../ui/states.tsx';
+import { useCreatorsField } from './creators-field.tsx';
 import { DomainSwitches } from './domain-switches.tsx';
 import type { SwitchChanges } from './domain-switches.tsx';
 
@@ -37,9 +38,8 @@ export function DomainDialog({ domain, onSaved, onClose }: DomainDialogProps): V
   const [aliases, setAliases] = useState(domain?.aliases.join(', ') ?? '');
   const [rootUrl, setRootUrl] = useState(domain?.rootUrl ?? '');
   const [notFoundUrl, setNotFoundUrl] = useState(domain?.notFoundUrl ?? '');
-  const storedCreators = domain?.creators?.join(', ') ?? '';
   const storedReserved = domain?.reservedCodes?.join(', ') ?? '';
-  const [creators, setCreators] = useState(storedCreators);
+  const creators = useCreatorsField(domain?.creators);
   const [reserved, setReserved] = useState(storedReserved);
   const [switches, setSwitches] = useState<SwitchChanges>({});
   const run = async (): Promise<void> => {
@@ -49,8 +49,8 @@ export function DomainDialog({ domain, onSaved, onClose }: DomainDialogProps): V
     const body = {
       ...switches,
       aliases: itemsOf(aliases, /[\s,;]/),
-      // An omitted list is kept, and nodes of release 0.4 reject these fields. A creator ID may contain spaces.
-      ...(creators !== storedCreators && { creators: itemsOf(creators, /[,;\n]/) }),
+      // An omitted list is kept, and nodes of release 0.4 reject these fields.
+      creators: await creators.read(),
       ...(reserved !== storedReserved && { reservedCodes: itemsOf(reserved, /[\s,;]/) }),
       ...(rootUrl.trim() && { rootUrl: completeUrl(rootUrl) }),
       ...(notFoundUrl.trim() && { notFoundUrl: completeUrl(notFoundUrl) }),
@@ -79,13 +79,7 @@ export function DomainDialog({ domain, onSaved, onClose }: DomainDialogProps): V
         value={notFoundUrl}
         onChange={setNotFoundUrl}
       />
-      <Field
-        label="Who can create links"
-        placeholder="Everyone"
-        hint="Creator IDs, such as team:marketing, separated by commas. Administrators always can."
-        value={creators}
-        onChange={setCreators}
-      />
+      {creators.field}
       <Field
         label="Reserved codes"
         hint="Codes that only administrators can use, such as login, in any letter case."

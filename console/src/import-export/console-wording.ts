@@ -12,8 +12,11 @@ export function forConsole(message: string): string {
       (_, field) => `select it as the ${field === 'code' ? 'code' : 'short URL'}`,
     )
     .replace('; pass --columns forwardPath= to prevent that', '')
+    .replace(/pass --team (\S+)/, 'switch to the team $1')
     .replace('pass --sheet to read another', 'select another one above')
     .replace('pass --no-forward-query', 'set "Forward the query" to Never')
-    .replaceAll(/pass --ignore ("[^"]*"|\d+)/g, 'add $1 to the ignored columns under More settings');
-  return capitalize(text.replaceAll(/(?:pass|check) --(date-order|encoding|base-url|separator)[^;]*/g, setting));
+    .replaceAll(/pass --ignore ("[^"]*"|\d+)/g, 'add $1 to the ignored columns under More settings')
+    .replaceAll(/(?:pass|check) --(date-order|encoding|base-url|separator)[^;]*/g, setting);
+  // A host name keeps its spelling.
+  return /^[\w-]+\.\w/.test(text) ? text : capitalize(text);
 }

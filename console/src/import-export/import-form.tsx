@@ -78,7 +78,10 @@ function Outcome({ session: { run, rows = 0 } }: Props): VNode {
   if (isDryRun && state === 'failed') return <strong>The file could not be checked</strong>;
   const [problems, remaining] = [rejected(counts), Math.max(0, rows - processed(counts))];
   const details = [
-    problems > 0 && `${plural(problems, 'row')} ${problems === 1 ? 'needs' : 'need'} attention.`,
+    // A single row needs no total above its report.
+    problems > 0 &&
+      run.reports.length > 1 &&
+      `${plural(problems, 'row')} ${problems === 1 ? 'needs' : 'need'} attention.`,
     Math.max(problems, isDryRun ? 0 : added(counts) + counts.exists) > keptMax &&
       `A download has only the first ${plural(keptMax, 'row')}.`,
     counts.exists > 0 && `Already present: ${plural(counts.exists, 'link')}.`,
@@ -90,7 +93,7 @@ function Outcome({ session: { run, rows = 0 } }: Props): VNode {
   return (
     <>
       <strong>{isDryRun ? `${links} ready to import` : result}</strong>
-      <small>{details.filter(Boolean).join(' ') || 'No row was rejected.'}</small>
+      {details.some(Boolean) && <small>{details.filter(Boolean).join(' ')}</small>}
     </>
   );
 }

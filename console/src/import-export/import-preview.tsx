@@ -3,17 +3,13 @@
 import type { Api } from '@shortlink/client';
 import { utmFields, utmParameters } from '@shortlink/client/import-export/campaigns.ts';
 import type { Field } from '@shortlink/client/import-export/headings.ts';
-import type { LinkRow } from '@shortlink/client/import-export/link-rows.ts';
 import { parameterOf, withParameter } from '@shortlink/client/url-parameters.ts';
 import type { ComponentChildren, VNode } from 'preact';
 import { OwnerName } from '../owners/owner-name.tsx';
 import { formatTime } from '../text/format.ts';
 import { readableUrl } from '../text/readable-url.ts';
-import { forConsole } from './console-wording.ts';
 import type { ImportSession } from './import-session.ts';
 import { ColumnSelect, fieldLabels, previewFields } from './import-settings.tsx';
-
-const relativeHint = 'set the base URL under More settings, unless the destination is another link in the file';
 
 type Cell = (link: Api.ImportedLink, fields: readonly Field[]) => ComponentChildren;
 
@@ -60,9 +56,17 @@ export function ImportPreview({ session }: { readonly session: ImportSession }):
               ))}
             </tr>
           </thead>
-          {preview.map((row, i) => (
-            <PreviewRow key={i} row={row} fields={fields} />
-          ))}
+          <tbody>
+            {preview.map((link, i) => (
+              <tr key={i}>
+                {fields.map((field) => (
+                  <td key={field}>
+                    <bdi class="truncate">{cells[field]?.(link, fields)}</bdi>
+                  </td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
         </table>
       </section>
       {preview.length === 0 && session.run.state !== 'running' && sample.length > 0 && (
@@ -105,31 +109,5 @@ function Sample({
         </tbody>
       </table>
     </section>
-  );
-}
-
-function PreviewRow({ row, fields }: { readonly row: LinkRow; readonly fields: readonly Field[] }): VNode {
-  const { link, line } = row;
-  const notes =
-    row.link === undefined ? [row.message] : row.link.url?.startsWith('/') === true ? [relativeHint] : row.warnings;
-  return (
-    <tbody>
-      {link && (
-        <tr>
-          {fields.map((field) => (
-            <td key={field}>
-              <bdi class="truncate">{cells[field]?.(link, fields)}</bdi>
-            </td>
-          ))}
-        </tr>
-      )}
-      {notes.length > 0 && (
-        <tr>
-          <td colSpan={fields.length} class="warn">
-            Line {line}: {forConsole(notes.join('; '))}
-          </td>
-        </tr>
-      )}
-    </tbody>
   );
 }

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // The state of the import. It is kept outside the screen, so that an import continues, and its report remains, while
 // the user is elsewhere. Each change of the file or its settings starts a dry run.
+import type { Api } from '@shortlink/client';
 import { defaultDomain } from '@shortlink/client/codes.ts';
+import { ImportOwners } from '@shortlink/client/import-export/import-owners.ts';
 import type { LinkRow } from '@shortlink/client/import-export/link-rows.ts';
 import type { OpenImport } from '@shortlink/client/import-export/open-import.ts';
 import { isRejected } from '@shortlink/client/import-export/rejected-rows.ts';
 import { hostNotices, runImport } from '@shortlink/client/import-export/run-import.ts';
 import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/client/import-export/run-import.ts';
 import type { ReadOptions } from '@shortlink/client/import-export/source.ts';
+import { defaultHost } from '../addresses/short-url.ts';
 import { setJob } from '../jobs/jobs.ts';
 import { api } from '../state/api.ts';
 import { detectSignOut } from '../state/session.ts';
@@ -43,7 +46,8 @@ export interface ImportRun {
 
 export interface ImportSession extends ImportChoices {
   readonly opened?: OpenImport | undefined;
-  readonly preview?: readonly LinkRow[] | undefined;
+  readonly owners?: ImportOwners | undefined;
+  readonly preview?: readonly Api.ImportedLink[] | undefined;
   /** The rows that the dry run found. */
   readonly rows?: number | undefined;
   readonly run: ImportRun;
@@ -124,7 +128,14 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
   const dryRun = session.run.isDryRun;
   const opened = await openFile(file, settings);
   update({ notices: opened.notices() }, { opened, ...(dryRun && { preview: undefined }) });
-  if (dryRun) update({}, { preview: await previewOf(opened) });
+  // The import keeps the owners that the dry run has shown, even if a person has changed their name since.
+  const owners = (dryRun ? undefined : session.owners) ?? new ImportOwners(api, 'all');
+  if (dryRun) update({}, { owners, preview: await previewOf(owners.resolve(opened.links())) });
+  const noticesOf = (summary: ImportSummary): readonly string[] => [
+    ...opened.notices(),
+    ...owners.notices(),
+    ...hostNotices(summary, domain),
+  ];
   let [bytes, warnings] = [0, 0];
   const reports: RowReport[] = [];
   const imported: ShortLink[] = [];
@@ -137,15 +148,13 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
         reports.push(report);
     summary.isStopped ||= isStopRequested;
     const progress = dryRun || rows === undefined ? bytes / file.size : processed(summary.counts) / rows;
-    const notices = [...opened.notices(), ...hostNotices(summary, domain)];
-    update({ counts: { ...summary.counts }, progress, reports, notices, links: imported });
+    update({ counts: { ...summary.counts }, progress, reports, notices: noticesOf(summary), links: imported });
   };
-  const links = opened.links((read) => (bytes = read));
-  const summary = await runImport(api, links, { onConflict, dryRun, domain, onBatch, onLink, signal });
+  const links = owners.resolve(opened.links((read) => (bytes = read)));
+  const summary = await runImport(api, links, { onConflict, dryRun, domain, defaultHost, onBatch, onLink, signal });
   const isComplete = !summary.isStopped || (isStopRequested && processed(summary.counts) === rows);
   const state = isComplete ? 'done' : isStopRequested ? 'stopped' : 'conflict';
-  const notices = [...opened.notices(), ...hostNotices(summary, domain)];
-  update({ state, notices }, dryRun ? { rows: processed(summary.counts) } : {});
+  update({ state, notices: noticesOf(summary) }, dryRun ? { rows: processed(summary.counts) } : {});
 }
 
 /** A generated code is no cause for a warning here, because the result lists the short URLs. */
@@ -154,10 +163,14 @@ function withoutGeneratedCode(report: RowReport): readonly RowReport[] {
   return message === '' ? [] : [{ ...report, message }];
 }
 
-async function previewOf(opened: OpenImport): Promise<readonly LinkRow[]> {
-  const rows: LinkRow[] = [];
-  for await (const some of opened.links()) if (rows.push(...some.slice(0, previewRows)) >= previewRows) break;
-  return rows.slice(0, previewRows);
+/** Rows that are not links are left to the report. */
+async function previewOf(batches: AsyncIterable<readonly LinkRow[]>): Promise<readonly Api.ImportedLink[]> {
+  let rows: readonly LinkRow[] = [];
+  for await (const some of batches) {
+    rows = rows.concat(some);
+    if (rows.length >= previewRows) break;
+  }
+  return rows.flatMap(({ link }) => link ?? []).slice(0, previewRows);
 }
 
 function showJob({ state, counts: all, progress }: ImportRun): void {

@@ -4,6 +4,7 @@ import type { Api } from '@shortlink/client';
 import { defaultDomain } from '@shortlink/client/codes.ts';
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { OwnerFilterNotice } from '../owners/owner-filter-notice.tsx';
 import { teamNameOf, useOwnerNames } from '../owners/owner-names.ts';
 import { api } from '../state/api.ts';
 import { route, setParam } from '../state/route.ts';
@@ -101,6 +102,9 @@ export function Filters({ user, domains }: FiltersProps): VNode {
         )}
       </div>
       {isManaging && <TagsDialog onClose={() => setManaging(false)} />}
+      {creatorId && !owners.some(({ value }) => value === creatorId) && (
+        <OwnerFilterNotice key={creatorId} text={creatorId} />
+      )}
     </search>
   );
 }

@@ -5,6 +5,7 @@ import { useState } from 'preact/hooks';
 import { OwnerName } from '../owners/owner-name.tsx';
 import { teamNameOf } from '../owners/owner-names.ts';
 import { useOwners } from '../owners/use-owners.ts';
+import { useTypedOwners } from '../owners/use-typed-owners.ts';
 import { emailAddress } from '../people/colleagues.ts';
 import { api, hasStatus } from '../state/api.ts';
 import { Dialog } from '../ui/dialog.tsx';
@@ -35,8 +36,13 @@ export function TeamDialog({
   /** The name for which the server has asked for confirmation. */
   const [usedName, setUsedName] = useState<string>();
   const adopt = usedName === name;
+  const idsOf = useTypedOwners(members, ['person', 'API key']);
   const run = async (): Promise<void> => {
-    const body = { groups: linesOf(groups), members: [...people, ...linesOf(keys)], adopt };
+    const body = {
+      groups: linesOf(groups),
+      members: [...new Set([...people, ...(await idsOf(linesOf(keys)))])],
+      adopt,
+    };
     const text = name.trim().toLowerCase().replaceAll(/\s+/g, '-');
     await api.setTeam({ name: teamNameOf(text) ?? text, body, ifRevision }).catch((error: unknown) => {
       if (hasStatus(error, 412) && (error as { field?: string }).field === 'ifRevision')
@@ -61,7 +67,7 @@ export function TeamDialog({
       <Field
         label="API keys"
         type="multiline"
-        hint="The creator IDs of keys, one per line."
+        hint="The names or creator IDs of keys, one per line."
         value={keys}
         onChange={setKeys}
       />

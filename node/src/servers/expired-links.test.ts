@@ -133,7 +133,7 @@ describe('a link that expired before the history period', () => {
 
 it('warns if --from matches no user or no link', async () => {
   const { err } = await run('link transfer --from leo@example.com --to bob');
-  expect(err).toMatch(/--from: no user .* leo@example.com[^]*owns no links/);
+  expect(err).toMatch(/"leo@example.com" matches no person[^]*owns no links/);
 });
 
 it('reports the expired links that a transfer cannot move below feature level 6', async () => {

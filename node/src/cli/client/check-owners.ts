@@ -12,6 +12,8 @@ interface OwnerCheck {
   readonly kinds?: readonly OwnerKind[];
   /** Accepts an unknown creator ID, unless it resembles a known owner or has the prefix of a team or user. */
   readonly mayBeNew?: boolean;
+  /** Events identify an API key by its name, not by its creator ID. */
+  readonly isActor?: boolean;
 }
 
 /** A check must not hold up a command that works without a quorum, such as a stale read. */
@@ -21,7 +23,7 @@ export async function checkOwners(
   api: Api,
   io: Io,
   owners: readonly (string | undefined)[],
-  { kinds, mayBeNew = false }: OwnerCheck = {},
+  { kinds, mayBeNew = false, isActor = false }: OwnerCheck = {},
 ): Promise<void> {
   const texts = new Set(owners.flatMap((text) => text || []));
   if (texts.size === 0) return;
@@ -30,6 +32,7 @@ export async function checkOwners(
     const directory = await OwnerDirectory.load(client, kinds);
     for (const text of texts) {
       if (mayBeNew && !directory.has(text) && !/^(?:team|user):/.test(text)) continue;
+      if (isActor && directory.hasKeyNamed(text)) continue;
       const { problem } = await directory.match(text, 'none');
       if (problem !== undefined) printWarnings(io, { warnings: [problem] });
     }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs `shortlink import`. The report is printed incrementally, so that memory use does not grow with the file.
+import type { ImportOwners } from '@shortlink/client/import-export/import-owners.ts';
 import { openImport } from '@shortlink/client/import-export/open-import.ts';
 import { adviceOf } from '@shortlink/client/import-export/questions.ts';
 import { hostNotices, runImport } from '@shortlink/client/import-export/run-import.ts';
@@ -20,6 +21,8 @@ export interface ImportRequest extends ReadOptions, Pick<ImportOptions, 'onConfl
 /** A cluster, or a bulk load. */
 export interface Destination {
   readonly api: Parameters<typeof runImport>[0];
+  /** Undefined if the owners in the file are used without a check. */
+  readonly owners?: ImportOwners | undefined;
   /** Set if no link is stored until this is called after the last row. */
   readonly commit?: () => Promise<Committed>;
   readonly onProgress?: (what: string, done: number, total: number) => void;
@@ -79,7 +82,7 @@ async function run(
   importing: ImportRequest,
 ): Promise<ImportSummary> {
   const { onConflict, dryRun, reuse, domain, isJson } = importing;
-  const { api, commit, signal, onProgress = showProgress.bind(undefined, io) } = destination;
+  const { api, owners, commit, signal, onProgress = showProgress.bind(undefined, io) } = destination;
   const { format, notices, links } = await openImport(file, { ...importing, readWorkbook, loadToml, loadYaml });
   let [bytesRead, reported] = [0, 0];
   const print = (report: RowReport): void => {
@@ -95,14 +98,18 @@ async function run(
     const totalKib = format === 'xlsx' ? 0 : Math.ceil(file.size / 1024);
     onProgress(`${rows} rows${totalKib === 0 ? '' : ', KiB'}`, Math.ceil(bytesRead / 1024), totalKib);
   };
-  const summary = await runImport(
-    api,
-    links((bytes) => (bytesRead = bytes)),
-    { onConflict, dryRun, reuse, domain, onBatch, signal },
-  );
+  const batches = links((bytes) => (bytesRead = bytes));
+  const summary = await runImport(api, owners?.resolve(batches) ?? batches, {
+    onConflict,
+    dryRun,
+    reuse,
+    domain,
+    onBatch,
+    signal,
+  });
   const { notices: more = [], written } = (summary.isStopped ? undefined : await commit?.()) ?? {};
   clearProgress(io);
-  const all = [...notices(), ...hostNotices(summary, domain), ...more];
+  const all = [...notices(), ...(owners?.notices() ?? []), ...hostNotices(summary, domain), ...more];
   if (isJson)
     io.out(
       `${reported === 0 ? '{"rows": [' : ''}], ${jsonLine({ format, dryRun, ...summary.counts, ...written?.fields, notices: all }).slice(1)}`,

@@ -8,6 +8,7 @@ import { limits } from '@shortlink/common/limits.ts';
 import { roles, rolesHelp } from '@shortlink/common/roles.ts';
 import { signedTokenLimits } from '@shortlink/common/token-id.ts';
 import { clientOf } from '../client/api-client.ts';
+import { checkOwners } from '../client/check-owners.ts';
 import { apiOf, clientFlags } from '../client/client-flags.ts';
 import { expiryFlags, expiryOf } from '../client/expiry-flags.ts';
 import { cells } from '../output/cells.ts';
@@ -80,6 +81,7 @@ export const apiKeyCreate = command({
     if (role !== flags.role || (role === undefined) === (grants === undefined))
       throw new CliError('usage', `specify either --role (${roles.join(', ')}) or --grants`);
     const body = { name: args.name, role, grants, creatorId: flags['creator-id'], expiresAt: expiryOf(flags) };
+    await checkOwners(apiOf(flags), io, [body.creatorId], { mayBeNew: true });
     const requestsPerMinute = flags['requests-per-minute'] || undefined;
     const key = await clientOf(apiOf(flags)).createApiKey({ body: { ...body, requestsPerMinute } });
     printResult(io, flags.output, key, () => `${keyText(key)}\n\nCopy the token now. It cannot be shown again.`);

@@ -131,7 +131,7 @@ export const banRemove = command({
     const banned = (await client.listBans()).bans.filter(({ kind }) => kind === ban.kind).map(({ value }) => value);
     // If the address itself is banned, the users who have it matter only if they are banned too.
     const bans = await bansOf(client, ban, banned.includes(ban.value) ? banned : undefined);
-    const request = { blocked: false, includeUnconfirmed: flags['include-unconfirmed'] || undefined };
+    const request = { blocked: false, ...(flags['include-unconfirmed'] && { includeUnconfirmed: true }) };
     const preview = async (): Promise<Scanned> =>
       scan(client, io, bans, { ...request, dryRun: true, asIfLifted: true });
     const print = (result: Scanned, summary: string): void => {

@@ -7,6 +7,7 @@ import { renderTable } from '@shortlink/common/cli/table.ts';
 import { domainLimits, restrictionsMax } from '@shortlink/common/domains.ts';
 import { normalizeHost } from '../../services/links/fields/link-codes.ts';
 import { clientOf } from '../client/api-client.ts';
+import { checkOwners } from '../client/check-owners.ts';
 import { apiOf, clientFlags } from '../client/client-flags.ts';
 import { findOwner } from '../client/find-owner.ts';
 import { cells } from '../output/cells.ts';
@@ -77,6 +78,7 @@ export const domainAdd = command({
         `the domain ${name} already exists; change it with: shortlink domain update ${name}`,
       );
     const domain = await putDomain(client, { name, aliases: [] }, flags);
+    if (flags.creator.length > 0) await checkOwners(apiOf(flags), io, exactCreatorsOf(domain));
     printResult(io, flags.output, domain, () => domainTable([domain]));
     io.err(
       `${name} now serves only links created with --domain ${name}; links of the default domain no longer resolve on this host`,
@@ -93,6 +95,7 @@ export const domainUpdate = command({
     const client = clientOf(apiOf(flags));
     const before = await existingDomain(client, nameOf(args));
     const domain = await putDomain(client, before, flags);
+    if (flags.creator.length > 0) await checkOwners(apiOf(flags), io, exactCreatorsOf(domain));
     printResult(io, flags.output, domain, () => domainTable([domain]));
     if (before.managed === true) io.err(managedWarning(domain.name));
   },
@@ -123,6 +126,11 @@ export const domainRemove = command({
     if (managed === true) io.err(managedWarning(name));
   },
 });
+
+/** Omits the prefixes. */
+function exactCreatorsOf({ creators = [] }: Domain): readonly string[] {
+  return creators.filter((creator) => !creator.endsWith('*'));
+}
 
 function managedWarning(name: string): string {
   return `shortlink: warning: ${name} is managed by Kubernetes, so this change will be reverted; change spec.domains in the ShortLinkCluster instead`;

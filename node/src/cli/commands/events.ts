@@ -12,6 +12,7 @@ import { eventTypes } from '@shortlink/common/events.ts';
 import type { EventType } from '@shortlink/common/events.ts';
 import { parseOption } from '@shortlink/common/option-values.ts';
 import { clientOf } from '../client/api-client.ts';
+import { checkOwners } from '../client/check-owners.ts';
 import { apiOf, clientFlags } from '../client/client-flags.ts';
 import { findOwner } from '../client/find-owner.ts';
 import { parseRestoreTime } from '../object-store/restore-time.ts';
@@ -68,10 +69,12 @@ export const eventsCommand = command({
     await untilStopped(io, async ({ signal, waits, outDrained }) => {
       const client = clientOf({ ...apiOf(flags), signal });
       const actor = flags.actor && (await actorOf(client, io, flags.actor));
+      let hasEvents = false;
       for (let isFirst = true; !signal.aborted; isFirst = false) {
         try {
           if (isFirst) await warnIfUnaudited(client, io);
           for await (const page of eventPages(client, { ...query, actor, cursor })) {
+            hasEvents ||= page.events.length > 0;
             waits.end();
             if (page.missed)
               io.err('shortlink: warning: the cursor is older than events.keepDays, so events may be missing');
@@ -82,6 +85,9 @@ export const eventsCommand = command({
             if (signal.aborted) return;
             cursor = page.cursor;
           }
+          // A token that is not listed anywhere can still have events.
+          if (isFirst && !hasEvents && actor?.includes('@') === false)
+            await checkOwners(apiOf(flags), io, [actor], { kinds: ['person', 'API key'], isActor: true });
           if (!follow) return printer.end();
         } catch (error) {
           if (signal.aborted) return;

@@ -11,6 +11,7 @@ import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { clientOf } from '../client/api-client.ts';
+import { checkOwners } from '../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../client/client-flags.ts';
 import { keepHeapSmall } from '../client/small-heap.ts';
 import { StaticExport, staticFormats } from '../static-export/static-export.ts';
@@ -56,6 +57,7 @@ export const exportCommand = command({
     const filter = { tag: flags.tag, creatorId: flags['creator-id'], domain: flags.domain, status };
     const api = clientOf(apiOf(flags));
     if (format === 'site' && out === '-') throw new CliError('usage', '--format site requires --out DIRECTORY');
+    await checkOwners(apiOf(flags), io, [flags['creator-id']]);
     if (format === 'site' || format === 'nginx') {
       const source = await StaticExport.open(api, filter, io);
       if (format === 'nginx') await write(io, out, source.nginxTexts());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `shortlink import`: imports links from the files of other shorteners, spreadsheets and web servers.
 import { fields } from '@shortlink/client/import-export/headings.ts';
+import { ImportOwners } from '@shortlink/client/import-export/import-owners.ts';
 import { importFormats, separators } from '@shortlink/client/import-export/source.ts';
 import type { Separator } from '@shortlink/client/import-export/source.ts';
 import { command } from '@shortlink/common/cli/command.ts';
@@ -92,6 +93,11 @@ export const importCommand = command({
       help: "Make all links forward the visitor's query. By default, each link keeps its setting from the source.",
     },
     'no-forward-query': { kind: 'bool', default: false, help: 'Turn off query forwarding for all links.' },
+    'exact-owners': {
+      kind: 'bool',
+      default: false,
+      help: 'Use owners as creator IDs, without matching them to teams, email addresses and API keys. Implied by --into.',
+    },
     into: {
       kind: 'string',
       unit: 'URL',
@@ -148,7 +154,9 @@ export const importCommand = command({
     if (into === undefined) {
       const { importFile } = await import('../client/import-client.ts');
       (await import('../client/small-heap.ts')).keepHeapSmall();
-      return importFile(io, { api: clientOf(apiOf(flags)) }, importing);
+      const api = clientOf(apiOf(flags));
+      const owners = flags['exact-owners'] ? undefined : new ImportOwners(api, 'verified');
+      return importFile(io, { api, owners }, importing);
     }
     const { loadFile } = await import('../object-store/load-file.ts');
     return loadFile(io, { into, domains: flags['add-domain'], settings: flags.set }, importing);

@@ -16,6 +16,7 @@ import type { Verdict } from '../../services/link-check/check-destinations.ts';
 import { HostLists } from '../../services/links/fields/host-lists.ts';
 import { version } from '../../telemetry/version.ts';
 import { clientOf } from '../client/api-client.ts';
+import { checkOwners } from '../client/check-owners.ts';
 import { apiOf, clientFlags } from '../client/client-flags.ts';
 import { longProgress } from '../output/long-progress.ts';
 import { printResult } from '../output/print-result.ts';
@@ -74,6 +75,7 @@ export const linkCheck = command({
     const progress = longProgress(io);
     const hosts = new HostLists(await client.getDestinationPolicy());
     const links = await readCandidates(client, flags['creator-id'], (count) => progress(`${count} links read`, 0, 0));
+    if (links.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);
     const requested = links.flatMap(({ destinations }) => destinations.filter(({ field }) => field !== 'urlTemplate'));
     const verdicts = await checkFromHere(new Set(requested.map(({ url }) => url)), flags['allow-network'], {
       hosts,

@@ -5,6 +5,7 @@ import { caveatTexts } from '@shortlink/common/click-caveats.ts';
 import type { Caveat } from '@shortlink/common/click-caveats.ts';
 import { exportText } from '../../services/clicks/export/click-csv.ts';
 import { clientOf } from '../client/api-client.ts';
+import { checkOwners } from '../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../client/client-flags.ts';
 import { clickFlags, selectionOf } from './click-flags.ts';
 import { formatOfFile, write } from './export.ts';
@@ -41,6 +42,7 @@ export const linkExportClicks = command({
     const format = given.has('format') ? flags.format : formatOfFile(io, out, 'csv');
     // The byte order mark makes Excel read a file as UTF-8. A program that reads standard output does not expect it.
     const mark = format === 'csv' && out !== '-' ? '\uFEFF' : '';
+    await checkOwners(apiOf(flags), io, [flags['creator-id']]);
     const api = clientOf(apiOf(flags));
     // Fix the last day, so that all pages cover the same period even if the export passes midnight.
     const query = { ...selectionOf(flags), to: flags.to ?? new Date().toISOString(), code: args.code, rows };

@@ -8,6 +8,7 @@ import { limits } from '@shortlink/common/limits.ts';
 import { maxLabels } from '@shortlink/common/link-attributes.ts';
 import { linkStatuses } from '@shortlink/common/link-status.ts';
 import { clientOf } from '../client/api-client.ts';
+import { checkOwners } from '../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../client/client-flags.ts';
 import { cells } from '../output/cells.ts';
 import { printResult } from '../output/print-result.ts';
@@ -67,6 +68,7 @@ export const linkSearch = command({
     printResult(io, flags.output, { links, nextCursor: cursor, complete }, () =>
       resultText(links, cursor, sort === 'clicks'),
     );
+    if (links.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);
     if (!complete) io.err(incompleteWarning);
   },
 });
@@ -85,6 +87,7 @@ export const linkTags = command({
     const result = await clientOf(apiOf(flags)).listTags({ creatorId: flags['creator-id'], limit: flags.limit });
     const rows = result.tags.map(({ tag, count }) => cells(tag, count));
     printResult(io, flags.output, result, () => renderTable(['tag', 'links'], rows));
+    if (rows.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);
     if (!result.complete) io.err(incompleteWarning);
   },
 });

@@ -8,6 +8,7 @@ import { counted } from '@shortlink/common/plural.ts';
 import { breakdownsOf, clickCsv } from '../../services/clicks/export/click-csv.ts';
 import { LocalDays } from '../../services/clicks/read/local-days.ts';
 import { clientOf } from '../client/api-client.ts';
+import { checkOwners } from '../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../client/client-flags.ts';
 import { cells } from '../output/cells.ts';
 import { printResult } from '../output/print-result.ts';
@@ -47,6 +48,7 @@ export const linkStats = command({
     const stats = await clientOf(apiOf(flags)).getClicks({ ...query, includePrevious, previousBy });
     if (output === 'csv') io.out(clickCsv(stats, query).replaceAll('\r', '').trimEnd());
     else printResult(io, output, stats, () => statsText(stats));
+    if (stats.period.clicks === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);
     if (!stats.counting) io.err('warning: this node does not count clicks; set clicks.enabled to true');
     if (stats.partial) io.err('warning: the shard has no quorum, so recent clicks may be missing');
     for (const caveat of stats.caveats ?? []) io.err(`warning: ${caveatTexts[caveat] ?? caveat}`);

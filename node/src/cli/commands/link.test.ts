@@ -113,7 +113,7 @@ describe('link create', () => {
 });
 
 test('read commands send the consistency level that --consistency specifies', async () => {
-  const api = await apiWith({ status: 200, body: { ...link, links: [] } });
+  const api = await apiWith({ status: 200, body: { ...link, links: [link] } });
   await runCli(['link', 'get', 'abc', '--api', api.url]);
   await runCli(['link', 'get', 'abc', '--consistency', 'stale', '--api', api.url]);
   await runCli(['link', 'list', '--creator-id', 'me', '--consistency', 'lease', '--api', api.url]);
@@ -147,7 +147,7 @@ test('strips Windows line endings from codes, flags and variables', async () => 
 });
 
 test('a creator ID is used verbatim, including a byte-order mark and line ending', async () => {
-  const api = await apiWith({ status: 200, body: { ...link, links: [] } });
+  const api = await apiWith({ status: 200, body: { ...link, links: [link] } });
   const creatorId = '\uFEFFme\r';
   await runCli(['link', 'create', link.url, '--creator-id', creatorId, '--api', api.url]);
   await runCli(['link', 'list', '--creator-id', creatorId, '--api', api.url]);

@@ -7,6 +7,7 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { clientOf } from '../client/api-client.ts';
+import { checkOwners } from '../client/check-owners.ts';
 import { ackFlags, apiOf, checkHeaderValue, clientFlags, readFlags, teamFlags } from '../client/client-flags.ts';
 import { expiryFlags, expiryOf } from '../client/expiry-flags.ts';
 import { linkListText, linkText } from '../output/link-text.ts';
@@ -79,6 +80,8 @@ export const linkCreate = command({
       ...attributesOfFlags(flags),
       ...(await optionsOfFlags(flags)),
     };
+    // Scripts create links for free-form creators, and further requests would count towards their rate limit.
+    if (io.ask !== undefined) await checkOwners(apiOf(flags), io, [body.creatorId], { mayBeNew: true });
     const known: { shortUrl?: string } = {};
     const onShortUrl = (url: string): void => void (known.shortUrl = url);
     const link = await clientOf({ ...apiOf(flags), onShortUrl }).createLink({
@@ -195,6 +198,7 @@ export const linkList = command({
     } while (flags.all && cursor !== undefined);
     clearProgress(io);
     printResult(io, flags.output, { links, cursor }, () => linkListText(links, cursor));
+    if (links.length === 0) await checkOwners(apiOf(flags), io, [query.creatorId]);
     age.print(io);
   },
 });

@@ -6,6 +6,7 @@ import { renderTable } from '@shortlink/common/cli/table.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { datesOf } from '../../services/clicks/export/export-context.ts';
 import { clientOf } from '../client/api-client.ts';
+import { checkOwners } from '../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../client/client-flags.ts';
 import { expiryFlags, expiryOf } from '../client/expiry-flags.ts';
 import { cells } from '../output/cells.ts';
@@ -37,6 +38,7 @@ export const reportShare = command({
   },
   run: async ({ flags, args, io }) => {
     const api = apiOf(flags);
+    await checkOwners(api, io, [flags['creator-id']]);
     const client = clientOf(api);
     const period = { from: flags.from, to: flags.to, timeZone: flags['time-zone'] };
     const view = await viewOf(client, period);

@@ -6,6 +6,7 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { teamNameOf } from '@shortlink/common/team-names.ts';
 import { clientOf } from '../client/api-client.ts';
+import { checkOwners } from '../client/check-owners.ts';
 import { apiOf, clientFlags } from '../client/client-flags.ts';
 import { findOwner } from '../client/find-owner.ts';
 import { cells } from '../output/cells.ts';
@@ -37,6 +38,12 @@ export const teamSet = command({
     const given = await Promise.all(itemsOf(flags.member).map(async (text) => findOwner(client, text)));
     for (const text of given.filter((member) => member.includes('@')))
       io.err(`shortlink: warning: no user with the address ${text} has signed in, so it is stored as a creator ID`);
+    await checkOwners(
+      apiOf(flags),
+      io,
+      given.filter((member) => !member.includes('@')),
+      { kinds: ['person', 'API key'] },
+    );
     const body = {
       groups: flags.group.length === 0 ? before?.groups : itemsOf(flags.group),
       members: flags.member.length === 0 ? before?.members : given,

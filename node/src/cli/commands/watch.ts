@@ -3,6 +3,7 @@
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { checkOwners } from '../client/check-owners.ts';
 import { apiOf, clientFlags, grpcFlags, plaintextWarning } from '../client/client-flags.ts';
 import { clusterTimeoutMs, untilStopped } from '../output/until-stopped.ts';
 
@@ -57,6 +58,7 @@ export const watchCommand = command({
     const tls = tlsContextOf(flags);
     await untilStopped(io, async ({ signal, waits, outDrained }) => {
       const api = { ...apiOf({ ...flags, timeout: clusterTimeoutMs }), signal };
+      if (io.ask !== undefined) await checkOwners(api, io, watched.creators, { mayBeNew: true });
       await followChanges({
         addresses: async () => grpcAddresses(flags.grpc, api),
         metadata,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs `shortlink import --into`, which sends the import's requests to a bulk load in this process instead of a cluster.
 import { stat } from 'node:fs/promises';
-import type { ImportResults, Link } from '@shortlink/client/api.gen.ts';
+import type { DomainList, ImportResults, Link } from '@shortlink/client/api.gen.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { ExitName } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
@@ -59,8 +59,13 @@ export async function loadFile(io: Io, flags: LoadFlags, importing: ImportReques
       onProgress,
       onLeftover,
     };
+    const defaultHost = URL.parse(request.config.links.publicUrl)?.hostname;
+    const list = {
+      domains: [defaultDomain, ...domains].map((name) => ({ name, aliases: [] })),
+      ...(defaultHost && { defaultHost }),
+    };
     await withBulkLoad(request, async (load) =>
-      importFile(io, { ...destinationOf(load, domains, flags), signal, onProgress }, importing),
+      importFile(io, { ...destinationOf(load, list, flags), signal, onProgress }, importing),
     );
   } catch (error) {
     if (signal.aborted) throw new CliError('failed', 'the import was interrupted', { cause: error });
@@ -70,11 +75,11 @@ export async function loadFile(io: Io, flags: LoadFlags, importing: ImportReques
   }
 }
 
-function destinationOf(load: BulkLoad, domains: readonly string[], { into, settings }: LoadFlags): Destination {
+function destinationOf(load: BulkLoad, domains: DomainList, { into, settings }: LoadFlags): Destination {
   const parse = newImportParser();
   return {
     api: {
-      listDomains: async () => ({ domains: [defaultDomain, ...domains].map((name) => ({ name, aliases: [] })) }),
+      listDomains: async () => domains,
       // A dry run stages its links too, and therefore finds every duplicate.
       importLinks: async ({ body: { links, onConflict } }) =>
         ({ results: await load.importLinks(parse(links), onConflict).catch(rethrow) }) as ImportResults,

@@ -5,12 +5,15 @@ import type { DomainService } from '../../services/domains/domains.ts';
 import { describeDomain } from '../shared/describe-change.ts';
 import type { Handlers } from './handler.ts';
 
-export function domainHandlers(domains: DomainService): Handlers<typeof domainOperations> {
+export function domainHandlers(domains: DomainService, shortUrlBase = ''): Handlers<typeof domainOperations> {
   return {
     listDomains: async (_input, { options, principal }) => {
       const seesAll = principal?.scope === 'admin' || principal?.isAuditor === true;
       const hidden = seesAll ? {} : { creators: undefined, reservedCodes: undefined };
-      return { domains: (await domains.list(options)).map((domain) => ({ ...domain, ...hidden })) };
+      return {
+        domains: (await domains.list(options)).map((domain) => ({ ...domain, ...hidden })),
+        defaultHost: URL.parse(shortUrlBase)?.hostname,
+      };
     },
     putDomain: async ({ domain, body }, { options, describeChange }) => {
       const stored = await domains.put({ ...body, name: domain, aliases: body.aliases ?? [] }, options);

@@ -135,7 +135,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...eventHandlers(services.events),
     ...importExportHandlers(services.importExport, services.clicks, services.search, services.shortUrlBase),
     ...titleHandlers(services.titles),
-    ...domainHandlers(services.domains),
+    ...domainHandlers(services.domains, services.shortUrlBase),
     ...banHandlers(services.bans),
     ...presetHandlers(services.presets, services.teams),
     ...searchHandlers(services.search, services.clicks, linksUrl),

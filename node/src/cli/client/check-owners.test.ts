@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { adminToken, startApi } from '../../servers/testing/api-fixture.ts';
+import type { ApiFixture } from '../../servers/testing/api-fixture.ts';
+import { signedIn } from '../../servers/testing/signed-in.ts';
+import { runCli } from '../testing/fake-io.ts';
+
+const url = 'https://example.com/';
+const options = { deadlineMs: Infinity, consistency: 'linearizable' } as const;
+let api: ApiFixture;
+let ann: string;
+
+beforeAll(async () => {
+  api = await startApi({ shortUrlBase: 'https://go.example.com' });
+  ann = `user:${(await signedIn(api, 'ann', ['members'])).id}`;
+  for (const name of ['marketing', 'sales', 'web-shop']) await run(`team set ${name} --member cleo`);
+  for (const creatorId of ['sales', 'billing-app']) await api.links.create({ url, creatorId }, options);
+});
+afterAll(async () => api.server.close());
+
+async function run(line: string, token = adminToken): ReturnType<typeof runCli> {
+  return runCli(line.split(' '), { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: token }, async () => 'y');
+}
+
+async function importCsv(text: string, flags = '', token = adminToken): Promise<string> {
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'shortlink-owners-'));
+  const path = join(directory.path, 'sheet.csv');
+  writeFileSync(path, text);
+  return (await run(`import ${path} ${flags}`.trim(), token)).out;
+}
+
+async function ownerOf(code: string): Promise<string> {
+  return (await api.links.get(code, options)).creatorId;
+}
+
+test.each([
+  'link list --creator-id',
+  'link trash --creator-id',
+  'link check --creator-id',
+  'link transfer --dry-run --to team:sales --from',
+  'link transfer --dry-run --from billing-app --to',
+  'ban add --dry-run owner',
+  'domain add brand.example --creator k8s:web/* --creator',
+  'team set ops --member',
+  'events --actor',
+])('"%s" reports a name that matches nobody', async (line) => {
+  expect((await run(`${line} markting`)).err.match(/"\S+" matches no person/g)).toEqual([
+    '"markting" matches no person',
+  ]);
+});
+
+test('a flag keeps a free-form creator ID, and suggests a team with that name', async () => {
+  expect((await run('link trash --creator-id billing-app')).err).toBe('');
+  expect((await run(`link create ${url} --creator-id new-app`)).err).toBe('');
+  expect((await run(`link create ${url} --code own --creator-id SALES`)).err).toContain('use team:sales');
+  expect(await ownerOf('own')).toBe('SALES');
+});
+
+test('an import matches teams and addresses, but neither display names nor creator IDs that own links', async () => {
+  const names = ['Marketing', 'Web Shop', 'Ann@example.com', 'ann', 'sales', 'billing-app', 'Markting'];
+  const out = await importCsv(`Code,URL,Owner\n${names.map((name, i) => `n${i},${url},${name}\n`).join('')}`);
+  const owners = await Promise.all(names.map(async (_, i) => ownerOf(`n${i}`)));
+  expect(owners).toEqual(['team:marketing', 'team:web-shop', ann, ...names.slice(3)]);
+  for (const text of ['"Marketing" is the team', `use ${ann}`, 'use team:sales', '"Markting" matches no'])
+    expect(out).toContain(text);
+  expect(out).not.toContain('billing-app');
+  await importCsv(`Code,URL,Owner\nexact,${url},MARKETING\n`, '--exact-owners');
+  expect(await ownerOf('exact')).toBe('MARKETING');
+});
+
+test('a contributor imports the rows of the selected team, and learns why others fail', async () => {
+  const { token } = JSON.parse((await run('api-key create cleo --role contributor --output json')).out) as {
+    token: string;
+  };
+  const sheet = `Code,URL,Owner\nours,${url},Marketing\n`;
+  expect(await importCsv(sheet, '', token)).toContain('pass --team marketing');
+  await importCsv(sheet, '--team marketing', token);
+  expect(await ownerOf('ours')).toBe('team:marketing');
+});
+
+test('an import recognizes the host of the default domain', async () => {
+  const out = await importCsv(`Short URL,URL\nhttps://Go.example.com/h1,${url}\nhttps://old.example/h2,${url}\n`);
+  expect(out.match(/\S+ is not a configured/g)).toEqual(['old.example is not a configured']);
+});
