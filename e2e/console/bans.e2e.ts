@@ -53,7 +53,7 @@ test('an administrator restricts a domain', async () => {
   await press(page, 'Save');
   await capture(page, 'domain-restrictions', '"ci bot" matches no person');
   await press(page, 'Save');
-  await expectText(page, 'Restricted');
+  await expectText(page, /^Restricted$/);
   const restrictions = { creators: ['team:marketing', 'team:sales', 'ci bot'], reservedCodes: ['login', 'admin'] };
   expect(await site.api.listDomains()).toMatchObject({ domains: [restrictions] });
 });
