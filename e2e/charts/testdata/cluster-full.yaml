@@ -81,6 +81,9 @@ metadata:
   namespace: shortlink-system
 spec:
   api:
+    compatibility:
+      - yourls
+      - shlink
     publicUrl: https://links.example.com
   apiTokens:
     secretRef:
