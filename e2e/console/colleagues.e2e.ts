@@ -121,7 +121,9 @@ test('a member is led to the team of a link, and new tabs remember it for that m
   await site.api.createLink({ body: { url, code: 'foreign', creatorId: 'di' } });
   const page = await openWith(token);
   await capture(page, 'other-owners', 'You are viewing only your personal links');
+  await navigate(page, 'Analytics');
   await press(page, 'Switch to east');
+  await navigate(page, 'Links');
   await expectCodes(page, ['east']);
 
   const tab = await newTab(page, '/links/foreign');

@@ -32,6 +32,7 @@ const changeLabels: Readonly<Record<string, string>> = {
   disabled: 'Status',
   creatorId: 'Owner',
   code: 'Link',
+  utmCampaign: 'Campaign',
 };
 /** The sentence of a request already states these details. */
 const impliedDetails = new Set(['banned', 'blocked', 'dryRun', 'disabled']);

@@ -10,6 +10,7 @@ import { canEdit } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { findTags } from '../state/tags.ts';
 import { useQuery } from '../state/use-query.ts';
+import { OtherOwnersHint } from '../teams/switch-offers.tsx';
 import { PageHeader } from '../ui/layout.tsx';
 import { ToolbarSelect } from '../ui/select.tsx';
 import { Notice } from '../ui/states.tsx';
@@ -63,6 +64,7 @@ function Overview({ user, tags }: { readonly user: Api.Session; readonly tags: r
           These figures include invented clicks on the links tagged <a href={`#/?tag=${sampleTag}`}>{sampleTag}</a>.
         </Notice>
       )}
+      {query.data?.period.clicks === 0 && <OtherOwnersHint />}
       <Statistics
         query={query}
         chosen={chosen}

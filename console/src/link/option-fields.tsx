@@ -44,7 +44,7 @@ export function OptionFields(props: OptionProps): VNode {
 }
 
 function AccessFields({ bind, link }: OptionProps): VNode {
-  const used = link?.maxVisits === undefined ? '' : `${plural(link.usedVisits ?? 0, 'visit')} used so far. `;
+  const used = link?.maxVisits && link.usedVisits ? `${plural(link.usedVisits, 'visit')} used so far. ` : '';
   return (
     <Disclosure
       title="Access and schedule"

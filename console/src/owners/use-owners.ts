@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
-import { isColleague, unrevokedKeys } from '../people/colleagues.ts';
 import { api } from '../state/api.ts';
+import { isColleague, unrevokedKeys } from '../state/colleague-keys.ts';
 import { session } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { useQuery } from '../state/use-query.ts';

@@ -6,13 +6,14 @@ import { useState } from 'preact/hooks';
 import { loopbackHost } from '../addresses/short-url.ts';
 import { RoleField } from '../api-keys/role-field.tsx';
 import type { Role } from '../api-keys/role-field.tsx';
+import type { Colleague } from '../state/colleague-keys.ts';
 import { CopyButton } from '../ui/copy-button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
 import { Icon } from '../ui/icon.tsx';
 import { Notice } from '../ui/states.tsx';
 import { addColleague, changeTeams, removeColleague, replaceKey, teamsOf } from './colleagues.ts';
-import type { Colleague, Invitation } from './colleagues.ts';
+import type { Invitation } from './colleagues.ts';
 import { TeamReports } from './team-reports.tsx';
 
 export interface ColleagueContext {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { VNode } from 'preact';
 import { TransferAllDialog } from '../owners/transfer-all-dialog.tsx';
+import type { Colleague } from '../state/colleague-keys.ts';
 import { canAdminister } from '../state/session.ts';
 import { capitalize } from '../text/format.ts';
 import { Card, Table } from '../ui/layout.tsx';
@@ -9,7 +10,6 @@ import { Time } from '../ui/time.tsx';
 import { EditDialog, RemoveDialog, ReplaceDialog } from './colleague-dialogs.tsx';
 import type { ColleagueContext } from './colleague-dialogs.tsx';
 import { teamsOf } from './colleagues.ts';
-import type { Colleague } from './colleagues.ts';
 
 interface TableProps extends ColleagueContext {
   readonly colleagues: readonly Colleague[];

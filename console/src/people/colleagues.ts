@@ -4,9 +4,9 @@
 import type { Api } from '@shortlink/client';
 import type { Role } from '../api-keys/role-field.tsx';
 import { api, hasStatus } from '../state/api.ts';
+import { emailAddress, unrevokedKeys } from '../state/colleague-keys.ts';
+import type { Colleague } from '../state/colleague-keys.ts';
 import { errorText } from '../text/error-text.ts';
-
-export type Colleague = Api.ApiKey & { readonly role: Role };
 
 interface Profile {
   readonly name: string;
@@ -22,24 +22,7 @@ export interface Invitation {
   readonly problem: string | undefined;
 }
 
-export const emailAddress = /^[^\s@<>,;:]+@[^\s@<>,;:]+$/;
 const attemptsMax = 5;
-
-export function isColleague(key: Api.ApiKey): key is Colleague {
-  return key.role !== 'custom' && emailAddress.test(key.creatorId);
-}
-
-/** Includes expired keys, which can be extended. */
-export async function unrevokedKeys(options?: { signal: AbortSignal }): Promise<readonly Api.ApiKey[]> {
-  const keys: Api.ApiKey[] = [];
-  let cursor: string | undefined;
-  do {
-    const page = await api.listApiKeys({ cursor, limit: 1000 }, options);
-    keys.push(...page.apiKeys.filter(({ status }) => status !== 'revoked'));
-    cursor = page.nextCursor;
-  } while (cursor !== undefined);
-  return keys.toSorted((a, b) => a.name.localeCompare(b.name));
-}
 
 export function teamsOf(creatorId: string, teams: readonly Api.Team[]): readonly string[] {
   return teams.filter(({ members }) => members?.includes(creatorId)).map(({ name }) => name);

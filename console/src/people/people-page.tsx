@@ -6,6 +6,7 @@ import { TransferAllDialog } from '../owners/transfer-all-dialog.tsx';
 import { allUsers } from '../owners/use-owners.ts';
 import { GuideLink } from '../setup/guide-link.tsx';
 import { api } from '../state/api.ts';
+import { isColleague, unrevokedKeys } from '../state/colleague-keys.ts';
 import { canAdminister, session } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { refreshQueries, useQuery } from '../state/use-query.ts';
@@ -20,7 +21,6 @@ import { Time } from '../ui/time.tsx';
 import { showToast } from '../ui/toasts.ts';
 import { AddDialog, InvitationDialog } from './colleague-dialogs.tsx';
 import { ColleagueTable } from './colleague-table.tsx';
-import { isColleague, unrevokedKeys } from './colleagues.ts';
 import type { Invitation } from './colleagues.ts';
 import { Integrations } from './integrations.tsx';
 

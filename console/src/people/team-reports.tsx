@@ -3,9 +3,9 @@ import type { VNode } from 'preact';
 import { allReports, subjectName } from '../clicks/report-subject.ts';
 import { OwnerName } from '../owners/owner-name.tsx';
 import { teamNameOf } from '../owners/owner-names.ts';
+import { unrevokedKeys } from '../state/colleague-keys.ts';
 import { useQuery } from '../state/use-query.ts';
 import { Loaded } from '../ui/states.tsx';
-import { unrevokedKeys } from './colleagues.ts';
 
 /** Lists the reports of teams that depend on the keys of a colleague. */
 export function TeamReports({ colleagueId }: { readonly colleagueId: string }): VNode {
