@@ -136,11 +136,14 @@ async function ifPermitted<T>(request: Promise<T>): Promise<T | undefined> {
 }
 
 async function teamsOf(api: Methods): Promise<readonly Entry[]> {
-  return (await api.listTeams()).teams.map(({ name, creatorId }) => ({
+  const { teams, memberId } = await api.listTeams();
+  const entries = teams.map(({ name, creatorId }) => ({
     id: creatorId,
     label: `the team ${name}`,
     names: [name, creatorId, `team ${name}`, `${name} team`],
   }));
+  // While the caller acts for a team, their session has the team's creator ID instead of their own.
+  return memberId === undefined ? entries : [...entries, { id: memberId, label: 'you', names: [] }];
 }
 
 async function peopleOf(api: Methods): Promise<readonly Entry[]> {

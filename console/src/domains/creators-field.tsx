@@ -37,7 +37,7 @@ export function useCreatorsField(stored: readonly string[] = []): CreatorsField 
         label="Who can create links"
         value=""
         options={[
-          ['', chosen.length === 0 && !typed?.trim() ? 'Everyone' : 'Administrators and the owners below'],
+          ['', chosen.length === 0 && !typed?.trim() ? 'Everyone' : 'Admins and these owners'],
           ...others.map(({ value, text }) => [value, text] as const),
           ...(typed === undefined ? [[null, 'Another creator ID…'] as const] : []),
         ]}

@@ -79,6 +79,7 @@ test('a contributor imports the rows of the selected team, and learns why others
   expect(await importCsv(sheet, '', token)).toContain('pass --team marketing');
   await importCsv(sheet, '--team marketing', token);
   expect(await ownerOf('ours')).toBe('team:marketing');
+  expect(await run('link transfer ours --to cleo --team marketing', token)).toMatchObject({ exitCode: 0, err: '' });
 });
 
 test('an import recognizes the host of the default domain', async () => {

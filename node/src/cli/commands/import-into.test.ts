@@ -169,7 +169,7 @@ describe('compared with an import into a cluster', () => {
     const loaded = await load(jsonLines([...first, ...filler, ...last]), ...flags, ...fixtureOptions);
     const cluster = await startCluster();
     await cluster.cli('domain', 'add', 'brand.example');
-    const imported = await cluster.cli('import', input, ...flags);
+    const imported = await cluster.cli('import', input, ...flags, '--exact-owners');
 
     const report = JSON.parse(imported.out) as { rows: RowReport[] };
     expect(report).toMatchObject({ created: 1020, skipped: 1, invalid: 6 });
