@@ -163,23 +163,23 @@ function readFields(bytes: Buffer, input: FieldsInput, done: (fields: Fields, ne
   for (;;) {
     const maxEnd = Math.min(headMaxEnd, at + lineMaxBytes);
     const limit = Math.min(end, maxEnd);
-    const ranOut = (): HeadResult => (end < maxEnd ? incomplete : tooLargeFields);
-    if (at >= limit) return ranOut();
+    const ranOut = end < maxEnd ? incomplete : tooLargeFields;
+    if (at >= limit) return ranOut;
     if (bytes[at] === cr) {
-      if (at + 1 >= limit) return ranOut();
+      if (at + 1 >= limit) return ranOut;
       return bytes[at + 1] === lf ? done(fields, at + 2) : badRequest;
     }
     const name = at;
     while (at < limit && isTokenByte[bytes[at] ?? 0] === 1) at++;
-    if (at >= limit) return ranOut();
+    if (at >= limit) return ranOut;
     if (at === name || bytes[at] !== colon) return badRequest;
     const nameEnd = at++;
     const value = at;
     let byte = 0;
     while (at < limit && (((byte = bytes[at] ?? 0) >= space && byte !== 0x7f) || byte === tab)) at++;
-    if (at >= limit) return ranOut();
+    if (at >= limit) return ranOut;
     if (byte !== cr) return badRequest;
-    if (at + 1 >= limit) return ranOut();
+    if (at + 1 >= limit) return ranOut;
     if (bytes[at + 1] !== lf) return badRequest;
     if (!recordField(bytes, fields, { name, nameEnd, value, valueEnd: at })) return badRequest;
     at += 2;
