@@ -1452,7 +1452,7 @@ export interface ClickStats {
   readonly total: number;
   /** All-time visits by crawlers and monitors, and HEAD requests. */
   readonly bots: number;
-  /** All-time link previews and browser prefetches. */
+  /** All-time link previews, and prefetches that were redirected. */
   readonly previews: number;
   readonly period: ClickPeriod;
   /** The period that previousBy selects, up to the same hour if the period has not ended. Absent unless requested and retained. */
@@ -2992,7 +2992,7 @@ export interface SharedStats {
   readonly total: number;
   /** All-time visits by crawlers and monitors, and HEAD requests. */
   readonly bots: number;
-  /** All-time link previews and browser prefetches. */
+  /** All-time link previews, and prefetches that were redirected. */
   readonly previews: number;
   readonly period: ClickPeriod;
   /** The period that previousBy selects, up to the same hour if the period has not ended. Absent unless requested and retained. */

@@ -9,7 +9,14 @@ import { ManagedService } from '@shortlink/proto/managed.ts';
 import type { TestNode } from './test-node.ts';
 
 const { method } = ManagedService;
-const domain = { name: 'apps.example', aliases: ['www.apps.example'], creators: ['k8s-key:web/*'] };
+const domain = {
+  name: 'apps.example',
+  aliases: ['www.apps.example'],
+  creators: ['k8s-key:web/*'],
+  caseInsensitive: true,
+  previewPage: true,
+};
+const link = { code: 'moved@apps.example', url: 'https://example.com/moved', redirectStatus: 308 };
 const timeoutMs = 60_000;
 
 interface Key {
@@ -17,7 +24,7 @@ interface Key {
   readonly token: string;
 }
 
-/** Test data that the Kubernetes operator would write: a managed domain, and a managed API key for each region. */
+/** Test data that the Kubernetes operator would write: a managed domain with a link, and an API key for each region. */
 export class ManagedData {
   readonly #adminToken: string;
   readonly #keys = new Map<string, Key>();
@@ -37,6 +44,7 @@ export class ManagedData {
         data.#keys.set(region, await service.createKey(create(method.createKey.input, request), options));
       }
     });
+    await connect({ nodes: [node.api], token: adminToken, timeoutMs }).api.createLink({ body: link });
     return data;
   }
 
@@ -52,6 +60,7 @@ export class ManagedData {
       domains.find(({ name }) => name === domain.name),
       { ...domain, managed: true },
     );
+    assert.partialDeepStrictEqual(await apiAs(this.#adminToken).getLink({ code: link.code }), link);
     for (const { token } of this.#keys.values()) await apiAs(token).listDomains();
     const { keys } = await this.#call(node, async (service, options) =>
       service.listKeys(create(method.listKeys.input), options),

@@ -81,7 +81,7 @@ export const clickStats = z
       'All-time clicks, without bots and link previews. Filters do not apply to all-time totals.',
     ),
     bots: natural.describe('All-time visits by crawlers and monitors, and HEAD requests.'),
-    previews: natural.describe('All-time link previews and browser prefetches.'),
+    previews: natural.describe('All-time link previews, and prefetches that were redirected.'),
     period: z
       .object({
         from: timestamp,

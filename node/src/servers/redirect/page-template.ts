@@ -57,7 +57,7 @@ const baseStyle = [
   'fill:none;stroke:var(--accent);stroke-width:2;stroke-linecap:round;stroke-linejoin:round}',
   'h1{margin-bottom:.5rem;font-size:1.375rem;font-weight:600;line-height:1.3}',
   'p{color:var(--muted)}strong{color:var(--text);font-weight:600}a{color:var(--accent)}[role=alert]{color:var(--bad)}',
-  '.url{margin-top:.75rem;padding:.625rem .75rem;border-radius:8px;background:var(--canvas);text-align:start;text-wrap:wrap}',
+  '.url{margin-top:.75rem;padding:.625rem .75rem;border-radius:8px;background:var(--canvas);text-align:start;text-wrap:wrap;word-break:break-all}',
   'label{display:block;margin-top:1.25rem;font-weight:500;text-align:start}',
   'input,.button{display:block;width:100%;padding:.625rem .75rem;border:1px solid var(--edge);border-radius:8px;',
   'background:none;color:var(--text);font:inherit}input{margin-top:.25rem}[aria-invalid]{border-color:var(--bad)}',

@@ -49,7 +49,7 @@ export function notFound(): ServiceError {
 }
 
 export function statusConflict(option: string): ServiceError {
-  const message = `redirectStatus cannot be combined with ${option}, which needs a temporary redirect; remove one of them`;
+  const message = `redirectStatus cannot be combined with ${option}, because links with options always use 302 or 303; remove one of them`;
   return new ServiceError('invalid', message, { field: 'redirectStatus' });
 }
 

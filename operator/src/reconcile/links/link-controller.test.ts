@@ -70,6 +70,7 @@ describe('a ShortLink', () => {
   });
 
   it('sets a redirect status, also on a new disabled link, and exchanges it for another option', async () => {
+    await rig.kubectl.applyCluster({}, 7);
     expect(await apply('docs', { redirectStatus: 301, disabled: true })).toMatchObject({ reason: 'Synced' });
     expect(await stored()).toMatchObject({ redirectStatus: 301, disabled: true });
     expect(await apply('docs', { redirectStatus: 301, forwardQuery: true })).toMatchObject({ reason: 'Invalid' });

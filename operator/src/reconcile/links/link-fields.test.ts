@@ -12,6 +12,7 @@ const plain = {
   forwardQuery: false,
   forwardPath: false,
   rules: [],
+  redirectStatus: 0,
 };
 
 it.each(['%s', ':splat'])('a template with %s matches the one that a node has converted', (placeholder) => {
