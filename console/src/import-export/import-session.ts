@@ -25,6 +25,7 @@ export interface ImportChoices {
   readonly file: File;
   readonly settings: ReadOptions;
   readonly onConflict: ImportOptions['onConflict'];
+  readonly reuse?: boolean;
   readonly domain: string;
 }
 
@@ -124,7 +125,7 @@ async function start(session: Omit<ImportSession, 'run'>, isDryRun: boolean): Pr
 type Update = (run: Partial<ImportRun>, more?: Partial<ImportSession>) => void;
 
 async function importFile(session: ImportSession, update: Update, signal: AbortSignal): Promise<void> {
-  const { file, settings, onConflict, domain, rows } = session;
+  const { file, settings, onConflict, reuse, domain, rows } = session;
   const dryRun = session.run.isDryRun;
   const opened = await openFile(file, settings);
   update({ notices: opened.notices() }, { opened, ...(dryRun && { preview: undefined }) });
@@ -151,15 +152,27 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
     update({ counts: { ...summary.counts }, progress, reports, notices: noticesOf(summary), links: imported });
   };
   const links = owners.resolve(opened.links((read) => (bytes = read)));
-  const summary = await runImport(api, links, { onConflict, dryRun, domain, defaultHost, onBatch, onLink, signal });
+  const summary = await runImport(api, links, {
+    onConflict,
+    dryRun,
+    reuse,
+    domain,
+    defaultHost,
+    onBatch,
+    onLink,
+    signal,
+  });
   const isComplete = !summary.isStopped || (isStopRequested && processed(summary.counts) === rows);
   const state = isComplete ? 'done' : isStopRequested ? 'stopped' : 'conflict';
   update({ state, notices: noticesOf(summary) }, dryRun ? { rows: processed(summary.counts) } : {});
 }
 
-/** A generated code is no cause for a warning here, because the result lists the short URLs. */
+/** A generated or reused code is no cause for a warning here, because the result lists the short URLs. */
 function withoutGeneratedCode(report: RowReport): readonly RowReport[] {
-  const message = report.message.replace(/^the code for \S+ was generated(?:; |$)/, '');
+  const message = report.message.replace(
+    /^(?:the code for \S+ was generated(?:; |$)|the link to \S+ was reused.*)/,
+    '',
+  );
   return message === '' ? [] : [{ ...report, message }];
 }
 

@@ -98,7 +98,7 @@ export function SheetSelect({ session: { opened, settings } }: { readonly sessio
 }
 
 export function ImportSettings({ session }: { readonly session: ImportSession }): VNode {
-  const { opened, settings, onConflict, domain } = session;
+  const { opened, settings, onConflict, reuse = false, domain } = session;
   const domains = useDomains();
   const shown = previewFields(session);
   const others = (Object.keys(fieldLabels) as Field[]).filter((field) => !shown.includes(field));
@@ -115,6 +115,15 @@ export function ImportSettings({ session }: { readonly session: ImportSession })
             ['fail', 'Stop'],
           ]}
           onChange={(choice) => changeImport({ onConflict: choice })}
+        />
+        <Select<boolean>
+          label="If a row has no code"
+          value={reuse}
+          options={[
+            [false, 'Generate a code'],
+            [true, 'Reuse an existing link'],
+          ]}
+          onChange={(choice) => changeImport({ reuse: choice })}
         />
         <DomainSelect
           label="Domain for other hosts"

@@ -25,6 +25,7 @@ import { CreatedLinks } from './created-links.tsx';
 import { isFormRequested } from './duplicate.ts';
 import { LinkPreview } from './link-preview.tsx';
 import { RestoreOffer } from './restore-offer.tsx';
+import { ReuseOffer } from './reuse-offer.tsx';
 import { ShortUrlField } from './short-url-field.tsx';
 import { useNewLink } from './use-new-link.ts';
 import type { NewLinkForm } from './use-new-link.ts';
@@ -86,6 +87,7 @@ export function ShortenForm({ domains }: { readonly domains: readonly Api.Domain
         </div>
       )}
       <ErrorNotice error={form.error} />
+      {!form.isBusy && <ReuseOffer links={plannedLinks(values)} domain={form.domain} />}
       {form.created && <CreatedLinks {...form.created} />}
     </form>
   );

@@ -33,7 +33,7 @@ export const linkQr = command({
     const { out = '-', pixels, correction } = flags;
     const format = flags.format === 'auto' ? formatOf(out) : flags.format;
     const query = new URLSearchParams({ code: args.code, format, pixels: String(pixels), correction });
-    const image = await fetchImage(apiOf(flags), `/api/v1/links:qr?${query}`);
+    const image = await fetchImage(apiOf(flags), `/api/v1/links:qr?${query.toString()}`);
     if (out === '-') return io.outBytes(image);
     await writeFile(out, image).catch((cause: unknown) => {
       throw new CliError('failed', `${out} cannot be written: ${systemFailure(cause) ?? String(cause)}`, { cause });
