@@ -221,12 +221,8 @@ export class GrpcServer {
     };
     this.#listener = tls === undefined ? createServer(inject) : newTlsListener(tls, inject);
     this.#listener.maxConnections = limits.maxConnections;
-    this.#listener.on('drop', () => options.metrics.add('shortlink_node_api_connections_dropped_total', 1));
     this.#connections = openConnections(this.#listener);
-    if (options.memory !== undefined) {
-      const pacer = new StreamPacer(options.memory);
-      this.#listener.on('connection', (socket: Socket) => pacer.add(socket)).once('close', () => pacer.stop());
-    }
+    admitConnections(this.#listener, options);
     options.removal?.onSweep(() => this.#sendGoAway());
     options.removal?.onRemoved(() => this.#drainStreams());
   }
@@ -285,6 +281,15 @@ export class GrpcServer {
     // Ignore errors, which mean only that the listener was already closed or never started.
     await new Promise<void>((resolve) => this.#listener.close(() => resolve()));
   }
+}
+
+function admitConnections(listener: NetServer, { memory, metrics }: GrpcServerOptions): void {
+  const countDropped = (): void => metrics.add('shortlink_node_api_connections_dropped_total', 1);
+  listener.on('drop', countDropped);
+  if (memory === undefined) return;
+  const pacer = new StreamPacer(memory);
+  listener.on('connection', (socket) => (memory.admitHttp2(socket) ? pacer.add(socket) : countDropped()));
+  listener.once('close', () => pacer.stop());
 }
 
 function newTlsListener(tls: TlsOptions, onConnection: (socket: Socket) => void): TlsServer {

@@ -4,6 +4,7 @@
 // grows as its bytes arrive, and again before they are parsed (`body-cost.ts`). The limit shrinks while the process is
 // short of memory. Data that no reservation covers, such as incomplete headers, is limited by `input` and `output`.
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
 import { BufferBudget } from '@shortlink/common/buffer-budget.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
@@ -55,6 +56,8 @@ export interface ProcessLimits {
   readonly oversizedBytes: BigInt64Array;
   /** Called if a large request does not fit although it is alone. Returns true if a retry is pointless. */
   readonly isShortageLasting: (neededBytes: number) => boolean;
+  /** Returns the function to call when the HTTP/2 session closes, or undefined if there is no memory for it. */
+  readonly admitSession: () => (() => void) | undefined;
 }
 
 interface Entry {
@@ -87,7 +90,7 @@ export class RequestMemory {
     this.#spareBytes = spareBytes;
     this.input = new BufferBudget(guaranteedBufferBytes, spareBytes, Math.max(guaranteedBufferBytes, maxBytes));
     this.output = new BufferBudget(guaranteedBufferBytes, spareBytes);
-    const defaults = { largestRequestBytes: Infinity, isShortageLasting: () => false };
+    const defaults = { largestRequestBytes: Infinity, isShortageLasting: () => false, admitSession: () => () => {} };
     this.#process = { ...defaults, oversizedBytes: new BigInt64Array(1), ...process };
   }
 
@@ -145,6 +148,14 @@ export class RequestMemory {
   reserveStream(): Reservation {
     if (this.isShort) throw overloaded();
     return this.#open(0, false, () => {});
+  }
+
+  /** Admits a new HTTP/2 connection, or closes it and returns false. */
+  admitHttp2(socket: Socket): boolean {
+    const release = this.#process.admitSession();
+    if (release === undefined) socket.destroy();
+    else socket.once('close', release);
+    return release !== undefined;
   }
 
   #open(baseBytes: number, isEssential: boolean, onRelease: (responseBytes: number) => void): Reservation {

@@ -37,7 +37,7 @@ import type { SearchEndpoint } from '../../ports/search-index.ts';
 import { publicKeyText } from '../../servers/auth/signed-token.ts';
 import { http2Connections, newRequestMemory } from '../memory/request-limiter.ts';
 import { connectSearch } from '../search/connect-search.ts';
-import { limitPeerConnections, pacePeerStreams } from '../shared/connection-budget.ts';
+import { limitPeerConnections, limitPeerMemory } from '../shared/connection-budget.ts';
 import { shortageOf } from '../shared/disk-shortage.ts';
 import type { EngineThreadCommand, EngineReport, EngineThreadData } from '../shared/messages.ts';
 import { atOnce, callTime, portChannel, soon } from '../shared/port-channel.ts';
@@ -220,7 +220,7 @@ async function start(): Promise<(command: EngineThreadCommand) => void> {
   parts.defer(() => zone?.stop());
   const maxConnections = Math.min(peerConnections(openFiles), http2Connections(config));
   parts.defer(limitPeerConnections(maxConnections, observer, systemClock));
-  if (memory !== undefined) parts.defer(pacePeerStreams(memory));
+  if (memory !== undefined) parts.defer(limitPeerMemory(memory, observer));
   await transport.start();
   open.ticker = new Ticker(engine, new IdleMode(engine, config.raft), config.raft.tickMs);
   parts.defer(() => open.ticker?.stop());

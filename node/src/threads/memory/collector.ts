@@ -11,6 +11,7 @@ import { collectGarbage } from './v8-flags.ts';
 const shrinkingReasons = new Set<Reason | undefined>(['idle', 'at-limit', 'after-peak']);
 const growthReasons = new Set<Reason | undefined>(['near-limit', 'at-limit', 'burst']);
 let releasedBytes = 0;
+let nativeGarbageBytes = 0;
 let check: (() => number) | undefined;
 const shrinkRequests = processCounter('shrinkRequests');
 
@@ -22,6 +23,11 @@ export function shrinkHeaps(): void {
 /** Reports that the calling thread has dropped its references to this much shared memory. */
 export function noteSharedGarbage(bytes: number): void {
   releasedBytes += bytes;
+}
+
+/** Reports memory that V8 does not count, but that only a full collection of the calling thread frees. */
+export function noteNativeGarbage(bytes: number): void {
+  nativeGarbageBytes += bytes;
 }
 
 /** Polls at once. A thread can read hundreds of MiB from its sockets before its timers run again. */
@@ -44,6 +50,7 @@ export function startCollector(policy: Policy): void {
       collectGarbage(shouldShrink ? 'last-resort' : 'regular');
       if (shouldShrink) trimAllocator();
       releasedBytes = 0;
+      nativeGarbageBytes = 0;
       history = restart(measure(), history, reason);
     }
     return nextPollMs;
@@ -68,7 +75,7 @@ function measure(): Sample {
     activeMs: performance.eventLoopUtilization().active,
     heapBytes: heap.total_physical_size,
     usedHeapBytes: heap.used_heap_size,
-    bufferBytes: heap.external_memory,
+    bufferBytes: heap.external_memory + nativeGarbageBytes,
     releasedBytes,
   };
 }

@@ -4,10 +4,11 @@ import { memorySizes } from '../../config/memory-budget.ts';
 import type { Config } from '../../config/options.ts';
 import type { Scrypt } from '../../ports/scrypt.ts';
 import { RequestMemory } from '../../servers/shared/request-memory.ts';
+import type { ProcessLimits } from '../../servers/shared/request-memory.ts';
 import { pollMs, usableShare } from './collection-policy.ts';
-import { collectIfDue, shrinkHeaps } from './collector.ts';
+import { collectIfDue, noteNativeGarbage, shrinkHeaps } from './collector.ts';
 import { processCounter } from './process-counter.ts';
-import { bytesBelow } from './process-usage.ts';
+import { bytesBelow, notePromised } from './process-usage.ts';
 import { Shortage } from './shortage.ts';
 
 const oversizedBytes = processCounter('oversizedBytes');
@@ -15,8 +16,12 @@ const oversizedBytes = processCounter('oversizedBytes');
 const tight = { spareBytes: 64 * 2 ** 20, sampleMs: 5 };
 /** A password hash is brief and has a known size, so it may use half of the memory that requests leave free. */
 const hashingShare = (1 + usableShare) / 2;
-/** A session and an incomplete header block. Node.js does not report such a block, so every connection may have one. */
+/** Node.js does not report an incomplete HTTP/2 header block, so every session is assumed to have one. */
+const headerBlockBytes = 72 * 1024;
+/** About twice the size of a session with such a block, because the gRPC and peer ports can both be full. */
 const http2ConnectionBytes = 192 * 1024;
+/** This fraction of `http2Connections` is admitted however little memory is spare. */
+const guaranteedSessionShare = 1 / 8;
 
 /** Returns the limiter for the calling thread's requests, or undefined if the node has no memory limit. */
 export function newRequestMemory(config: Config): RequestMemory | undefined {
@@ -35,7 +40,28 @@ export function newRequestMemory(config: Config): RequestMemory | undefined {
   };
   const { requestBytes, largestRequestBytes } = memorySizes(config);
   const isShortageLasting = (bytes: number): boolean => shortage.isLasting(bytes, performance.now());
-  return new RequestMemory(requestBytes, spareBytes, { largestRequestBytes, oversizedBytes, isShortageLasting });
+  const admitSession = sessionAdmission(http2Connections(config) * guaranteedSessionShare, spareBytes);
+  return new RequestMemory(requestBytes, spareBytes, {
+    largestRequestBytes,
+    oversizedBytes,
+    isShortageLasting,
+    admitSession,
+  });
+}
+
+function sessionAdmission(guaranteed: number, spareBytes: () => number): ProcessLimits['admitSession'] {
+  let open = 0;
+  const release = (): void => {
+    open--;
+    notePromised(-headerBlockBytes);
+    noteNativeGarbage(headerBlockBytes);
+  };
+  return () => {
+    if (spareBytes() <= 0 && open >= guaranteed) return undefined;
+    open++;
+    notePromised(headerBlockBytes);
+    return release;
+  };
 }
 
 /** Returns a scrypt function that fails with `overloaded` while the process has no room for a hash. */

@@ -81,10 +81,15 @@ export function limitPeerConnections(max: number, observer: PeersObserver, clock
   return limitConnections({ max, onRejected });
 }
 
-/** Paces the HTTP/2 streams of all connections that this thread accepts. @returns a function that stops it */
-export function pacePeerStreams(memory: RequestMemory): () => void {
+/** Counts the peer port's connections against the memory, and paces their streams. @returns a function that stops it */
+export function limitPeerMemory(memory: RequestMemory, observer: PeersObserver): () => void {
   const pacer = new StreamPacer(memory);
-  const onConnection = (message: unknown): void => pacer.add(defined(socketOf(message), 'a socket'));
+  const onConnection = (message: unknown): void => {
+    const socket = defined(socketOf(message), 'a socket');
+    if (socket.destroyed) return;
+    if (memory.admitHttp2(socket)) pacer.add(socket);
+    else observer.count('connectionDropped');
+  };
   subscribe(channel, onConnection);
   return () => {
     unsubscribe(channel, onConnection);

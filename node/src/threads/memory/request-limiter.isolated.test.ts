@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+import { once } from 'node:events';
+import { Socket } from 'node:net';
+import { expect, test, vi } from 'vitest';
+import { configWith } from '../testing/config.ts';
+import { usedBytes } from './process-usage.ts';
+import { newRequestMemory } from './request-limiter.ts';
+
+vi.mock('../../adapters/system/process-memory.ts', () => ({ anonymousBytes: () => 230 * 2 ** 20 }));
+
+test.for([
+  { limit: '256MiB', expected: 32 },
+  { limit: '512MiB', expected: 200 },
+])('a node that uses 230 MiB of $limit admits $expected of 200 HTTP/2 connections', async ({ limit, expected }) => {
+  const memory = newRequestMemory(configWith({ 'node.memoryBytes': limit }));
+  const before = usedBytes();
+  const sockets = Array.from({ length: 200 }, () => new Socket());
+  for (const socket of sockets) memory?.admitHttp2(socket);
+  expect(sockets.filter(({ destroyed }) => !destroyed)).toHaveLength(expected);
+  expect(usedBytes() - before).toBe(expected * 72 * 1024);
+  await Promise.all(sockets.map(async (socket) => once(socket.destroy(), 'close')));
+  expect(usedBytes()).toBe(before);
+});
