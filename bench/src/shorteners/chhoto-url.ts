@@ -2,13 +2,12 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import type { Processes } from '../machine/processes.ts';
-import { peerPorts } from '../workloads/plan.ts';
-import { batchesOf, callJson, startServer } from './shortener.ts';
+import { batchesOf, callJson, portOffsets, startServer } from './shortener.ts';
 import type { Shortener, ShortenerPlan } from './shortener.ts';
 
 /** Uses the settings that its installation guide recommends for many links. Its writes are durable by default. */
 export async function startChhotoUrl(processes: Processes, plan: ShortenerPlan, command: string): Promise<Shortener> {
-  const port = String(plan.basePort + peerPorts.chhotoUrl);
+  const port = String(plan.basePort + portOffsets.chhotoUrl);
   const url = `http://127.0.0.1:${port}`;
   const secret = randomBytes(48).toString('base64url');
   const env = {

@@ -8,8 +8,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { findProgram } from '../machine/processes.ts';
 import type { Processes } from '../machine/processes.ts';
 import { startPostgres } from '../postgres/postgres-server.ts';
-import { peerPorts } from '../workloads/plan.ts';
-import { callJson, startServer } from './shortener.ts';
+import { callJson, portOffsets, startServer } from './shortener.ts';
 import type { Shortener, ShortenerPlan } from './shortener.ts';
 
 /** Starts the installation in `cwd` with PostgreSQL and Redis at their defaults, as Kutt's Compose file does. */
@@ -19,14 +18,14 @@ export async function startKutt(processes: Processes, plan: ShortenerPlan, cwd: 
   const postgres = await startPostgres(processes, []);
   if (typeof postgres === 'string') throw new Error(postgres);
   const env = {
-    PORT: String(plan.basePort + peerPorts.kutt),
+    PORT: String(plan.basePort + portOffsets.kutt),
     DEFAULT_DOMAIN: 'go.example.com',
     JWT_SECRET: randomUUID(),
     DB_CLIENT: 'pg',
     DB_HOST: postgres.host,
     DB_NAME: 'postgres',
     REDIS_ENABLED: 'true',
-    REDIS_PORT: String(plan.basePort + peerPorts.redis),
+    REDIS_PORT: String(plan.basePort + portOffsets.redis),
   };
   const redis = processes.start({
     command: defined(findProgram('redis-server'), 'redis-server in PATH'),

@@ -22,6 +22,8 @@ export interface ShortenerPlan {
   readonly links: readonly SeededLink[];
 }
 
+/** Relative to the base port. A node uses the offsets below 600. */
+export const portOffsets = { chhotoUrl: 630, kutt: 631, redis: 632 } as const;
 const startTimeoutMs = 120_000;
 const batchLinks = 1000;
 

@@ -36,14 +36,6 @@ export interface BenchPlan {
 }
 
 /** The port offsets of the reference systems, relative to the base port. Nodes use the offsets below 600. */
-export const peerPorts = {
-  etcd: 600,
-  nginx: 640,
-  bare: 641,
-  bareReplicas: 642,
-  chhotoUrl: 630,
-  kutt: 631,
-  redis: 632,
-} as const;
+export const peerPorts = { etcd: 600, nginx: 640, bare: 641, bareReplicas: 642 } as const;
 /** Port offset of a second cluster relative to the first. */
 export const secondPorts = 50;
