@@ -66,6 +66,8 @@ const restrictions = [
 
 /** An import by an earlier release omits these, so a repeated import reports that they are missing. */
 const newerOptions = ['forwardPath', 'urlTemplate', 'redirectStatus'] as const;
+/** The hash of a row omits these, but with `reuse`, rows that differ in one of them need separate links. */
+const unhashedOptions = [...newerOptions, 'confirmVisit'] as const;
 
 /** The number of derived codes to try after the first. */
 const alternativesMax = 3;
@@ -212,9 +214,11 @@ async function planImport(
   for (;;) {
     const taken = new Map(stored);
     const tried: string[] = [];
-    const plans = rows.map((row) =>
-      'status' in row ? row : planOf(row, codesOf(context, row, onConflict === 'rename'), taken, tried),
-    );
+    const plans = rows.map((row) => {
+      if ('status' in row) return row;
+      const codes = codesOf(context, row, options);
+      return planOf(row, options.reuse === true ? withSameOptions(row, codes, taken) : codes, taken, tried);
+    });
     const unknown = [...new Set(tried)].filter((code) => !known.has(code));
     const stop = onConflict === 'fail' ? plans.findIndex(({ status }) => status === 'conflict') : -1;
     if (unknown.length === 0) return stop === -1 ? plans : plans.slice(0, stop + 1);
@@ -222,6 +226,14 @@ async function planImport(
     await lookUp(context, unknown, stored, options);
     if (stored.size === sizeBefore && stop === -1) return plans;
     for (const code of unknown) known.add(code);
+  }
+}
+
+/** Skips the derived codes whose links have other options than the row. */
+function* withSameOptions(row: Candidate, codes: Iterable<string>, taken: Holders): Generator<string> {
+  for (const code of codes) {
+    const holder = code === row.code ? undefined : taken.get(code);
+    if (typeof holder !== 'object' || unhashedOptions.every((name) => holder[name] === row.link?.[name])) yield code;
   }
 }
 
@@ -258,10 +270,10 @@ function planOf(row: Candidate, codes: Iterable<string>, taken: Holders, tried: 
 function* codesOf(
   { sha256, policy }: CreateContext,
   { code, domain, link, removal }: Candidate,
-  mayRename: boolean,
+  { onConflict, reuse }: ImportOptions,
 ): Generator<string> {
   if (code !== undefined) yield code;
-  if (link === undefined || removal !== undefined || (code !== undefined && !mayRename)) return;
+  if (link === undefined || removal !== undefined || (code !== undefined && onConflict !== 'rename')) return;
   // The hash omits only values that can change between two exports, such as clicks.
   const { url, title, tags, notes, creatorId, expiredUrl, forwardQuery, rules } = link;
   const content = [
@@ -277,8 +289,10 @@ function* codesOf(
   ];
   const stemMaxBytes = limits.codeMaxBytes - joinCode('-', domain).length - suffixLength;
   const stem = code && truncated(splitCode(code).path, stemMaxBytes);
-  for (let attempt = 0; attempt <= alternativesMax; attempt++) {
-    const hash = sha256(utf8(JSON.stringify([attempt, content])));
+  for (let attempt = 0; attempt <= alternativesMax + Number(reuse === true); attempt++) {
+    // With `reuse`, rows with other options may have taken all alternatives, so one more depends on those options.
+    const salt = attempt > alternativesMax ? unhashedOptions.map((name) => link[name]) : attempt;
+    const hash = sha256(utf8(JSON.stringify([salt, content])));
     const letters = Array.from(hash, (byte) => (byte % 36).toString(36)).join('');
     yield joinCode(
       stem === undefined ? letters.slice(0, policy.codeLength) : `${stem}-${letters.slice(0, suffixLength)}`,

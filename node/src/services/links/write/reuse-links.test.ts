@@ -130,6 +130,15 @@ test('search finds a link that was created without reuse, and its failure does n
   expect((await reuse()).reused).toBeUndefined();
 });
 
+test('a derived code takes precedence over an older link that search finds', async () => {
+  enableSearch();
+  await links.create({ url: `${url}draft`, code: 'older' }, options);
+  shards.nowMs += 1000;
+  const { code } = await reuse();
+  await links.update('older', { url }, options);
+  expect((await reuse({}, newNode())).code).toBe(code);
+});
+
 test('with a custom code, only that link is considered', async () => {
   await reuse();
   expect((await reuse({ code: 'a' })).reused).toBeUndefined();
@@ -199,11 +208,24 @@ describe('an import with reuse', () => {
   });
 
   test('finds the links of an import without reuse', async () => {
-    const rows = Array.from({ length: 120 }, (_, i) => ({ url: `${url}${i}` }));
+    const rows = Array.from({ length: 120 }, (_, i) => ({ url: `${url}${i}`, forwardPath: false }));
     const expected = (await run(rows, { reuse: false })).map(({ code }) => ({ status: 'exists', code }));
     expect(await run(rows)).toEqual(expected);
     enableSearch();
     expect(await run(rows.map((row) => ({ ...row, title: 'Edited' })))).toEqual(expected);
+  });
+
+  test('gives rows that differ only in an option their own links', async () => {
+    const rows = [
+      { url, urlTemplate: `${url}a/{path}` },
+      { url, urlTemplate: `${url}b/{path}` },
+      { url, forwardPath: true },
+      { url, redirectStatus: 301 },
+      { url },
+    ];
+    const results = await run(rows);
+    expect(results.map(({ status }) => status)).toEqual(rows.map(() => 'created'));
+    expect(await run(rows)).toEqual(results.map(({ code }) => ({ status: 'exists', code })));
   });
 
   test('renames an edited row only once', async () => {
