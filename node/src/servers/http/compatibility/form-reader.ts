@@ -28,17 +28,17 @@ export class FormReader {
   }
 
   /**
-   * Passes the form to `use`, and reserves its memory until that has finished.
+   * Passes the form to `use` as URL-encoded text, and reserves its memory until that has finished.
    * @throws ServiceError malformed, overloaded or tooLarge, HttpError unsupportedMediaType
    */
-  async read<T>(message: IncomingMessage, use: (form: URLSearchParams) => Promise<T>): Promise<T> {
+  async read<T>(message: IncomingMessage, use: (form: string) => Promise<T>): Promise<T> {
     const problem = contentEncodingProblem(message.headers['content-encoding']);
     if (problem !== undefined) throw new HttpError('unsupportedMediaType', problem, { 'accept-encoding': 'identity' });
     const bytes = await this.#receive(message);
     const reservation = this.#memory?.reserve('form', { hasBody: true }) ?? noReservation;
     try {
       reservation.resize(bodyCost(bytes.length));
-      return await use(await parseForm(bytes, message.headers['content-type']));
+      return await use(await formText(bytes, message.headers['content-type']));
     } finally {
       reservation.release();
     }
@@ -67,9 +67,9 @@ export function parseFields(text: string): URLSearchParams {
   return new URLSearchParams(text);
 }
 
-async function parseForm(bytes: Uint8Array, type = ''): Promise<URLSearchParams> {
+async function formText(bytes: Uint8Array, type = ''): Promise<string> {
   const text = decodeBody(bytes, type);
-  if (text === '' || /^application\/x-www-form-urlencoded\b/i.test(type)) return parseFields(text);
+  if (text === '' || /^application\/x-www-form-urlencoded\b/i.test(type)) return text;
   if (!/^multipart\/form-data\b/i.test(type))
     throw new HttpError(
       'unsupportedMediaType',
@@ -84,7 +84,7 @@ async function parseForm(bytes: Uint8Array, type = ''): Promise<URLSearchParams>
   });
   const form = new URLSearchParams();
   for (const [name, value] of parts) form.append(name, typeof value === 'string' ? value : await value.text());
-  return form;
+  return form.toString();
 }
 
 function checkFieldCount(text: string, separator: RegExp): void {

@@ -92,6 +92,9 @@ test("rejects invalid and unsupported fields by Shlink's names", async () => {
   expect((await shlink('POST', '/short-urls', { longUrl, findIfExists: true, maxVisits: 1 })).body).toMatchObject({
     invalidElements: ['findIfExists'],
   });
+  expect((await shlink('PATCH', '/short-urls/a', { url: longUrl })).body).toMatchObject({
+    invalidElements: ['longUrl'],
+  });
   expect(await shlink('POST', '/short-urls', null)).toMatchObject(problem(400, 'invalid-data'));
   expect(await shlink('POST', '/short-urls', { longUrl, customSlug: 'a' })).toMatchObject(
     problem(400, 'non-unique-slug', { customSlug: 'a' }),

@@ -71,6 +71,15 @@ test('forms and multipart bodies carry the key as the signature or the password'
   expect((await post(new URLSearchParams(fields))).status).toBe(403);
 });
 
+test('an error in the encoding of a query or form has the requested format', async () => {
+  const { send } = await startCompatibleApi();
+  const body = 'title=caf%E9&format=json';
+  const headers = { 'content-type': 'application/x-www-form-urlencoded' };
+  const expected = { status: 400, body: { code: 'error:request' } };
+  expect.soft(await send(`/yourls-api.php?${body}`)).toMatchObject(expected);
+  expect(await send('/yourls-api.php', { method: 'POST', headers, body })).toMatchObject(expected);
+});
+
 test('accepts the unquoted part names that .NET sends', async () => {
   const { send } = await startCompatibleApi();
   const parts = Object.entries({ signature: apiToken, action: 'version' }).map(

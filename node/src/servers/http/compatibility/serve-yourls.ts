@@ -20,13 +20,16 @@ const messageMaxBytes = 1024;
 export async function serveYourls(exchange: Exchange, forms: FormReader): Promise<ApiResponse> {
   const { message } = exchange;
   const fields = new Map<string, string>();
-  const add = (parameters: URLSearchParams): void => {
-    for (const [name, value] of parameters) if (value.trim() !== '') fields.set(name, value.trim());
+  const add = (encoded: string): void => {
+    // The format is read first, because it also applies to an error in another parameter.
+    const format = /(?:^|&)format=(\w+)/.exec(encoded)?.[1];
+    if (format !== undefined) fields.set('format', format);
+    for (const [name, value] of parseFields(encoded)) if (value.trim() !== '') fields.set(name, value.trim());
     checkProtocol(fields);
   };
   const key = (): string | undefined => fields.get('signature') ?? fields.get('password');
   const run = async (): Promise<ApiResponse> => {
-    add(parseFields(requestTarget(message.url ?? '').query));
+    add(requestTarget(message.url ?? '').query);
     if (!yourlsMethods.includes(message.method ?? ''))
       throw new HttpError('methodNotAllowed', 'use GET or POST', { allow: yourlsMethods.join(', ') });
     const isKeyInBody = message.method === 'POST' && key() === undefined;

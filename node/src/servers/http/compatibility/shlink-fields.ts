@@ -43,6 +43,7 @@ export function changesOf(body: unknown): Fields {
   if (rejected !== undefined)
     throw invalidField(rejected, 'is not supported by this API; set link options in the console or at /api/v1/links');
   const { longUrl, title, tags, validSince, validUntil, maxVisits, forwardQuery } = fields;
+  if (isSet(fields['url']) && !isSet(longUrl)) throw invalidField('url', 'is named longUrl in this API');
   return {
     url: longUrl ?? undefined,
     title: typeof title === 'string' ? fitTitle(title) : title,
