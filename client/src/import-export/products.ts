@@ -27,7 +27,7 @@ interface KnownProduct extends Product {
 }
 
 export const caseNotice = (source: string): string =>
-  `${source} ignores letter case in paths, but this cluster matches codes exactly`;
+  `${source} ignores letter case in paths, but this cluster matches codes exactly, except for lower-case codes on case-insensitive domains`;
 
 const omission = (file: string, restrictions: string, remedy: string): string =>
   `${file} omits ${restrictions}, so links that have them become public; ${remedy}`;
@@ -82,7 +82,7 @@ const products: readonly KnownProduct[] = [
     name: 'golink',
     signatures: [],
     notices: [
-      'golink ignores letter case and hyphens in codes, but this cluster ignores only case, on the domains in redirect.goLinkDomains',
+      'golink ignores letter case and hyphens in codes, but this cluster ignores only case, on case-insensitive domains such as those in redirect.goLinkDomains',
       'golink appends the rest of a path, as in go/bugs/123, to the destination, so the links do too, except where reported; pass --columns forwardPath= to prevent that',
     ],
     translate: golinkRow,
