@@ -17,6 +17,7 @@ const domain = {
   previewPage: true,
 };
 const link = { code: 'moved@apps.example', url: 'https://example.com/moved', redirectStatus: 308 };
+const reusable = { domain: domain.name, url: link.url, redirectStatus: link.redirectStatus, reuse: true };
 const timeoutMs = 60_000;
 
 interface Key {
@@ -24,10 +25,11 @@ interface Key {
   readonly token: string;
 }
 
-/** Test data that the Kubernetes operator would write: a managed domain with a link, and an API key for each region. */
+/** Test data that the Kubernetes operator would write: a managed domain with links, and an API key for each region. */
 export class ManagedData {
   readonly #adminToken: string;
   readonly #keys = new Map<string, Key>();
+  #derivedCode: string | undefined;
 
   private constructor(adminToken: string) {
     this.#adminToken = adminToken;
@@ -44,12 +46,16 @@ export class ManagedData {
         data.#keys.set(region, await service.createKey(create(method.createKey.input, request), options));
       }
     });
-    await connect({ nodes: [node.api], token: adminToken, timeoutMs }).api.createLink({ body: link });
+    const { api } = connect({ nodes: [node.api], token: adminToken, timeoutMs });
+    // Both links end up equivalent. Search prefers the older one, so only the stored hash key leads to the derived code.
+    await api.createLink({ body: { ...link, url: `${link.url}/draft` } });
+    data.#derivedCode = (await api.createLink({ body: reusable })).code;
+    await api.updateLink({ code: link.code, body: { url: link.url } });
     return data;
   }
 
   /**
-   * Checks that the domain is still managed, and that the keys are still valid and managed.
+   * Checks that the domain is still managed, that reuse derives the same code, and that the keys are still valid and managed.
    * @param node a node of the first region
    * @param regions the regions whose keys the first region must list
    */
@@ -61,6 +67,8 @@ export class ManagedData {
       { ...domain, managed: true },
     );
     assert.partialDeepStrictEqual(await apiAs(this.#adminToken).getLink({ code: link.code }), link);
+    const { code, reused } = await apiAs(this.#adminToken).createLink({ body: reusable });
+    assert.deepEqual({ code, reused }, { code: this.#derivedCode, reused: true });
     for (const { token } of this.#keys.values()) await apiAs(token).listDomains();
     const { keys } = await this.#call(node, async (service, options) =>
       service.listKeys(create(method.listKeys.input), options),
