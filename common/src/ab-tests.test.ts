@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test } from 'vitest';
-import { percentsOfShares, sharesOfRules, splitWarning } from './ab-tests.ts';
+import { firstVariantOf, percentsOfShares, sharesOfRules, splitWarning } from './ab-tests.ts';
 
 const rulesOf = (percents: readonly number[]) => percents.map((percent) => ({ percent }));
 
@@ -27,4 +27,9 @@ test('warns only about percents that look like shares of all visits', () => {
     expect(splitWarning(rulesOf(percents))).toBeDefined();
   for (const percents of [[50], [100], [33, 50], [70, 100]]) expect(splitWarning(rulesOf(percents))).toBeUndefined();
   expect(splitWarning([{ percent: 50, devices: ['ios'] }, { percent: 50 }])).toBeUndefined();
+});
+
+test('the variants start after the last rule that has a condition', () => {
+  expect(firstVariantOf(rulesOf([30, 50]))).toBe(0);
+  expect(firstVariantOf([{ percent: 10 }, { percent: 20, countries: ['DE'] }, { percent: 50 }])).toBe(2);
 });
