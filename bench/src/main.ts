@@ -102,76 +102,43 @@ type Outcome = Promise<Report | undefined>;
 async function runOne(workload: Reported, { flags, urls }: Invocation, plan: BenchPlan, processes: Processes): Outcome {
   const sized = { ...plan, links: flags.links, urls };
   const served = { ...sized, loaded: flags.loaded, settings: flags.set, loadShare: flags['load-percent'] / 100 };
-  switch (workload) {
-    case 'profile':
-      return profileNode(plan, processes);
-    case 'costs':
-      return costs({ ...plan, shouldRecord: flags.record }, processes);
-    case 'shorteners':
-      return benchShorteners({ ...plan, kutt: flags.kutt }, processes);
-    case 'chunk':
-      return benchChunk(sized, processes);
-    case 'cold':
-      return benchCold(sized, processes);
-    case 'seal':
-      return benchSeal({ ...plan, settings: flags.set }, processes);
-    case 'caches':
-      return benchCaches(plan, processes);
-    case 'backup':
-      return benchBackup({ ...sized, settings: flags.set }, processes);
-    case 'failover':
-      return benchFailover(plan, processes);
-    case 'stopped-follower':
-      return benchStoppedFollower(plan, processes);
-    case 'load':
-      return benchLoad({ ...sized, loaded: flags.loaded, settings: flags.set });
-    case 'scale':
-      return scale(served, processes);
-    case 'size':
-      return size(sized, flags, processes);
-    case 'search':
-      return benchSearch({ ...sized, settings: flags.set }, processes);
-    case 'series':
-      return benchSeries();
-    case 'import':
-      return benchImport({ ...sized, nodes: flags.nodes, settings: flags.set }, processes);
-    case 'split':
-      return benchSplit({ ...served, nodes: flags.nodes }, processes);
-    case 'regions':
-      return benchRegions({ ...plan, roundTripMs: flags['round-trip'] }, processes);
-    case 'tiers':
-      return benchTiers(plan, processes);
-    case 'link-reads':
-      return benchLinkReads(sized, processes);
-    case 'zipf':
-      return benchZipf(plan, processes);
-    case 'events':
-      return benchEventWrites({ ...sized, nodes: flags.nodes }, processes);
-    case 'event-reads':
-      return benchEventReads({ ...sized, nodes: flags.nodes }, processes);
-    case 'click-cpu':
-      return benchClickCpu();
-    case 'click-storage':
-      return benchClickStorage(flags.links);
-    case 'clicks':
-      return benchClicks(sized, processes);
-    case 'everyday':
-      return benchEveryday({ ...sized, loaded: flags.loaded }, processes);
-    case 'idle':
-      return benchIdle(plan, processes);
-    case 'messages':
-      return benchMessages(plan, processes);
-    case 'watchers':
-      return benchWatchers({ ...plan, watchers: flags.watchers }, processes);
-    case 'stream-clients':
-      return benchStreamClients({ ...plan, consumers: flags.watchers }, processes);
-    case 'rooms':
-      return benchRooms(plan, processes);
-    case 'idle-streams':
-      return benchIdleStreams({ ...plan, streams: flags.streams }, processes);
-    case 'soak':
-      return soak({ ...plan, minutes: flags.minutes, perSecond: flags.rate }, processes);
-  }
+  const runners: Readonly<Record<Reported, () => Outcome>> = {
+    profile: async () => profileNode(plan, processes),
+    costs: async () => costs({ ...plan, shouldRecord: flags.record }, processes),
+    shorteners: async () => benchShorteners({ ...plan, kutt: flags.kutt }, processes),
+    chunk: async () => benchChunk(sized, processes),
+    cold: async () => benchCold(sized, processes),
+    seal: async () => benchSeal({ ...plan, settings: flags.set }, processes),
+    caches: async () => benchCaches(plan, processes),
+    backup: async () => benchBackup({ ...sized, settings: flags.set }, processes),
+    failover: async () => benchFailover(plan, processes),
+    'stopped-follower': async () => benchStoppedFollower(plan, processes),
+    load: async () => benchLoad({ ...sized, loaded: flags.loaded, settings: flags.set }),
+    scale: async () => scale(served, processes),
+    size: async () => size(sized, flags, processes),
+    search: async () => benchSearch({ ...sized, settings: flags.set }, processes),
+    series: async () => benchSeries(),
+    import: async () => benchImport({ ...sized, nodes: flags.nodes, settings: flags.set }, processes),
+    split: async () => benchSplit({ ...served, nodes: flags.nodes }, processes),
+    regions: async () => benchRegions({ ...plan, roundTripMs: flags['round-trip'] }, processes),
+    tiers: async () => benchTiers(plan, processes),
+    'link-reads': async () => benchLinkReads(sized, processes),
+    zipf: async () => benchZipf(plan, processes),
+    events: async () => benchEventWrites({ ...sized, nodes: flags.nodes }, processes),
+    'event-reads': async () => benchEventReads({ ...sized, nodes: flags.nodes }, processes),
+    'click-cpu': async () => benchClickCpu(),
+    'click-storage': async () => benchClickStorage(flags.links),
+    clicks: async () => benchClicks(sized, processes),
+    everyday: async () => benchEveryday({ ...sized, loaded: flags.loaded }, processes),
+    idle: async () => benchIdle(plan, processes),
+    messages: async () => benchMessages(plan, processes),
+    watchers: async () => benchWatchers({ ...plan, watchers: flags.watchers }, processes),
+    'stream-clients': async () => benchStreamClients({ ...plan, consumers: flags.watchers }, processes),
+    rooms: async () => benchRooms(plan, processes),
+    'idle-streams': async () => benchIdleStreams({ ...plan, streams: flags.streams }, processes),
+    soak: async () => soak({ ...plan, minutes: flags.minutes, perSecond: flags.rate }, processes),
+  };
+  return runners[workload]();
 }
 
 async function costs(...args: Parameters<typeof benchCosts>): Promise<Report> {

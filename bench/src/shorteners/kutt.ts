@@ -54,7 +54,8 @@ export async function startKutt(processes: Processes, plan: ShortenerPlan, cwd: 
 
 async function createApiKey(url: string): Promise<string> {
   const admin = { email: 'admin@example.com', password: randomUUID() };
-  const { token } = (await callJson(`${url}/api/v2/auth/create-admin`, {}, admin)) as { readonly token: string };
+  await callJson(`${url}/api/v2/auth/create-admin`, {}, admin);
+  const { token } = (await callJson(`${url}/api/v2/auth/login`, {}, admin)) as { readonly token: string };
   const created = await callJson(`${url}/api/v2/auth/apikey`, { cookie: `token=${token}` }, {});
   return (created as { readonly apikey: string }).apikey;
 }
