@@ -57,6 +57,16 @@ export class AuditedData implements Disposable {
       await assert.rejects(api.updateLink({ code, body: { disabled: false } }), { kind: 'link-blocked' });
       const types = (await api.listEvents({ code })).events.map(({ type }) => type);
       assert.deepEqual(types, ['link.created', 'link.transferred', 'link.blocked']);
+      // A block that had lost its cause would be unconfirmed. The scan starts just before the link.
+      const scan = {
+        kind: 'owner',
+        value: creatorId,
+        blocked: false,
+        dryRun: true,
+        cursor: code.slice(0, -1),
+      } as const;
+      const { unconfirmed, kept = 0 } = await api.blockMatchingLinks({ body: scan });
+      assert.deepEqual([unconfirmed, kept > 0], [[], true]);
     }
     const id = this.#webhookId;
     assert.equal((await api.getWebhook({ id })).pauseReason, isRestored ? 'restored' : undefined);
