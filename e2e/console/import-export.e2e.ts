@@ -210,6 +210,8 @@ test('the preview matches owners, reports a bad row once, and keeps its rows sho
   await expectText(page, '2 links ready to import');
   const box = await page.getByRole('row', { name: 'Team marketing' }).boundingBox();
   expect(box?.height).toBeLessThan(50);
+  const overflowing = `[...document.querySelectorAll('.import-preview th')].filter((th) => th.scrollWidth > th.clientWidth)`;
+  expect(await page.evaluate(`${overflowing}.map((th) => th.textContent)`)).toEqual([]);
   expect(await page.getByText(/Line 4|attention|not a configured/).count()).toBe(1);
   await capture(page, 'import-owners', '"Markting" matches no person');
   await press(page, 'Import 2 links');
