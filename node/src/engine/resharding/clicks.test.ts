@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test } from 'vitest';
 import { partitionOf, segmentKey } from '../../core/statemachine/rows/click-records.ts';
+import { createLink } from '../../core/statemachine/testing/commands.ts';
+import { fallbackRevision } from '../../services/click-storage/click-series.ts';
 import { eraseClicks } from '../../services/click-storage/erase-clicks.ts';
 import { StoredClicks } from '../../services/click-storage/stored-clicks.ts';
 import { foldOptions, foldPartition } from '../../services/clicks/fold/fold-partition.ts';
@@ -8,6 +10,7 @@ import { newClickReader } from '../../services/clicks/query/click-reader.ts';
 import { periodOf } from '../../services/clicks/read/click-period.ts';
 import { recentTotals } from '../../services/clicks/read/read-series.ts';
 import { ClickRecorder } from '../../services/clicks/record/click-recorder.ts';
+import { reportStore } from '../../services/shared-reports/storage/report-records.ts';
 import { linkSeries } from '../../services/shared/link-series.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
 import { checkpointed, retire } from '../recovery/backup/testing/checkpoints.ts';
@@ -16,13 +19,26 @@ import { linearizable, ReshardingCluster, splitAt, timeout } from './testing/res
 
 const partition = 7;
 /** Two links on either side of the split, whose visits share their segments. */
-const links = ['a', 'z'].flatMap((prefix) =>
-  Array.from({ length: 1000 }, (_, i) => ({ code: `${prefix}${i}`, createRevision: 1, creatorId: 'ann' }))
+const links = ['a', 'z'].flatMap((prefix, at) =>
+  Array.from({ length: 1000 }, (_, i) => ({ code: `${prefix}${i}`, createRevision: at + 1, creatorId: 'ann' }))
     .filter((link) => partitionOf(linkSeries(link)) === partition)
     .slice(0, 1),
 );
 const series = links.map(linkSeries);
 const visitMs = Date.parse('2020-01-01T12:00Z');
+const report = { utmCampaign: 'sale', title: 'Sale', hash: '', issuerId: '', createdBy: 'ann', createdAtMs: 1 };
+
+async function startWithLinks(options: Parameters<typeof ReshardingCluster.start>[0]): Promise<ReshardingCluster> {
+  const cluster = await ReshardingCluster.start(options);
+  const results = await cluster.write(...links.map(({ code, creatorId }) => createLink(code, { creatorId })));
+  expect(results).toMatchObject(links.map((link) => ({ link })));
+  await cluster.chunks.atRest(reportStore(cluster.dependencies).put('id', report, timeout));
+  return cluster;
+}
+
+async function reportOn({ chunks, dependencies }: ReshardingCluster): Promise<unknown> {
+  return (await chunks.atRest(reportStore(dependencies).get('id', linearizable)))?.value;
+}
 
 function clicksOn(cluster: ReshardingCluster) {
   const { chunks } = cluster;
@@ -33,13 +49,16 @@ function clicksOn(cluster: ReshardingCluster) {
   );
   const visit = async (): Promise<void> => {
     const recorder = new ClickRecorder({ ...tools, metrics: noMetrics, flushMs: 10, maxFlushMs: 0, maxBytes: 2 ** 20 });
-    for (const link of links) recorder.add(link, { kind: 'person', hasReferrer: false }, visitMs);
+    for (const link of links)
+      for (const createRevision of [link.createRevision, fallbackRevision])
+        recorder.add({ ...link, createRevision }, { kind: 'person', hasReferrer: false }, visitMs);
     expect(await chunks.atRest(recorder.close(20_000))).toBe(0);
   };
   const fold = async (shard = 0) => chunks.atRest(foldPartition(tools, shard, partition));
   const clicks = async () => {
     const query = { series, period, filter: {}, firstDay: 0, includePrevious: false, mayBePartial: false };
-    const { bySeries } = await chunks.atRest(newClickReader(tools).sum(query, timeout));
+    const { bySeries, stats } = await chunks.atRest(newClickReader(tools).sum(query, timeout));
+    expect(stats.fallbacks, 'one visit to the fallback URL per click').toBe(stats.clicks);
     return series.map((one) => [bySeries.get(one)?.clicks, bySeries.get(one)?.allTime.clicks]).flat();
   };
   const inSegments = async (shard: number) => {
@@ -52,7 +71,7 @@ function clicksOn(cluster: ReshardingCluster) {
 }
 
 test('a restore keeps folded and unfolded clicks, and does not revive purged ones however old its backup is', async () => {
-  const source = await ReshardingCluster.start({ sealAfterBytes: 1e9, checkpointEveryMs: 60_000 });
+  const source = await startWithLinks({ sealAfterBytes: 1e9, checkpointEveryMs: 60_000 });
   const { chunks } = source;
   const before = clicksOn(source);
   await before.visit();
@@ -72,6 +91,7 @@ test('a restore keeps folded and unfolded clicks, and does not revive purged one
   expect(await clicks()).toEqual([0, 0, 4, 4]);
   await fold(1);
   expect([await clicks(), await restored.chunks.atRest(inSegments(1))]).toEqual([[0, 0, 4, 4], []]);
+  expect(await reportOn(restored)).toEqual(report);
 });
 
 test.each([
@@ -80,7 +100,7 @@ test.each([
 ])(
   'without a fold, segments in both tiers are separated by a $split, reunited by a merge, and folded once',
   async ({ config }) => {
-    const cluster = await ReshardingCluster.start({ sealAfterBytes: 1, config });
+    const cluster = await startWithLinks({ sealAfterBytes: 1, config });
     const { chunks } = cluster;
     const { visit, fold, clicks, inSegments } = clicksOn(cluster);
     await visit();
@@ -99,11 +119,12 @@ test.each([
     await visit();
     await fold(cluster.ids[0]);
     expect([await clicks(), await chunks.atRest(inSegments(4))]).toEqual([[5, 5, 5, 5], []]);
+    expect(await reportOn(cluster)).toEqual(report);
   },
 );
 
 test('a segment that is folded while its chunk is being divided does not return', async () => {
-  const cluster = await ReshardingCluster.start({ sealAfterBytes: 1e9, config: { maxHotBytes: 1 << 30 } });
+  const cluster = await startWithLinks({ sealAfterBytes: 1e9, config: { maxHotBytes: 1 << 30 } });
   const { visit, fold, clicks } = clicksOn(cluster);
   await visit();
   await cluster.upload();
