@@ -19,7 +19,7 @@ import { ClickChart } from './click-chart.tsx';
 import { Change } from './figures.tsx';
 import { sourceLabel } from './filters.ts';
 import { PeriodPicker, withPeriod, ZonePicker } from './period-picker.tsx';
-import { sinceFirstClick, spanText } from './periods.ts';
+import { beyondAllTime, sinceFirstClick, spanText } from './periods.ts';
 import { countText } from './ranking.tsx';
 import { dateIn } from './time-zone.ts';
 import { useClicks } from './use-clicks.ts';
@@ -140,6 +140,10 @@ function Compared({ rows }: { readonly rows: readonly Row[] }): VNode | null {
   // The notes cover all rows, so they give no counts of excluded links.
   const { coverage: _, ...rest } = first.stats;
   const all = { ...rest, caveats: [...new Set(caveats)], partial: rows.some(({ stats }) => stats.partial) };
+  const older = beyondAllTime(
+    route.value.params,
+    rows.map(({ stats }) => stats),
+  );
   return (
     <>
       <Warnings stats={all} />
@@ -148,7 +152,7 @@ function Compared({ rows }: { readonly rows: readonly Row[] }): VNode | null {
         <ClickChart series={rows} />
         <ComparedTable rows={rows} />
         <footer>
-          <Footnotes caveats={all.caveats} excluded={['bot visits', 'link previews', 'deleted links']} />
+          <Footnotes caveats={all.caveats} excluded={['bot visits', 'link previews', 'deleted links', ...older]} />
           <ZonePicker zone={period.timeZone} />
         </footer>
       </section>

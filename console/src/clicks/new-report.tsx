@@ -81,7 +81,7 @@ export function NewReport({
       {choice && screen && <Coverage subject={subject} choice={choice} screen={screen} />}
       <small>
         The report opens in {zoneLabel(zoneOf(params))} time. Anyone with the URL can change the period and filters, and
-        sees codes, titles and UTM values
+        sees codes, titles, and current and former UTM values
         {subject.code === undefined && ', also of links that match later'}. Destinations and owners stay private.
       </small>
       <SignInCondition creatorId={creatorId} days={days} />

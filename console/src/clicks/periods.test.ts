@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test } from 'vitest';
-import { periodOf, portablePeriod, previousByOf, spanText } from './periods.ts';
+import { beyondAllTime, periodOf, portablePeriod, previousByOf, spanText } from './periods.ts';
 
 /** Sunday evening in Los Angeles, and Monday in Berlin. */
 const nowMs = Date.parse('2030-04-01T03:00:00Z');
@@ -38,4 +38,17 @@ test('a period that ends within a day states the time', () => {
   const from = '2026-12-30T23:00Z';
   expect(spanText({ from, to: '2026-12-31T06:00Z' }, 'Europe/Berlin')).toBe('Dec 31, 2026, until 07:00');
   expect(spanText({ from, to: '2026-12-31T23:00Z' }, 'Europe/Berlin')).toBe('Dec 31, 2026');
+});
+
+test('All time states its limit whenever it may lack clicks, also with filters and in comparisons', () => {
+  const params = new URLSearchParams('days=all');
+  const whole = { total: 2, period: { clicks: 2 } };
+  const partial = { ...whole, total: 5 };
+  const caveats = ['totalsUnfiltered' as const];
+  const limit = 'imported without a date or older than 1,100 days';
+  expect(beyondAllTime(params, [whole])).toEqual([]);
+  expect(beyondAllTime(new URLSearchParams(), [partial])).toEqual([]);
+  expect(beyondAllTime(params, [partial])).toEqual([`3 clicks ${limit}`]);
+  for (const all of [[{ ...partial, caveats }], [{ ...whole, caveats, hidesTotals: true }], [whole, partial]])
+    expect(beyondAllTime(params, all)).toEqual([`any clicks ${limit}`]);
 });

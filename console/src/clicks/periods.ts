@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The periods that the statistics can show. They consist of whole days in the chosen time zone.
 import type { Api } from '@shortlink/client';
+import { plural } from '../text/format.ts';
 import { dateIn, zoneOf } from './time-zone.ts';
 
 export interface Period {
@@ -107,6 +108,21 @@ export function sinceFirstClick(
   );
   const series = stats.series.slice(first);
   return { ...stats, series, period: { ...stats.period, from: series[0]?.start ?? stats.period.from } };
+}
+
+interface Totals extends Pick<Api.SharedStats, 'total' | 'caveats' | 'hidesTotals'> {
+  readonly period: { readonly clicks: number };
+}
+
+/** Describes the clicks that All time may lack. Their number is known only for one total that has the same filters. */
+export function beyondAllTime(params: URLSearchParams, all: readonly Totals[]): readonly string[] {
+  const lacking = all.find(({ total, period, hidesTotals }) => hidesTotals === true || total > period.clicks);
+  if (presetOf(params) !== 'all' || lacking === undefined) return [];
+  const { total, period, caveats = [] } = lacking;
+  const isKnown = all.length === 1 && !caveats.includes('totalsUnfiltered');
+  const clicks = isKnown ? plural(total - period.clicks, 'click') : 'any clicks';
+  const old = caveats.includes('retention') ? 'no longer kept' : `older than ${plural(periodMaxDays, 'day')}`;
+  return [`${clicks} imported without a date or ${old}`];
 }
 
 /** Formats the days of a period of the API, whose end is exclusive, and the time if it ends within a day. */

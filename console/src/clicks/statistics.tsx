@@ -5,7 +5,6 @@ import type { ComponentChildren, VNode } from 'preact';
 import { OwnerFilterNotice } from '../owners/owner-filter-notice.tsx';
 import { route } from '../state/route.ts';
 import type { Query } from '../state/use-query.ts';
-import { plural } from '../text/format.ts';
 import { Empty, Loaded } from '../ui/states.tsx';
 import { BreakdownCards } from './breakdown-cards.tsx';
 import type { BreakdownCard } from './breakdown-cards.tsx';
@@ -17,7 +16,7 @@ import type { ShownStats } from './figures.tsx';
 import { FilterChips } from './filter-chips.tsx';
 import type { Chosen } from './filters.ts';
 import { PeriodPicker, ZonePicker } from './period-picker.tsx';
-import { presetOf, sinceFirstClick } from './periods.ts';
+import { beyondAllTime, sinceFirstClick } from './periods.ts';
 import { Ranking } from './ranking.tsx';
 
 /** The tag of the links that `shortlink dev --demo` creates. */
@@ -76,18 +75,14 @@ function Summary({ stats }: { readonly stats: ShownStats }): VNode {
       <Figures stats={stats} />
       <ClickChart series={[{ stats }]} />
       <footer>
-        <Footnotes excluded={[...excludedFrom(stats), ...uncharted(stats)]} caveats={caveatsOf(stats)} />
+        <Footnotes
+          excluded={[...excludedFrom(stats), ...beyondAllTime(route.value.params, [stats])]}
+          caveats={caveatsOf(stats)}
+        />
         <ZonePicker zone={stats.period.timeZone} />
       </footer>
     </section>
   );
-}
-
-/** Explains why the period All time has fewer clicks than the total. */
-function uncharted({ total, period, caveats = [] }: Api.ClickStats): readonly string[] {
-  if (presetOf(route.value.params) !== 'all' || total <= period.clicks || caveats.includes('totalsUnfiltered'))
-    return [];
-  return [`${plural(total - period.clicks, 'click')} from an import or too old for the chart`];
 }
 
 /** A selected source is divided into its referrer hosts. */
