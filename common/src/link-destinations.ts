@@ -22,3 +22,8 @@ export function destinationsOf({ url, expiredUrl, urlTemplate, rules = [] }: Des
   for (const [i, rule] of rules.entries()) destinations.push({ field: `rules[${i}].url`, url: rule.url });
   return destinations;
 }
+
+/** Lists the URLs to which clicks are attributed. A visit to the fallback URL is not a click. */
+export function clickedUrlsOf({ url, urlTemplate, rules }: DestinationFields): string[] {
+  return destinationsOf({ url, urlTemplate, rules }).map((destination) => destination.url);
+}

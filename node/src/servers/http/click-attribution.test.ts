@@ -172,7 +172,25 @@ test('the clicks of a destination that is no longer kept belong to no other camp
   await click(3);
   for (const letter of 'abcdef') await edit(`${summer}#${letter.repeat(8000)}`);
   expect((await get('?code=hello')).utmCampaigns).toEqual([{ name: '(unknown)', clicks: 3 }]);
-  expect(await get('?utmCampaign=summer')).toMatchObject({ period: { clicks: 0 }, caveats: ['filterIncomplete'] });
+  const { token } = (await post('shared-reports', { utmCampaign: 'summer' })).body as { token: string };
+  expect((await post('shared-reports:read?from=2030-01-01&to=2030-01-02', { token })).body).toMatchObject({ total: 0 });
+  expect(await get('?utmCampaign=summer')).toMatchObject({
+    period: { clicks: 0 },
+    caveats: ['filterIncomplete', 'totalsUnfiltered'],
+  });
+});
+
+test('a fallback URL does not put its link in another campaign, unless it has been the destination', async () => {
+  const change = async (body: object) => api.request('PATCH', '/api/v1/links/hello', { body });
+  await click(3);
+  for (const expiredUrl of [summer, 'https://example.com/over']) {
+    expect((await change({ expiredUrl })).status).toBe(200);
+    for (const other of ['summer', 'none'])
+      expect(await get(`?utmCampaign=${other}`)).toMatchObject({ total: 0, coverage: { links: 0 } });
+    expect(await get('?utmCampaign=spring')).toMatchObject({ total: 3, caveats: [] });
+  }
+  await change({ url: summer, expiredUrl: spring });
+  expect((await get('?utmCampaign=spring')).destinations).toEqual([{ name: spring, clicks: 3, former: true }]);
 });
 
 test('saving percents that total 100 stores them unchanged, and warns with the effective split', async () => {

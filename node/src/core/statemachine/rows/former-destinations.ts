@@ -5,6 +5,7 @@ import { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
+import { limits } from '@shortlink/common/limits.ts';
 import { recordSuffix } from './record-row.ts';
 import { expectVersion } from './wire-fields.ts';
 
@@ -26,6 +27,11 @@ export function encodeFormerDestinations(createRevision: Revision, urls: readonl
     writer.text(url);
   }
   return writer.finish();
+}
+
+/** Returns whether a stored list is so full that it may have dropped URLs. */
+export function mayHaveDropped(urls: readonly string[]): boolean {
+  return urls.length === maxUrls || utf8(urls.join('')).length + limits.urlMaxBytes > maxUrlBytes;
 }
 
 /** Returns no URLs if the record is missing, or belongs to another link with the same code. @throws DecodeError */

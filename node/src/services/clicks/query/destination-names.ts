@@ -2,7 +2,7 @@
 // Finds the URLs of destinations and rules, which statistics store only as IDs. A rule that was removed before feature
 // level 7 is not among the former destinations of its link, and is looked up in the link's history.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { destinationsOf } from '@shortlink/common/link-destinations.ts';
+import { clickedUrlsOf } from '@shortlink/common/link-destinations.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import { shortened } from '../../../ports/deadline.ts';
 import { omitted, ruleIdOf, ruleName } from '../../click-storage/combinations.ts';
@@ -37,7 +37,7 @@ export async function destinationNames(
   seriesByRule: Iterable<readonly [string, string]>,
   options: ClickOptions,
 ): Promise<DestinationNames> {
-  const current = new Set(links.flatMap((link) => destinationsOf(link).map(({ url }) => url)));
+  const current = new Set(links.flatMap(clickedUrlsOf));
   const currentRules = new Set(ruleUrlsOf(links).map((url) => ruleName(ruleIdOf(url))));
   const urls = new Map<string, string>();
   const add = (more: Iterable<string>): void => {

@@ -2,6 +2,7 @@
 // Groups the clicks of links by the destinations and UTM values that the links had for each visit.
 import { byUtmField, matchesUtm } from '@shortlink/common/utm-values.ts';
 import type { UtmField } from '@shortlink/common/utm-values.ts';
+import { mayHaveDropped } from '../../../core/statemachine/rows/former-destinations.ts';
 import { omitted } from '../../click-storage/combinations.ts';
 import { wasEdited } from '../../click-storage/former-urls.ts';
 import type { AttributedLink } from '../../click-storage/former-urls.ts';
@@ -48,6 +49,8 @@ export function hasOtherTargets(selector: TargetSelector, links: readonly LinkTa
   if (!selectsTargets(selector)) return false;
   return (
     (selector.destination ?? []).length > 0 ||
-    links.some(({ link }) => urlsOf(link).some((url) => !matchesUtm(url, selector)))
+    links.some(
+      ({ link }) => mayHaveDropped(link.formerUrls ?? []) || urlsOf(link).some((url) => !matchesUtm(url, selector)),
+    )
   );
 }

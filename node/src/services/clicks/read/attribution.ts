@@ -2,7 +2,7 @@
 // Attributes visits to destinations and UTM values. A visit's target is the ID of the destination that it recorded,
 // whose URL is among the current and former destinations of its link. A visit that recorded none has an assumed target:
 // it belongs to its rule or else the link's current URL, and has the UTM values of that current URL.
-import { destinationsOf } from '@shortlink/common/link-destinations.ts';
+import { clickedUrlsOf } from '@shortlink/common/link-destinations.ts';
 import { byUtmField, matchesUtm, selectsUtm, utmOf } from '@shortlink/common/utm-values.ts';
 import type { UtmSelector, UtmValues } from '@shortlink/common/utm-values.ts';
 import { hexId, omitted, ruleIdOf } from '../../click-storage/combinations.ts';
@@ -50,7 +50,7 @@ export function idOfTarget(target: string, currentId: string): string {
 
 /** Returns the former and current destinations of a link. */
 export function urlsOf(link: AttributedLink): string[] {
-  return [...(link.formerUrls ?? []), ...destinationsOf(link).map(({ url }) => url)];
+  return [...(link.formerUrls ?? []), ...clickedUrlsOf(link)];
 }
 
 /** Returns a function that finds the UTM values of a link's targets. They are `(unknown)` if the URL is not kept. */

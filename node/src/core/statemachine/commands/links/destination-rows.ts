@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Records the destinations that a command removes from a link, in the same batch as the change itself.
 import { assert } from '@shortlink/common/assert.ts';
-import { destinationsOf } from '@shortlink/common/link-destinations.ts';
+import { clickedUrlsOf } from '@shortlink/common/link-destinations.ts';
 import {
   decodeFormerDestinations,
   encodeFormerDestinations,
@@ -26,10 +26,8 @@ export function recordFormerDestinations(
   after: Link,
 ): void {
   if (destinations === undefined) return;
-  const kept = new Set(destinationsOf(after).map(({ url }) => url));
-  const removed = destinationsOf(before)
-    .map(({ url }) => url)
-    .filter((url) => !kept.has(url));
+  const kept = new Set(clickedUrlsOf(after));
+  const removed = clickedUrlsOf(before).filter((url) => !kept.has(url));
   if (removed.length === 0) return;
   const { code, createRevision, revision } = after;
   const key = formerDestinationsKey(code);

@@ -43,10 +43,8 @@ export const updateLink: CommandSpec<UpdateLink> = {
   ...linkChangeSpec,
   number: 2,
   withDestinations(command) {
-    const { rules, urlTemplate, expiredUrl } = command.attributes ?? {};
-    return (command.url ?? rules ?? urlTemplate ?? expiredUrl) === undefined
-      ? command
-      : { destinations: {}, ...command };
+    const { rules, urlTemplate } = command.attributes ?? {};
+    return (command.url ?? rules ?? urlTemplate) === undefined ? command : { destinations: {}, ...command };
   },
   write(writer, command) {
     writeDedup(writer, command.dedup);
