@@ -72,18 +72,21 @@ test('a host ban names the domains that redirect there, and suspends those desti
   expect(await exported()).toContain('bad.example');
 });
 
-test('in a terminal, a ban and its removal show their links and wait for confirmation', async () => {
+test('in a terminal, a ban and its removal show their links, and only the URL of a page needs confirmation', async () => {
   for (let i = 0; i < 8; i++) await api.links.create({ url, code: `a${i}` }, call);
   await run('link block a7');
   const declined = await run(`ban add host ${url}phish`, '');
   expect(declined.err).toMatch(/whole host[^]*host example.org, and blocks 7 links.\n {2}a0 {2}https[^]*and 2 more/);
   expect([declined.exitCode, currentMap(api.shards).bans]).toEqual([exitCodes.failed.code, undefined]);
-  expect((await run('ban add host example.org', 'y')).out).toContain('blocked 7 links');
+  expect((await run('ban add host example.org', 'n')).out).toContain('blocked 7 links');
+  expect((await run(`ban add host ${url}phish`, 'y')).exitCode).toBe(0);
   const lift = 'ban remove host example.org --unblock';
-  expect((await run(lift, 'n')).err).toMatch(/unblocks 7 links[^]*Skipping 1 link blocked individually/);
   expect((await run(`${lift} --dry-run`)).out).toContain('would unblock 7 links');
   expect(currentMap(api.shards).bans).toHaveLength(1);
-  expect((await run(`${lift} --yes`, 'n')).out).toContain('unblocked 7 links');
+  const lifted = await run(lift, 'n');
+  expect(lifted.err).toMatch(/unblocks 7 links[^]*Skipping 1 link blocked individually/);
+  expect(lifted.out).toContain('unblocked 7 links');
+  expect((await run(`ban add host ${url}phish --yes`, 'n')).out).toContain('blocked 7 links');
 });
 
 test('lifting a ban lists the blocks from before level 7, and reverts them once they are confirmed', async () => {

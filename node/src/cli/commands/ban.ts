@@ -14,9 +14,9 @@ import { checkOwners } from '../client/check-owners.ts';
 import { apiOf, clientFlags } from '../client/client-flags.ts';
 import { findOwner } from '../client/find-owner.ts';
 import { cells } from '../output/cells.ts';
-import { confirm, confirmFlags, exampleLines, linkLine } from '../output/confirm.ts';
 import { longProgress } from '../output/long-progress.ts';
 import { ownerNames } from '../output/owner-names.ts';
+import { confirm, exampleLines, linkLine, showPreview } from '../output/preview.ts';
 import { printResult } from '../output/print-result.ts';
 import { printWarnings } from '../output/print-warnings.ts';
 
@@ -29,11 +29,7 @@ const args = [
   { name: 'kind', help: 'host or owner' },
   { name: 'value', help: 'a host, a pattern such as *.example.com, a creator ID, or a user’s email address' },
 ] as const;
-const requestFlags = {
-  ...confirmFlags,
-  ...clientFlags,
-  timeout: { ...clientFlags.timeout, help: 'Timeout for each request.' },
-};
+const requestFlags = { ...clientFlags, timeout: { ...clientFlags.timeout, help: 'Timeout for each request.' } };
 
 const wholeHostWarning =
   'a ban covers the whole host, not only this URL; to take down one link, run: shortlink link block CODE';
@@ -50,6 +46,11 @@ export const banAdd = command({
   flags: {
     'dry-run': { kind: 'bool', default: false, help: 'Only list the links that would be blocked.' },
     'keep-links': { kind: 'bool', default: false, help: 'Reject writes, but do not block existing links.' },
+    yes: {
+      kind: 'bool',
+      default: false,
+      help: 'In a terminal, skip the preview, and the confirmation that the URL of a page needs.',
+    },
     ...requestFlags,
   },
   run: async ({ flags, args: given, io }) => {
@@ -59,14 +60,16 @@ export const banAdd = command({
     if (namesPage(wanted[0])) printWarnings(io, { warnings: [wholeHostWarning] });
     if (wanted[0].kind === 'owner' && !wanted[0].value.includes('@'))
       await checkOwners(apiOf(flags), io, [wanted[0].value]);
-    if (!dryRun && !flags['keep-links'])
-      await confirm(io, flags, async () => {
+    if (!dryRun && !flags['keep-links'] && !flags.yes) {
+      await showPreview(io, async () => {
         const { bans, codes, examples } = await scan(client, io, wanted, { blocked: true, dryRun: true });
         return [
           `This bans the ${namesOf(bans)}, and blocks ${counted(codes.length, 'link')}.`,
           ...exampleLines(examples, codes.length),
         ];
       });
+      if (namesPage(wanted[0])) await confirm(io);
+    }
     const added = dryRun ? wanted : await addAll(client, wanted);
     const { bans, codes } = flags['keep-links']
       ? unscanned(added)
@@ -145,7 +148,7 @@ export const banRemove = command({
       const result = await preview();
       return print(result, `would unblock ${counted(result.codes.length, 'link')} of the ${namesOf(result.bans)}`);
     }
-    if (flags.unblock) await confirm(io, flags, async () => preview().then(liftLines, withoutPreview));
+    if (flags.unblock) await showPreview(io, async () => preview().then(liftLines, withoutPreview));
     const lifted = await liftAll(client, bans);
     const notBanned = `the ${namesOf([bans[0]])} is not banned`;
     // An earlier run may have been interrupted after it lifted the bans.
@@ -158,10 +161,9 @@ export const banRemove = command({
   },
 });
 
-function liftLines(result: Scanned): readonly string[] {
-  const { bans, codes, examples } = result;
+function liftLines({ bans, codes, examples }: Scanned): readonly string[] {
   const summary = `This lifts the ban of the ${namesOf(bans)}, and unblocks ${counted(codes.length, 'link')}.`;
-  return [summary, ...exampleLines(examples, codes.length), ...otherBlockLines(result)];
+  return [summary, ...exampleLines(examples, codes.length)];
 }
 
 /** A node of release 0.5 rejects `asIfLifted`. */

@@ -9,9 +9,9 @@ import { clientOf } from '../client/api-client.ts';
 import { checkOwners } from '../client/check-owners.ts';
 import { ackFlags, apiOf, clientFlags, teamFlags } from '../client/client-flags.ts';
 import { findOwner } from '../client/find-owner.ts';
-import { confirm, confirmFlags, exampleLines } from '../output/confirm.ts';
 import { longProgress } from '../output/long-progress.ts';
 import { ownerNames } from '../output/owner-names.ts';
+import { exampleLines, showPreview } from '../output/preview.ts';
 import { printResult } from '../output/print-result.ts';
 import { printWarnings } from '../output/print-warnings.ts';
 import { codeArgument, mutationFlags } from './link.ts';
@@ -31,7 +31,6 @@ export const linkTransfer = command({
     from: { ...ownerFlag, help: 'Transfer all links of this owner. --timeout then applies to each request.' },
     to: { ...ownerFlag, help: 'The new owner.' },
     'dry-run': { kind: 'bool', default: false, help: 'With --from, only count the links and show examples.' },
-    ...confirmFlags,
     ...ackFlags,
     ...teamFlags,
     ...clientFlags,
@@ -59,10 +58,10 @@ export const linkTransfer = command({
     if (flags['dry-run']) {
       const preview = await previewTransfer(client, sources);
       return printResult(io, flags.output, { ...preview, dryRun: true }, () =>
-        previewLines(preview, toName).join('\n'),
+        previewLines(preview, toName, 'would').join('\n'),
       );
     }
-    await confirm(io, flags, async () => previewLines(await previewTransfer(client, sources), toName));
+    await showPreview(io, async () => previewLines(await previewTransfer(client, sources), toName, 'will'));
     const progress = longProgress(io);
     const result = { transferred: 0, blocked: [] as string[], removed: [] as string[] };
     for (const from of sources) {
@@ -91,12 +90,16 @@ export const linkTransfer = command({
   },
 });
 
-function previewLines({ transferred, examples, blocked, removed }: TransferPreview, to: string): readonly string[] {
+function previewLines(
+  { transferred, examples, blocked, removed }: TransferPreview,
+  to: string,
+  verb: 'will' | 'would',
+): readonly string[] {
   const skipped = blocked.length + removed.length;
   return [
-    `This would transfer ${counted(transferred, 'link')} to ${to}.`,
+    `This ${verb} transfer ${counted(transferred, 'link')} to ${to}.`,
     ...exampleLines(examples, transferred),
-    ...(skipped === 0 ? [] : [`It would skip ${counted(skipped, 'blocked or deleted link')}.`]),
+    ...(skipped === 0 ? [] : [`It ${verb} skip ${counted(skipped, 'blocked or deleted link')}.`]),
   ];
 }
 

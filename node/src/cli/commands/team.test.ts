@@ -93,13 +93,13 @@ test('if another administrator concurrently removes a member, team set does not 
   expect(await list(options)).toMatchObject([{ members: [] }]);
 });
 
-test('a bulk transfer shows its links in a dry run, and before it asks in a terminal', async () => {
+test('a bulk transfer shows its links in a dry run, and before it starts in a terminal', async () => {
   for (const code of ['a', 'b']) await api.links.create({ url, code, creatorId: 'ann' }, options);
   await run('link block b');
   const line = 'link transfer --from ann --to bob';
   const preview = `This would transfer 1 link to bob.\n  a  ${url}\nIt would skip 1 blocked or deleted link.`;
   expect((await run(`${line} --dry-run`)).out).toBe(preview);
   const env = { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken };
-  expect((await runCli(line.split(' '), env, async () => 'no')).err).toContain(preview);
-  expect(await codesOf('bob')).toEqual([]);
+  expect((await runCli(line.split(' '), env, async () => 'no')).err).toContain(preview.replaceAll('would', 'will'));
+  expect(await codesOf('bob')).toEqual(['a']);
 });

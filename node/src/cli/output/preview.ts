@@ -1,23 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shows what an action on many links would do, and asks before it starts. A command in a script is never asked.
+// Shows what an action on many links will do. Scripts also run in terminals, so a preview alone never waits for a reply.
 import type { MatchingLink } from '@shortlink/client/api.gen.ts';
 import { examplesMax } from '@shortlink/client/link-examples.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { visibleText } from '@shortlink/common/cli/visible-text.ts';
 
-export const confirmFlags = {
-  yes: { kind: 'bool', default: false, help: 'Do not ask for confirmation. The command asks only in a terminal.' },
-} as const;
-
-/** @throws CliError if the user declines */
-export async function confirm(
-  io: Io,
-  flags: { readonly yes: boolean },
-  preview: () => Promise<readonly string[]>,
-): Promise<void> {
-  if (flags.yes || io.ask === undefined) return;
+/** Does nothing outside a terminal, because a preview reads all the links once more. */
+export async function showPreview(io: Io, preview: () => Promise<readonly string[]>): Promise<void> {
+  if (io.ask === undefined) return;
   for (const line of await preview()) io.err(line);
+}
+
+/** Asks only in a terminal. @throws CliError if the user declines */
+export async function confirm(io: Io): Promise<void> {
+  if (io.ask === undefined) return;
   if (!/^y(?:es)?$/i.test((await io.ask('Continue? [y/N] ')).trim()))
     throw new CliError('failed', 'cancelled; nothing was changed');
 }
