@@ -5,8 +5,8 @@ import { hash } from 'node:crypto';
 import { domainToUnicode } from 'node:url';
 import { defaultDomain, splitCode } from '@shortlink/common/domains.ts';
 import { destinationsOf } from '@shortlink/common/link-destinations.ts';
-import { utmOf, utmPhrases } from '@shortlink/common/utm-values.ts';
 import type { IndexedLink, LinkFilter } from '../../ports/search-index.ts';
+import { utmOf, utmPhrases } from '../../ports/utm-values.ts';
 
 export interface QueryTerm {
   readonly term: string;

@@ -3,8 +3,8 @@
 import { defined } from '@shortlink/common/assert.ts';
 import type { Caveat } from '@shortlink/common/click-caveats.ts';
 import { importedClicks } from '@shortlink/common/link-origin.ts';
-import { byUtmField, utmOf } from '@shortlink/common/utm-values.ts';
-import type { UtmValues } from '@shortlink/common/utm-values.ts';
+import { byUtmField, utmOf } from '../../../ports/utm-values.ts';
+import type { UtmValues } from '../../../ports/utm-values.ts';
 import { omitted, quarterMs } from '../../click-storage/combinations.ts';
 import { linkSeries } from '../../shared/link-series.ts';
 import { spanOfDailySum } from '../daily/daily-sums.ts';

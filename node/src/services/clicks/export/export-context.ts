@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Describes what the figures of a file cover, because the file is passed on without the request that produced it.
-import { utmFields } from '@shortlink/common/utm-values.ts';
+import { utmFields } from '../../../ports/utm-values.ts';
 import type { LinkSelector } from '../query/link-selection.ts';
 import type { ClickFilter } from '../read/click-filter.ts';
 import type { Period } from '../read/click-period.ts';

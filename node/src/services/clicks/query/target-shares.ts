@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Groups the clicks of links by the destinations and UTM values that the links had for each visit.
-import { byUtmField, matchesUtm } from '@shortlink/common/utm-values.ts';
-import type { UtmField } from '@shortlink/common/utm-values.ts';
 import { mayHaveDropped } from '../../../core/statemachine/rows/former-destinations.ts';
+import { byUtmField, matchesUtm } from '../../../ports/utm-values.ts';
+import type { UtmField } from '../../../ports/utm-values.ts';
 import { omitted } from '../../click-storage/combinations.ts';
 import { wasEdited } from '../../click-storage/former-urls.ts';
 import type { AttributedLink } from '../../click-storage/former-urls.ts';

@@ -3,8 +3,8 @@
 // whose URL is among the current and former destinations of its link. A visit that recorded none has an assumed target:
 // it belongs to its rule or else the link's current URL, and has the UTM values of that current URL.
 import { clickedUrlsOf } from '@shortlink/common/link-destinations.ts';
-import { byUtmField, matchesUtm, selectsUtm, utmOf } from '@shortlink/common/utm-values.ts';
-import type { UtmSelector, UtmValues } from '@shortlink/common/utm-values.ts';
+import { byUtmField, matchesUtm, selectsUtm, utmOf } from '../../../ports/utm-values.ts';
+import type { UtmSelector, UtmValues } from '../../../ports/utm-values.ts';
 import { hexId, omitted, ruleIdOf } from '../../click-storage/combinations.ts';
 import type { AttributedLink } from '../../click-storage/former-urls.ts';
 import { linkSeries } from '../../shared/link-series.ts';

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Extracts the UTM values by which clicks are grouped and links are selected.
+// Extracts the UTM values by which clicks are grouped and links are selected. The search index and the click
+// services must agree on them.
 
 const parameterNames = { utmSource: 'utm_source', utmMedium: 'utm_medium', utmCampaign: 'utm_campaign' } as const;
 export type UtmField = keyof typeof parameterNames;
