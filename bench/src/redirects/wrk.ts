@@ -117,7 +117,17 @@ const graceMs = 30_000;
 
 /** Runs wrk with one thread, because a second thread would take a core from the servers. */
 export async function runWrk(plan: WrkPlan): Promise<WrkResult> {
-  const args = ['-t1', `-c${plan.connections}`, `-d${plan.seconds}s`, '--latency', '-s', plan.script, plan.url];
+  // wrk omits a response from the latencies if it takes longer than --timeout.
+  const args = [
+    '-t1',
+    `-c${plan.connections}`,
+    `-d${plan.seconds}s`,
+    '--timeout=10s',
+    '--latency',
+    '-s',
+    plan.script,
+    plan.url,
+  ];
   const { stdout } = await run(
     plan.command,
     [...args, '--', plan.codes, ...(plan.isClosing === true ? ['close'] : [])],

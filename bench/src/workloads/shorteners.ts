@@ -11,7 +11,7 @@ import { signalTrees, withDescendants } from '../machine/process-tree.ts';
 import { findProgram } from '../machine/processes.ts';
 import type { Processes } from '../machine/processes.ts';
 import { checkRedirects } from '../redirects/check-redirects.ts';
-import { runWrk, writePostFiles, writeWrkFiles } from '../redirects/wrk.ts';
+import { runWrk, writePostFiles, writeSamplingScript, writeWrkFiles } from '../redirects/wrk.ts';
 import type { WrkPlan, WrkResult } from '../redirects/wrk.ts';
 import { interleave, median, spread } from '../report/rounds.ts';
 import { renderMachine, renderTable } from '../report/text.ts';
@@ -35,8 +35,8 @@ interface Rounds {
 type LoadOf = (shortener: Shortener) => Pick<WrkPlan, 'script' | 'codes' | 'url'>;
 
 const seed = 86;
-const listedVisits = 300_000;
-const listedCreates = 50_000;
+const listedVisits = 1_000_000;
+const listedCreates = 10_000;
 /** How long after the last redirect the clicks are read. */
 const settleMs = 30_000;
 
@@ -52,10 +52,10 @@ export async function benchShorteners(plan: ShortenersPlan, processes: Processes
     return { ...writePostFiles(plan.directory, headers, bodies), url };
   });
   const nextRank = zipfRanks(links.length, seed);
-  const redirects = await runRounds(plan, all, ({ redirect }) => {
-    const codes = Array.from({ length: listedVisits }, () => defined(links[nextRank()], 'a link').code);
-    return { ...writeWrkFiles(plan.directory, codes), url: redirect.url };
-  });
+  const visits = Array.from({ length: listedVisits }, () => defined(links[nextRank()], 'a link').code);
+  // This script starts at once, so a resumed system has no idle time in which to catch up.
+  const files = writeSamplingScript(plan.directory, writeWrkFiles(plan.directory, visits).codes);
+  const redirects = await runRounds(plan, all, ({ redirect }) => ({ ...files, url: redirect.url }));
   const finalMemory = all.map(megabytesOf);
 
   await sleep(settleMs);
