@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { partitionOf, segmentKey } from '../../core/statemachine/rows/click-records.ts';
-import { createLink } from '../../core/statemachine/testing/commands.ts';
+import { createLink, dedup, updateLink } from '../../core/statemachine/testing/commands.ts';
 import { fallbackRevision } from '../../services/click-storage/click-series.ts';
 import { eraseClicks } from '../../services/click-storage/erase-clicks.ts';
+import { withFormerUrls } from '../../services/click-storage/former-urls.ts';
 import { StoredClicks } from '../../services/click-storage/stored-clicks.ts';
 import { foldOptions, foldPartition } from '../../services/clicks/fold/fold-partition.ts';
 import { newClickReader } from '../../services/clicks/query/click-reader.ts';
@@ -13,6 +14,7 @@ import { ClickRecorder } from '../../services/clicks/record/click-recorder.ts';
 import { reportStore } from '../../services/shared-reports/storage/report-records.ts';
 import { linkSeries } from '../../services/shared/link-series.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
+import { MetaMachine } from '../machines/meta-machine.ts';
 import { checkpointed, retire } from '../recovery/backup/testing/checkpoints.ts';
 import { rebuildContext, rebuildInMemory } from '../recovery/restore/testing/rebuild-in-memory.ts';
 import { linearizable, ReshardingCluster, splitAt, timeout } from './testing/resharding-cluster.ts';
@@ -138,4 +140,41 @@ test('a segment that is folded while its chunk is being divided does not return'
     expect(page?.kind === 'records' && page.records.filter(({ id }) => id.startsWith(`0${partition}`))).toEqual([]);
   }
   expect(await clicks()).toEqual([1, 1, 1, 1]);
+});
+
+test('snapshots carry clicks, reports, former destinations, and the settings of links and domains', async () => {
+  const cluster = await startWithLinks({ nodes: 3, config: { compactEntries: 5 } });
+  const { chunks, shards } = cluster;
+  const { visit, clicks } = clicksOn(cluster);
+  const [code, url] = ['edited', 'https://example.com/first'];
+  const domain = { name: 'go.example', aliases: [], caseInsensitive: true, previewPage: true };
+  await chunks.cluster.stop(2);
+  await cluster.write(createLink(code, { url, attributes: { redirectStatus: 308 } }));
+  await cluster.write(updateLink(code, { url: 'https://example.com/second' }));
+  const cause = { blockCause: 'owner:ada' };
+  await cluster.write({ type: 'blockLink', dedup: dedup(), code, blocked: true, attributes: cause });
+  await visit();
+  // These writes make both the shard and the meta group compact their logs.
+  for (let i = 0; i < 30; i++) {
+    await cluster.write(createLink(`link${i}`));
+    const written = i === 0 ? domain : { name: `${i}.example`, aliases: [] };
+    await cluster.admin({ type: 'changeDomains', command: { type: 'putDomain', domain: written } });
+  }
+  await chunks.cluster.run(50);
+
+  const engine = chunks.cluster.start(2);
+  chunks.restarted(2);
+  const machines = () => Array.from(engine.replicas.byShard.values(), ({ machine }) => machine);
+  const before = machines();
+  expect(before).toHaveLength(2);
+  await chunks.untilAtRest('snapshots replace both machines', () => machines().every((one) => !before.includes(one)));
+  const read = shards.read.bind(shards);
+  vi.spyOn(shards, 'read').mockImplementation(async (shard, operations) =>
+    read(shard, operations, { ...timeout, consistency: 'stale', node: engine.nodeId }),
+  );
+  expect([await clicks(), await reportOn(cluster)]).toEqual([[1, 1, 1, 1], report]);
+  const result = await cluster.read({ type: 'link', code });
+  const found = await chunks.atRest(withFormerUrls(shards, result?.kind === 'link' ? [result.link] : [], linearizable));
+  expect(found).toMatchObject([{ ...cause, redirectStatus: 308, formerUrls: [url] }]);
+  expect(machines().find((one) => one instanceof MetaMachine)?.state.map?.domains).toContainEqual(domain);
 });

@@ -40,6 +40,7 @@ const kinds = [
   'sharedReport',
   'utmPreset',
   'qrDesign',
+  'reuseKey',
 ] as const;
 
 function storesOf({ dependencies }: ReshardingCluster) {
