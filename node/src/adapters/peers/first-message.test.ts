@@ -20,13 +20,11 @@ async function start(path: string, memory?: PeerMemory) {
   const exchange = (call: ServerDuplexStream<Buffer, Buffer>) => call.on('end', () => call.end()).resume();
   server.addService({ exchange: { ...exchangeMethod, path } }, { exchange });
   const port = await promisify(server.bindAsync.bind(server))('127.0.0.1:0', ServerCredentials.createInsecure());
-  const session = connect(`http://127.0.0.1:${port}`);
-  onTestFinished(() => {
-    session.destroy();
-    server.forceShutdown();
-  });
+  onTestFinished(() => server.forceShutdown());
   return async (...frames: readonly Buffer[]): Promise<number> =>
     new Promise((resolve) => {
+      const session = connect(`http://127.0.0.1:${port}`);
+      onTestFinished(() => session.destroy());
       session
         .request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc' })
         .on('response', (headers) => resolve(Number(headers['grpc-status'])))
@@ -41,7 +39,7 @@ test('only the messages after the first may be large, and none may be compressed
   expect(await send(frame(100), frame(100, 1))).toBe(status.RESOURCE_EXHAUSTED);
 });
 
-test('a large snapshot part needs memory, but ordinary parts are always accepted', async () => {
+test('without memory for large snapshot parts, one transfer at a time may send them', async () => {
   let spareBytes = 0;
   let heldBytes = 0;
   const resize = (bytes: number): void => {
@@ -49,10 +47,13 @@ test('a large snapshot part needs memory, but ordinary parts are always accepted
     heldBytes = bytes;
   };
   const send = await start('/Peer/SendSnapshot', { reserveStream: () => ({ resize, release: () => resize(0) }) });
-  expect(await send(frame(100), frame(300_000), frame(300_000))).toBe(status.OK);
+  const sendTwo = async (bytes: number) =>
+    new Set(await Promise.all([1, 2].map(async () => send(frame(100), frame(bytes)))));
+  expect(await sendTwo(300_000)).toEqual(new Set([status.OK]));
   spareBytes = 1_000_000;
-  expect(await send(frame(100), frame(2_000_000))).toBe(status.RESOURCE_EXHAUSTED);
+  expect(await sendTwo(2_000_000)).toEqual(new Set([status.OK, status.RESOURCE_EXHAUSTED]));
   await expect.poll(() => heldBytes).toBe(0);
-  spareBytes = 3_000_000;
-  expect(await send(frame(100), frame(2_000_000), frame(2_000_000))).toBe(status.OK);
+  expect(await send(frame(100), frame(2_000_000))).toBe(status.OK);
+  spareBytes = 30_000_000;
+  expect(await sendTwo(2_000_000)).toEqual(new Set([status.OK]));
 });

@@ -35,6 +35,8 @@ export function shortened(text: string): string {
 
 export function limitFirstMessage(memory?: PeerMemory): ServerInterceptor {
   const waiting = new WaitingCalls();
+  /** One snapshot at a time continues without a reservation, or a node that stays short could never catch up. */
+  let exemptCall: unknown;
   return ({ path, requestStream }, call) => {
     const isSnapshot = path.endsWith(`/${Peer.method.sendSnapshot.name}`);
     const reject = (details: string): void => {
@@ -46,6 +48,15 @@ export function limitFirstMessage(memory?: PeerMemory): ServerInterceptor {
     /** Undefined for the frames of a verified peer, which Raft's flow control limits. */
     let message: { readonly length: number; readonly allowanceBytes: number } | undefined;
     let reservation: PeerReservation | undefined;
+    const reserve = (bytes: number): void => {
+      try {
+        reservation ??= memory?.reserveStream();
+        reservation?.resize(bytes);
+      } catch (error) {
+        if (!isSnapshot || started === 1 || exemptCall !== undefined) throw error;
+        exemptCall = call;
+      }
+    };
     const stream = observeFrames(call, {
       onStart: (length, isCompressed) => {
         if (isCompressed) throw new Error('messages between nodes must not be compressed');
@@ -60,9 +71,7 @@ export function limitFirstMessage(memory?: PeerMemory): ServerInterceptor {
         if (bytes === 0) return reservation?.resize(0);
         if (bytes > maxOverhead * message.length + readBytes) throw new Error('the message is sent in too many pieces');
         const excessBytes = bytes + copiesOfMessage * message.length - message.allowanceBytes;
-        if (excessBytes <= 0) return;
-        reservation ??= memory?.reserveStream();
-        reservation?.resize(excessBytes);
+        if (excessBytes > 0 && exemptCall !== call) reserve(excessBytes);
       },
       onError: (error) => reject((error as Error).message),
     });
@@ -80,6 +89,7 @@ export function limitFirstMessage(memory?: PeerMemory): ServerInterceptor {
           onCancel: () => {
             stopWaiting();
             reservation?.release();
+            if (exemptCall === call) exemptCall = undefined;
           },
         }),
       // A call that its handler rejects is never read, and would buffer its whole flow control window.

@@ -126,9 +126,12 @@ test('a false wire type does not hide values from the measurement', () => {
 });
 
 test('streams that stall at the start of a message are reset when they exceed the memory', async () => {
-  const { session } = await start(new RequestMemory(4 * mib, () => mib));
+  let spareBytes = Infinity;
+  const { session } = await start(new RequestMemory(4 * mib, () => spareBytes));
   const firstPiece = framed(Buffer.alloc(20_000)).subarray(0, 100);
   const streams = Array.from({ length: 300 }, () => session.request(callHeaders(KvService.method.mutate, apiToken)));
+  await sendFrames(session, callHeaders(Health.method.check), framed(Buffer.alloc(0)));
+  spareBytes = mib;
   for (const stream of streams) stream.on('error', () => {}).write(firstPiece);
   await expect.poll(() => streams[0]?.closed).toBe(true);
   expect(streams.at(-1)?.closed).toBe(false);
@@ -140,4 +143,13 @@ test('a connection beyond the limit is dropped and counted', async () => {
   onTestFinished(async () => grpc.close());
   for (let i = 0; i < 2; i++) connect(`http://127.0.0.1:${grpc.port}`).on('error', () => {});
   await expect.poll(() => add.mock.calls).toEqual([['shortlink_node_api_connections_dropped_total', 1]]);
+});
+
+test('open streams leave memory for other calls', async () => {
+  const { session } = await start(new RequestMemory(4 * mib, () => mib));
+  const headers = callHeaders(KvService.method.mutate, apiToken);
+  for (let i = 0; i < 65; i++) session.request(headers).on('error', () => {});
+  expect(await sendFrames(session, headers, Buffer.alloc(0))).toBe('overloaded');
+  const message = framed(toBinary(PutRequestSchema, put(1)));
+  expect(await sendFrames(session, callHeaders(KvService.method.put, apiToken), message)).toBe('response');
 });

@@ -42,6 +42,8 @@ const stepFactor = 5;
 const firstStepBytes = 36 * 1024;
 /** The largest HTTP/2 frame. */
 const pieceMaxBytes = 16 * 1024;
+/** Open streams leave as much memory spare as they hold, up to this, because rejecting and closing streams also needs it. */
+const streamMarginMaxBytes = 24 * 2 ** 20;
 const releases = new WeakMap<Uint8Array, () => void>();
 
 /** The handler of a request stream must call this for each message, once it no longer needs the message. */
@@ -182,6 +184,8 @@ class Admission implements BufferHolder {
     const { method, memory, waiting, isEssential } = this.#rules;
     this.#stopWaiting = waiting?.add(() => (this.#sentBytes > 0 ? this.close() : this.#reject(overloaded())));
     if (memory === undefined) return;
+    const marginBytes = Math.min(streamMarginMaxBytes, this.#rules.streams.size * overheadBytes);
+    if (this.#isLongLived && memory.spareBytes < marginBytes) throw overloaded();
     this.#reservation = this.#isLongLived ? memory.reserveStream() : memory.reserve(method.path, { isEssential });
     if (this.#isLongLived) this.#rules.streams.add(this);
   }

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import { once } from 'node:events';
+import { channel } from 'node:diagnostics_channel';
+import { EventEmitter, once } from 'node:events';
 import { createServer } from 'node:http2';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { openedStreams } from '../testing/http2-frames.ts';
 import { boundAddress, listen, openConnections } from './listen.ts';
 import { StreamPacer } from './stream-pacer.ts';
@@ -52,3 +53,31 @@ test('a connection is closed if the headers of one read expand beyond the memory
   await expect.poll(() => connections.size).toBe(0);
   expect(streams.total).toBeLessThan(200);
 });
+
+test.for([
+  { spareMib: -1, sentBytes: 0, isClosed: false },
+  { spareMib: -20, sentBytes: 1, isClosed: false },
+  { spareMib: -20, sentBytes: 0, isClosed: true },
+])(
+  'with $spareMib MiB spare, closing a client that reads $sentBytes bytes per pause is $isClosed',
+  async ({ spareMib, sentBytes, isClosed }) => {
+    const pacer = new StreamPacer({ spareBytes: spareMib * 2 ** 20 });
+    onTestFinished(() => pacer.stop());
+    const handle = {
+      bytesWritten: 100,
+      writeQueueSize: 100,
+      readStop: () => {},
+      readStart: () => socket.emit('resume'),
+    };
+    const socket: EventEmitter = new EventEmitter();
+    const destroy = vi.fn<() => void>();
+    pacer.add(Object.assign(socket, { _handle: handle, destroy }) as unknown as Socket);
+    for (const bytesRead of [1, 2]) {
+      Object.assign(socket, { bytesRead });
+      handle.writeQueueSize -= sentBytes;
+      for (let i = 0; i < 150; i++) channel('http2.server.stream.start').publish({ stream: {}, headers });
+      await once(socket, 'resume');
+    }
+    expect(destroy).toHaveBeenCalledTimes(Number(isClosed));
+  },
+);

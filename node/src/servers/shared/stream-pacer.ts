@@ -14,9 +14,12 @@ const streamBytes = 8192;
 const pauseAt = { minBytes: mib, shareOfSpare: 1 / 8 };
 /** A pause cannot interrupt the current read, whose headers may be highly compressed. 1,000 ordinary calls stay below this. */
 const closeAt = { minBytes: 12 * mib, shareOfSpare: 1 / 2 };
+/** With less spare memory than `spareBytes`, a read of 1,000 calls could take the process to its limit. */
+const critical = { spareBytes: -12 * mib, closeAtBytes: 3 * mib };
 
 /** The native side of a socket. An HTTP/2 session reads from it directly, so `socket.pause` has no effect. */
 interface Handle {
+  readonly bytesWritten: number;
   readonly writeQueueSize: number;
   readStart(): void;
   readStop(): void;
@@ -31,6 +34,8 @@ export class StreamPacer {
   readonly #memory: { readonly spareBytes: number };
   /** The connections in the order in which they resume, each with its input up to the last pause. */
   readonly #bytesRead = new Map<Socket, number>();
+  /** The position in the output at which a connection was last found blocked. */
+  readonly #blockedAt = new WeakMap<Socket, number>();
   #openedBytes = 0;
   #isTurnOpen = false;
   #isPausing = false;
@@ -56,7 +61,8 @@ export class StreamPacer {
     this.#isTurnOpen = true;
     this.#openedBytes += streamBytes;
     for (const name in headers) this.#openedBytes += name.length + String(headers[name]).length;
-    if (this.#exceeds(closeAt)) queueMicrotask(() => stream.session?.destroy());
+    if (this.#exceeds(closeAt) || (this.#openedBytes > critical.closeAtBytes && this.#isCritical))
+      queueMicrotask(() => stream.session?.destroy());
     if (this.#isPausing || !this.#exceeds(pauseAt)) return;
     this.#isPausing = true;
     for (const socket of this.#bytesRead.keys()) handleOf(socket)?.readStop();
@@ -64,6 +70,20 @@ export class StreamPacer {
 
   #exceeds({ minBytes, shareOfSpare }: typeof pauseAt): boolean {
     return this.#openedBytes > minBytes && this.#openedBytes > this.#memory.spareBytes * shareOfSpare;
+  }
+
+  get #isCritical(): boolean {
+    return this.#memory.spareBytes < critical.spareBytes;
+  }
+
+  /** Returns true if the connection's output is blocked, and has not advanced since the previous call. */
+  #staysBlocked(socket: Socket): boolean {
+    const handle = handleOf(socket);
+    if (handle === null || handle.writeQueueSize === 0) return false;
+    const before = this.#blockedAt.get(socket);
+    const sentBytes = handle.bytesWritten - handle.writeQueueSize;
+    this.#blockedAt.set(socket, sentBytes);
+    return sentBytes === before;
   }
 
   #endTurn(): void {
@@ -81,7 +101,7 @@ export class StreamPacer {
       this.#bytesRead.delete(socket);
       this.#bytesRead.set(socket, socket.bytesRead);
       // The streams of a client that keeps sending without reading would never be freed.
-      if (this.#memory.spareBytes <= 0 && (handleOf(socket)?.writeQueueSize ?? 0) > 0) socket.destroy();
+      if (this.#staysBlocked(socket) && this.#isCritical) socket.destroy();
     }
     for (const socket of this.#bytesRead.keys()) handleOf(socket)?.readStart();
   }

@@ -10,6 +10,7 @@ vi.mock('../../adapters/system/process-memory.ts', () => ({ anonymousBytes: () =
 
 test.for([
   { limit: '256MiB', expected: 32 },
+  { limit: '264MiB', expected: 36 },
   { limit: '512MiB', expected: 200 },
 ])('a node that uses 230 MiB of $limit admits $expected of 200 HTTP/2 connections', async ({ limit, expected }) => {
   const memory = newRequestMemory(configWith({ 'node.memoryBytes': limit }));

@@ -57,7 +57,8 @@ function sessionAdmission(guaranteed: number, spareBytes: () => number): Process
     noteNativeGarbage(headerBlockBytes);
   };
   return () => {
-    if (spareBytes() <= 0 && open >= guaranteed) return undefined;
+    // Idle connections get at most half of the spare memory, so that they cannot cause a shortage.
+    if (spareBytes() <= open * headerBlockBytes && open >= guaranteed) return undefined;
     open++;
     notePromised(headerBlockBytes);
     return release;
