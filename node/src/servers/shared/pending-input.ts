@@ -10,6 +10,9 @@ import type { BufferBudget } from '@shortlink/common/buffer-budget.ts';
 /** The objects of a request and its response. */
 const requestBytes = 8192;
 
+/** The memory of bodies that are being read before authentication. Their reader updates it and charges the budget. */
+export const anonymousBodyBytes = new WeakMap<IncomingMessage, number>();
+
 interface ConnectionInput {
   /** The requests whose responses have not been sent. */
   readonly requests: Set<IncomingMessage>;
@@ -61,7 +64,8 @@ function pendingBytes(socket: Socket, { requests, parsedBytes }: ConnectionInput
   if (socket.destroyed) return 0;
   let bytes = Math.max(0, socket.bytesRead - parsedBytes);
   for (const message of requests)
-    if (requests.size > 1 || !message.complete) bytes += requestBytes + headBytes(message);
+    if (requests.size > 1 || !message.complete)
+      bytes += requestBytes + headBytes(message) + (anonymousBodyBytes.get(message) ?? 0);
   return bytes;
 }
 

@@ -3,10 +3,10 @@
 // arrives. Its bytes therefore count as buffered input, whose largest holders are disconnected under pressure, and not
 // as a reservation, with which stalled forms could keep other requests out.
 import type { IncomingMessage } from 'node:http';
-import type { BufferHolder } from '@shortlink/common/buffer-budget.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { bodyCost, copiesOfRequest } from '../../shared/body-cost.ts';
 import { contentEncodingProblem, decodeBody } from '../../shared/body-encoding.ts';
+import { anonymousBodyBytes } from '../../shared/pending-input.ts';
 import { RequestBody } from '../../shared/request-body.ts';
 import { noReservation } from '../../shared/request-memory.ts';
 import type { RequestMemory } from '../../shared/request-memory.ts';
@@ -15,16 +15,14 @@ import { checkQueryEncoding } from '../router.ts';
 import { bodyMaxBytes } from './exchange.ts';
 
 const maxFields = 100;
-/** The buffer of a body doubles as it grows. */
-const copiesWhileArriving = 2;
+/** The socket and the HTTP parser each make a copy, and the body's buffer doubles as it grows. */
+const copiesWhileArriving = 4;
 
 export class FormReader {
   readonly #memory: RequestMemory | undefined;
-  readonly #arriving = new Set<BufferHolder>();
 
   constructor(memory: RequestMemory | undefined) {
     this.#memory = memory;
-    memory?.input.cover(() => [...this.#arriving]);
   }
 
   /**
@@ -45,17 +43,16 @@ export class FormReader {
   }
 
   async #receive(message: IncomingMessage): Promise<Uint8Array> {
-    const holder = { bytes: 0, close: () => void message.socket.destroy() };
     const resize = (costBytes: number): void => {
-      const addedBytes = (costBytes / copiesOfRequest) * copiesWhileArriving - holder.bytes;
-      holder.bytes += addedBytes;
+      const bytes = (costBytes / copiesOfRequest) * copiesWhileArriving;
+      const addedBytes = bytes - (anonymousBodyBytes.get(message) ?? 0);
+      anonymousBodyBytes.set(message, bytes);
       this.#memory?.input.charge(addedBytes);
     };
-    this.#arriving.add(holder);
     try {
       return await new RequestBody(message, { ...noReservation, resize }).read(bodyMaxBytes);
     } finally {
-      this.#arriving.delete(holder);
+      anonymousBodyBytes.delete(message);
     }
   }
 }
