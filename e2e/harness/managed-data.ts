@@ -6,6 +6,7 @@ import { connect } from '@shortlink/client';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import type { ClientCallOptions, ServiceClient } from '@shortlink/proto/grpc-service.ts';
 import { ManagedService } from '@shortlink/proto/managed.ts';
+import { expectPastCampaign, writePastCampaign } from './past-campaign.ts';
 import type { TestNode } from './test-node.ts';
 
 const { method } = ManagedService;
@@ -25,11 +26,15 @@ interface Key {
   readonly token: string;
 }
 
-/** Test data that the Kubernetes operator would write: a managed domain with links, and an API key for each region. */
+/**
+ * Test data that the Kubernetes operator would write: a managed domain with links, and an API key for each region. It
+ * also includes the statistics and shared report of a past campaign.
+ */
 export class ManagedData {
   readonly #adminToken: string;
   readonly #keys = new Map<string, Key>();
   #derivedCode: string | undefined;
+  #reportToken = '';
 
   private constructor(adminToken: string) {
     this.#adminToken = adminToken;
@@ -51,6 +56,7 @@ export class ManagedData {
     await api.createLink({ body: { ...link, url: `${link.url}/draft` } });
     data.#derivedCode = (await api.createLink({ body: reusable })).code;
     await api.updateLink({ code: link.code, body: { url: link.url } });
+    data.#reportToken = await writePastCampaign(api, node);
     return data;
   }
 
@@ -69,6 +75,7 @@ export class ManagedData {
     assert.partialDeepStrictEqual(await apiAs(this.#adminToken).getLink({ code: link.code }), link);
     const { code, reused } = await apiAs(this.#adminToken).createLink({ body: reusable });
     assert.deepEqual({ code, reused }, { code: this.#derivedCode, reused: true });
+    await expectPastCampaign(apiAs(this.#adminToken), this.#reportToken);
     for (const { token } of this.#keys.values()) await apiAs(token).listDomains();
     const { keys } = await this.#call(node, async (service, options) =>
       service.listKeys(create(method.listKeys.input), options),
