@@ -5,6 +5,8 @@ import type { Scrypt } from '../../ports/scrypt.ts';
 
 /** The maximum number of queued key derivations, which take about two seconds in total. */
 const maxWaiting = 32;
+/** More queued derivations than this are a burst. */
+const burstWaiting = 4;
 const cost = { N: 2 ** 14, r: 8, p: 1 };
 const workingBytes = 128 * cost.N * cost.r;
 
@@ -13,14 +15,16 @@ const workingBytes = 128 * cost.N * cost.r;
  * with file and database calls.
  * @param hasRoom is asked before each derivation whether the process can allocate that much memory
  */
-export function newQueuedScrypt(hasRoom: (bytes: number) => boolean = () => true): Scrypt {
+export function newQueuedScrypt(hasRoom: (bytes: number, isBurst: boolean) => boolean = () => true): Scrypt {
   let last: Promise<unknown> = Promise.resolve();
   let waiting = 0;
   return async (password, salt) => {
     if (waiting >= maxWaiting) throw new ServiceError('overloaded', 'too many passwords are waiting to be hashed');
-    waiting++;
+    const position = ++waiting;
     const run = async (): Promise<Uint8Array> => {
-      if (!hasRoom(workingBytes)) throw new ServiceError('overloaded', 'this node has no memory to hash a password');
+      const isBurst = Math.max(position, waiting) > burstWaiting;
+      if (!hasRoom(workingBytes, isBurst))
+        throw new ServiceError('overloaded', 'this node has no memory to hash a password');
       return derive(password, salt);
     };
     const result = last.then(run).finally(() => waiting--);

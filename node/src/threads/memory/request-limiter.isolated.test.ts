@@ -4,7 +4,7 @@ import { Socket } from 'node:net';
 import { expect, test, vi } from 'vitest';
 import { configWith } from '../testing/config.ts';
 import { usedBytes } from './process-usage.ts';
-import { newRequestMemory } from './request-limiter.ts';
+import { newRequestMemory, newScryptWithinMemory } from './request-limiter.ts';
 
 vi.mock('../../adapters/system/process-memory.ts', () => ({ anonymousBytes: () => 230 * 2 ** 20 }));
 
@@ -21,4 +21,12 @@ test.for([
   expect(usedBytes() - before).toBe(expected * 72 * 1024);
   await Promise.all(sockets.map(async (socket) => once(socket.destroy(), 'close')));
   expect(usedBytes()).toBe(before);
+});
+
+test('a single password hash may use the margin below the limit, but a burst may not', async () => {
+  const scrypt = newScryptWithinMemory(configWith({ 'node.memoryBytes': '270MiB' }));
+  const hash = async (): Promise<Uint8Array> => scrypt(Uint8Array.of(1), Uint8Array.of(2));
+  expect(await hash()).toHaveLength(32);
+  const results = await Promise.allSettled(Array.from({ length: 10 }, hash));
+  expect(new Set(results.map(({ status }) => status))).toEqual(new Set(['rejected']));
 });

@@ -14,7 +14,10 @@ import { Shortage } from './shortage.ts';
 const oversizedBytes = processCounter('oversizedBytes');
 /** With less than `spareBytes` left, the memory is measured more often, because input could use that up in one poll. */
 const tight = { spareBytes: 64 * 2 ** 20, sampleMs: 5 };
-/** A password hash is brief and has a known size, so it may use half of the memory that requests leave free. */
+/**
+ * A password hash is brief and has a known size, so it may use half of the memory that requests leave free. In a burst of
+ * hashes, their requests need that memory.
+ */
 const hashingShare = (1 + usableShare) / 2;
 /** Node.js does not report an incomplete HTTP/2 header block, so every session is assumed to have one. */
 const headerBlockBytes = 72 * 1024;
@@ -67,7 +70,10 @@ function sessionAdmission(guaranteed: number, spareBytes: () => number): Process
 
 /** Returns a scrypt function that fails with `overloaded` while the process has no room for a hash. */
 export function newScryptWithinMemory({ node: { memoryBytes } }: Config): Scrypt {
-  return newQueuedScrypt((bytes) => memoryBytes === 0 || bytesBelow(memoryBytes * hashingShare - bytes) >= 0);
+  return newQueuedScrypt(
+    (bytes, isBurst) =>
+      memoryBytes === 0 || bytesBelow(memoryBytes * (isBurst ? usableShare : hashingShare) - bytes) >= 0,
+  );
 }
 
 /** Returns the connection limit of the gRPC port, and of the peer port. It is infinite without a memory limit. */

@@ -37,3 +37,13 @@ test('the rejection of a smaller request does not restart the wait of a larger o
   expect(shortage.isLasting(10 * mib, 20_000)).toBe(false);
   expect(shortage.isLasting(40 * mib, 20_000)).toBe(true);
 });
+
+test('the heaps shrink when the spare memory runs out, but not again while it stays short or soon afterwards', () => {
+  let shrinks = 0;
+  const shortage = new Shortage(() => shrinks++);
+  const counts = [1, -1, 1, -1, -1, -1, -1, 1, -1].map((spareBytes, i) => {
+    shortage.observe(spareBytes, i * 5000);
+    return shrinks;
+  });
+  expect(counts).toEqual([0, 1, 1, 1, 1, 1, 1, 1, 2]);
+});

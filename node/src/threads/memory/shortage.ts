@@ -27,6 +27,12 @@ export class Shortage {
   }
 
   observe(spareBytes: number, atMs: number): void {
+    // Other threads may hold the garbage of an earlier burst, which they would collect only once they grow or idle.
+    const hasRunOut = spareBytes <= 0 && (this.#best.at(-1)?.spareBytes ?? 1) > 0;
+    if (hasRunOut && atMs - this.#shrunkAtMs >= lastingMs) {
+      this.#shrunkAtMs = atMs;
+      this.#shrinkHeaps();
+    }
     this.#best.length = this.#best.findLastIndex((sample) => sample.spareBytes > spareBytes) + 1;
     this.#best.push({ spareBytes, atMs });
     while (atMs - (this.#best[0]?.atMs ?? atMs) > lastingMs) this.#best.shift();
