@@ -2,6 +2,7 @@
 // Lists streams across all shards in name order.
 import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, utf8 } from '@shortlink/common/bytes.ts';
+import { limits } from '@shortlink/common/limits.ts';
 import { isReservedName } from '../../core/statemachine/rows/stream-index.ts';
 import type { QueryOptions, ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap, retryMoved } from '../shared/find-shard.ts';
@@ -20,8 +21,10 @@ export async function listAllStreams(
   { prefix, cursor = '' }: { readonly prefix: string; readonly cursor?: string | undefined },
   options: QueryOptions,
 ): Promise<StreamNames> {
-  if (isReservedName(prefix)) return { names: [], cursor: undefined };
-  const operation = { type: 'streams', prefix, after: cursor, limit: pageSize } as const;
+  // Every shard copies both texts several times, so they are limited to what can affect the result.
+  if (isReservedName(prefix) || prefix.length > limits.streamNameMaxBytes) return { names: [], cursor: undefined };
+  const after = cursor.slice(0, limits.streamNameMaxBytes + 1);
+  const operation = { type: 'streams', prefix, after, limit: pageSize } as const;
   const parts = await retryMoved(async () =>
     Promise.all(
       currentMap(shards).shards.map(async ({ id }) => {
