@@ -142,7 +142,7 @@ export class ApiServer {
   }
 
   /** `isPage` is true if the request comes from an origin that CORS allows. */
-  #respond(message: IncomingMessage, response: ServerResponse, isPage: boolean): ApiResponse | Promise<ApiResponse> {
+  async #respond(message: IncomingMessage, response: ServerResponse, isPage: boolean): Promise<ApiResponse> {
     if (isPage && message.method === 'OPTIONS')
       return { status: 204, headers: preflightHeaders(methods, message.headers) };
     const { path, query } = requestTarget(message.url ?? '/');
