@@ -13,7 +13,20 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [mutants, sim, kind, processes, memory-limits, mixed-versions, package, compose, conformance, slow-unit]
+        stage:
+          [
+            mutants,
+            sim,
+            kind,
+            processes,
+            memory-limits,
+            costs,
+            mixed-versions,
+            package,
+            compose,
+            conformance,
+            slow-unit,
+          ]
         tier: [full]
         include:
           - { tier: extended, stage: source-build }

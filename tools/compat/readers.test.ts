@@ -60,7 +60,7 @@ test('detects changes to HTTP operations, parameters, schemas, statuses and head
     ['"enum":["active","draining"]', '"enum":["active","leaving"]'],
   );
   expect(differences(httpEntry(document), httpEntry(today))).toEqual([
-    'operations > POST /api/v1/links > status 201 > header Location > was removed',
+    'operations > POST /api/v1/links > status 200 > header Location > was removed',
     'operations > POST /api/v1/links > status 409 > was removed',
     'operations > POST /api/v1/links:batch > was removed',
     'operations > GET /api/v1/links/{code} > operationId changed from "getLink" to "readLink"',
