@@ -30,6 +30,7 @@ export async function startSingleNode(processes: Processes, plan: ShortenerPlan)
     pids: cluster.pids(),
     redirect: { url: cluster.node(0).redirect, status: 302 },
     create: { url: `${api}/links`, headers, field: 'url' },
-    clicks: async () => ((await callJson(`${api}/clicks`, admin)) as { readonly clicks: number }).clicks,
+    clicks: async () =>
+      ((await callJson(`${api}/clicks`, admin)) as { readonly period: { readonly clicks: number } }).period.clicks,
   };
 }
