@@ -107,9 +107,11 @@ test('a campaign workbook imports as one tagged link per row, and the result off
 
 test('the YAML parser is loaded only for a YAML file, and the report says what is missing', async () => {
   const page = await site.open();
+  await navigate(page, 'Import');
+  // The screen's own script loads on demand.
+  await page.locator('input[type=file]').waitFor({ state: 'attached' });
   const scripts: string[] = [];
   page.on('request', (request) => request.url().endsWith('.js') && scripts.push(request.url()));
-  await navigate(page, 'Import');
   await choose(page, '_redirects', '/store https://example.com/nz 302 Country=nz\n/store https://example.com/store');
   await expectText(page, 'rules with countries never match');
   expect(scripts).toEqual([]);
