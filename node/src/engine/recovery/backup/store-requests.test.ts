@@ -42,7 +42,7 @@ async function addLink({ cluster }: ChunkCluster, code: string): Promise<void> {
   await write(cluster, engineAt(cluster, 0), create(code, `https://x/${code}`));
 }
 
-// docs/performance.md extrapolates these figures to a month.
+// bench/README.md extrapolates these figures to a month.
 it('a checkpoint costs two puts and two gets, and each node makes one more get per checkpoint interval', async () => {
   const requests = new RequestCount();
   const chunks = await start(requests);
