@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { channel } from 'node:diagnostics_channel';
-import { EventEmitter, once } from 'node:events';
+import { once } from 'node:events';
 import { createServer } from 'node:http2';
-import { connect } from 'node:net';
-import type { Socket } from 'node:net';
+import { connect, Socket } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { openedStreams } from '../testing/http2-frames.ts';
 import { boundAddress, listen, openConnections } from './listen.ts';
@@ -64,16 +63,17 @@ test.for([
     const pacer = new StreamPacer({ spareBytes: spareMib * 2 ** 20 });
     onTestFinished(() => pacer.stop());
     const handle = {
+      bytesRead: 0,
       bytesWritten: 100,
       writeQueueSize: 100,
       readStop: () => {},
       readStart: () => socket.emit('resume'),
     };
-    const socket: EventEmitter = new EventEmitter();
+    const socket: Socket = new Socket();
     const destroy = vi.fn<() => void>();
-    pacer.add(Object.assign(socket, { _handle: handle, destroy }) as unknown as Socket);
+    pacer.add(Object.assign(socket, { _handle: handle, destroy }));
     for (const bytesRead of [1, 2]) {
-      Object.assign(socket, { bytesRead });
+      handle.bytesRead = bytesRead;
       handle.writeQueueSize -= sentBytes;
       for (let i = 0; i < 150; i++) channel('http2.server.stream.start').publish({ stream: {}, headers });
       await once(socket, 'resume');

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test, vi } from 'vitest';
-import type { Shards } from '../../ports/shards.ts';
-import type { ServiceDependencies } from '../shared/dependencies.ts';
+import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
 import { listAllStreams } from './list-streams.ts';
 
 test('a prefix or cursor that is longer than any name is not copied to every shard', async () => {
-  const read = vi.fn<Shards['read']>().mockResolvedValue([{ kind: 'streams', names: [], next: undefined }]);
-  const dependencies = { shards: { read, map: () => ({ shards: [{ id: 1 }] }) } } as unknown as ServiceDependencies;
+  const shards = new FakeShards();
+  const read = vi.spyOn(shards, 'read');
+  const dependencies = fakeDependencies(shards);
   const options = { deadlineMs: Infinity, consistency: 'linearizable' } as const;
   const long = 'x'.repeat(100_000);
   expect(await listAllStreams(dependencies, { prefix: long }, options)).toEqual({ names: [], cursor: undefined });
