@@ -20,6 +20,7 @@ import { clickPartitions, partitionOf } from '../../../node/src/core/statemachin
 import { namespaces } from '../../../node/src/core/statemachine/rows/keys.ts';
 import { encodeRecordRow, recordKinds, recordSuffix } from '../../../node/src/core/statemachine/rows/record-row.ts';
 import { dayMs, hourMs, overviewSeries } from '../../../node/src/services/click-storage/click-series.ts';
+import { ruleIdOf } from '../../../node/src/services/click-storage/combinations.ts';
 import { StoredClicks } from '../../../node/src/services/click-storage/stored-clicks.ts';
 import { foldOptions, foldPartition } from '../../../node/src/services/clicks/fold/fold-partition.ts';
 import { newClickReader } from '../../../node/src/services/clicks/query/click-reader.ts';
@@ -122,13 +123,14 @@ async function replayDay({ shards, tools, tally, visitor }: Replay, allLinks: nu
   const codes = namesOf((code) => linkSeries({ code, createRevision: 1 }));
   const perFlush = (redirectsPerSecond * flushSeconds) / replicas / linksPerSample;
   const nextRank = zipfRanks(allLinks, 2);
-  const links = new Map<number, { code: string; createRevision: number; creatorId: string }>();
+  const links = new Map<number, { code: string; createRevision: number; creatorId: string; destinationId: number }>();
   const draw = () => {
     const sample = Math.floor(nextRank() / linksPerSample);
     const link = links.get(sample) ?? {
       code: codes.next().value,
       createRevision: 1,
       creatorId: owners[sample % owners.length] ?? '',
+      destinationId: ruleIdOf(`https://example.com/${sample}`),
     };
     links.set(sample, link);
     return link;
@@ -182,6 +184,7 @@ async function queryCampaign({ shards, tools, tally, visitor }: Replay): Promise
     code: `tag-${i}`,
     createRevision: 1,
     creatorId: 'ann',
+    destinationId: ruleIdOf(`https://example.com/${i}`),
   }));
   const visits = campaign.days * campaign.clicksPerLinkAndDay;
   for (let i = 0; i < visits; i++) {
