@@ -9,7 +9,6 @@ import { usedBytes } from './process-usage.ts';
 import { collectGarbage } from './v8-flags.ts';
 
 const shrinkingReasons = new Set<Reason | undefined>(['idle', 'at-limit', 'after-peak']);
-const growthReasons = new Set<Reason | undefined>(['near-limit', 'at-limit', 'burst']);
 let releasedBytes = 0;
 let nativeGarbageBytes = 0;
 let check: (() => number) | undefined;
@@ -60,10 +59,10 @@ export function startCollector(policy: Policy): void {
   poll();
 }
 
-/** Growth often consists of new objects and buffers that are already dead, which a young collection frees much faster. */
+/** Growth often consists of input buffers that are already dead, which a young collection frees much faster. */
 function decideCheaply(policy: Policy, history: History): Decision {
   const decision = decide(policy, history, measure(), usedBytes);
-  if (!growthReasons.has(decision.reason)) return decision;
+  if (decision.reason !== 'near-limit' && decision.reason !== 'at-limit') return decision;
   collectGarbage('young');
   return { ...decide(policy, history, measure(), usedBytes), nextPollMs: decision.nextPollMs };
 }
