@@ -28,12 +28,19 @@ export interface WrkResult {
 
 /**
  * All requests are built before the run, so that wrk does no formatting during the measurement. The connections share
- * one cursor, so that every code is requested before any code is repeated.
+ * one cursor, so that every request is sent before any is repeated.
  */
+const requestCycle = `local requests = {}
+local at = 0
+
+function request()
+  at = at % #requests + 1
+  return requests[at]
+end`;
+
 const wrkScript = `-- SPDX-License-Identifier: Apache-2.0
 local fields = { ${fieldSets.map((fields) => JSON.stringify(fields)).join(',\n')} }
-local requests = {}
-local at = 0
+${requestCycle}
 
 function init(args)
   local close = args[2] and "Connection: close\\r\\n" or ""
@@ -41,11 +48,6 @@ function init(args)
     local head = "GET /" .. code .. " HTTP/1.1\\r\\n" .. fields[#requests % #fields + 1]
     requests[#requests + 1] = head .. "\\r\\n" .. close .. "\\r\\n"
   end
-end
-
-function request()
-  at = at % #requests + 1
-  return requests[at]
 end
 `;
 
@@ -92,18 +94,12 @@ export function writePostFiles(
   const all = Object.entries({ accept: 'application/json', 'content-type': 'application/json', ...headers });
   const script = `-- SPDX-License-Identifier: Apache-2.0
 local headers = { ${all.map(([name, value]) => `["${name}"] = ${JSON.stringify(value)}`).join(', ')} }
-local requests = {}
-local at = 0
+${requestCycle}
 
 function init(args)
   for body in io.lines(args[1]) do
     requests[#requests + 1] = wrk.format("POST", nil, headers, body)
   end
-end
-
-function request()
-  at = at % #requests + 1
-  return requests[at]
 end
 `;
   const files = { script: join(directory, 'post.lua'), codes: join(directory, 'bodies.txt') };
