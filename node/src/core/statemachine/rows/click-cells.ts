@@ -62,12 +62,12 @@ export function writeDictionary(
   const profiles = positionsOf(0);
   const countries = positionsOf(1);
   const referrers = positionsOf(2);
-  writeLists(writer, [[...profiles.keys()], [...countries.keys()], [...referrers.keys()]]);
+  const dictionary: Dictionary = [[...profiles.keys()], [...countries.keys()], [...referrers.keys()]];
+  writeLists(writer, dictionary);
+  const cellNumber = cellNumbering(dictionary);
   const numberOf = (quarter: number, combination: string): number => {
     const [profile, country, referrer] = defined(combinations.get(combination), 'a listed combination');
-    const byProfile = quarter * profiles.size + (profiles.get(profile) ?? 0);
-    const byCountry = byProfile * countries.size + (countries.get(country) ?? 0);
-    return byCountry * referrers.size + (referrers.get(referrer) ?? 0);
+    return cellNumber(quarter, profiles.get(profile) ?? 0, countries.get(country) ?? 0, referrers.get(referrer) ?? 0);
   };
   return (block, cells) => {
     const first = Math.min(...cells.keys());
@@ -76,6 +76,13 @@ export function writeDictionary(
       counts.forEach((count, one) => byNumber.set(numberOf(quarter - first, one), count));
     return writeBlock(block, first, byNumber);
   };
+}
+
+/** Returns the function that combines a quarter hour and the positions of three terms. `scanCells` reverses it. */
+function cellNumbering(dictionary: Dictionary): (quarter: number, ...positions: Terms<number>) => number {
+  const [profiles, countries, referrers] = dictionary;
+  return (quarter, profile, country, referrer) =>
+    ((quarter * profiles.length + profile) * countries.length + country) * referrers.length + referrer;
 }
 
 function writeLists(writer: ByteWriter, [profiles, countries, referrers]: Dictionary): ByteWriter {
@@ -133,17 +140,19 @@ export function mergeBlocks(blocks: readonly CellBlock[]): CellBlock {
   const profiles = sortedTerms(axes[0]);
   const countries = sortedTerms(axes[1]);
   const referrers = sortedTerms(axes[2]);
+  const dictionary: Dictionary = [profiles.terms, countries.terms, referrers.terms];
+  const cellNumber = cellNumbering(dictionary);
   const counts = new Map<number, number>();
   for (const { quarter, profile, country, referrer, count } of cells) {
-    const byProfile = (quarter - first) * profiles.terms.length + (profiles.positions[profile] ?? 0);
-    const byCountry = byProfile * countries.terms.length + (countries.positions[country] ?? 0);
-    const number = byCountry * referrers.terms.length + (referrers.positions[referrer] ?? 0);
+    const number = cellNumber(
+      quarter - first,
+      profiles.positions[profile] ?? 0,
+      countries.positions[country] ?? 0,
+      referrers.positions[referrer] ?? 0,
+    );
     counts.set(number, Math.min(Number.MAX_SAFE_INTEGER, (counts.get(number) ?? 0) + count));
   }
-  return {
-    dictionary: [profiles.terms, countries.terms, referrers.terms],
-    bytes: writeBlock(new ByteWriter(), first, counts).finish(),
-  };
+  return { dictionary, bytes: writeBlock(new ByteWriter(), first, counts).finish() };
 }
 
 /** Moves past the dictionary, and returns a function that decodes it on first use. @throws DecodeError */
