@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { readSource, sourceFiles } from '../tidy/tree.ts';
 import { siteOf } from './pages.ts';
 import type { Site } from './pages.ts';
+import { searchWeightOf } from './search-weight.ts';
 import { sidebarOf } from './sidebar.ts';
 
 function siteWith(text: string): Site {
@@ -40,4 +42,16 @@ test('the navigation lists every page except the runbooks, which have their own 
   const sidebar = JSON.stringify(sidebarOf(pages));
   const unlisted = pages.filter(({ path }) => !sidebar.includes(`"/${path}"`) && !path.includes('/runbooks/'));
   expect(unlisted.map(({ source }) => source)).toEqual(['docs/README.md']);
+});
+
+test.each(['/', '/shortlink/'])('search ranks guides, then the reference, then the rest on a site at %s', (base) => {
+  const { pages } = siteOf(sourceFiles(), readSource);
+  // The browser gets only the function's source.
+  const inBrowser = runInNewContext(`(${searchWeightOf.toString()})`) as typeof searchWeightOf;
+  const weightsOf = (sources: RegExp) => [
+    ...new Set(pages.filter(({ source }) => sources.test(source)).map(({ path }) => inBrowser(base + path))),
+  ];
+  expect(weightsOf(/^docs\/(?:operations\/|[a-z-]+\.md)/)).toEqual([1]);
+  expect(weightsOf(/^docs\/reference\//)).toEqual([0.2]);
+  expect(weightsOf(/^(?:docs\/(?:spec\/|adr\/|ARCHITECTURE)|CHANGELOG)/)).toEqual([0.05]);
 });
