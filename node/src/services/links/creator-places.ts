@@ -4,6 +4,7 @@
 import { assert } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
+import { limits } from '@shortlink/common/limits.ts';
 import { hasTimeIndex } from '../../core/cluster/cluster-map.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
 import type { ReadOp, ReadResult } from '../../core/statemachine/reads/reads.ts';
@@ -18,7 +19,9 @@ export interface CreatorPage {
 
 type IndexedShard = Pick<ShardInfo, 'predecessors' | 'ancestors'>;
 
+const timeBytes = 8;
 const revisionBytes = 8;
+export const placeMaxBytes = timeBytes + revisionBytes + limits.codeMaxBytes;
 
 /** An empty `after` starts at the first link. */
 export function creatorRead(shard: IndexedShard, creatorId: string, after: Uint8Array, limit: number): ReadOp {

@@ -4,6 +4,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
 import { newLinksService } from './links.ts';
 import type { LinksService } from './links.ts';
+import { encodeListCursor } from './list-cursor.ts';
 
 const policy = { destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() }, codeLength: 8 };
 const options = { deadlineMs: Infinity };
@@ -99,4 +100,16 @@ test('rejects an out-of-range limit, a malformed cursor and the cursor of anothe
   }
   expect(await wrongField(links.list({ creatorId: 'me', limit: 1001 }, query))).toBe('limit');
   expect(await wrongField(links.list({ creatorId: 'me', limit: 0 }, query))).toBe('limit');
+});
+
+test('rejects a cursor with longer or more positions than a listing can return', async () => {
+  const fieldOf = async (shardCount: number, placeBytes: number, lastBytes: number) => {
+    const places = new Map(Array.from({ length: shardCount }, (_, shard) => [shard, new Uint8Array(placeBytes)]));
+    const cursor = encodeListCursor(fakeDependencies(shards).sha256, 'me', { places, last: new Uint8Array(lastBytes) });
+    return wrongField(links.list({ creatorId: 'me', limit: 1, cursor }, query));
+  };
+  expect(await fieldOf(1024, 271, 271)).toBeUndefined();
+  expect(await fieldOf(1, 272, 0)).toBe('cursor');
+  expect(await fieldOf(1, 0, 272)).toBe('cursor');
+  expect(await fieldOf(20_000, 0, 0)).toBe('cursor');
 });

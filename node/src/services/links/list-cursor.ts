@@ -8,13 +8,15 @@ import type { ShardId } from '@shortlink/common/ids.ts';
 import { expectVersion } from '../../core/statemachine/rows/wire-fields.ts';
 import { fromBase64Url, toBase64Url } from '../shared/base64url.ts';
 import type { Sha256 } from '../shared/dependencies.ts';
-import { placeOfRevision, revisionAt } from './creator-places.ts';
+import { placeMaxBytes, placeOfRevision, revisionAt } from './creator-places.ts';
 
 /**
  * The cursor format versions. Release 0.2 can read only version 1, which stores each shard's position as a revision.
  */
 const versions = { revisions: 1, places: 2 };
 const ownerBytes = 4;
+/** Far more than the shards of any cluster. A decoded place takes much more memory than its encoding. */
+const placesMax = 16_384;
 
 export interface ListCursor {
   /** The index position up to which each shard has been listed; see `creator-places.ts`. */
@@ -56,15 +58,23 @@ function readCursor(bytes: Uint8Array, expectedOwner: Uint8Array): ListCursor | 
     const hasPlaces = expectVersion(reader, Object.values(versions), 'cursor') === versions.places;
     if (!equalBytes(reader.raw(ownerBytes), expectedOwner)) return undefined;
     const places = new Map<ShardId, Uint8Array>();
-    for (let count = reader.varint(); count > 0; count--)
-      places.set(reader.varint(), hasPlaces ? reader.bytes() : readRevision(reader));
-    const last = hasPlaces ? reader.bytes() : undefined;
+    const count = reader.varint();
+    if (count > placesMax) return undefined;
+    for (let i = 0; i < count; i++) places.set(reader.varint(), hasPlaces ? readPlace(reader) : readRevision(reader));
+    const last = hasPlaces ? readPlace(reader) : undefined;
     reader.end();
     return { places, last };
   } catch (error) {
     if (error instanceof DecodeError) return undefined;
     throw error;
   }
+}
+
+/** One place can be copied to every shard, and into the next cursor once for each of them. */
+function readPlace(reader: ByteReader): Uint8Array {
+  const place = reader.bytes();
+  if (place.length > placeMaxBytes) throw new DecodeError(`a place has at most ${placeMaxBytes} bytes`);
+  return place;
 }
 
 function readRevision(reader: ByteReader): Uint8Array {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
+import { limits } from '@shortlink/common/limits.ts';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { recordKindLevels } from '../../core/statemachine/rows/record-row.ts';
 import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
@@ -88,3 +89,12 @@ it.each([4, 5])(
     expect(shards.calls).toEqual([]);
   },
 );
+
+it('does not copy a cursor that is longer than any ID to every shard', async () => {
+  for (const id of ['a'.repeat(limits.recordIdMaxBytes), 'b', 'z']) await keys.put(id, 'value', options);
+  const read = vi.spyOn(shards, 'read');
+  const { records } = await keys.list({ after: 'a'.repeat(100_000), limit: 10 }, options);
+  expect(records.map(({ id }) => id)).toEqual(['b', 'z']);
+  const sizes = read.mock.calls.map(([, [operation]]) => (operation?.type === 'records' ? operation.gte.length : NaN));
+  expect(Math.max(...sizes)).toBeLessThan(2 * limits.recordIdMaxBytes);
+});

@@ -4,6 +4,7 @@ import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
+import { limits } from '@shortlink/common/limits.ts';
 import { topicLimits } from '@shortlink/common/topic-limits.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { encodeCommand } from '../../core/statemachine/command-codec.ts';
@@ -21,6 +22,7 @@ import { linearizable } from '../shared/dependencies.ts';
 import type { MutationOptions, QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { currentMap, retryMoved, shardOfKey } from '../shared/find-shard.ts';
 import { noDedup, requestDedup } from '../shared/idempotency-keys.ts';
+import { boundedNameCursor } from '../shared/name-cursor.ts';
 import { proposeCommand } from '../shared/propose-command.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { failureOf } from '../shared/result-errors.ts';
@@ -152,11 +154,12 @@ export async function listRecords(
 async function readRecords(
   shards: ServiceDependencies['shards'],
   kind: RecordKind,
-  { after = '', before, limit }: RecordQuery,
+  { after: cursor, before, limit }: RecordQuery,
   options: QueryOptions,
 ): Promise<readonly RecordEntry[]> {
   const map = currentMap(shards);
   if (levelOf(map) < recordKindLevels[kind]) return [];
+  const after = boundedNameCursor(cursor, limits.recordIdMaxBytes);
   const indexOf = (recordId: string): number => {
     const shard = shardOfKey(map, recordRoutingKey(recordSuffix(kind, recordId)));
     return map.shards.findIndex(({ id }) => id === shard);
