@@ -47,7 +47,8 @@ if (stages.length === 0)
     selectable.map(({ name }) => name),
   );
 
-for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(name, () => process.exit(1));
+// Exiting kills the stages. make forwards a signal that the whole process group has received, so it can arrive twice.
+for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, () => process.exit(1));
 const history = { passed: new PassedStages('.reports', () => checkoutDigest('.')), isResumed: values.resume === true };
 const outcome = await runStages(stages, '.reports', (text) => process.stdout.write(text), history);
 writeFileSync(`.reports/${tier}.total`, outcome.total);
