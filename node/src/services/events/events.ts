@@ -6,6 +6,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { levelOfEventTypes, listMaxEvents } from '@shortlink/common/events.ts';
 import type { EventDetails, EventType } from '@shortlink/common/events.ts';
 import { auditLevel } from '@shortlink/common/levels.ts';
+import { limits } from '@shortlink/common/limits.ts';
 import { shorten } from '@shortlink/common/shorten.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { AppendEvent } from '../../core/statemachine/commands/events/append-event.ts';
@@ -15,6 +16,7 @@ import type { AuditEvent } from '../../core/statemachine/rows/event-row.ts';
 import { getUint64 } from '../../core/statemachine/rows/keys.ts';
 import { callWithin } from '../../ports/deadline.ts';
 import type { CallOptions } from '../../ports/shards.ts';
+import { boundedName } from '../shared/bounded-name.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap, retryMoved } from '../shared/find-shard.ts';
 import { ownDedup } from '../shared/idempotency-keys.ts';
@@ -71,7 +73,9 @@ export class EventService {
   /** @throws ServiceError */
   async list(query: EventQuery, options: CallOptions): Promise<EventPage> {
     const { shards, clock } = this.#dependencies;
-    const { limit, code, actor, types, isNewestFirst = false } = query;
+    const { limit, code, isNewestFirst = false } = query;
+    const actor = query.actor && boundedName(query.actor, limits.tokenNameMaxBytes);
+    const types = query.types && [...new Set(query.types)];
     if (!Number.isInteger(limit) || limit < 1 || limit > listMaxEvents)
       throw new ServiceError('invalid', `limit must be between 1 and ${listMaxEvents}`, { field: 'limit' });
     const given = query.cursor === undefined ? undefined : decodeCursor(query.cursor, isNewestFirst);

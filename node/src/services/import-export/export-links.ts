@@ -21,6 +21,7 @@ import { responseBytes } from '../links/response-size.ts';
 import { listTrash } from '../links/retention/trash.ts';
 import type { CreateContext } from '../links/write/new-links.ts';
 import type { SearchQuery, SearchService } from '../search/search.ts';
+import { boundedName } from '../shared/bounded-name.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap, retryMoved, shardOfCode } from '../shared/find-shard.ts';
 import { requireLevel } from '../shared/require-level.ts';
@@ -46,13 +47,14 @@ const pageMaxHistoryBytes = 2 * 1024 * 1024;
 
 export async function exportPage(
   dependencies: CreateContext,
-  after: string,
+  cursor: string,
   { deadlineMs, ifCreator }: CallOptions & OwnerRestriction,
 ): Promise<ExportPage> {
   const { shards } = dependencies;
   const reading = { deadlineMs, consistency: 'linearizable' } as const;
   await requireLevel(dependencies, features.exports, { deadlineMs });
-  if (ifCreator !== undefined) return ownerPage(dependencies, ifCreator, after, reading);
+  if (ifCreator !== undefined) return ownerPage(dependencies, ifCreator, cursor, reading);
+  const after = boundedName(cursor, limits.codeMaxBytes);
   const start = keyAfter(utf8(after));
   return retryMoved(async () => {
     const remaining = currentMap(shards).shards.filter(({ end }) => end === undefined || compareBytes(end, start) > 0);

@@ -18,11 +18,11 @@ import {
   recordSuffix,
 } from '../../core/statemachine/rows/record-row.ts';
 import type { RecordKind } from '../../core/statemachine/rows/record-row.ts';
+import { boundedName } from '../shared/bounded-name.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { MutationOptions, QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { currentMap, retryMoved, shardOfKey } from '../shared/find-shard.ts';
 import { noDedup, requestDedup } from '../shared/idempotency-keys.ts';
-import { boundedNameCursor } from '../shared/name-cursor.ts';
 import { proposeCommand } from '../shared/propose-command.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { failureOf } from '../shared/result-errors.ts';
@@ -154,12 +154,12 @@ export async function listRecords(
 async function readRecords(
   shards: ServiceDependencies['shards'],
   kind: RecordKind,
-  { after: cursor, before, limit }: RecordQuery,
+  { after: cursor = '', before, limit }: RecordQuery,
   options: QueryOptions,
 ): Promise<readonly RecordEntry[]> {
   const map = currentMap(shards);
   if (levelOf(map) < recordKindLevels[kind]) return [];
-  const after = boundedNameCursor(cursor, limits.recordIdMaxBytes);
+  const after = boundedName(cursor, limits.recordIdMaxBytes);
   const indexOf = (recordId: string): number => {
     const shard = shardOfKey(map, recordRoutingKey(recordSuffix(kind, recordId)));
     return map.shards.findIndex(({ id }) => id === shard);

@@ -4,9 +4,9 @@ import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { isReservedName } from '../../core/statemachine/rows/stream-index.ts';
+import { boundedName } from '../shared/bounded-name.ts';
 import type { QueryOptions, ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap, retryMoved } from '../shared/find-shard.ts';
-import { boundedNameCursor } from '../shared/name-cursor.ts';
 
 export interface StreamNames {
   readonly names: readonly string[];
@@ -19,11 +19,11 @@ const pageSize = 1000;
 /** Returns the next page of names. The cursor is the last name. */
 export async function listAllStreams(
   { shards }: ServiceDependencies,
-  { prefix, cursor }: { readonly prefix: string; readonly cursor?: string | undefined },
+  { prefix, cursor = '' }: { readonly prefix: string; readonly cursor?: string | undefined },
   options: QueryOptions,
 ): Promise<StreamNames> {
   if (isReservedName(prefix) || prefix.length > limits.streamNameMaxBytes) return { names: [], cursor: undefined };
-  const after = boundedNameCursor(cursor, limits.streamNameMaxBytes);
+  const after = boundedName(cursor, limits.streamNameMaxBytes);
   const operation = { type: 'streams', prefix, after, limit: pageSize } as const;
   const parts = await retryMoved(async () =>
     Promise.all(
