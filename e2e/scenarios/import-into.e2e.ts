@@ -127,7 +127,7 @@ it('an interrupted import leaves nothing from which a cluster can be rebuilt', {
   await using store = directoryStore();
   expect([await interrupt(store, 'SIGINT'), store.names()]).toEqual([[1, 0], []]);
   expect(await interrupt(store, 'SIGKILL')).toEqual([null, 1]);
-  expect(await rebuild(store, 1)).toMatchObject({ exitCode: 1, err: expect.stringContaining('nothing to rebuild') });
+  expect(await rebuild(store, 1)).toMatchObject({ exitCode: 1, err: expect.stringContaining('unfinished import') });
   expect(await cli(offline, ...importArgs(store))).toMatchObject({
     exitCode: 4,
     err: expect.stringContaining('if that import was killed, delete the contents'),
