@@ -4,6 +4,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname } from 'node:path';
 import { parseArgs } from 'node:util';
+import { exitOnSignal } from './ci/exit-on-signal.ts';
 import { checkoutDigest, PassedStages } from './ci/passed-stages.ts';
 import { runStages } from './ci/run-stages.ts';
 import type { Stage } from './ci/stage.ts';
@@ -47,8 +48,7 @@ if (stages.length === 0)
     selectable.map(({ name }) => name),
   );
 
-// Exiting kills the stages. make forwards a signal that the whole process group has received, so it can arrive twice.
-for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, () => process.exit(1));
+exitOnSignal();
 const history = { passed: new PassedStages('.reports', () => checkoutDigest('.')), isResumed: values.resume === true };
 const outcome = await runStages(stages, '.reports', (text) => process.stdout.write(text), history);
 writeFileSync(`.reports/${tier}.total`, outcome.total);
