@@ -57,7 +57,7 @@ export async function runReleasedScenarios(run: ScenariosToRun): Promise<readonl
 function layOut(tree: string, directory: string): void {
   for (const name of ['package.json', 'vitest.config.ts', 'e2e'])
     cpSync(join(tree, name), join(directory, name), { recursive: true });
-  symlinkSync(join(tree, 'client'), join(directory, 'client'));
+  for (const name of ['client', 'tools']) symlinkSync(join(tree, name), join(directory, name));
   const modules = join(directory, 'node_modules');
   mkdirSync(modules);
   for (const name of readdirSync(join(tree, 'node_modules')))
