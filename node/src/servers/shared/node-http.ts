@@ -12,3 +12,7 @@ export const STATUS_CODES: typeof http.STATUS_CODES = builtin.STATUS_CODES;
 export function newIncomingMessage(socket: Socket): http.IncomingMessage {
   return new builtin.IncomingMessage(socket);
 }
+
+// By default, each thread keeps the parsers of 1,000 closed connections for reuse. An idle parser still holds the
+// incomplete headers of its last connection, so a burst of them would permanently take up to 64 MiB.
+builtin.setMaxIdleHTTPParsers(8);
