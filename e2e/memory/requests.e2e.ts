@@ -180,9 +180,10 @@ test('incomplete and queued Redis commands', async () => {
   await stall(respPort, 3000, 'x'.repeat(60_000));
 });
 
-test('incomplete headers and pipelined requests without credentials', async () => {
+test('incomplete headers, long URLs and pipelined requests without credentials', async () => {
   for (const origin of [confined.node.api, confined.node.live]) {
     await stall(new URL(origin).port, 3000, `GET / HTTP/1.1\r\nA: ${'a'.repeat(60_000)}`);
+    await stall(new URL(origin).port, 3000, `GET /x?${'a'.repeat(60_000)} HTTP/1.1\r\nHost: a\r\n\r\n`);
     await stall(new URL(origin).port, burst, 'GET /x HTTP/1.1\r\nHost: a\r\n\r\n'.repeat(4000));
   }
 });

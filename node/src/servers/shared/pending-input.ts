@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Accounts for the input of an HTTP server that no reservation covers, because it precedes authentication: incomplete
-// headers, the headers of requests whose body is still arriving, and pipelined requests.
+// headers, the headers of requests whose body is still arriving, pipelined requests, and the large request heads that
+// the parsers of idle connections still hold.
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { Server as TlsServer } from 'node:tls';
@@ -9,6 +10,8 @@ import type { BufferBudget } from '@shortlink/common/buffer-budget.ts';
 
 /** The objects of a request and its response. */
 const requestBytes = 8192;
+/** An idle connection may retain this much of a request head without being counted. */
+const ordinaryHeadBytes = 1024;
 
 /** The memory of bodies that are being read before authentication. Their reader updates it and charges the budget. */
 export const anonymousBodyBytes = new WeakMap<IncomingMessage, number>();
@@ -18,6 +21,8 @@ interface ConnectionInput {
   readonly requests: Set<IncomingMessage>;
   /** The position in the input at which the latest request ends. It is infinite during a chunked body. */
   parsedBytes: number;
+  /** How far the largest request head has exceeded `ordinaryHeadBytes`. */
+  retainedBytes: number;
 }
 
 export function limitPendingInput(server: Server, budget: BufferBudget): void {
@@ -31,7 +36,7 @@ export function limitPendingInput(server: Server, budget: BufferBudget): void {
     })),
   );
   server.on(server instanceof TlsServer ? 'secureConnection' : 'connection', (socket: Socket) => {
-    inputs.set(socket, { requests: new Set(), parsedBytes: 0 });
+    inputs.set(socket, { requests: new Set(), parsedBytes: 0, retainedBytes: 0 });
     socket.once('close', () => {
       inputs.delete(socket);
       closing.delete(socket);
@@ -51,7 +56,9 @@ export function limitPendingInput(server: Server, budget: BufferBudget): void {
     if (input === undefined) return;
     input.requests.add(message);
     const { 'content-length': length = 0, 'transfer-encoding': encoding } = message.headers;
-    input.parsedBytes += encoding === undefined ? headBytes(message) + Number(length) : Infinity;
+    const bytes = headBytes(message);
+    input.parsedBytes += encoding === undefined ? bytes + Number(length) : Infinity;
+    input.retainedBytes = Math.max(input.retainedBytes, bytes - ordinaryHeadBytes);
     response.once('finish', () => {
       input.requests.delete(message);
       if (input.requests.size === 0) input.parsedBytes = Math.min(input.parsedBytes, socket.bytesRead);
@@ -60,9 +67,10 @@ export function limitPendingInput(server: Server, budget: BufferBudget): void {
   });
 }
 
-function pendingBytes(socket: Socket, { requests, parsedBytes }: ConnectionInput): number {
+function pendingBytes(socket: Socket, { requests, parsedBytes, retainedBytes }: ConnectionInput): number {
   if (socket.destroyed) return 0;
   let bytes = Math.max(0, socket.bytesRead - parsedBytes);
+  if (requests.size === 0) bytes += retainedBytes;
   for (const message of requests)
     if (requests.size > 1 || !message.complete)
       bytes += requestBytes + headBytes(message) + (anonymousBodyBytes.get(message) ?? 0);
