@@ -45,24 +45,15 @@ const releases: readonly Release[] = [
       'consumer-groups.e2e.ts': ['follows the manual with the CLI, and reports the lag as a metric'],
     },
   },
-  {
-    version: '0.4.0',
+  ...(['0.4.0', '0.5.0', '0.6.0'] as const).map((version) => ({
+    version,
     scenarios: {
       'command-line.e2e.ts': [
         'the CLI manages links and keys, and returns a distinct exit code for each kind of failure',
       ],
       'upload-command.e2e.ts': ['shard upload --wait returns once all rows are cold, and the links still redirect'],
     },
-  },
-  {
-    version: '0.5.0',
-    scenarios: {
-      'command-line.e2e.ts': [
-        'the CLI manages links and keys, and returns a distinct exit code for each kind of failure',
-      ],
-      'upload-command.e2e.ts': ['shard upload --wait returns once all rows are cold, and the links still redirect'],
-    },
-  },
+  })),
 ];
 
 /** The timeouts are generous, because the first run installs the release and the machine may be busy. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { rmSync } from 'node:fs';
 import { connect } from '@shortlink/client';
-import { backupLevel, clickLevel, recordLevel, scimLevel } from '@shortlink/common/levels.ts';
+import { backupLevel, clickLevel, recordLevel, scimGroupLevel, scimLevel } from '@shortlink/common/levels.ts';
 import { expect, it, onTestFinished } from 'vitest';
 import { startOidcProvider } from '../e2e/harness/oidc-provider.ts';
 import { freeBasePort } from '../e2e/harness/ports.ts';
@@ -15,6 +15,7 @@ import { runQueries, send } from './tools/questions.ts';
 import type { QueryResult } from './tools/questions.ts';
 import { defaultChunkRate, unpackVolumes } from './tools/recorded-volumes.ts';
 import { levelOf, releasedVersions } from './tools/releases.ts';
+import { scimGroupName } from './tools/write-attribution.ts';
 import { scimAccounts } from './tools/write-campaigns.ts';
 import { accounts, signInEnv } from './tools/write-ownership.ts';
 
@@ -100,5 +101,8 @@ it.each(releasedVersions.filter((version) => levelOf(version) >= backupLevel))(
       'path' in question && question.path === '/api/v1/caches';
     await expectResponses(cluster, [...restored.filter((one) => !isCacheList(one)), ...answers.filter(isCacheList)]);
     if (levelOf(version) >= scimLevel) await expectScimAccounts(cluster, data);
+    if (levelOf(version) < scimGroupLevel) return;
+    const groups = await send(cluster.node(0), { method: 'GET', path: '/scim/v2/Groups' });
+    expect(groups).toMatchObject({ Resources: [{ displayName: scimGroupName }] });
   },
 );

@@ -11,6 +11,17 @@ export async function post(node: TestNode, path: string, body: object): Promise<
   await send(node, { method: 'POST', path: `/api/v1/${path}`, body });
 }
 
+export async function put(node: TestNode, path: string, body?: object): Promise<void> {
+  await send(node, { method: 'PUT', path: `/api/v1/${path}`, body });
+}
+
+/** Returns the query parameters that select yesterday, today and tomorrow. */
+export function periodAroundToday(): string {
+  const dayMs = 86_400_000;
+  const [from, to] = [-dayMs, dayMs].map((ms) => new Date(Date.now() + ms).toISOString().slice(0, 10));
+  return `from=${from}&to=${to}`;
+}
+
 export function get(path: string): ApiRequest {
   return { method: 'GET', path: `/api/v1/${path}` };
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds the commands of feature levels 4 to 6 for make-effects.ts. The commands reuse a few codes and names, so that they
+// Builds the commands of feature levels 4 to 7 for make-effects.ts. The commands reuse a few codes and names, so that they
 // operate on the same rows.
 import { clickCommands } from './click-commands.ts';
 import type { Command, Release, Shard } from './released-machine.ts';
@@ -10,6 +10,7 @@ const linkChanges = [
   'deleteLink',
   'collectExpired',
   'retainExpired',
+  'expireLink',
   'transferLink',
   'blockLink',
 ];
@@ -73,7 +74,8 @@ function linkCommands({ dedup, createLink, updateLink, deleteLink }: Release, sh
 function controlCommands({ dedup, createLinks }: Release, n: number): Command[] {
   const target = { dedup: dedup(), code: pick(['f', 'g', `i${n % 5}`], n) };
   const transfer = { type: 'transferLink', ...target, creatorId: pick(['bob', 'ada'], n >> 2) };
-  const [block, unblock] = [true, false].map((blocked) => ({ type: 'blockLink', ...target, blocked }));
+  const attributes = pick([undefined, { blockCause: 'individual' }, { blockCause: 'owner:ada' }], n >> 1);
+  const [block, unblock] = [true, false].map((blocked) => ({ type: 'blockLink', ...target, blocked, attributes }));
   const codes = [0, 1].map((i) => `k${String(2 * n + i).padStart(7, '0')}`);
   const request = { id: `request-${n}`, type: 'admin.request', actor: 'ann', subject: 'PUT /teams/a', outcome: 'ok' };
   const event = { ...request, ...pick([{}, { credential: 'key:1', target: 'team:a', details: '{}' }], n) };
@@ -85,7 +87,7 @@ function controlCommands({ dedup, createLinks }: Release, n: number): Command[] 
   ];
 }
 
-/** Returns a command that creates or changes a link with a short life, and one that applies the retention to it. */
+/** Returns a command that creates or changes a link with a short life, and one that expires or retains it. */
 function expiryCommands({ dedup, createLink, updateLink, deleteLink }: Release, shard: Shard, n: number): Command[] {
   const code = `e${(n >> 3) % 4}`;
   const changes = [
@@ -95,7 +97,8 @@ function expiryCommands({ dedup, createLink, updateLink, deleteLink }: Release, 
     { type: 'blockLink', dedup: dedup(), code, blocked: n % 2 === 0 },
     deleteLink(code),
   ];
-  return [pick(changes, n), { type: 'retainExpired', code, keepMs: pick([undefined, 1_000_000, 0], n) }];
+  const retain = { type: 'retainExpired', code, keepMs: pick([undefined, 1_000_000, 0], n) };
+  return [pick(changes, n), pick<Command>([retain, { type: 'expireLink', code }], n >> 1)];
 }
 
 function importCommand(n: number): Command {

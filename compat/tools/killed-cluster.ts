@@ -13,6 +13,12 @@ import { authEnv, openVolumes } from './open-volumes.ts';
 import { send } from './questions.ts';
 import type { Query } from './questions.ts';
 import { streamsReady } from './streams-ready.ts';
+import {
+  writeBlockCauses,
+  writeFormerDestination,
+  writeRedirectSettings,
+  writeScimGroup,
+} from './write-attribution.ts';
 import { writeCampaign, writeRestrictions, writeScimUsers, writeSharedClicks } from './write-campaigns.ts';
 import { writeFeatures } from './write-features.ts';
 import { Writer } from './write-links.ts';
@@ -77,13 +83,17 @@ export async function formWithBackup(location: ClusterLocation): Promise<readonl
     const queries: Query[] = [...auditQueries(1), ...auditQueries(2)];
     for (const write of [writeFallback, writeWebhook, writeUsers, writeOwnership, writeFeatures, writeApiKeys])
       queries.push(...(await write(node, 1)));
-    for (const write of [writeRestrictions, writeCampaign]) queries.push(...(await write(node)));
+    for (const write of [writeRestrictions, writeCampaign, writeRedirectSettings, writeBlockCauses])
+      queries.push(...(await write(node)));
     await writeScimUsers(node);
+    await writeScimGroup(node);
+    queries.push(...(await writeFormerDestination(node, 'v1-edited')));
     queries.push(...(await writeSharedClicks(node, 'v1-divided')));
     await foldsToFinish(cluster.nodes);
     await splitShard(node);
     for (const write of [writeOwnership, writeFeatures]) queries.push(...(await write(node, 2)));
     queries.push(...(await writeSharedClicks(node, 'v2-folded')));
+    queries.push(...(await writeFormerDestination(node, 'v2-edited')));
     await foldsToFinish(cluster.nodes);
     // Creating a team searches all shards for its links, which is too slow while chunk I/O is throttled.
     await send(node, { method: 'PUT', path: '/api/v1/teams/sales-3', body: { groups: ['sales'] } });

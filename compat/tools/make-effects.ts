@@ -38,7 +38,7 @@ for (const [i, steps] of release.sample(release.coldHistory, { numRuns: splitHis
 writeFileSync(file, gzipSync(JSON.stringify(recorded), { level: 9 }));
 
 /**
- * Runs the steps on a source shard, with additional commands from feature levels 4 to 6. Then copies that shard into a target
+ * Runs the steps on a source shard, with additional commands from feature levels 4 to 7. Then copies that shard into a target
  * shard, and runs the steps again on the target.
  */
 async function recordSplit(steps: readonly Step[], history: number): Promise<object[]> {
@@ -46,7 +46,7 @@ async function recordSplit(steps: readonly Step[], history: number): Promise<obj
   const random = { bytes: (length: number) => Uint8Array.from({ length }, (_, i) => n >> (8 * (i % 2))) };
   const withFeatures = ({ commands }: Step, shard: Shard): readonly Command[] => {
     const extended = commands.map((command) => withExtension(release, command, n++));
-    const all = [...extended, ...featureCommands(release, shard, n++)];
+    const all = [...extended, ...featureCommands(release, shard, n++)].map(release.withDestinations);
     const settings = { keepMs: windowsMs[history % 2] ?? 0, hasDestinations: history % 4 > 1 };
     return history % 4 === 0 ? all : release.withEvents(all, settings, random);
   };
@@ -72,6 +72,7 @@ function dividePass(shard: Shard): void {
     const merge = shard.state.appliedIndex + 1;
     shard.applyAll({ type: 'merge', node: 'n1', inputs: ['x'], chunkSetVersion: shard.state.chunkSetVersion });
     shard.applyAll({ type: 'divided', merge, outputs: [], dropped: release.sumOf([]), end });
+    for (const steps of [2, 1]) shard.applyAll({ type: 'verifying', merge, node: 'n2', steps });
     shard.applyAll({ type: 'replace', merge, node: 'n2', placement });
   }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Loads a release's state machine and test helpers. The module paths are those of release 0.5, and may differ in later
+// Loads a release's state machine and test helpers. The module paths are those of release 0.6, and may differ in later
 // releases.
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -60,6 +60,7 @@ export interface Release {
   readonly createLink: (code: string, fields: object) => Command;
   readonly createLinks: (codes: readonly string[], fields: object) => Command;
   readonly withEvents: (commands: readonly Command[], settings: object, random: object) => readonly Command[];
+  readonly withDestinations: (command: Command) => Command;
   readonly encodeSegment: (entries: readonly object[]) => Uint8Array;
   readonly encodeClickRow: (cells: object) => Uint8Array;
   readonly encodeFloor: (floor: object) => Uint8Array;
@@ -84,7 +85,7 @@ export async function loadRelease(tree: string): Promise<Release> {
   const helpers = ['test-shard', 'overlapping-merges', 'histories', 'lifecycle', 'commands', 'stream-commands'];
   const machine = [
     ...[...helpers, 'record-arbitraries', 'series-arbitraries'].map((name) => `testing/${name}`),
-    ...['results/result-codec', 'state/shard-state', 'rows/keys', 'rows/record-row', 'link-events'],
+    ...['results/result-codec', 'state/shard-state', 'rows/keys', 'rows/record-row', 'link-events', 'prepare'],
     ...['rows/click-records', 'rows/click-cells', '../lifecycle/row-balance'],
   ];
   const modules = [

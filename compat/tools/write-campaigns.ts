@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes the kinds of data that feature level 6 introduced.
 import type { TestNode } from '../../e2e/harness/test-node.ts';
-import { createLink, get, getLink, post } from './api-requests.ts';
+import { createLink, get, getLink, periodAroundToday, post, put } from './api-requests.ts';
 import { send } from './questions.ts';
 import type { Query } from './questions.ts';
 
 const url = 'https://example.com/';
-const dayMs = 86_400_000;
-
-async function put(node: TestNode, path: string, body?: object): Promise<void> {
-  await send(node, { method: 'PUT', path: `/api/v1/${path}`, body });
-}
 
 /** Writes bans, a restricted domain and an auditor's key, and returns the requests that they allow or reject. */
 export async function writeRestrictions(node: TestNode): Promise<Query[]> {
@@ -55,8 +50,7 @@ export async function writeSharedClicks(node: TestNode, code: string): Promise<Q
   await post(node, 'clicks:import', { code, visits });
   const request = { method: 'POST', path: '/api/v1/shared-reports', body: { code } };
   const { token } = (await send(node, request)) as { readonly token: string };
-  const [from, to] = [-dayMs, dayMs].map((ms) => new Date(Date.now() + ms).toISOString().slice(0, 10));
-  const period = `from=${from}&to=${to}`;
+  const period = periodAroundToday();
   return [
     get(`clicks?code=${code}&${period}&country=DE&timeZone=Asia/Kolkata`),
     get(`clicks?creatorId=owner-${code}&${period}`),

@@ -14,7 +14,7 @@ import { operatorMetricTables } from '../../../operator/src/metric-tables.ts';
 import { operatorOptions, variableOf as operatorVariableOf } from '../../../operator/src/options.ts';
 import { conditionTable } from '../../../operator/src/reconcile/status/condition-table.ts';
 import { eventTable } from '../../../operator/src/reconcile/status/event-table.ts';
-import { crdPath, linkCrdPath } from '../../gen/crd-source.ts';
+import { crdPath, keyCrdPath, linkCrdPath } from '../../gen/crd-source.ts';
 import { readSource, root } from '../../tidy/tree.ts';
 import { listOf, namesOf } from '../entry.ts';
 import type { Entry } from '../entry.ts';
@@ -65,6 +65,7 @@ export const interfaces: Readonly<Record<string, () => Entry | Promise<Entry>>> 
   'feature-outputs': featureOutputsEntry,
   resource: () => resourceEntry(parse(readSource(crdPath)) as Definition),
   'link-resource': () => resourceEntry(parse(readSource(linkCrdPath)) as Definition),
+  'key-resource': () => resourceEntry(parse(readSource(keyCrdPath)) as Definition),
   conditions: () => conditionsEntry(conditionTable, eventTable),
   objects: clusterObjects,
   charts: () => listOf(chartFiles(), ({ schema, values }) => valuesEntry(schema, values)),
