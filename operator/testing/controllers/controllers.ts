@@ -8,6 +8,8 @@ import type { Core } from '../server/core.ts';
 /** A simulated Kubernetes controller. It runs only when it is called, and processes one object at a time. */
 export interface Controller {
   readonly name: string;
+  /** The controller reads more than objects and the time, so it may have work even if neither has changed. */
+  readonly observesMachines?: boolean;
   /** Returns the keys of all objects that may need work. */
   keys(): readonly string[];
   sync(key: string): void | Promise<void>;
@@ -16,6 +18,12 @@ export interface Controller {
 export interface StepReport {
   readonly controller: string;
   readonly key: string;
+}
+
+/** The inputs with which a controller last had no work for a key. `timeMs` is set only if it read the time. */
+interface IdleInputs {
+  readonly revision: number;
+  readonly timeMs: number | undefined;
 }
 
 /** This limit is far more steps than any cluster needs in order to settle. */
@@ -36,6 +44,7 @@ export class Controllers {
   readonly #all: readonly Controller[];
   readonly #random: SeededRandom;
   readonly #paused = new Set<string>();
+  readonly #idle = new Map<string, IdleInputs>();
 
   constructor(core: Core, all: readonly Controller[], random: SeededRandom) {
     this.#core = core;
@@ -87,8 +96,14 @@ export class Controllers {
 
   async #changes(controller: Controller, key: string): Promise<boolean> {
     const { revision } = this.#core.store;
+    const { nowMs, clockReads } = this.#core;
+    const id = `${controller.name} ${key}`;
+    const idle = this.#idle.get(id);
+    if (idle?.revision === revision && (idle.timeMs ?? nowMs) === nowMs) return false;
     try {
       await controller.sync(key);
+      const timeMs = this.#core.clockReads === clockReads ? undefined : nowMs;
+      if (controller.observesMachines !== true) this.#idle.set(id, { revision, timeMs });
     } catch (error) {
       // A controller retries later after an API error. For example, a write may conflict, or a claim may be
       // terminating.

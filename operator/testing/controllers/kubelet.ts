@@ -33,6 +33,7 @@ const maxBackoffMs = 300_000;
 /** Simulates the kubelets of all machines. A PodRuntime decides what the pods run. */
 export class Kubelet implements Controller {
   readonly name = 'kubelet';
+  readonly observesMachines = true;
   readonly #client: CoreClient;
   readonly #runtime: PodRuntime;
   readonly #machines: Machines;

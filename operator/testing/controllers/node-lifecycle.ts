@@ -21,6 +21,7 @@ const outOfService = 'node.kubernetes.io/out-of-service';
  */
 export class NodeLifecycle implements Controller {
   readonly name = 'node-lifecycle';
+  readonly observesMachines = true;
   readonly #client: CoreClient;
   readonly #machines: Machines;
 

@@ -45,7 +45,11 @@ export class Core implements Scope {
     this.#kinds = new Map(options.kinds.map((kind) => [`${kind.resource.apiVersion}/${kind.resource.plural}`, kind]));
   }
 
+  /** Counts the reads of `nowMs`, which shows whether a controller's decision depends on the time. */
+  clockReads = 0;
+
   get nowMs(): number {
+    this.clockReads++;
     return this.#clock.nowMs();
   }
 

@@ -8,12 +8,14 @@ import { requestTarget } from '../shared/request-target.ts';
 import { newSchemaChecker } from './json-schema.ts';
 
 const route = newRouter(operations);
+const schemas = new Map<string, unknown>();
 let problemsOf: ReturnType<typeof newSchemaChecker> | undefined;
 
 /** @throws Error if the body of a successful response violates the OpenAPI document */
 export function checkResponse(method: string, target: string, body: unknown): void {
   const { id, operation } = route(method, requestTarget(target).path);
   problemsOf ??= newSchemaChecker(openApiDocument(operations).components.schemas);
-  const problems = problemsOf(toJsonSchema(defined(operation.response.schema, 'response schema'), {}), body);
+  if (!schemas.has(id)) schemas.set(id, toJsonSchema(defined(operation.response.schema, 'response schema'), {}));
+  const problems = problemsOf(schemas.get(id), body);
   if (problems.length > 0) throw new Error(`the response of ${id} violates its schema: ${problems.join('; ')}`);
 }

@@ -2,6 +2,7 @@
 // Uses Ajv to validate responses against the served OpenAPI document. The validation is independent of the Zod schemas
 // from which the document is generated.
 import { Ajv2020 } from 'ajv/dist/2020.js';
+import type { ValidateFunction } from 'ajv/dist/2020.js';
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
@@ -11,7 +12,12 @@ export function newSchemaChecker(components: JsonObject): (schema: unknown, valu
   const ajv = new Ajv2020({ formats, strictTypes: false });
   for (const [name, schema] of Object.entries(components))
     ajv.addSchema(name === 'Document' ? asObject(schema) : closed(schema), name);
-  return (schema, value) => (ajv.validate(closed(schema), value) ? [] : [ajv.errorsText()]);
+  const compiled = new Map<unknown, ValidateFunction>();
+  return (schema, value) => {
+    const validate = compiled.get(schema) ?? ajv.compile(closed(schema));
+    compiled.set(schema, validate);
+    return validate(value) ? [] : [ajv.errorsText(validate.errors)];
+  };
 }
 
 function closed(schema: unknown): JsonObject {
