@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { json, startServer } from '../../operator/src/adapters/kube/testing/scripted-server.ts';
-import { programs } from '../harness/helm.ts';
+import { programs } from '../harness/conda-package.ts';
 import { root } from '../harness/program.ts';
 
 const run = promisify(execFile);

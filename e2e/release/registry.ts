@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, copyFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { programs } from '../harness/helm.ts';
+import { programs } from '../harness/conda-package.ts';
 import { docker } from '../kubernetes/providers/kind/docker.ts';
 import { run } from '../kubernetes/providers/kubectl/run.ts';
 

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { programs } from '../../harness/helm.ts';
+import { programs } from '../../harness/conda-package.ts';
 import type { Program } from '../../harness/helm.ts';
 import type { Json } from './chart.ts';
 

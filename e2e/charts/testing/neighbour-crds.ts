@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse } from 'yaml';
-import { programs } from '../../harness/helm.ts';
+import { programs } from '../../harness/conda-package.ts';
 import type { Json, Manifest } from './chart.ts';
 
 const run = promisify(execFile);

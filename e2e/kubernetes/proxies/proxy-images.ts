@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Provides Caddy, Traefik and Docker Compose. If micromamba is installed, these programs come from conda-forge, so no
 // image registry is needed.
-import { copyFileSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findOnPath } from '../../harness/debian-package.ts';
-import { programs } from '../../harness/helm.ts';
+import { condaProgram, hasConda } from '../../harness/conda-package.ts';
 import { docker, inspect } from '../providers/kind/docker.ts';
-import { run } from '../providers/kubectl/run.ts';
 
 const versions = { caddy: '2.11.2', traefik: '3.7.1', 'docker-compose': '5.5.1' } as const;
-const hasConda = process.platform === 'linux' && findOnPath('micromamba') !== undefined;
 
 /** The Dockerfile settings that the tests need from the official images. */
 const imageSettings = {
@@ -28,7 +25,7 @@ export async function proxyImage(name: keyof typeof imageSettings): Promise<stri
   }
   const directory = mkdtempSync(join(tmpdir(), `shortlink-${name}-`));
   try {
-    copyFileSync(await condaProgram(name), join(directory, name));
+    copyFileSync(await condaProgram(name, versions[name]), join(directory, name));
     writeFileSync(
       join(directory, 'Dockerfile'),
       `FROM debian:bookworm-slim\nCOPY ${name} /usr/bin/\n${imageSettings[name]}\n`,
@@ -42,13 +39,5 @@ export async function proxyImage(name: keyof typeof imageSettings): Promise<stri
 
 /** Returns the program and the arguments that run Docker Compose. */
 export async function composeCommand(): Promise<readonly [string, ...string[]]> {
-  return hasConda ? [await condaProgram('docker-compose')] : ['docker', 'compose'];
-}
-
-async function condaProgram(name: keyof typeof versions): Promise<string> {
-  const prefix = join(programs, `${name}-${versions[name]}`);
-  const path = join(prefix, 'bin', name);
-  const create = ['create', '--yes', '--prefix', prefix, '--channel', 'conda-forge', `${name}=${versions[name]}`];
-  if (!existsSync(path)) await run('micromamba', create, { limitMs: 10 * 60_000 });
-  return path;
+  return hasConda ? [await condaProgram('docker-compose', versions['docker-compose'])] : ['docker', 'compose'];
 }
