@@ -4,6 +4,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname } from 'node:path';
 import { parseArgs } from 'node:util';
+import { isAllowedSkip } from './ci/allowed-skips.ts';
 import { exitOnSignal } from './ci/exit-on-signal.ts';
 import { checkoutDigest, PassedStages } from './ci/passed-stages.ts';
 import { runStages } from './ci/run-stages.ts';
@@ -41,7 +42,8 @@ const [tier = '', prefix = ''] = positionals;
 const all = tiers[tier]?.() ?? rejectArgument(`tier "${tier}"`, Object.keys(tiers));
 // `make test STAGE=…` also selects the static checks, as it did in release 0.5.
 const selectable = tier === 'quick' && prefix !== '' ? [...all, ...lintStages()] : all;
-const stages = selectable.filter(({ name }) => name.startsWith(prefix));
+const maySkip = process.env['CI'] === 'true' ? isAllowedSkip : undefined;
+const stages = selectable.filter(({ name }) => name.startsWith(prefix)).map((stage) => ({ ...stage, maySkip }));
 if (stages.length === 0)
   rejectArgument(
     `stage "${prefix}"`,

@@ -44,9 +44,14 @@ jobs:
       - uses: ./.github/actions/setup
       - if: matrix.stage == 'source-build'
         run: sudo apt-get update && sudo apt-get install --yes libzstd-dev
-      - if: matrix.stage == 'conformance' || matrix.stage == 'slow-unit'
-        run: make conformance-data
-      - run: make test-${{ matrix.tier }} STAGE=${{ matrix.stage }}
+      - if: matrix.stage == 'processes'
+        run: sudo apt-get install --yes redis-server tcl
+      - name: Choose new seeds
+        run: |
+          echo "FIRST_SEED=$((GITHUB_RUN_NUMBER * 1000 + 1))" | tee -a "$GITHUB_ENV"
+          echo "PROPERTY_SEED=$GITHUB_RUN_NUMBER" | tee -a "$GITHUB_ENV"
+      # Some tests create memory cgroups, network namespaces and small file systems.
+      - run: sudo --preserve-env env "PATH=$PATH" make test-${{ matrix.tier }} STAGE=${{ matrix.stage }}
       - uses: actions/upload-artifact@v7
         if: failure()
         with:

@@ -41,7 +41,7 @@ jobs:
           node-version: 24
           cache: npm
       - if: runner.os == 'Linux'
-        run: sudo apt-get update && sudo apt-get install --yes libzstd-dev
+        run: sudo apt-get update && sudo apt-get install --yes libzstd-dev strace && make conformance-data
       - if: runner.os == 'Linux'
         uses: actions/cache@v5
         with:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Downloads third-party test suites and clients once, into a cache outside the project.
 import { execFile } from 'node:child_process';
-import { existsSync, globSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -12,15 +12,22 @@ type Run = (program: string, ...args: readonly string[]) => Promise<{ readonly s
 
 const cache = process.env['REDIS_SUITES'] ?? join(homedir(), '.cache', 'shortlink', 'redis-suites');
 const timeout = 5 * 60_000;
+const debian = { vendor: 'debian', release: 'bookworm', component: 'main' };
+const ubuntu = { vendor: 'ubuntu', release: 'noble', component: 'universe' };
 
-/** The source of Redis 7.0.15, from Debian 12. */
+/** The source of Redis 7.0.15, which both Debian 12 and Ubuntu 24.04 distribute. */
 export async function redisSource(): Promise<Download> {
   return download('redis-7.0.15', async (run, directory) => {
-    const query = ['indextargets', '--no-release-info', '--format=$(REPO_URI)', 'Release: bookworm'];
+    const isUbuntu = /^ID=ubuntu$/m.test(readFileSync('/etc/os-release', 'utf8'));
+    const { vendor, release, component } = isUbuntu ? ubuntu : debian;
+    const query = ['indextargets', '--no-release-info', '--format=$(REPO_URI)', `Release: ${release}`];
     const [mirror = ''] = (await run('apt-get', ...query)).stdout.split('\n');
-    if (mirror === '') throw new Error('apt has no Debian 12 repository');
-    const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
-    writeFileSync(join(directory, 'sources.list'), `deb-src [signed-by=${keyring}] ${mirror} bookworm main\n`);
+    if (mirror === '') throw new Error('apt has no Debian 12 or Ubuntu 24.04 repository');
+    const keyring = `/usr/share/keyrings/${vendor}-archive-keyring.gpg`;
+    writeFileSync(
+      join(directory, 'sources.list'),
+      `deb-src [signed-by=${keyring}] ${mirror} ${release} ${component}\n`,
+    );
     for (const path of ['parts', 'lists/partial', 'cache/archives/partial'])
       mkdirSync(join(directory, path), { recursive: true });
     const paths = {

@@ -1,8 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Usage: conformance-data.sh DIRECTORY
-# Downloads the Raft test scripts of etcd and the histories of Porcupine, with their licenses, and labelled user agents
-# and referrers, all at pinned commits.
+# Downloads the Raft test scripts of etcd and the histories of Porcupine, with their licenses, labelled user agents
+# and referrers, and the URL cases of the Web Platform Tests, all at pinned commits.
 set -eu
 target=$1
 work=$(mktemp -d)
@@ -42,3 +42,7 @@ cp "$matomo"/fixtures/*.yml "$matomo/Parser/Client/fixtures/browser.yml" "$matom
   "$target/visitors/device-detector"
 cp "$work/monperrus/crawler-user-agents/crawler-user-agents.json" \
   "$work/snowplow-referer-parser/referer-parser/resources/referers.yml" "$target/visitors"
+
+wpt=https://raw.githubusercontent.com/web-platform-tests/wpt/59cc826298cd6214ebc24314aa601364210132c6
+curl --fail --silent --show-error --create-dirs --output "$target/urls/wpt-urltestdata.json" \
+  "$wpt/url/resources/urltestdata.json"

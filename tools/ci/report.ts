@@ -27,6 +27,11 @@ export function parseFailedLines(output: string): string[] {
   return [...output.matchAll(/^(?:failed: |(?=VIOLATION |MISSED ))(.+)$/gm)].map((match) => match[1] ?? '');
 }
 
+/** Returns the tests that a runner names in `skipped: NAME` lines. */
+export function parseSkippedLines(output: string): string[] {
+  return output.match(/(?<=^skipped: ).+$/gm) ?? [];
+}
+
 /** Reads the `FILE verdict` lines of the history checker. An undecided history counts as a failure. */
 export function parseVerdicts(output: string): Counts | undefined {
   const verdicts = [...output.matchAll(/ (linearizable|not linearizable|undecided \(limit\))$/gm)].map(

@@ -48,6 +48,24 @@ test("if a stage passes, only one line is printed for it, and the stage's output
   expect(readFileSync(join(directory, 'stage.log'), 'utf8')).toContain('noise');
 });
 
+describe('with a list of allowed skips', () => {
+  const maySkip = (name: string) => name === 'listed';
+
+  test.each([
+    ['skipped: listed', 0, 'ok'],
+    ['skipped: needs a cgroup', 1, '    needs a cgroup\n'],
+    ['', 1, '1 unnamed tests'],
+  ])('a stage that prints "%s" exits with %d', async (line, exitCode, text) => {
+    const result = await run({ ...stage(`console.log("${line}\\n5 passed, 0 failed, 1 skipped")`), maySkip });
+    expect(result.exitCode).toBe(exitCode);
+    expect(result.text).toContain(text);
+  });
+
+  test('a stage that cannot run fails', async () => {
+    expect((await run({ ...stage(''), skip: 'no data', maySkip })).exitCode).toBe(1);
+  });
+});
+
 describe('a test run', () => {
   test('fails and prints the failure if a runner reports a failed test', async () => {
     const result = await run(stage('console.log("failed: a.k8s.ts: it drains: Error: no\\n1 passed, 1 failed")'));

@@ -31,11 +31,13 @@ export async function runStages(
 ): Promise<Outcome> {
   const countsOf = async (stage: Stage): Promise<Counts> => {
     if (stage.skip !== undefined) {
-      write(`${'skipped'.padEnd(15)} ${stage.name.padEnd(22)} ${stage.skip}\n`);
-      return { ...noCounts, skipped: 1 };
+      const isRequired = stage.maySkip !== undefined;
+      write(`${(isRequired ? 'FAILED' : 'skipped').padEnd(15)} ${stage.name.padEnd(22)} ${stage.skip}\n`);
+      return isRequired ? { ...noCounts, failed: 1 } : { ...noCounts, skipped: 1 };
     }
     const earlier = history?.isResumed === true ? history.passed.find(stage) : undefined;
-    if (earlier !== undefined) {
+    // The earlier run may have allowed any skip.
+    if (earlier !== undefined && (earlier.skipped === 0 || stage.maySkip === undefined)) {
       write(`${'passed earlier'.padEnd(15)} ${stage.name}\n`);
       return earlier;
     }

@@ -2,7 +2,15 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { noCounts, parseClosingLine, parseFailedLines, parseMutants, parseSeeds, parseVerdicts } from './report.ts';
+import {
+  noCounts,
+  parseClosingLine,
+  parseFailedLines,
+  parseMutants,
+  parseSeeds,
+  parseSkippedLines,
+  parseVerdicts,
+} from './report.ts';
 import type { Counts } from './report.ts';
 
 const parsers = { line: parseClosingLine, verdicts: parseVerdicts, seeds: parseSeeds, mutants: parseMutants } as const;
@@ -18,6 +26,8 @@ export interface Stage {
   readonly timeoutMs: number;
   /** If set, this is the reason why the stage cannot run on this machine. The stage then counts as one skipped test. */
   readonly skip?: string | undefined;
+  /** If set, the stage fails if it cannot run, or if it skips a test that this function does not accept. */
+  readonly maySkip?: ((test: string) => boolean) | undefined;
   /** The stage succeeds even if it selects no tests. */
   readonly mayBeEmpty?: boolean;
   /** Runs concurrently with other stages, at the lowest priority. Its result must not depend on timing. */
@@ -42,15 +52,24 @@ export async function runStage(stage: Stage, logFile: string): Promise<StageResu
   const exitFailure = await runProcess(stage, logFile);
   const output = readFileSync(logFile, 'utf8');
   const reported = stage.report === 'check' ? noCounts : parsers[stage.report](output);
-  const failure = exitFailure ?? (stage.report === 'check' ? undefined : failureIn(reported, stage));
   const counts = reported ?? noCounts;
-  const failedTests = parseFailedLines(output);
+  const runFailure = exitFailure ?? (stage.report === 'check' ? undefined : failureIn(reported, stage));
+  const skips = unexpectedSkips(output, counts, stage);
+  const failure = runFailure ?? (skips.length > 0 ? 'tests were skipped, which CI does not allow' : undefined);
+  const failedTests = runFailure === undefined ? skips : parseFailedLines(output);
   return {
     counts: failure === undefined ? counts : { ...counts, failed: Math.max(1, counts.failed) },
     failure,
     details: failedTests.length > 0 ? failedTests : output.trimEnd().split('\n').slice(-tailLines),
     elapsedMs: performance.now() - startedMs,
   };
+}
+
+function unexpectedSkips(output: string, { skipped }: Counts, { maySkip }: Stage): string[] {
+  if (maySkip === undefined || skipped === 0) return [];
+  const named = parseSkippedLines(output);
+  const unnamed = skipped > named.length ? [`${skipped - named.length} unnamed tests`] : [];
+  return [...named.filter((test) => !maySkip(test)), ...unnamed];
 }
 
 function failureIn(counts: Counts | undefined, { mayBeEmpty = false }: Stage): string | undefined {

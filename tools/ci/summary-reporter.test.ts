@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { parseClosingLine, parseFailedLines } from './report.ts';
+import { parseClosingLine, parseFailedLines, parseSkippedLines } from './report.ts';
 
 const files = {
   'fails.test.js': "describe('a thing', () => it('works', () => { throw new Error('it does not'); }));",
@@ -37,6 +37,7 @@ test('reports errors from tests, hooks and imports, as well as uncaught errors',
   const { stdout } = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' });
 
   expect(parseClosingLine(stdout)).toEqual({ passed: 2, failed: 1, skipped: 1 });
+  expect(parseSkippedLines(stdout)).toEqual(['e2e/hook.test.js: a server > answers']);
   expect(parseFailedLines(stdout).toSorted()).toEqual([
     'e2e/fails.test.js: a thing > works: it does not',
     'e2e/hook.test.js: a server: Command failed: up the port is taken',

@@ -5,13 +5,14 @@ const messageMaxChars = 900;
 
 /**
  * Appends a summary to Vitest's output. The summary has a `failed: ` line for each error, including hook errors and
- * uncaught errors, and ends with the test counts.
+ * uncaught errors, and a `skipped: ` line for each skipped test. It ends with the test counts.
  */
 export default class SummaryReporter implements Reporter {
   onTestRunEnd(files: readonly TestModule[], uncaught: readonly SerializedError[]): void {
     const lines = [...files.flatMap(failuresIn), ...linesOf('uncaught', uncaught)];
     process.stdout.write(lines.map((line) => `failed: ${line}\n`).join(''));
     const tests = files.flatMap((file) => Array.from(file.children.allTests())).filter(isInThisTier);
+    process.stdout.write(tests.map(skipLine).join(''));
     const count = (state: string): number => tests.filter((test) => test.result().state === state).length;
     process.stdout.write(`vitest: ${count('passed')} passed, ${count('failed')} failed, ${count('skipped')} skipped\n`);
   }
@@ -28,8 +29,19 @@ function isInThisTier({ project, tags }: TestCase): boolean {
   return filters.every((filter) => filter.split(' or ').some(matches));
 }
 
+function skipLine(test: TestCase): string {
+  const result = test.result();
+  if (result.state !== 'skipped') return '';
+  const reason = result.note === undefined ? '' : ` (${result.note})`;
+  return `skipped: ${nameOf(test.module)}: ${(test.fullName + reason).replaceAll(/\s+/g, ' ')}\n`;
+}
+
+function nameOf(file: TestModule): string {
+  return file.moduleId.split('/').slice(-2).join('/');
+}
+
 function failuresIn(file: TestModule): string[] {
-  const name = file.moduleId.split('/').slice(-2).join('/');
+  const name = nameOf(file);
   const tests = [...file.children.allTests('failed')];
   return [
     ...linesOf(name, file.errors()),

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 name: Set up tools
-description: Installs Node.js, Go, Helm and kind. Docker and kubectl come with the runner.
+description: Installs Node.js, Go, Helm, kind, strace and third-party test data. Docker and kubectl come with the runner.
 runs:
   using: composite
   steps:
@@ -16,3 +16,8 @@ runs:
     - uses: helm/kind-action@v1
       with:
         install_only: true
+    - shell: bash
+      run: |
+        sudo apt-get update && sudo apt-get install --yes strace
+        make conformance-data
+        echo "CHROMIUM=$(command -v google-chrome)" >> "$GITHUB_ENV"
