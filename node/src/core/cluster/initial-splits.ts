@@ -18,6 +18,8 @@ const streamsPrefix = 0x01;
 const hexDigits = '0123456789abcdef';
 /** The boundaries between stream shards use the first two digits of the routing key. */
 export const streamShardsMax: number = hexDigits.length * hexDigits.length;
+/** No cluster has more shards than the largest new one, because splits stop at `initialShardsMax`. */
+export const clusterShardsMax: number = initialShardsMax + streamShardsMax;
 
 /**
  * The number of shards in a new cluster. If the value is a number, generated codes are spread evenly over all shards,

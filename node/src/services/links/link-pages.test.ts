@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { beforeEach, expect, test } from 'vitest';
+import { initialRanges, initialShardsMax, streamShardsMax } from '../../core/cluster/initial-splits.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
 import { newLinksService } from './links.ts';
 import type { LinksService } from './links.ts';
@@ -108,8 +109,9 @@ test('rejects a cursor with longer or more positions than a listing can return',
     const cursor = encodeListCursor(fakeDependencies(shards).sha256, 'me', { places, last: new Uint8Array(lastBytes) });
     return wrongField(links.list({ creatorId: 'me', limit: 1, cursor }, query));
   };
-  expect(await fieldOf(1024, 271, 271)).toBeUndefined();
+  const mostShards = initialRanges({ links: initialShardsMax, streams: streamShardsMax }).length;
+  expect(await fieldOf(mostShards, 271, 271)).toBeUndefined();
   expect(await fieldOf(1, 272, 0)).toBe('cursor');
   expect(await fieldOf(1, 0, 272)).toBe('cursor');
-  expect(await fieldOf(20_000, 0, 0)).toBe('cursor');
+  expect(await fieldOf(mostShards + 1, 0, 0)).toBe('cursor');
 });

@@ -5,6 +5,7 @@ import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { equalBytes, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { clusterShardsMax } from '../../core/cluster/initial-splits.ts';
 import { expectVersion } from '../../core/statemachine/rows/wire-fields.ts';
 import { fromBase64Url, toBase64Url } from '../shared/base64url.ts';
 import type { Sha256 } from '../shared/dependencies.ts';
@@ -15,8 +16,6 @@ import { placeMaxBytes, placeOfRevision, revisionAt } from './creator-places.ts'
  */
 const versions = { revisions: 1, places: 2 };
 const ownerBytes = 4;
-/** Far more than the shards of any cluster. A decoded place takes much more memory than its encoding. */
-const placesMax = 16_384;
 
 export interface ListCursor {
   /** The index position up to which each shard has been listed; see `creator-places.ts`. */
@@ -59,7 +58,8 @@ function readCursor(bytes: Uint8Array, expectedOwner: Uint8Array): ListCursor | 
     if (!equalBytes(reader.raw(ownerBytes), expectedOwner)) return undefined;
     const places = new Map<ShardId, Uint8Array>();
     const count = reader.varint();
-    if (count > placesMax) return undefined;
+    // A cursor has one place per shard, and a decoded place takes much more memory than its encoding.
+    if (count > clusterShardsMax) return undefined;
     for (let i = 0; i < count; i++) places.set(reader.varint(), hasPlaces ? readPlace(reader) : readRevision(reader));
     const last = hasPlaces ? readPlace(reader) : undefined;
     reader.end();
