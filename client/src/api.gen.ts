@@ -198,8 +198,8 @@ export interface Methods {
     readonly url?: string | undefined;
     /** Only disabled links, or only enabled ones. */
     readonly disabled?: boolean | undefined;
-    /** clicks lists the most clicked links first, and relevance those whose code is q. */
-    readonly sort?: "newest" | "clicks" | "relevance" | undefined;
+    /** newest and oldest follow createdAt. clicks lists the most clicked links first, and relevance those whose code is q. */
+    readonly sort?: "newest" | "clicks" | "relevance" | "oldest" | undefined;
     /** Return the number of matches. */
     readonly includeTotal?: boolean | undefined;
     /** Return the clicks of each link. Implied by sort=clicks. */
@@ -227,7 +227,7 @@ export interface Methods {
     /** Maximum number of tags. */
     readonly limit?: number | undefined;
   }, options?: CallOptions) => Promise<TagList>;
-  /** Get click statistics. Returns the statistics of one link, or of the links that the caller may read and that match every selector. Filters narrow all figures of the period to the same visits. A selection by tag, domain, UTM parameter or currentLinks sums up to 2,000 links. The period consists of whole days in timeZone. */
+  /** Get click statistics. Returns the statistics of one link, or of the links that the caller may read and that match every selector. Filters narrow all figures of the period to the same visits. The period consists of whole days in timeZone. */
   readonly getClicks: (input?: {
     /** The code of a link. */
     readonly code?: string | undefined;
@@ -281,6 +281,8 @@ export interface Methods {
     readonly previousBy?: "days" | "week" | "month" | undefined;
     /** Also return this many of the most clicked links of the period. */
     readonly top?: number | undefined;
+    /** Add imported click totals to the total of a creator or of all links. Other selections always include them. */
+    readonly includeImported?: boolean | undefined;
     /** Leave out blocked links, as a shared report does. Implies currentLinks. */
     readonly excludeBlocked?: boolean | undefined;
     /** Defaults to csv if the Accept header starts with text/csv. The typed client supports only json. */
@@ -1409,6 +1411,8 @@ export interface ClickExportPage {
   readonly combinations?: ReadonlyArray<ClickCombination>;
   /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: clicks from before feature level 7 did not record their destination, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
   readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "topLinksIncomplete">;
+  /** True if links may be missing because of search.maxLinks, so that a retry does not help. */
+  readonly truncated?: boolean;
   readonly nextCursor?: string;
 }
 
@@ -1450,6 +1454,8 @@ export interface ClickShare {
 export interface ClickStats {
   /** All-time clicks, without bots and link previews. Filters do not apply to all-time totals. */
   readonly total: number;
+  /** The click totals that were imported with the current links. They belong to no period, and are part of total. If coverage.basis is history, this field needs top or includeImported, and only includeImported adds it to total. */
+  readonly importedClicks?: number;
   /** All-time visits by crawlers and monitors, and HEAD requests. */
   readonly bots: number;
   /** All-time link previews, and prefetches that were redirected. */
@@ -2815,6 +2821,8 @@ export interface SearchPage {
   readonly nextCursor?: string;
   /** False if the search index is being built, is behind a shard, or has exceeded its size limit. */
   readonly complete: boolean;
+  /** True if links may be missing because of search.maxLinks, so that a retry does not help. */
+  readonly truncated?: boolean;
 }
 
 export interface Series {
@@ -2990,6 +2998,8 @@ export interface SharedReportToken {
 export interface SharedStats {
   /** All-time clicks, without bots and link previews. Filters do not apply to all-time totals. */
   readonly total: number;
+  /** The click totals that were imported with the current links. They belong to no period, and are part of total. If coverage.basis is history, this field needs top or includeImported, and only includeImported adds it to total. */
+  readonly importedClicks?: number;
   /** All-time visits by crawlers and monitors, and HEAD requests. */
   readonly bots: number;
   /** All-time link previews, and prefetches that were redirected. */
@@ -3039,6 +3049,8 @@ export interface SharedStats {
   readonly utmCampaign?: string;
   /** True if total, bots and previews cover only the period, because those of all time could include other campaigns. */
   readonly hidesTotals?: boolean;
+  /** With the caveat linksOmitted, at least this many links of the report are not included. */
+  readonly omittedLinks?: number;
   /** True if the links of other owners are not included. */
   readonly isOfOneOwner?: boolean;
   /** The redirect.organization option. */

@@ -30,6 +30,7 @@ import {
   reshardingLevel,
   roomLevel,
   reuseLevel,
+  creationOrderLevel,
   rulePercentLevel,
   scimGroupLevel,
   scimLevel,
@@ -106,6 +107,7 @@ export const features = {
     feature: 'searches by status, domain or relevance, and their totals',
     page: 'search.md',
   },
+  oldestFirst: { level: creationOrderLevel, feature: 'searches with sort=oldest', page: 'search.md#order' },
   backupLocks: {
     level: backupLockLevel,
     feature: 'extensions of Object Locks',

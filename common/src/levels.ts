@@ -156,6 +156,9 @@ export const recordIndexLevel = 7;
 /** From this level on, shards store the key of derived codes, and a search index accepts several filters at once. */
 export const reuseLevel = 7;
 
+/** From this level on, search indexes order imported links by their original creation time, in either direction. */
+export const creationOrderLevel = 8;
+
 /** From this level on, clicks are stored as combinations, in segments and rows (docs/spec/clicks.md). */
 export const clickLevel = 6;
 

@@ -346,16 +346,23 @@ test('if the console is behind nginx as documented, a member can view and downlo
   await expectText(page, 'The period has too many intervals');
 });
 
-test('the figures of a tag with more links than a query examines are marked as incomplete', async () => {
+test('the figures of a tag with thousands of imported links are exact, and its links are listed by date', async () => {
   const link = { url: 'https://example.com/', tags: ['bulk'] };
+  const createdAt = '2020-02-03T12:00:00Z';
   for (const batch of ['a', 'b', 'c', 'd'])
     await site.api.importLinks({
-      body: { links: Array.from({ length: 500 }, (_, i) => ({ ...link, code: `bulk-${batch}${i}` })) },
+      body: { links: Array.from({ length: 500 }, (_, i) => ({ ...link, code: `bulk-${batch}${i}`, clicks: 10, createdAt })) },
     });
   await addLink({ ...link, code: 'bulk' }, [{ count: 5 }]);
   const page = await site.open('/overview?tag=bulk');
   await signIn(page, adminToken);
   await openTab(page, 'Tags');
-  await expectRanking(page, 'Tags', ['bulk 5+ 100%']);
-  await expectText(page, 'Incomplete: not all links could be examined');
+  await expectRanking(page, 'Tags', ['bulk 5 100%']);
+  await expectText(page, /^20,005$/);
+  await expectText(page, 'Includes 20,000 imported');
+  await page.evaluate("location.hash = '#/?tag=bulk'");
+  const firstRow = async () => page.locator('.link-rows > li').first().innerText();
+  await expect.poll(firstRow).toContain('5 clicks');
+  await page.getByLabel('Sort').selectOption('Oldest');
+  await expect.poll(firstRow).toMatch(/bulk-a0.*2020/s);
 });

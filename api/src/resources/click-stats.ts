@@ -80,6 +80,7 @@ export const clickStats = z
     total: natural.describe(
       'All-time clicks, without bots and link previews. Filters do not apply to all-time totals.',
     ),
+    importedClicks: positive.optional().describe('The click totals that were imported with the current links. They belong to no period, and are part of total. If coverage.basis is history, this field needs top or includeImported, and only includeImported adds it to total.'),
     bots: natural.describe('All-time visits by crawlers and monitors, and HEAD requests.'),
     previews: natural.describe('All-time link previews, and prefetches that were redirected.'),
     period: z

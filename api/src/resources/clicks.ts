@@ -6,6 +6,7 @@ import { read } from '../permissions.ts';
 import { boundedArray, cursor, natural, positive, timestamp } from '../schemas.ts';
 import { parseTimestamp } from '../timestamp.ts';
 import { caveats, clickStats, interval } from './click-stats.ts';
+import { truncated } from './search.ts';
 
 const importMaxEntries = 1000;
 
@@ -197,10 +198,11 @@ export const clickOperations = {
     tag: 'links',
     summary: 'Get click statistics',
     description:
-      'Returns the statistics of one link, or of the links that the caller may read and that match every selector. Filters narrow all figures of the period to the same visits. A selection by tag, domain, UTM parameter or currentLinks sums up to 2,000 links. The period consists of whole days in timeZone.',
+      'Returns the statistics of one link, or of the links that the caller may read and that match every selector. Filters narrow all figures of the period to the same visits. The period consists of whole days in timeZone.',
     parameters: {
       ...selection,
       ...statsParameters,
+      includeImported: z.boolean().optional().describe('Add imported click totals to the total of a creator or of all links. Other selections always include them.'),
       excludeBlocked: z
         .boolean()
         .optional()
@@ -222,7 +224,7 @@ export const clickOperations = {
       const { tag, tags, domain, top, utmSource, utmMedium, utmCampaign, currentLinks, destination } = query;
       const isSearch =
         (tag ?? tags ?? domain ?? top ?? utmSource ?? utmMedium ?? utmCampaign ?? destination) !== undefined;
-      return permissionsOf(query, isSearch || currentLinks === true || query.excludeBlocked === true);
+      return permissionsOf(query, isSearch || [currentLinks, query.excludeBlocked, query.includeImported].includes(true));
     },
   }),
   exportClicks: operation({
@@ -254,6 +256,7 @@ export const clickOperations = {
           links: z.array(linkClicks).optional(),
           combinations: z.array(clickCombination).optional(),
           caveats,
+          truncated,
           nextCursor: z.string().optional(),
         })
         .meta({ id: 'ClickExportPage' }),

@@ -15,6 +15,8 @@ const complete = z
   .boolean()
   .describe('False if the search index is being built, is behind a shard, or has exceeded its size limit.');
 
+export const truncated = z.boolean().optional().describe('True if links may be missing because of search.maxLinks, so that a retry does not help.');
+
 const clicks = natural.optional();
 
 const linkStatus = z.enum(linkStatuses).meta({ id: 'LinkStatus' });
@@ -60,9 +62,9 @@ export const searchOperations = {
       url: z.string().max(limits.urlMaxBytes).optional().describe('Only links with exactly this destination.'),
       disabled: z.boolean().optional().describe('Only disabled links, or only enabled ones.'),
       sort: z
-        .enum(['newest', 'clicks', 'relevance'])
+        .enum(['newest', 'clicks', 'relevance', 'oldest'])
         .default('newest')
-        .describe('clicks lists the most clicked links first, and relevance those whose code is q.'),
+        .describe('newest and oldest follow createdAt. clicks lists the most clicked links first, and relevance those whose code is q.'),
       includeTotal: z.boolean().default(false).describe('Return the number of matches.'),
       includeClicks: z.boolean().default(false).describe('Return the clicks of each link. Implied by sort=clicks.'),
       limit: limit.default(50).describe('Maximum page size. Any page may be shorter.'),
@@ -79,6 +81,7 @@ export const searchOperations = {
             .describe(`The matches on all pages, if requested. Counting stops at ${limits.searchMaxTotal}.`),
           nextCursor: z.string().optional().describe('Cursor for the next page; absent on the last page.'),
           complete,
+          truncated,
         })
         .meta({ id: 'SearchPage' }),
     },

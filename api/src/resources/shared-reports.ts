@@ -49,6 +49,7 @@ export const sharedReport = z
 export const sharedStats = clickStats
   .pick({
     total: true,
+    importedClicks: true,
     bots: true,
     previews: true,
     period: true,
@@ -81,6 +82,7 @@ export const sharedStats = clickStats
       .describe(
         'True if total, bots and previews cover only the period, because those of all time could include other campaigns.',
       ),
+    omittedLinks: z.int().positive().optional().describe('With the caveat linksOmitted, at least this many links of the report are not included.'),
     isOfOneOwner: z.boolean().optional().describe('True if the links of other owners are not included.'),
     organization: z.string().optional().describe('The redirect.organization option.'),
     logo: z.string().optional().describe('The redirect.logo option, a data URL.'),

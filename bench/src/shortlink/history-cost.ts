@@ -29,7 +29,8 @@ export async function measureHistoryReads(reads: number): Promise<readonly numbe
       links: { get: async () => link, history: async () => [] },
       search: {
         links: async () => ({ links: [], nextCursor: undefined, complete: true }),
-        byCodes: async () => new Map(),
+        summarize: async () => ({ summary: undefined, filter: {}, complete: true }),
+byCodes: async () => new Map(),
       },
     },
     { enabled: 'true', keepDays: 0 },

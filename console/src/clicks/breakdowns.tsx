@@ -85,9 +85,10 @@ export function linkBreakdown(stats: Stats, canOpen: boolean): Breakdown {
   }));
   const linkClicks = coverage?.linkClicks ?? period.clicks;
   const gained = linkClicks - period.clicks;
+  const missing = gained < 0 ? `links with up to ${plural(-gained, 'click')}` : 'some';
   const notes = [
     gained > 0 && `These links have ${plural(gained, 'click')} more than the total, from before they were transferred.`,
-    caveats?.includes('topLinksIncomplete') && 'Not all links could be examined, so one may be missing.',
+    caveats?.includes('topLinksIncomplete') && `Not all links could be examined, so ${missing} may be missing.`,
   ];
   const remainders = [{ label: 'Other links', clicks: Math.max(0, linkClicks - sumOf(rows)) }, unlinked(stats)];
   const positive = remainders.filter(({ clicks }) => clicks > 0);

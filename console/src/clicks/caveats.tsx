@@ -6,9 +6,10 @@ import { setParam } from '../state/route.ts';
 import { plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Notice } from '../ui/states.tsx';
+import type { ShownStats } from './figures.tsx';
 
 interface Props {
-  readonly stats: Api.ClickStats;
+  readonly stats: ShownStats;
 }
 
 type Caveat = NonNullable<Api.ClickStats['caveats']>[number];
@@ -53,8 +54,16 @@ export function Footnotes(props: { readonly excluded: readonly string[]; readonl
   );
 }
 
-export function Warnings({ stats: { counting, partial, coverage, caveats = [] } }: Props): VNode {
+function omissionOf({ coverage, omittedLinks }: ShownStats): string {
   const { overLimit } = coverage ?? {};
+  if (overLimit?.links)
+    return `These figures leave out ${countOf(overLimit, 'matching link')} with ${plural(overLimit.total, 'click')} of all time. The CSV of links has all of them.`;
+  if (omittedLinks !== undefined) return `These figures leave out at least ${plural(omittedLinks, 'link')}.`;
+  return 'These figures may leave out links, because too many match or the search index is incomplete.';
+}
+
+export function Warnings({ stats }: Props): VNode {
+  const { counting, partial, caveats = [] } = stats;
   return (
     <>
       {!counting && (
@@ -65,9 +74,7 @@ export function Warnings({ stats: { counting, partial, coverage, caveats = [] } 
       {partial && <Notice tone="warn">Part of the cluster is unavailable, so recent clicks may be missing.</Notice>}
       {caveats.includes('linksOmitted') && (
         <Notice tone="warn">
-          {overLimit?.links
-            ? `These figures leave out ${countOf(overLimit, 'matching link')} with ${plural(overLimit.total, 'click')} of all time. The CSV of links has all of them.`
-            : 'These figures may leave out links, because too many match or the search index is incomplete.'}
+{omissionOf(stats)}
         </Notice>
       )}
       {caveats.includes('utcBreakdowns') && (

@@ -7,7 +7,7 @@ import { hrefWith } from './filters.ts';
 import { spanText, utcDaysOf } from './periods.ts';
 import { countText } from './ranking.tsx';
 
-export type ShownStats = Api.ClickStats & Pick<Api.SharedStats, 'hidesTotals'>;
+export type ShownStats = Api.ClickStats & Pick<Api.SharedStats, 'hidesTotals' | 'omittedLinks'>;
 
 const percent = new Intl.NumberFormat('en', { style: 'percent', signDisplay: 'exceptZero' });
 
@@ -22,11 +22,16 @@ export function Change({ stats: { period, previous } }: { readonly stats: Api.Cl
   );
 }
 
+/** All time always includes imported totals, which the API reports separately for an owner or all links. */
+function allTimeOf({ total, importedClicks = 0, coverage }: ShownStats): number {
+  return coverage?.basis === 'history' ? total + importedClicks : total;
+}
+
 export function Figures({ stats }: { readonly stats: ShownStats }): VNode {
-  const { total, period, previous, coverage, caveats = [] } = stats;
+  const { importedClicks, period, previous, caveats = [] } = stats;
   const { scans = 0, timeZone } = period;
   const scanNote = caveats.includes('utcBreakdowns') ? `${spanText(utcDaysOf(period))}, UTC` : 'Included in clicks';
-  const totalNote = coverage?.basis === 'history' ? 'Since counting began here' : 'Clicks in any period';
+  const totalNote = importedClicks ? `Includes ${countText(importedClicks)} imported` : 'Clicks in any period';
   const count = (value: number): string => countText(value, caveats.includes('linksOmitted'));
   const clicks = count(period.clicks);
   const qr = count(scans);
@@ -51,7 +56,7 @@ export function Figures({ stats }: { readonly stats: ShownStats }): VNode {
       </Figure>
       {!stats.hidesTotals && (
         <Figure label="All time" note={caveats.includes('totalsUnfiltered') ? 'Without filters' : totalNote}>
-          {count(total)}
+          {count(allTimeOf(stats))}
         </Figure>
       )}
     </dl>

@@ -40,7 +40,7 @@ export async function findLinks(search: Search, options?: { signal: AbortSignal 
   return api.searchLinks(search, options).catch(async (error: unknown) => {
     const { status = [], includeTotal: _, sort, ...rest } = search;
     const isPossible = rest.domain === undefined && (status.includes('active') || status.includes('disabled'));
-    if (!hasStatus(error, 412) || !isPossible) throw error;
+    if (!hasStatus(error, 412) || !isPossible || sort === 'oldest') throw error;
     const disabled = status.length === 1 ? status.includes('disabled') : undefined;
     return api.searchLinks({ ...rest, disabled, sort: sort === 'clicks' ? sort : 'newest' }, options);
   });
@@ -52,10 +52,9 @@ export async function findAll(filter: ExportFilter): Promise<readonly Api.FoundL
   let cursor: string | undefined;
   do {
     const page = await findLinks({ ...filter, limit: pageMax, cursor });
-    if (!page.complete)
-      throw new Error(
-        'the search index is incomplete, so not all matches are known; try again later, or ask an administrator to check search.maxLinks',
-      );
+    if (page.truncated)
+      throw new Error('the search index lacks older links, so not all matches are known; filter by tag or owner, or ask an administrator to raise search.maxLinks');
+    if (!page.complete) throw new Error('the search index is incomplete, so not all matches are known; try again later');
     if (links.push(...page.links) > totalMax)
       throw new Error(`more than ${totalMax.toLocaleString('en')} links match; narrow the filter`);
     cursor = page.nextCursor;

@@ -24,12 +24,15 @@ import { LinkRow } from './link-row.tsx';
 import { ListHeader, useSelection } from './selection.tsx';
 import { usePages } from './use-pages.tsx';
 
+const incompleteText = 'The search index is incomplete, so some links may not be listed.';
+const truncatedText = 'The search index is full, so older links may not be listed. Find them by their exact code or their owner.';
+
 /** The home screen: shorten a URL, and search and manage links. */
 export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
   const { params } = useStore(route);
   const domains = useDomains();
   const filter = filterOf(params, domains);
-  const sort = params.get('sort') === 'clicks' ? 'clicks' : 'relevance';
+  const sort = (['clicks', 'oldest'] as const).find((one) => params.has('sort', one)) ?? 'relevance';
   const key = JSON.stringify(filter);
   const query = usePages(`${key} ${sort}`, async (page, options) => ({
     ...(await findLinks({ ...filter, ...page, sort, includeClicks: true, includeTotal: true }, options)),
@@ -46,9 +49,9 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
       {user.role === 'admin' && <SetupChecklist hasLinks={query.data?.total !== 0 || query.data.isFiltered} />}
       <Filters user={user} domains={domains} />
       <Loaded query={query} subject="links">
-        {({ links, total, complete, isFiltered }) => (
+        {({ links, total, complete, truncated, isFiltered }) => (
           <div class="stack" aria-busy={query.isLoading}>
-            {!complete && <Notice tone="warn">The search index is incomplete, so some links may not be listed.</Notice>}
+            {!complete && <Notice tone="warn">{truncated ? truncatedText : incompleteText}</Notice>}
             {links.length === 0 && <OtherOwnersHint />}
             {links.length > 0 ? (
               <div class="list">
@@ -87,6 +90,7 @@ function ListActions({ filter }: { readonly filter: ExportFilter }): VNode {
         name="sort"
         options={[
           ['', 'Newest'],
+          ['oldest', 'Oldest'],
           ['clicks', 'Most clicked'],
         ]}
       />

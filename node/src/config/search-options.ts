@@ -20,6 +20,6 @@ export const searchOptions = {
     min: 1,
     max: 100_000_000,
     unit: 'links',
-    help: 'Maximum number of links in the search index. Above it, the oldest links are left out and results are marked incomplete. Changing it rebuilds the index.',
+    help: 'Maximum number of links in the search index. Above it, the oldest links are left out, starting with those that have no tag or UTM value. Changing it rebuilds the index.',
   },
 } as const satisfies OptionTable;

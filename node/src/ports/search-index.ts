@@ -3,6 +3,7 @@
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { LinkStatus } from '@shortlink/common/link-status.ts';
 import type { Link } from '../core/statemachine/rows/link.ts';
+import type { UtmField } from './utm-values.ts';
 
 /** A link matches if it satisfies every field that is set. */
 export interface LinkFilter {
@@ -18,6 +19,23 @@ export interface LinkFilter {
   readonly domain?: string | undefined;
   /** A link must have one of these. Defaults to the statuses of live links. */
   readonly statuses?: readonly LinkStatus[] | undefined;
+}
+
+/** The conditions of a click query that a `LinkFilter` cannot express. */
+export interface SummaryFilter {
+  /** A link must have one of these. */
+  readonly anyTags?: readonly string[] | undefined;
+  /** Each must be absent from a current or former destination. */
+  readonly absentUtm?: readonly UtmField[] | undefined;
+  readonly excludeBlocked?: boolean | undefined;
+}
+
+export interface LinkSummary {
+  readonly links: number;
+  /** The sum of the click totals that were imported with the links. */
+  readonly imported: number;
+  /** All-time clicks, including imported ones, if requested. */
+  readonly clicks?: number | undefined;
 }
 
 export type TagFilter = Pick<LinkFilter, 'creatorId' | 'statuses'>;
@@ -81,6 +99,8 @@ export interface SearchIndex {
   readonly linkCount: number;
   /** True once old links were evicted to stay within the size limit. */
   readonly isTruncated: boolean;
+  /** True once a link with a tag or a UTM value was evicted. Until then, only other links are. */
+  readonly lacksLabelledLinks: boolean;
   /** True while removed links, which have the same size limit, are being evicted. */
   readonly isTrashFull: boolean;
   progress(shard: ShardId): ShardProgress | undefined;
@@ -93,10 +113,17 @@ export interface SearchIndex {
   outdatedCodes(range: CodeRange, nowMs: number, limit: number): readonly string[];
   /** Returns matches that follow `after`, newest first. */
   find(filter: LinkFilter, limit: number, after?: SearchHit): readonly SearchHit[];
+  /** Like `find`, but oldest first. */
+  findOldest(filter: LinkFilter, limit: number, after?: SearchHit): readonly SearchHit[];
   /** Like `find`, but with the links whose code is the text first. */
   findByRelevance(filter: LinkFilter, limit: number, after?: SearchHit): readonly SearchHit[];
   /** Counts matches, up to `limit`. */
   count(filter: LinkFilter, limit: number): number;
+  summarize(filter: LinkFilter & SummaryFilter, withClicks: boolean): LinkSummary;
+  /** Returns the codes, without a domain, that `findByRelevance` treats as exact matches of the text. */
+  exactCodes(text: string): readonly string[];
+  /** Runs `query` as if the index also had these links. Its changes to the index are undone. */
+  including<T>(links: readonly IndexedLink[], query: () => T): T;
   /** Returns the most used tags of one creator, or of all creators. */
   countTags(filter: TagFilter, limit: number): readonly TagCount[];
   /** Returns the creators with the most links. */

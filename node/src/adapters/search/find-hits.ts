@@ -2,9 +2,9 @@
 // Plans and runs a query against the search index.
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from 'node:sqlite';
 import { compareBytes, utf8 } from '@shortlink/common/bytes.ts';
-import type { LinkFilter, SearchHit } from '../../ports/search-index.ts';
+import type { LinkFilter, LinkSummary, SearchHit, SummaryFilter } from '../../ports/search-index.ts';
 import { hasStatus, sampleStride, sequenceBits } from './schema.ts';
-import { codeOfQuery, queryTerms } from './terms.ts';
+import { codesOfQuery, excludingTerms, queryTerms, tagTerm } from './terms.ts';
 import type { QueryTerm } from './terms.ts';
 
 /**
@@ -20,6 +20,7 @@ const hasNoClicks =
 interface Query {
   readonly terms: readonly QueryTerm[];
   readonly condition: string;
+  readonly isOldestFirst?: boolean;
 }
 
 function queryOf(filter: LinkFilter): Query | undefined {
@@ -29,13 +30,41 @@ function queryOf(filter: LinkFilter): Query | undefined {
 
 export function findHits(db: DatabaseSync, filter: LinkFilter, limit: number, after?: SearchHit): SearchHit[] {
   const query = queryOf(filter);
-  return query === undefined ? [] : firstHits(matches(db, query, after?.createdAtMs), limit, after);
+  return query === undefined ? [] : pageOf(db, query, limit, after);
+}
+
+export function findOldestHits(db: DatabaseSync, filter: LinkFilter, limit: number, after?: SearchHit): SearchHit[] {
+  const query = queryOf(filter);
+  return query === undefined ? [] : pageOf(db, { ...query, isOldestFirst: true }, limit, after);
+}
+
+export function summarizeHits(db: DatabaseSync, filter: LinkFilter & SummaryFilter, withClicks: boolean): LinkSummary {
+  const { tags = [], anyTags = [] } = filter;
+  const clicks = withClicks ? '(SELECT total FROM clicks WHERE clicks.code = links.code)' : '0';
+  const choices = anyTags.length === 0 ? [tags] : anyTags.map((tag) => [...tags, tag]);
+  const rows = choices.flatMap((chosen, i) => {
+    const query = queryOf({ ...filter, tags: chosen });
+    if (query === undefined) return [];
+    const { from, values } = plan(db, query);
+    // A link with several of the tags counts only for the first.
+    const excluded = [...excludingTerms(filter), ...anyTags.slice(0, i).map(tagTerm)].map((term) => ` ${term} `);
+    const sql = `SELECT count(*) AS links, total(imported) AS imported, total(${clicks}) AS clicks
+      ${from} ${" AND NOT instr(links.terms || ' ', ?)".repeat(excluded.length)}`;
+    return db.prepare(sql).all(...values, ...excluded);
+  });
+  const sum = (column: string): number => toCount(rows.reduce((all, row) => all + Number(row[column]), 0));
+  return { links: sum('links'), imported: sum('imported'), clicks: withClicks ? sum('clicks') : undefined };
+}
+
+/** Imported totals can be arbitrarily large, so their sum may be inexact. */
+export function toCount(sum: number): number {
+  return Math.max(0, Math.min(sum, Number.MAX_SAFE_INTEGER));
 }
 
 export function countHits(db: DatabaseSync, filter: LinkFilter, limit: number): number {
   const query = queryOf(filter);
   if (query === undefined) return 0;
-  const { from, values } = plan(db, query, undefined);
+  const { from, values } = plan(db, query);
   return Number(db.prepare(`SELECT count(*) AS n FROM (SELECT 1 ${from} LIMIT ?)`).get(...values, limit)?.['n']);
 }
 
@@ -48,20 +77,20 @@ export function findHitsByRelevance(
 ): SearchHit[] {
   const query = queryOf(filter);
   if (query === undefined) return [];
-  const exact = exactHits(db, query, codeOfQuery(filter.text));
+  const exact = exactHits(db, query, codesOfQuery(filter.text));
   const afterOther = after?.isExact === true ? undefined : after;
-  const first = afterOther === undefined ? firstHits(exact, limit, after) : [];
-  const others = firstHits(matches(db, query, afterOther?.createdAtMs), limit + exact.length, afterOther);
+  const first = afterOther === undefined ? exact.filter((hit) => after === undefined || newestFirst(after, hit) < 0) : [];
+  const others = pageOf(db, query, limit + exact.length, afterOther);
   return [...first, ...others.filter(({ code }) => !exact.some((hit) => hit.code === code))].slice(0, limit);
 }
 
-/** A search ignores case, so the code also counts as exact in lower case. `A` is the character after `@`. */
-function exactHits(db: DatabaseSync, query: Query, code: string): SearchHit[] {
+/** `A` is the character after `@`. */
+function exactHits(db: DatabaseSync, query: Query, codes: readonly string[]): SearchHit[] {
   const { tests, patterns } = rowTests(query);
   const statement = db.prepare(`
     SELECT id >> ${sequenceBits} AS created_ms, create_revision, code FROM links
     WHERE (code = ? OR (code > ? AND code < ?)) AND ${tests}`);
-  return [...new Set([code, code.toLowerCase()])]
+  return codes
     .flatMap((one) => statement.all(one, `${one}@`, `${one}A`, ...patterns))
     .map((row) => ({ ...hitOf(row), isExact: true }))
     .sort(newestFirst);
@@ -77,8 +106,7 @@ export function findHitsByClicks(db: DatabaseSync, filter: LinkFilter, limit: nu
   const clicked = afterUnclicked === undefined ? clickedHits(db, query, limit, after) : [];
   if (clicked.length === limit) return clicked;
   const condition = `${query.condition} AND ${hasNoClicks}`;
-  const unclicked = matches(db, { ...query, condition }, afterUnclicked?.createdAtMs);
-  const rest = firstHits(unclicked, limit - clicked.length, afterUnclicked);
+  const rest = pageOf(db, { ...query, condition }, limit - clicked.length, afterUnclicked);
   return [...clicked, ...rest.map((hit) => ({ ...hit, clicks: 0 }))];
 }
 
@@ -102,29 +130,37 @@ function rowTests({ terms, condition }: Query): { readonly tests: string; readon
   };
 }
 
-function firstHits(candidates: Iterable<SearchHit>, limit: number, after: SearchHit | undefined): SearchHit[] {
-  const hits: SearchHit[] = [];
-  for (const hit of candidates) {
-    // Links created in the same millisecond have a different row ID order on each node. Keep reading all links that
-    // were created in the same millisecond as the page's last link, so that every node sorts them the same way.
-    if (hits.length >= limit && hit.createdAtMs !== hits.at(-1)?.createdAtMs) break;
-    if (after === undefined || newestFirst(after, hit) < 0) hits.push(hit);
-  }
-  return hits.sort(newestFirst).slice(0, limit);
+/**
+ * Links created in the same millisecond have a different row ID order on each node. If a page ends within such a
+ * group, which an import can make very large, SQLite sorts the whole group, so that every node returns the same page.
+ */
+function pageOf(db: DatabaseSync, query: Query, limit: number, after: SearchHit | undefined): SearchHit[] {
+  const { from, id, values } = plan(db, query);
+  const { isOldestFirst = false } = query;
+  const direction = isOldestFirst ? 'ASC' : 'DESC';
+  const key = [`id >> ${sequenceBits}`, 'create_revision', 'code'];
+  const follows = after === undefined ? '' : `AND (${key.join()}) ${isOldestFirst ? '>' : '<'} (?, ?, ?)`;
+  const position = after === undefined ? [] : [after.createdAtMs, after.createRevision, after.code];
+  const select = (order: readonly string[], endMs: number | undefined): SearchHit[] => {
+    const times = [after?.createdAtMs, endMs];
+    const [fromMs = 0, untilMs] = isOldestFirst ? times : times.toReversed();
+    const sql = `SELECT id >> ${sequenceBits} AS created_ms, create_revision, code
+      ${from} AND ${id} > ? AND ${id} <= ? ${follows}
+      ORDER BY ${order.map((column) => `${column} ${direction}`).join()} LIMIT ?`;
+    const range = [lastRowId(fromMs - 1), lastRowId(untilMs)];
+    return db.prepare(sql).all(...values, ...range, ...position, limit + 1).map(hitOf);
+  };
+  const hits = select([id], undefined);
+  const endMs = hits[limit]?.createdAtMs;
+  if (endMs !== undefined && endMs === hits[limit - 1]?.createdAtMs) return select(key, endMs).slice(0, limit);
+  return hits.slice(0, limit).sort((a, b) => (isOldestFirst ? newestFirst(b, a) : newestFirst(a, b)));
 }
 
-function* matches(db: DatabaseSync, query: Query, untilMs: number | undefined): Generator<SearchHit> {
-  const { from, values } = plan(db, query, untilMs);
-  const statement = db.prepare(`SELECT id >> ${sequenceBits} AS created_ms, create_revision, code ${from}`);
-  for (const row of statement.iterate(...values)) yield hitOf(row);
-}
-
-/** Returns the clauses that select the matches, newest first. */
+/** Returns the clauses that select the matches, and the column by which they can be ordered without sorting. */
 function plan(
   db: DatabaseSync,
   { terms, condition }: Query,
-  untilMs: number | undefined,
-): { readonly from: string; readonly values: readonly SQLInputValue[] } {
+): { readonly from: string; readonly id: string; readonly values: readonly SQLInputValue[] } {
   const common = terms.filter(({ term, isPrefix }) => isPrefix && estimateLinks(db, term) > commonPrefixLinks);
   const match = terms
     .filter((term) => !common.includes(term))
@@ -132,10 +168,8 @@ function plan(
     .join(' ');
   const [source, id] =
     match === '' ? ['links', 'id'] : ['postings(?) CROSS JOIN links ON id = postings.rowid', 'postings.rowid'];
-  const from = `FROM ${source}
-    WHERE ${id} <= ? AND ${condition} ${' AND instr(links.terms, ?)'.repeat(common.length)} ORDER BY ${id} DESC`;
-  const values = [...(match === '' ? [] : [match]), lastRowId(untilMs), ...common.map(({ term }) => ` ${term}`)];
-  return { from, values };
+  const from = `FROM ${source} WHERE ${condition} ${' AND instr(links.terms, ?)'.repeat(common.length)}`;
+  return { from, id, values: [...(match === '' ? [] : [match]), ...common.map(({ term }) => ` ${term}`)] };
 }
 
 function hitOf(row: Record<string, SQLOutputValue>): SearchHit {

@@ -4,13 +4,16 @@ import { linkStatuses, liveStatuses } from '@shortlink/common/link-status.ts';
 import type { LinkStatus } from '@shortlink/common/link-status.ts';
 
 /** Increase this when the schema or terms.ts changes. Existing indexes are then rebuilt. */
-export const schemaVersion = 6;
+export const schemaVersion = 7;
 
 /**
  * A row ID consists of the link's creation time followed by a sequence number of this many bits. FTS5 returns matches
  * in row ID order, so a query can stop after one page instead of sorting all matches by creation time.
  */
 export const sequenceBits = 20;
+
+/** A row ID has 63 bits, which last until 2248. An imported link with a later date is ordered as if it had this one. */
+export const latestCreationMs: number = Date.UTC(2248, 0);
 
 /** The sampling interval: one link in `sampleStride` is used to estimate how common a prefix is. */
 export const sampleStride = 1021;
@@ -34,7 +37,10 @@ export function hasStatus(wanted: readonly LinkStatus[] = liveStatuses): string 
 }
 
 export const schema: string = `
-  CREATE TABLE meta (identity TEXT NOT NULL, link_count INTEGER NOT NULL, removed_count INTEGER NOT NULL, evicted_ms INTEGER);
+  CREATE TABLE meta (
+    identity TEXT NOT NULL, link_count INTEGER NOT NULL, removed_count INTEGER NOT NULL,
+    plain_evicted_ms INTEGER, labelled_evicted_ms INTEGER
+  );
   CREATE TABLE shards (id INTEGER PRIMARY KEY, log_index INTEGER NOT NULL, scan_after TEXT);
   CREATE TABLE links (
     id INTEGER PRIMARY KEY,
@@ -43,6 +49,8 @@ export const schema: string = `
     status TEXT NOT NULL,
     until_ms INTEGER,
     creator TEXT NOT NULL,
+    imported INTEGER NOT NULL,
+    is_labelled INTEGER NOT NULL,
     tags TEXT NOT NULL,
     terms TEXT NOT NULL
   );
@@ -52,7 +60,9 @@ export const schema: string = `
   CREATE TABLE tags (
     creator TEXT, tag TEXT, status TEXT, count INTEGER NOT NULL, PRIMARY KEY (creator, tag, status)
   ) WITHOUT ROWID;
-  CREATE TABLE creators (creator TEXT, status TEXT, count INTEGER NOT NULL, PRIMARY KEY (creator, status)) WITHOUT ROWID;
+  CREATE TABLE creators (
+    creator TEXT, status TEXT, count INTEGER NOT NULL, imported REAL NOT NULL, PRIMARY KEY (creator, status)
+  ) WITHOUT ROWID;
   CREATE TABLE clicks (
     code TEXT PRIMARY KEY, create_revision INTEGER NOT NULL, total INTEGER NOT NULL, imported INTEGER NOT NULL
   ) WITHOUT ROWID;

@@ -134,17 +134,31 @@ test.each([{}, { text: 'example' }])(
     const hits: SearchHit[] = [];
     for (let page = 0; page < 8; page++) hits.push(...(page % 2 === 0 ? one : other).find(filter, 3, hits.at(-1)));
     expect(hits.map(({ code }) => code)).toEqual(links.map(({ code }) => code).toReversed());
+    const oldest: SearchHit[] = [];
+    for (let page = 0; page < 8; page++) oldest.push(...(page % 2 === 0 ? one : other).findOldest(filter, 3, oldest.at(-1)));
+    expect(oldest).toEqual(hits.toReversed());
     expect(one.find(filter, 3, link(0, { createdAtMs: Number.MAX_SAFE_INTEGER }))).toHaveLength(3);
   },
 );
 
 test('keeps the newest links when the index exceeds its limit', () => {
-  const index = indexOf([link(2, { tags: ['old'] }), link(4)], 2);
+  const index = indexOf([link(2, { creatorId: 'old' }), link(4)], 2);
   expect(index.isTruncated).toBe(false);
   put(index, [link(3)]);
   put(index, [link(1)]);
   expect(codes(index, { text: 'example' })).toEqual(['c4', 'c3']);
-  expect([index.isTruncated, index.linkCount, index.countTags({}, 9)]).toEqual([true, 2, []]);
+  expect([index.isTruncated, index.linkCount, index.countCreators({ creatorId: 'old' }, 9)]).toEqual([true, 2, []]);
+});
+
+test('a repeated import replaces the imported total and the date of a link, and keeps its counted clicks', () => {
+  const index = indexOf([link(1, { origin: ',100' }), link(2, { origin: ',7' })]);
+  index.setClicks([{ code: 'c1', createRevision: 1, clicks: 5 }]);
+  put(index, [link(1, { origin: ',30' }), link(2)]);
+  expect(index.findByClicks({}, 9)).toMatchObject([{ clicks: 35 }, { clicks: 0 }]);
+  expect(index.summarize({}, false)).toEqual({ links: 2, imported: 30 });
+  put(index, [link(1, { createdAtMs: Date.UTC(9999, 0) })]);
+  expect(index.summarize({}, true)).toEqual({ links: 2, imported: 0, clicks: 5 });
+  expect(codes(index)).toEqual(['c1', 'c2']);
 });
 
 test('removed links have a separate limit, and do not evict live links', () => {

@@ -13,15 +13,19 @@ import type {
   IndexUpdate,
   LinkClicks,
   LinkFilter,
+  LinkSummary,
   SearchHit,
   SearchIndex,
   ShardProgress,
+  SummaryFilter,
   TagCount,
   TagFilter,
 } from '../../ports/search-index.ts';
-import { countHits, findHits, findHitsByClicks, findHitsByRelevance } from './find-hits.ts';
-import { hasStatus, isRemoved, schema, schemaVersion, sequenceBits, settings } from './schema.ts';
-import { linkTerms } from './terms.ts';
+import { deleteClicks, setImportedClicks, sumTagClicks, upsertClicks } from './click-statements.ts';
+import { countHits, findHits, findHitsByClicks, findHitsByRelevance, findOldestHits, summarizeHits, toCount } from './find-hits.ts';
+import { ForeignIndexError } from './index-errors.ts';
+import { hasStatus, isRemoved, latestCreationMs, schema, schemaVersion, sequenceBits, settings } from './schema.ts';
+import { codesOfQuery, isLabelled, linkTerms } from './terms.ts';
 
 type Row = Record<string, SQLOutputValue>;
 
@@ -38,30 +42,14 @@ const afterAllCodes = '\u{10FFFF}';
  */
 const inRange = "code >= coalesce(CAST(? AS TEXT), '') AND code < CAST(? AS TEXT)";
 
-class ForeignIndexError extends Error {
-  override readonly name = 'ForeignIndexError';
-}
-
-/** SQLITE_CORRUPT and SQLITE_NOTADB (https://sqlite.org/rescode.html). The low byte of an extended code is its primary code. */
-const corruptionCodes = new Set([11, 26]);
-
-/**
- * Returns true if `error` means that the index file is corrupt, or was built for a different cluster, schema or size
- * limit. After other failures, such as a full disk, the file is still usable.
- */
-export function isUnusableIndex(error: unknown): boolean {
-  if (error instanceof ForeignIndexError) return true;
-  return error instanceof Error && 'errcode' in error && corruptionCodes.has(Number(error.errcode) & 0xff);
-}
-
 export class SqliteIndex implements SearchIndex {
   linkCount: number;
   readonly #db: DatabaseSync;
   readonly #maxLinks: number;
   readonly #statements = new Map<string, StatementSync>();
   #removedCount: number;
-  /** Creation time of the newest evicted link. */
-  #evictedMs: number | undefined;
+  /** The creation time of the newest evicted link of each kind. A labelled link has a tag or a UTM value. */
+  readonly #evictedMs: Record<'plain' | 'labelled', number | undefined>;
 
   /** @throws Error if the file is damaged, or was built with a different `source`, `maxLinks` or schema version */
   constructor(file: string, source: string, maxLinks: number) {
@@ -71,7 +59,7 @@ export class SqliteIndex implements SearchIndex {
       const meta = this.#initialize(`schema ${schemaVersion}, at most ${maxLinks} links, ${source}`);
       this.linkCount = Number(meta['link_count']);
       this.#removedCount = Number(meta['removed_count']);
-      this.#evictedMs = optionalNumber(meta['evicted_ms']);
+      this.#evictedMs = { plain: optionalNumber(meta['plain_evicted_ms']), labelled: optionalNumber(meta['labelled_evicted_ms']) };
     } catch (error) {
       this.#db.close();
       throw error;
@@ -79,7 +67,11 @@ export class SqliteIndex implements SearchIndex {
   }
 
   get isTruncated(): boolean {
-    return this.#evictedMs !== undefined;
+    return this.#evictedMs.plain !== undefined || this.lacksLabelledLinks;
+  }
+
+  get lacksLabelledLinks(): boolean {
+    return this.#evictedMs.labelled !== undefined;
   }
 
   get isTrashFull(): boolean {
@@ -97,15 +89,15 @@ export class SqliteIndex implements SearchIndex {
     const outdated = removedCodes.flatMap((code) => byCode.all(code));
     const added: Entry[] = [];
     for (const link of links) {
-      if (link.createdAtMs < (this.#evictedMs ?? 0)) continue;
-      const entry = { link, terms: linkTerms(link) };
       const row = byCode.get(link.code);
-      if (row !== undefined && isUnchanged(row, entry)) continue;
-      if (row !== undefined) outdated.push(row);
-      // The code now belongs to a new link, so delete the clicks of the previous link.
-      if (row !== undefined && Number(row['create_revision']) !== link.createRevision)
-        this.#sql(deleteClicks).run(link.code);
-      added.push(entry);
+      const entry = this.#isEvicted(link) ? undefined : { link, terms: linkTerms(link) };
+      if (row !== undefined && entry !== undefined && isUnchanged(row, entry)) continue;
+      if (entry !== undefined) added.push(entry);
+      if (row === undefined) continue;
+      outdated.push(row);
+      // If the code now belongs to a new link, the clicks are those of the previous one.
+      if (entry === undefined || Number(row['create_revision']) !== link.createRevision) this.#sql(deleteClicks).run(link.code);
+      else if (Number(row['imported']) > 0 && importedClicks(link) === 0) this.#clearImported(link);
     }
     // Process rows in ID order, because FTS5 starts a new segment whenever a row ID is lower than the previous one.
     for (const row of outdated.sort((a, b) => Number(idOf(a) - idOf(b)))) this.#delete(row);
@@ -117,10 +109,11 @@ export class SqliteIndex implements SearchIndex {
 
   commit(): void {
     if (!this.#db.isTransaction) return;
-    this.#sql('UPDATE meta SET link_count = ?, removed_count = ?, evicted_ms = ?').run(
+    this.#sql('UPDATE meta SET link_count = ?, removed_count = ?, plain_evicted_ms = ?, labelled_evicted_ms = ?').run(
       this.linkCount,
       this.#removedCount,
-      this.#evictedMs ?? null,
+      this.#evictedMs.plain ?? null,
+this.#evictedMs.labelled ?? null,
     );
     this.#db.exec('COMMIT');
   }
@@ -138,12 +131,45 @@ export class SqliteIndex implements SearchIndex {
     return findHits(this.#db, filter, limit, after);
   }
 
+  findOldest(filter: LinkFilter, limit: number, after?: SearchHit): readonly SearchHit[] {
+    return findOldestHits(this.#db, filter, limit, after);
+  }
+
   findByRelevance(filter: LinkFilter, limit: number, after?: SearchHit): readonly SearchHit[] {
     return findHitsByRelevance(this.#db, filter, limit, after);
   }
 
   count(filter: LinkFilter, limit: number): number {
     return countHits(this.#db, filter, limit);
+  }
+
+  summarize(filter: LinkFilter & SummaryFilter, withClicks: boolean): LinkSummary {
+    const { creatorId, statuses, ...others } = filter;
+    if (withClicks || Object.values(others).flat().some((value) => value !== undefined))
+      return summarizeHits(this.#db, filter, withClicks);
+    const { where, values } = tagCondition({ creatorId, statuses });
+    const row = this.#sql(`SELECT total(count) AS n, total(imported) AS imported FROM creators ${where}`).get(...values);
+    return { links: Number(row?.['n']), imported: toCount(Number(row?.['imported'])) };
+  }
+
+  exactCodes(text: string): readonly string[] {
+    return codesOfQuery(text);
+  }
+
+  including<T>(links: readonly IndexedLink[], query: () => T): T {
+    if (links.length === 0) return query();
+    const missing = links.filter(({ code }) => !this.#sql('SELECT 1 FROM links WHERE code = ?').get(code));
+    const counts = { live: this.linkCount, removed: this.#removedCount };
+    this.#db.exec('SAVEPOINT including');
+    try {
+      for (const link of missing.sort((a, b) => a.createdAtMs - b.createdAtMs))
+        this.#insert({ link, terms: linkTerms(link) });
+      return query();
+    } finally {
+      this.linkCount = counts.live;
+      this.#removedCount = counts.removed;
+      this.#db.exec('ROLLBACK TO including; RELEASE including');
+    }
   }
 
   countTags(filter: TagFilter, limit: number): readonly TagCount[] {
@@ -193,7 +219,7 @@ export class SqliteIndex implements SearchIndex {
     this.#db.exec(settings);
     if (this.#sql('SELECT 1 FROM sqlite_schema').get() === undefined) {
       this.#db.exec(`BEGIN; ${schema}`);
-      this.#sql('INSERT INTO meta VALUES (?, 0, 0, NULL)').run(identity);
+      this.#sql('INSERT INTO meta VALUES (?, 0, 0, NULL, NULL)').run(identity);
     }
     const hasMeta = this.#sql("SELECT 1 FROM sqlite_schema WHERE name = 'meta'").get() !== undefined;
     const meta = hasMeta ? this.#sql('SELECT * FROM meta').get() : undefined;
@@ -203,32 +229,48 @@ export class SqliteIndex implements SearchIndex {
 
   #insert({ link, terms }: Entry): void {
     const { code, createdAtMs, createRevision, status, statusUntilMs = null, creatorId, tags = [] } = link;
-    const { lastInsertRowid: id } = this.#sql(insertLink).run(
-      { createdAtMs },
+    const id = this.#nextId(Math.min(createdAtMs, latestCreationMs));
+    const imported = importedClicks(link);
+    this.#sql('INSERT INTO links VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)').run(
+      id,
       code,
       createRevision,
       status,
       statusUntilMs,
       creatorId,
+      imported,
+Number(isLabelled(link)),
       tags.join(','),
       terms,
     );
     this.#sql('INSERT INTO postings (rowid, terms) VALUES (?, ?)').run(id, terms);
-    const imported = importedClicks(link);
-    if (imported > 0)
-      this.#sql('INSERT OR IGNORE INTO clicks VALUES (?, ?, ?, ?)').run(code, createRevision, imported, imported);
+    if (imported > 0) this.#sql(setImportedClicks).run({ code, createRevision, imported });
     for (const tag of tags)
       this.#sql('INSERT INTO tags VALUES (?, ?, ?, 1) ON CONFLICT DO UPDATE SET count = count + 1').run(
         creatorId,
         tag,
         status,
       );
-    this.#sql('INSERT INTO creators VALUES (?, ?, 1) ON CONFLICT DO UPDATE SET count = count + 1').run(
-      creatorId,
-      status,
-    );
+    const increment = 'count = count + 1, imported = imported + excluded.imported';
+    this.#sql(`INSERT INTO creators VALUES (?, ?, 1, ?) ON CONFLICT DO UPDATE SET ${increment}`).run(creatorId, status, imported);
     if (isLive(status)) this.linkCount++;
     else this.#removedCount++;
+  }
+
+  /** Returns the next free row ID of a millisecond, or of a later one if an import has used them all. */
+  #nextId(timeMs: number): bigint {
+    const size = 1n << BigInt(sequenceBits);
+    const statement = this.#sql('SELECT max(id) + 1 AS id FROM links WHERE id >= ? AND id < ?');
+    for (let first = BigInt(timeMs) * size; ; first += size) {
+      const id = statement.get(first, first + size)?.['id'];
+      if (typeof id !== 'bigint') return first;
+      if (id < first + size) return id;
+    }
+  }
+
+  #clearImported({ code, createRevision }: IndexedLink): void {
+    this.#sql(setImportedClicks).run({ code, createRevision, imported: 0 });
+    this.#sql(`${deleteClicks} AND total = 0`).run(code);
   }
 
   #delete(row: Row): void {
@@ -248,23 +290,36 @@ export class SqliteIndex implements SearchIndex {
       );
     }
     this.#sql('DELETE FROM creators WHERE creator = ? AND status = ? AND count = 1').run(creator, status);
-    this.#sql('UPDATE creators SET count = count - 1 WHERE creator = ? AND status = ?').run(creator, status);
+    this.#sql('UPDATE creators SET count = count - 1, imported = imported - ? WHERE creator = ? AND status = ?').run(Number(row['imported']), creator, status);
     if (isLive(status)) this.linkCount--;
     else this.#removedCount--;
   }
 
-  /** Removed links have their own limit, so that they never displace live ones. */
+  /**
+   * Plain links go first, so that the results for tags and campaigns stay complete. Once that is impossible, the oldest
+   * links go. Removed links have their own limit, so that they never displace live ones.
+   */
   #evict(): void {
-    for (const [count, rows] of [
-      [this.linkCount, `WHERE NOT ${isRemoved} ORDER BY id`],
-      [this.#removedCount, `INDEXED BY removed WHERE ${isRemoved} ORDER BY until_ms NULLS LAST`],
-    ] as const) {
-      if (count <= this.#maxLinks) continue;
-      for (const row of this.#sql(`SELECT * FROM links ${rows} LIMIT ?`).all(count - this.#maxLinks)) {
-        this.#delete(row);
-        this.#sql(deleteClicks).run(codeOf(row));
-        if (isLive(row['status'] as LinkStatus)) this.#evictedMs = createdMsOf(row);
-      }
+    const plain = `id >= ${BigInt(this.#evictedMs.plain ?? 0) << BigInt(sequenceBits)} AND NOT is_labelled`;
+    if (!this.lacksLabelledLinks) this.#evictExcess(this.linkCount, `WHERE ${plain} AND NOT ${isRemoved} ORDER BY id`);
+    this.#evictExcess(this.linkCount, `WHERE NOT ${isRemoved} ORDER BY id`);
+    this.#evictExcess(this.#removedCount, `INDEXED BY removed WHERE ${isRemoved} ORDER BY until_ms NULLS LAST`);
+  }
+
+  #isEvicted(link: IndexedLink): boolean {
+    if (!this.isTruncated || !isLive(link.status)) return false;
+    return link.createdAtMs < (this.#evictedMs[isLabelled(link) ? 'labelled' : 'plain'] ?? 0);
+  }
+
+  #evictExcess(count: number, rows: string): void {
+    if (count <= this.#maxLinks) return;
+    const statement = this.#db.prepare(`SELECT * FROM links ${rows} LIMIT ?`);
+    statement.setReadBigInts(true);
+    for (const row of statement.all(count - this.#maxLinks)) {
+      this.#delete(row);
+      this.#sql(deleteClicks).run(codeOf(row));
+      const kind = row['is_labelled'] === 1n ? 'labelled' : 'plain';
+      if (isLive(row['status'] as LinkStatus)) this.#evictedMs[kind] = createdMsOf(row);
     }
   }
 
@@ -279,33 +334,6 @@ export class SqliteIndex implements SearchIndex {
   }
 }
 
-/**
- * Inserts a link with the next free row ID among the IDs reserved for the millisecond in which the link was created.
- */
-const insertLink = `
-  INSERT INTO links VALUES (
-    (SELECT coalesce(max(id) + 1, :createdAtMs << ${sequenceBits}) FROM links
-     WHERE id >= :createdAtMs << ${sequenceBits} AND id < (:createdAtMs + 1) << ${sequenceBits}),
-    ?, ?, ?, ?, ?, ?, ?)`;
-
-const deleteClicks = 'DELETE FROM clicks WHERE code = ?';
-
-/** Writes nothing if the total is unchanged, which is the case for most links. */
-const upsertClicks = `
-  INSERT INTO clicks SELECT code, create_revision, ?, 0 FROM links WHERE code = ? AND create_revision = ?
-  ON CONFLICT DO UPDATE SET total = excluded.total + imported WHERE total < excluded.total + imported`;
-
-/**
- * Tags are stored comma-separated and contain no commas, so replacing the commas in the quoted text yields a JSON
- * array.
- */
-const sumTagClicks = `
-  DELETE FROM tag_clicks;
-  INSERT INTO tag_clicks
-  SELECT creator, tag.value, status, sum(total)
-  FROM clicks CROSS JOIN links USING (code, create_revision), json_each('[' || replace(json_quote(tags), ',', '","') || ']') AS tag
-  WHERE tags != '' GROUP BY creator, tag.value, status`;
-
 function tagCondition({ creatorId, statuses }: TagFilter): { where: string; values: readonly string[] } {
   const where = `WHERE ${hasStatus(statuses)}`;
   return creatorId === undefined ? { where, values: [] } : { where: `${where} AND creator = ?`, values: [creatorId] };
@@ -314,6 +342,7 @@ function tagCondition({ creatorId, statuses }: TagFilter): { where: string; valu
 function isUnchanged(row: Row, { link, terms }: Entry): boolean {
   return (
     row['terms'] === terms &&
+    Number(row['imported']) === importedClicks(link) &&
     createdMsOf(row) === link.createdAtMs &&
     Number(row['create_revision']) === link.createRevision &&
     optionalNumber(row['until_ms']) === link.statusUntilMs

@@ -4,9 +4,9 @@
 import { hash } from 'node:crypto';
 import { domainToUnicode } from 'node:url';
 import { defaultDomain, splitCode } from '@shortlink/common/domains.ts';
-import { destinationsOf } from '@shortlink/common/link-destinations.ts';
-import type { IndexedLink, LinkFilter } from '../../ports/search-index.ts';
-import { utmOf, utmPhrases } from '../../ports/utm-values.ts';
+import { clickedUrlsOf, destinationsOf } from '@shortlink/common/link-destinations.ts';
+import type { IndexedLink, LinkFilter, SummaryFilter } from '../../ports/search-index.ts';
+import { utmFields, utmOf, utmPhrases } from '../../ports/utm-values.ts';
 
 export interface QueryTerm {
   readonly term: string;
@@ -49,14 +49,39 @@ export function linkTerms(link: IndexedLink): string {
   const urls = destinationsOf(link).map((destination) => destination.url);
   const words = new Set(wordsOf(`${code} ${urls.join(' ')} ${title} ${tags.join(' ')} ${notes}`));
   const { domain = defaultDomain } = splitCode(code);
-  const queried = [...urls, ...(link.formerUrls ?? [])].filter((one) => one.includes('?'));
-  const utm = [...new Set(queried.flatMap((one) => utmPhrases(utmOf(one))))];
-  return ` ${[...words, ...fieldTerms({ tags, creatorId, url, utm, disabled, domain, statuses: [status] })].join(' ')}`;
+  const utm = phrasesOf(link);
+  const fields = fieldTerms({ tags, creatorId, url, utm, disabled, domain, statuses: [status] });
+  // An untagged rule inherits the values of the link's URL, but any former destination may have been that URL.
+  const sources = [url, ...(link.formerUrls ?? []), ...clickedUrlsOf(link).filter((one) => /[?&]utm_/i.test(one))];
+  const values = utm.length === 0 ? undefined : sources.map(utmOf);
+  const alwaysSet = utmFields.filter((field) => values?.every((one) => one[field] !== 'none'));
+  const excluding = excludingTerms({ absentUtm: alwaysSet, excludeBlocked: link.block !== undefined });
+  return ` ${[...words, ...fields, ...excluding].join(' ')}`;
 }
 
-/** Returns the code that a query may be, as users type it: with a leading slash, or percent-encoded. */
-export function codeOfQuery(text = ''): string {
-  return decodeUrlText(text.trim()).replace(/^\//, '').normalize('NFC');
+/** Returns whether a link has a tag, or has ever had a UTM value. */
+export function isLabelled(link: IndexedLink): boolean {
+  return (link.tags ?? []).length > 0 || phrasesOf(link).length > 0;
+}
+
+function phrasesOf(link: IndexedLink): string[] {
+  const urls = [...destinationsOf(link).map(({ url }) => url), ...(link.formerUrls ?? [])];
+  return [...new Set(urls.filter((url) => url.includes('?')).flatMap((url) => utmPhrases(utmOf(url))))];
+}
+
+/** Returns the terms that a link must not have to match the filter. */
+export function excludingTerms({ absentUtm = [], excludeBlocked = false }: SummaryFilter): string[] {
+  return [...absentUtm.map((field) => `_a${utmFields.indexOf(field)}`), ...(excludeBlocked ? ['_b'] : [])];
+}
+
+export function tagTerm(tag: string): string {
+  return `_t${Buffer.from(tag).toString('hex')}`;
+}
+
+/** Returns the codes that a query may be, as users type them: with a leading slash, percent-encoded or capitalized. */
+export function codesOfQuery(text = ''): string[] {
+  const code = decodeUrlText(text.trim()).replace(/^\//, '').normalize('NFC');
+  return [...new Set([code, code.toLowerCase()])];
 }
 
 /**
@@ -82,7 +107,7 @@ export function queryTerms({ text = '', url, ...fields }: LinkFilter): readonly 
  * words. The terms start with `_`, so they cannot collide with a word.
  */
 function fieldTerms({ tags = [], creatorId, url, utm = [], disabled, domain, statuses }: LinkFilter): string[] {
-  const terms = tags.map((tag) => `_t${Buffer.from(tag).toString('hex')}`);
+  const terms = tags.map(tagTerm);
   if (creatorId !== undefined) terms.push(`_c${Buffer.from(creatorId).toString('hex')}`);
   if (url !== undefined) terms.push(`_u${hash('sha256', url).slice(0, 16)}`);
   for (const phrase of utm) terms.push(`_m${hash('sha256', phrase).slice(0, 16)}`);

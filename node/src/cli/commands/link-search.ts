@@ -17,6 +17,8 @@ const creatorFlag = { kind: 'string', verbatim: true, help: 'Only links of this 
 const limitFlag = { kind: 'int', min: 1, max: limits.listMaxLinks } as const;
 const incompleteWarning =
   'warning: results may be incomplete: the search index is being built, is behind, or has exceeded search.maxLinks';
+const truncatedWarning =
+  'warning: results may be incomplete: the cluster has more links than search.maxLinks; raise it, or find an older link by its code, or with link list --creator-id';
 
 /** The filters that `link search` and `export` share. */
 export const filterFlags = {
@@ -41,7 +43,7 @@ export const linkSearch = command({
       default: 'any',
       help: 'Only disabled links, or only enabled ones.',
     },
-    sort: { kind: 'enum', values: ['newest', 'clicks', 'relevance'], default: 'newest', help: 'Order of the links.' },
+    sort: { kind: 'enum', values: ['newest', 'oldest', 'clicks', 'relevance'], default: 'newest', help: 'Order of the links.' },
     limit: { ...limitFlag, default: 50, help: 'Maximum number of links.' },
     cursor: { kind: 'string', help: 'Cursor from the previous page.' },
     all: { kind: 'bool', default: false, help: 'Fetch all matches, in pages of --limit.' },
@@ -57,19 +59,21 @@ export const linkSearch = command({
     const links: FoundLink[] = [];
     let { cursor } = flags;
     let complete = true;
+    let truncated: boolean | undefined;
     do {
       const page = await client.searchLinks({ ...query, cursor });
       links.push(...page.links);
       cursor = page.nextCursor;
       complete &&= page.complete;
+      truncated ??= page.truncated;
       if (flags.all) showProgress(io, `${links.length} links`, 0, 0);
     } while (flags.all && cursor !== undefined);
     clearProgress(io);
-    printResult(io, flags.output, { links, nextCursor: cursor, complete }, () =>
+    printResult(io, flags.output, { links, nextCursor: cursor, complete, truncated }, () =>
       resultText(links, cursor, sort === 'clicks'),
     );
     if (links.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);
-    if (!complete) io.err(incompleteWarning);
+    if (!complete) io.err(truncated === true ? truncatedWarning : incompleteWarning);
   },
 });
 

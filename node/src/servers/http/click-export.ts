@@ -2,7 +2,6 @@
 // Renders an export of click statistics as one page of JSON, or as a file with all pages.
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { defined } from '@shortlink/common/assert.ts';
-import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ClickQuery, ClickService } from '../../services/clicks/clicks.ts';
 import { exportText } from '../../services/clicks/export/click-csv.ts';
 import type { CombinationRow, LinkRow } from '../../services/clicks/export/export-clicks.ts';
@@ -10,6 +9,7 @@ import { datesOf, filterTexts } from '../../services/clicks/export/export-contex
 import type { ExportedLink } from '../../services/clicks/export/export-links.ts';
 import type { ClickOptions, LinkSelector } from '../../services/clicks/query/link-selection.ts';
 import { periodOf } from '../../services/clicks/read/click-period.ts';
+import { incompleteExport } from '../../services/search/incomplete-export.ts';
 import { shortUrlOf } from '../shared/short-url.ts';
 
 interface ExportRequest {
@@ -47,10 +47,7 @@ export async function exportPieces(
     const json = await exportPage(request, after);
     // A file has no place for a caveat, and must not look complete if it is not.
     if (json.caveats.includes('linksOmitted'))
-      throw new ServiceError(
-        'unavailable',
-        'the search index is incomplete, so the file would lack links; try again later, raise search.maxLinks if the cluster exceeds it, or use format=json',
-      );
+throw incompleteExport(json.truncated, 'use format=json');
     return { text: linesOf('links' in json ? json.links : json.combinations), nextCursor: json.nextCursor };
   };
   let page = await read(cursor);

@@ -227,6 +227,7 @@ test("reading a link's clicks requires read access to the link, and importing cl
     ['clicks?codes=hello&codes=other', 404, 403],
     ['clicks?creatorId=ann&currentLinks=true', undefined, 403],
     ['clicks?creatorId=ann&utmSource=x', undefined, 403],
+    ['clicks?creatorId=ann&includeImported=true', undefined, 403],
     ['clicks:export?creatorId=bob', 403, 403],
     ['clicks:export?creatorId=ann', undefined, 403],
     ['clicks:export?code=other', 404, 403],

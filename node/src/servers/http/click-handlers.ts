@@ -79,6 +79,7 @@ export function statsJson(stats: ClickStats) {
   };
   return {
     total: allTime.clicks,
+    importedClicks: stats.imported || undefined,
     bots: allTime.bots,
     previews: allTime.previews,
     period: { from: formatTimestamp(fromMs), to: formatTimestamp(toMs), interval, timeZone, ...counts },

@@ -19,7 +19,7 @@ export function searchHandlers(
       const filter = { ...filterOf(given), url: unlessEmpty(url), disabled };
       const [byClicks, byRelevance] = [sort === 'clicks', sort === 'relevance'];
       const query = { ...filter, byClicks, byRelevance, includeTotal, limit, cursor: unlessEmpty(cursor) };
-      const page = await search.links(query, options);
+      const page = await search.links({ ...query, oldestFirst: sort === 'oldest' }, options);
       const totals = includeClicks && !byClicks ? await clicks.totals(page.links, options) : [];
       return {
         ...page,

@@ -78,6 +78,7 @@ export function sharedReportHandlers(services: Services): Handlers<typeof shared
       // Parsing drops the fields that the schema does not list.
       return sharedStats.parse({
         ...statsJson(stats),
+        omittedLinks: stats.coverage.overLimit?.links || undefined,
         hidesTotals: stats.hidesTotals,
         code,
         tag,

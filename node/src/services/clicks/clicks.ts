@@ -10,7 +10,7 @@ import { shortened } from '../../ports/deadline.ts';
 import type { UtmField } from '../../ports/utm-values.ts';
 import { dayMs, firstKeptDay, overviewSeries } from '../click-storage/click-series.ts';
 import type { KindCounts, Visits } from '../click-storage/click-series.ts';
-import { ruleIdOf } from '../click-storage/combinations.ts';
+import { omitted, ruleIdOf } from '../click-storage/combinations.ts';
 import { withFormerUrls } from '../click-storage/former-urls.ts';
 import type { MutationOptions, ServiceDependencies } from '../shared/dependencies.ts';
 import { linkSeries } from '../shared/link-series.ts';
@@ -20,29 +20,26 @@ import { countsClicks } from './click-policy.ts';
 import type { ClickSetting } from './click-policy.ts';
 import { exportCombinations, exportLinkRows } from './export/export-clicks.ts';
 import type { CombinationRow, ExportPage, ExportRequest, LinkRow } from './export/export-clicks.ts';
-import type { ClickReader, SumQuery, Summed, TotalsOptions } from './query/click-reader.ts';
+import type { TotalsOptions } from './query/click-reader.ts';
 import { destinationNames } from './query/destination-names.ts';
 import type { Named } from './query/destination-names.ts';
 import { deletedLinks, linksOverLimit } from './query/excluded-links.ts';
 import type { ExcludedLinks } from './query/excluded-links.ts';
-import { checkSelector, findLinks, isHistory, selectedLink } from './query/link-selection.ts';
-import type { ClickOptions, LinkSelector, SelectionDependencies } from './query/link-selection.ts';
+import { checkSelector, isHistory, selectedLink, summarizeLinks } from './query/link-selection.ts';
+import type { ClickOptions, LinkSelector } from './query/link-selection.ts';
+import { totalsOf } from './query/link-totals.ts';
+import type { LinkTotals, RankedLink } from './query/link-totals.ts';
+import { namesMax } from './query/period-sums.ts';
 import type { PeriodStats } from './query/period-sums.ts';
 import { restrictLinks } from './query/restrict-links.ts';
-import {
-  assumedTargets,
-  destinationShares,
-  hasOtherTargets,
-  selectsAssumed,
-  utmShares,
-} from './query/target-shares.ts';
-import type { LinkTargets } from './query/target-shares.ts';
+import { sumLinks } from './query/sum-links.ts';
+import type { SelectionTotals, SumDependencies, Sums } from './query/sum-links.ts';
 import { targetFilters, urlsOf } from './read/attribution.ts';
 import { Matcher } from './read/click-filter.ts';
 import type { ClickFilter } from './read/click-filter.ts';
 import { periodOf } from './read/click-period.ts';
 import type { Period, PeriodQuery, Span } from './read/click-period.ts';
-import { sharesOf, sumOf } from './read/shares.ts';
+import { sumOf, withRemainder } from './read/shares.ts';
 import type { Share } from './read/shares.ts';
 import { importVisits } from './record/import-visits.ts';
 
@@ -50,13 +47,10 @@ type Selection = LinkSelector & ClickFilter & PeriodQuery;
 
 export interface ClickQuery extends Selection {
   readonly includePrevious?: boolean | undefined;
+  /** Adds imported totals to the all-time clicks of a creator or the cluster. Other selections always have them. */
+  readonly includeImported?: boolean | undefined;
   /** The number of most clicked links to list. */
   readonly top?: number | undefined;
-}
-
-interface LinkTotal extends LinkTargets {
-  /** In the period. */
-  readonly clicks: number;
 }
 
 /** Says which clicks the statistics describe. */
@@ -75,11 +69,13 @@ type NamedShare = Share & Named;
 
 export interface ClickStats {
   readonly allTime: KindCounts;
+  /** The click totals that were imported with the current links, as far as the query has determined them. */
+  readonly imported: number;
   readonly period: Period & Omit<PeriodStats, 'rules'> & { readonly rules: readonly NamedShare[] };
   readonly coverage: Coverage;
   /** Undefined unless requested, or if that span is beyond the retention. */
   readonly previous: (Span & Pick<PeriodStats, 'clicks' | 'series'>) | undefined;
-  readonly topLinks: readonly LinkTotal[] | undefined;
+  readonly topLinks: readonly RankedLink[] | undefined;
   readonly topTags: readonly Share[] | undefined;
   /** Undefined unless links were summed or ranked. */
   readonly utm: Readonly<Record<UtmField, readonly Share[]>> | undefined;
@@ -93,22 +89,11 @@ export interface ClickStats {
   readonly partial: boolean;
 }
 
-export interface ClickDependencies extends ServiceDependencies, Omit<SelectionDependencies, 'shards'> {
-  readonly reader: ClickReader;
-}
+export interface ClickDependencies extends ServiceDependencies, Omit<SumDependencies, 'shards'> {}
 
 export interface ClickSettings {
   readonly enabled: ClickSetting;
   readonly keepDays: number;
-}
-
-type Sums = Omit<SumQuery, 'series' | 'mayBePartial'>;
-
-interface Totals extends Summed {
-  /** Set if the totals were computed from the series of single links. */
-  readonly links: readonly LinkTotal[] | undefined;
-  /** False if selected links were left out. */
-  readonly isComplete: boolean;
 }
 
 const requirement = features.clicks;
@@ -123,7 +108,7 @@ export class ClickService {
     this.#settings = settings;
   }
 
-  /** Returns a service for which only the links that pass the test exist. Its queries must select links. */
+  /** Returns a service for which only some links exist. See `restrictLinks`. */
   within(isIncluded: (link: Link) => boolean): ClickService {
     const dependencies = this.#dependencies;
     return new ClickService({ ...dependencies, ...restrictLinks(dependencies, isIncluded) }, this.#settings);
@@ -133,35 +118,37 @@ export class ClickService {
     const { period, firstDay, filter } = await this.#begin(query, options);
     const includePrevious = query.includePrevious === true && period.previous.fromMs >= firstDay * dayMs;
     const sums = { period, firstDay, filter, includePrevious };
-    const isSummed = query.code === undefined && !isHistory(query);
-    const totals = await (isSummed ? this.#sumLinks(query, sums, options) : this.#sumSeries(query, sums, options));
-    const ranking = await this.#rank(query, { ...sums, includePrevious: false }, totals, options);
+    const isOfLinks = !isHistory(query);
+    const isSummed = query.code === undefined && isOfLinks;
+    const totals = await (isSummed
+      ? sumLinks(this.#dependencies, { selector: query, sums }, options)
+      : this.#sumSeries(query, sums, options));
+    const [examined, imports] = isOfLinks
+      ? [totals, totals]
+      : await Promise.all([this.#rank(query, sums, options), this.#imports(query, options)]);
     const { caveats, ...stats } = totals.stats;
-    const { links, previousSeries } = totals;
-    const examined = links === undefined ? ranking?.examined : totals;
+    const { allTime, previousSeries } = totals;
     const [{ rules, destinations }, excluded] = await Promise.all([
       this.#name(stats.rules, examined, options),
       isSummed && query.codes === undefined ? this.#excluded(query, sums, totals, options) : {},
     ]);
+    const ranking = query.top === undefined ? undefined : rankingOf(query.top, examined, isOfLinks ? Infinity : stats.clicks);
     const applies: Readonly<Partial<Record<Caveat, boolean>>> = {
       ...Object.fromEntries(caveats.map((caveat) => [caveat, true])),
-      totalsUnfiltered: !new Matcher(filter).isEmpty || hasOtherTargets(query, links ?? []),
-      destinationAssumed: selectsAssumed(query, links ?? []),
+      totalsUnfiltered: !new Matcher(filter).isEmpty || totals.hasOtherTargets,
+      destinationAssumed: totals.selectsAssumed,
       retention: period.fromMs < firstDay * dayMs,
-      linksOmitted: !totals.isComplete,
+      linksOmitted: !totals.isComplete || (query.includeImported === true && !imports.isComplete),
       topLinksIncomplete: ranking?.isExact === false,
     };
-    const allTime = (kind: keyof KindCounts): number =>
-      [...totals.bySeries.values()].reduce((sum, counts) => sum + counts.allTime[kind], 0);
-    const imported = links?.reduce((sum, { link }) => sum + importedClicks(link), 0) ?? 0;
-    const ranked = examined?.links ?? [];
-    const tags = ranked.flatMap(({ link, clicks }) => (link.tags ?? []).map((name) => ({ name, clicks })));
+    const imported = isOfLinks || query.includeImported === true ? imports.imported : 0;
     return {
-      allTime: { clicks: allTime('clicks') + imported, bots: allTime('bots'), previews: allTime('previews') },
+      allTime: { ...allTime, clicks: allTime.clicks + imported },
+      imported: imports.imported,
       period: { ...period, ...stats, rules },
       coverage: {
-        basis: links === undefined ? 'history' : 'links',
-        links: examined?.links?.length,
+        basis: isOfLinks ? 'links' : 'history',
+        links: examined?.linkCount,
         linkClicks: examined?.stats.clicks,
         complete: examined?.isComplete,
         ...excluded,
@@ -170,10 +157,10 @@ export class ClickService {
         ? { ...period.previous, clicks: sumOf(previousSeries), series: previousSeries }
         : undefined,
       topLinks: ranking?.links,
-      topTags: ranking && sharesOf(tags).slice(0, query.top),
-      utm: examined && utmShares(ranked),
+      topTags: ranking?.tags,
+      utm: examined?.utm,
       destinations,
-      assumedClicks: sumOf(assumedTargets(ranked)),
+      assumedClicks: examined?.assumedClicks ?? 0,
       caveats: (Object.keys(caveatTexts) as Caveat[]).filter((caveat) => applies[caveat] === true),
       counting: countsClicks(this.#settings.enabled, this.#dependencies.shards.map()),
       partial: totals.partial,
@@ -233,7 +220,7 @@ export class ClickService {
   }
 
   /** Reads the series of one link, of one creator or of the cluster. */
-  async #sumSeries(query: ClickQuery, sums: Sums, options: ClickOptions): Promise<Totals> {
+  async #sumSeries(query: ClickQuery, sums: Sums, options: ClickOptions): Promise<SelectionTotals> {
     const { code, creatorId } = query;
     const link = code === undefined ? undefined : await selectedLink(this.#dependencies, code, query, options);
     const { deadlineMs, ifCreator } = options;
@@ -242,69 +229,65 @@ export class ClickService {
       { ...sums, series: [series], targets: link && targetFilters(query, [link]), mayBePartial: true },
       { deadlineMs },
     );
-    const targets = summed.bySeries.get(series)?.targets ?? [];
-    return { ...summed, links: link && [{ link, targets, clicks: summed.stats.clicks }], isComplete: true };
+    return { ...totalsOf(query, link === undefined ? [] : [link], summed), hasAllVisits: true };
   }
 
-  async #sumLinks(selector: LinkSelector, sums: Sums, options: ClickOptions): Promise<Totals> {
-    const found = await findLinks(this.#dependencies, selector, options);
-    const targets = targetFilters(selector, found.links);
-    const query = { ...sums, series: found.links.map(linkSeries), targets, mayBePartial: false };
-    const summed = await this.#dependencies.reader.sum(query, { deadlineMs: options.deadlineMs });
-    const links = found.links.flatMap((link) => {
-      const counts = summed.bySeries.get(linkSeries(link));
-      return counts === undefined ? [] : [{ link, clicks: counts.clicks, targets: counts.targets }];
-    });
-    return { ...summed, links, isComplete: found.isComplete && links.length === found.links.length };
+  /** Sums the links of a creator or the cluster for `top`. Other figures need no links, so a failure only empties it. */
+  async #rank(selector: ClickQuery, sums: Sums, options: ClickOptions): Promise<SelectionTotals | undefined> {
+    if (selector.top === undefined) return undefined;
+    const request = { selector, sums: { ...sums, includePrevious: false } };
+    const ranking = shortened(this.#dependencies.clock, options, { share: 0.8 });
+    const totals = await sumLinks(this.#dependencies, request, ranking).catch(asServiceError);
+    return totals instanceof ServiceError ? undefined : totals;
   }
 
-  /** Lists the most clicked links, if requested. Other statistics need no search index, so a failure only empties the list. */
-  async #rank(query: ClickQuery, sums: Sums, totals: Totals, options: ClickOptions) {
-    const { top } = query;
-    if (top === undefined) return undefined;
-    const half = this.#half(options);
-    const found = totals.links === undefined ? await this.#sumLinks(query, sums, half).catch(asServiceError) : totals;
-    if (found instanceof ServiceError) return { links: [], isExact: false, examined: undefined };
-    const { links: all = [], isComplete } = found;
-    const links = all
-      .filter(({ clicks }) => clicks > 0)
-      .toSorted((a, b) => b.clicks - a.clicks)
-      .slice(0, top);
-    // An omitted link has at most the clicks that the other links do not account for.
-    const unaccounted = totals.links === undefined ? totals.stats.clicks - sumOf(all) : Infinity;
-    return { links, isExact: isComplete || unaccounted <= (links[top - 1]?.clicks ?? 0), examined: found };
+  /** The series of a creator or the cluster lacks imported totals. Only a query that needs the index anyway gets them. */
+  async #imports(query: ClickQuery, options: ClickOptions): Promise<Pick<LinkTotals, 'imported' | 'isComplete'>> {
+    const unknown = { imported: 0, isComplete: false };
+    if (query.top === undefined && query.includeImported !== true) return unknown;
+    const found = await summarizeLinks(this.#dependencies, query, {}, this.#half(options)).catch(asServiceError);
+    if (found instanceof ServiceError || found.summary === undefined) return unknown;
+    return { imported: found.summary.imported, isComplete: found.complete };
   }
 
   /** These figures only explain the statistics, so a failure reduces them to lower bounds of zero. */
-  async #excluded(selector: LinkSelector, sums: Sums, totals: Totals, options: ClickOptions) {
+  async #excluded(selector: LinkSelector, sums: Sums, totals: LinkTotals, options: ClickOptions) {
     const half = this.#half(options);
-    const included = (totals.links ?? []).map(({ link }) => link);
     const unknown = (error: unknown): ExcludedLinks => {
       asServiceError(error);
       return { links: 0, total: 0, complete: false };
     };
     const [deleted, overLimit] = await Promise.all([
       deletedLinks(this.#dependencies, selector, sums, half).catch(unknown),
-      totals.isComplete ? undefined : linksOverLimit(this.#dependencies, selector, included, half).catch(unknown),
+      totals.isComplete ? undefined : linksOverLimit(this.#dependencies, selector, totals, half).catch(unknown),
     ]);
     return { deleted, overLimit };
   }
 
-  async #name(rules: readonly Share[], examined: Totals | undefined, options: ClickOptions) {
-    if (examined?.links === undefined) return { rules, destinations: undefined };
-    const links = examined.links.map(({ link }) => link);
+  async #name(rules: readonly Share[], examined: LinkTotals | undefined, options: ClickOptions) {
+    if (examined === undefined) return { rules, destinations: undefined };
+    const links = examined.ranked.map(({ link }) => link);
+    const top = withRemainder(examined.destinations.slice(0, namesMax), omitted, sumOf(examined.destinations));
     const listed = new Set(rules.map(({ name }) => name));
     const seriesByRule = [...examined.seriesByRule].filter(([name]) => listed.has(name));
     const names = await destinationNames(this.#dependencies, links, seriesByRule, options);
     return {
       rules: rules.map((share) => ({ ...share, ...names.rule(share.name) })),
-      destinations: destinationShares(examined.links).map((share) => ({ ...share, ...names.destination(share.name) })),
+      destinations: top.map((share) => ({ ...share, ...names.destination(share.name) })),
     };
   }
 
   #half(options: ClickOptions): ClickOptions {
     return shortened(this.#dependencies.clock, options, { share: 1 / 2 });
   }
+}
+
+/** A link that was left out has at most those of `allClicks` that the examined links do not account for. */
+function rankingOf(top: number, examined: SelectionTotals | undefined, allClicks: number) {
+  if (examined === undefined) return { links: [], tags: [], isExact: false };
+  const links = examined.ranked.filter(({ clicks }) => clicks > 0).slice(0, top);
+  const isExact = examined.hasAllVisits || allClicks - examined.stats.clicks <= (links[top - 1]?.clicks ?? 0);
+  return { links, tags: examined.tags.slice(0, top), isExact };
 }
 
 function withRetention<Row>({ period, firstDay }: ExportRequest, page: ExportPage<Row>): ExportPage<Row> {

@@ -4,7 +4,6 @@
 // to one creator therefore pages through that creator's link list and trash instead.
 import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
-import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
 import { creatorExportLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
@@ -20,6 +19,7 @@ import { listAcrossShards } from '../links/link-pages.ts';
 import { responseBytes } from '../links/response-size.ts';
 import { listTrash } from '../links/retention/trash.ts';
 import type { CreateContext } from '../links/write/new-links.ts';
+import { incompleteExport } from '../search/incomplete-export.ts';
 import type { SearchQuery, SearchService } from '../search/search.ts';
 import { boundedName } from '../shared/bounded-name.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
@@ -135,12 +135,8 @@ export async function exportMatches(
     return ownLinksPage(dependencies, creatorId, cursor, reading);
   }
   const read = async (limit: number): Promise<ExportPage> => {
-    const { links, nextCursor, complete } = await search.links({ ...query, limit }, { ...reading, ifCreator });
-    if (!complete)
-      throw new ServiceError(
-        'unavailable',
-        'the search index is incomplete; try again later, raise search.maxLinks if the cluster exceeds it, or export without a filter',
-      );
+    const { links, nextCursor, complete, truncated } = await search.links({ ...query, limit }, { ...reading, ifCreator });
+    if (!complete) throw incompleteExport(truncated, 'export without a filter');
     const entries = links.map((link) => ({ code: link.code, link: link.removedAtMs === undefined ? link : undefined }));
     return { entries, next: nextCursor };
   };

@@ -14,7 +14,8 @@ import {
   isWithin,
 } from '@shortlink/common/shape.ts';
 import type { Shape } from '@shortlink/common/shape.ts';
-import type { CreatorCount, LinkFilter, SearchHit, TagCount } from '../../ports/search-index.ts';
+import type { CreatorCount, LinkFilter, LinkSummary, SearchHit, SummaryFilter, TagCount } from '../../ports/search-index.ts';
+import { utmFields } from '../../ports/utm-values.ts';
 
 export interface IndexRequest {
   /** A `tags` or `creators` request ignores everything in the filter except the creator and the statuses. */
@@ -22,6 +23,9 @@ export interface IndexRequest {
   readonly filter: LinkFilter;
   /** Runs a `links` request once for each of these, instead of `filter`. The results are in `codes`. */
   readonly each?: readonly LinkFilter[] | undefined;
+  /** Requests a summary instead of hits. An index of release 0.6 ignores it. */
+  readonly summarize?: SummaryFilter | undefined;
+  readonly oldestFirst?: boolean | undefined;
   readonly byClicks?: boolean | undefined;
   readonly byRelevance?: boolean | undefined;
   /** Requests the number of matches, up to this many. */
@@ -36,7 +40,10 @@ export interface IndexResponse {
   readonly tags: readonly TagCount[];
   readonly creators?: readonly CreatorCount[] | undefined;
   readonly total?: number | undefined;
+  readonly summary?: LinkSummary | undefined;
   readonly complete: boolean;
+  /** Set if the size limit makes the result incomplete, so that waiting does not help. */
+  readonly truncated?: boolean | undefined;
 }
 
 export const isHit: Shape<SearchHit> = hasFields<SearchHit>({
@@ -62,6 +69,9 @@ export const isIndexRequest: Shape<IndexRequest> = hasFields<IndexRequest>({
   type: isOneOf('links', 'tags', 'creators'),
   filter: isFilter,
   each: isOptional(isListOf(isFilter)),
+  summarize: isOptional(hasFields<SummaryFilter>({
+    anyTags: isOptional(isListOf(isText)), absentUtm: isOptional(isListOf(isOneOf(...utmFields))), excludeBlocked: isOptional(isFlag) })),
+  oldestFirst: isOptional(isFlag),
   byClicks: isOptional(isFlag),
   byRelevance: isOptional(isFlag),
   countUpTo: isOptional(isCount),
@@ -75,7 +85,9 @@ export const isIndexResponse: Shape<IndexResponse> = hasFields<IndexResponse>({
   tags: isListOf(hasFields<TagCount>({ tag: isText, count: isCount, clicks: isOptional(isCount) })),
   creators: isOptional(isListOf(hasFields<CreatorCount>({ creatorId: isText, count: isCount }))),
   total: isOptional(isCount),
+  summary: isOptional(hasFields<LinkSummary>({ links: isCount, imported: isCount, clicks: isOptional(isCount) })),
   complete: isFlag,
+  truncated: isOptional(isFlag),
 });
 
 export function encodeIndexMessage(message: IndexRequest | IndexResponse | SearchHit): Uint8Array {

@@ -1,11 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // Owns a node's search index: keeps it current, serves queries, and rebuilds it if it is corrupt.
+import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { isLive } from '@shortlink/common/link-status.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { CancelTimer, Timers } from '../../ports/clock.ts';
+import { readWithin } from '../../ports/deadline.ts';
 import type { SearchEndpoint, SearchIndex, SearchStorage } from '../../ports/search-index.ts';
+import type { ReadOptions } from '../../ports/shards.ts';
+import { retryMoved } from '../shared/find-shard.ts';
+import { asServiceError } from '../shared/result-errors.ts';
 import { ClickRanking } from './click-ranking.ts';
+import { creationOrderOf, datedBy } from './creation-order.ts';
+import type { CreationOrder } from './creation-order.ts';
+import { mayLackLiveLinks, readEvictedLinks } from './evicted-links.ts';
+import type { EvictedLinks } from './evicted-links.ts';
 import { FeedRunner } from './feed-runner.ts';
 import { decodeIndexMessage, encodeIndexMessage, isIndexRequest } from './index-messages.ts';
 import type { IndexRequest, IndexResponse } from './index-messages.ts';
@@ -24,6 +33,7 @@ export interface IndexerDependencies extends LinkSource {
 
 interface OpenIndex {
   readonly index: SearchIndex;
+  readonly order: CreationOrder;
   readonly runners: Map<ShardId, FeedRunner>;
 }
 
@@ -55,8 +65,9 @@ export class Indexer {
     const request = decodeIndexMessage(bytes, isIndexRequest);
     if (request === undefined) return undefined;
     const waitMs = Math.min(catchUpMaxMs, timeoutMs / 2);
+    const reading = readWithin(this.#dependencies.clock, (timeoutMs * 3) / 4);
     // If the first attempt finds that the index is corrupt, the second attempt uses a newly created index.
-    const response = (await this.#attempt(request, waitMs)) ?? (await this.#attempt(request, waitMs));
+    const response = (await this.#attempt(request, waitMs, reading)) ?? (await this.#attempt(request, waitMs, reading));
     return response && encodeIndexMessage(response);
   };
 
@@ -66,9 +77,13 @@ export class Indexer {
     this.#close();
   }
 
-  async #attempt(request: IndexRequest, waitMs: number): Promise<IndexResponse | undefined> {
+  async #attempt(request: IndexRequest, waitMs: number, reading: ReadOptions): Promise<IndexResponse | undefined> {
     const map = this.#dependencies.shards.map();
     if (map === undefined || this.#isStopped) return undefined;
+    if (this.#open !== undefined && this.#open.order !== creationOrderOf(map)) {
+      this.#close();
+      this.#dependencies.storage.remove();
+    }
     this.#write((open) => this.#followShards(open), map);
     const open = this.#open;
     if (open === undefined) return undefined;
@@ -76,13 +91,17 @@ export class Indexer {
     const caughtUp = await Promise.all([...runners.values()].map(async (runner) => runner.catchUp(waitMs)));
     // Rank after catching up, because clicks are recorded only for links that are already indexed.
     if (request.byClicks === true && this.#open === open) caughtUp.push(await this.#rank(index, waitMs / 2));
+    const evicted = mayLackLiveLinks(index, request)
+      ? await retryMoved(async () => readEvictedLinks({ ...this.#dependencies, index }, request, reading)).catch(asServiceError)
+      : undefined;
     if (this.#open !== open) return undefined;
     try {
-      const isTruncated = index.isTruncated || (index.isTrashFull && request.filter.statuses?.every(isLive) === false);
-      return { ...resultsOf(index, request), complete: caughtUp.every(Boolean) && !isTruncated };
+      if (evicted instanceof ServiceError) return { ...resultsOf(index, request), complete: false };
+      const results = resultsWith(open, request, evicted);
+      return { ...results, complete: caughtUp.every(Boolean) && results.truncated === undefined };
     } catch (error) {
-      // A query changes nothing, so its failure alone is no reason to close the index.
-      if (this.#dependencies.storage.isUnusable(error)) this.#fail(error);
+      // A query that changes nothing is no reason to close the index. A failed write may undo earlier updates.
+      if (evicted !== undefined || this.#dependencies.storage.isUnusable(error)) this.#fail(error);
       else this.#dependencies.onFailure(error, false);
       return undefined;
     }
@@ -111,13 +130,14 @@ export class Indexer {
 
   #start(map: ClusterMap): OpenIndex {
     const { storage, historyMs, keepExpiredMs = 'default' } = this.#dependencies;
-    const index = storage.open(`cluster ${map.clusterId}, ${historyMs} ms of history, retention ${keepExpiredMs}`);
+    const order = creationOrderOf(map);
+    const index = storage.open(`cluster ${map.clusterId}, ${historyMs} ms of history, retention ${keepExpiredMs}, ${order} creation times`);
     this.#scheduleCommit();
-    return { index, runners: new Map() };
+    return { index, order, runners: new Map() };
   }
 
   /** Keeps one feed for each shard. After a split or merge, the old entries stay searchable while the new shards are scanned. */
-  #followShards({ index, runners }: OpenIndex): void {
+  #followShards({ index, order, runners }: OpenIndex): void {
     const { shards, clock, timers, storage, historyMs, keepExpiredMs } = this.#dependencies;
     const current = shards.map()?.shards ?? [];
     for (const [id, runner] of runners) {
@@ -128,7 +148,7 @@ export class Indexer {
     const hasSpace = (): boolean => storage.hasSpace();
     const onFailure = (error: unknown): void => this.#fail(error);
     for (const shard of current.filter(({ id }) => !runners.has(id))) {
-      const feed = new LinkFeed({ shards, clock, index, historyMs, keepExpiredMs }, shard);
+      const feed = new LinkFeed({ shards, clock, index, order, historyMs, keepExpiredMs }, shard);
       runners.set(shard.id, new FeedRunner(feed, { clock, timers, hasSpace, onFailure }));
     }
   }
@@ -165,16 +185,29 @@ export class Indexer {
   }
 }
 
-function resultsOf(
-  index: SearchIndex,
-  { type, filter, each, byClicks = false, byRelevance = false, countUpTo, limit, after }: IndexRequest,
-): Omit<IndexResponse, 'complete'> {
+type Results = Omit<IndexResponse, 'complete'>;
+
+function resultsWith({ index, order }: OpenIndex, request: IndexRequest, evicted: EvictedLinks | undefined): Results {
+  const { links = [], clicks = [], isComplete = false } = evicted ?? {};
+  const lacksRemoved = index.isTrashFull && request.filter.statuses?.every(isLive) === false;
+  const truncated = lacksRemoved || (mayLackLiveLinks(index, request) && !isComplete) || undefined;
+  return index.including(datedBy(order, links), () => {
+    if (clicks.length > 0) index.setClicks(clicks);
+    return { ...resultsOf(index, request), truncated };
+  });
+}
+
+function resultsOf(index: SearchIndex, request: IndexRequest): Results {
+  const { type, filter, each, summarize, byClicks = false, byRelevance = false, countUpTo, limit, after } = request;
   if (type === 'creators') return { hits: [], tags: [], creators: index.countCreators(filter, limit) };
   if (type === 'tags') return { hits: [], tags: index[byClicks ? 'rankTags' : 'countTags'](filter, limit) };
   if (each !== undefined) {
     const codes = each.map((one) => index.find(one, limit).map(({ code }) => code));
     return { hits: [], tags: [], codes };
   }
-  const hits = index[byClicks ? 'findByClicks' : byRelevance ? 'findByRelevance' : 'find'](filter, limit, after);
+  if (summarize !== undefined)
+    return { hits: [], tags: [], summary: index.summarize({ ...filter, ...summarize }, byClicks) };
+  const byTime = request.oldestFirst === true ? 'findOldest' : 'find';
+  const hits = index[byClicks ? 'findByClicks' : byRelevance ? 'findByRelevance' : byTime](filter, limit, after);
   return { hits, tags: [], total: countUpTo && index.count(filter, countUpTo) };
 }

@@ -15,11 +15,14 @@ import { recordIdOf, recordSuffix } from '../../core/statemachine/rows/record-ro
 import { readWithin } from '../../ports/deadline.ts';
 import type { CodeRange, IndexUpdate, SearchIndex, ShardProgress } from '../../ports/search-index.ts';
 import { withFormerUrls } from '../click-storage/former-urls.ts';
+import { datedBy } from './creation-order.ts';
+import type { CreationOrder } from './creation-order.ts';
 import { readLinks, readRemoved, withStatus } from './read-links.ts';
 import type { LinkSource } from './read-links.ts';
 
 export interface FeedDependencies extends LinkSource {
   readonly index: SearchIndex;
+  readonly order: CreationOrder;
 }
 
 const timeoutMs = 10_000;
@@ -120,11 +123,11 @@ export class LinkFeed {
   }
 
   #update(update: Omit<IndexUpdate, 'shard'>): void {
-    const { shards, index } = this.#dependencies;
+    const { shards, index, order } = this.#dependencies;
     // A slow read from a shard that has since been split must not overwrite entries from the target shards.
     if (shards.map()?.shards.some(({ id }) => id === this.#shard) !== true)
       throw new ServiceError('unavailable', `shard ${this.#shard} has been split or merged`);
-    index.update({ shard: this.#shard, ...update });
+    index.update({ shard: this.#shard, ...update, links: datedBy(order, update.links) });
     this.#progress = update.progress;
   }
 }

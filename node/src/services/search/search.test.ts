@@ -3,7 +3,9 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { linkStatuses } from '@shortlink/common/link-status.ts';
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { isUnusableIndex, SqliteIndex } from '../../adapters/search/sqlite-index.ts';
+import { isUnusableIndex } from '../../adapters/search/index-errors.ts';
+import { SqliteIndex } from '../../adapters/search/sqlite-index.ts';
+import { newImportExportService } from '../import-export/import-export.ts';
 import type { NewLink } from '../links/fields/link-fields.ts';
 import { newLinksService } from '../links/links.ts';
 import { takeVisit } from '../links/visit/visit-limits.ts';
@@ -206,7 +208,54 @@ test('on a full disk, the index stops growing, but results still omit deleted li
 test('results are incomplete if there are more links than the index may hold', async () => {
   const { create, find } = setUp(2);
   for (const code of ['z', 'a', 'y']) await create(code);
-  expect(await find()).toEqual({ codes: ['y', 'a'], complete: false });
+  expect(await find()).toEqual({ codes: ['y', 'a'], complete: false, truncated: true });
+});
+
+test('an evicted link is still found by its code and by its owner, but not by another member', async () => {
+  const { create, find, indexer } = setUp(2);
+  for (const code of ['old', 'b', 'z']) await create(code, { creatorId: 'bob', title: `Title ${code}` });
+  await create('new');
+  expect(await find({ text: '/OLD', byRelevance: true })).toMatchObject({ codes: ['old'], truncated: true });
+  expect(await find({ text: 'old' }, 'ann')).toEqual({ codes: [], complete: true });
+  expect((await find({ creatorId: 'bob' }, 'ann')).codes).toEqual([]);
+  expect((await find({ text: 'old', disabled: true })).codes).toEqual([]);
+  const first = await find({ creatorId: 'bob', limit: 2, includeTotal: true });
+  expect(first).toMatchObject({ codes: ['z', 'b'], total: 3, complete: true });
+  expect(await find({ creatorId: 'bob', cursor: first.nextCursor })).toEqual({ codes: ['old'], complete: true });
+  expect((await find({ text: 'title', oldestFirst: true }, 'bob')).codes).toEqual(['old', 'b', 'z']);
+  expect([(await find({ text: 'title' })).codes, indexer.linkCount]).toEqual([['z'], 2]);
+});
+
+test('tags stay complete until a tagged link is evicted, and the newest links are kept from then on', async () => {
+  const { create, find, links } = setUp(2);
+  await create('a', { tags: ['t'] });
+  for (const code of ['b', 'c', 'd']) await create(code);
+  expect(await find({ tags: ['t'] })).toEqual({ codes: ['a'], complete: true });
+  await links.update('b', { tags: ['t'] }, options);
+  expect(await find({ tags: ['t'] })).toEqual({ codes: ['b', 'a'], complete: true });
+  await links.update('a', { tags: [] }, options);
+  expect(await find({ tags: ['t'] })).toEqual({ codes: ['b'], complete: true });
+  for (const code of ['e', 'f']) await create(code, { tags: ['t'] });
+  expect(await find({ tags: ['t'] })).toEqual({ codes: ['f', 'e'], complete: false, truncated: true });
+  await create('g');
+  expect((await find()).codes).toEqual(['g', 'f']);
+});
+
+test('imported links are ordered by their creation date, as soon as every node orders them so', async () => {
+  const { create, find, shards, dependencies } = setUp();
+  shards.level = 7;
+  await create('today');
+  const policy = { destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() }, codeLength: 8 };
+  for (const year of [2021, 1970]) {
+    shards.nowMs++;
+    const rows = [{ code: `y${year}`, url, createdAtMs: Date.UTC(year, 0) }];
+    await newImportExportService(dependencies, policy).import(rows, { ...options, onConflict: 'skip' });
+  }
+  expect((await find()).codes).toEqual(['y1970', 'y2021', 'today']);
+  await expect(find({ oldestFirst: true })).rejects.toMatchObject({ kind: 'preconditionFailed' });
+  shards.level = 8;
+  expect((await find()).codes).toEqual(['today', 'y2021', 'y1970']);
+  expect((await find({ oldestFirst: true })).codes).toEqual(['y1970', 'y2021', 'today']);
 });
 
 test.each(['progress', 'update', 'find'] as const)(

@@ -9,7 +9,7 @@ import type { LevelRequirement } from '@shortlink/common/features.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { isLive, linkStatuses, liveStatuses } from '@shortlink/common/link-status.ts';
 import type { LinkStatus } from '@shortlink/common/link-status.ts';
-import type { CreatorCount, LinkFilter, SearchHit, TagCount, TagFilter } from '../../ports/search-index.ts';
+import type { CreatorCount, LinkFilter, LinkSummary, SearchHit, SummaryFilter, TagCount, TagFilter } from '../../ports/search-index.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { checkHost, requireDomain } from '../links/fields/link-domains.ts';
 import { checkCreatorId } from '../links/fields/link-fields.ts';
@@ -31,6 +31,7 @@ export interface SearchQuery extends LinkFilter {
   readonly byClicks?: boolean | undefined;
   /** If true, links whose code is the text come first. */
   readonly byRelevance?: boolean | undefined;
+  readonly oldestFirst?: boolean | undefined;
   readonly includeTotal?: boolean | undefined;
   readonly limit: number;
   readonly cursor?: string | undefined;
@@ -50,6 +51,16 @@ export interface SearchPage {
   readonly total?: number | undefined;
   /** False if the index is being built, is behind a shard, or has reached its size limit. */
   readonly complete: boolean;
+  /** Set if the size limit is the cause. */
+  readonly truncated?: boolean | undefined;
+}
+
+export interface SearchSummary {
+  /** Undefined if the index belongs to release 0.6. */
+  readonly summary: LinkSummary | undefined;
+  /** The filter with the values that links store. */
+  readonly filter: LinkFilter;
+  readonly complete: boolean;
 }
 
 export interface TagPage {
@@ -65,6 +76,7 @@ export interface CreatorPage {
 /** Failures are ServiceErrors. */
 export interface SearchService {
   links(query: SearchQuery, options: SearchOptions): Promise<SearchPage>;
+  summarize(query: LinkFilter & SummaryFilter & Pick<SearchQuery, 'byClicks'>, options: SearchOptions): Promise<SearchSummary>;
   /** Reads links of any status without the index. Omits those that are no longer kept, or hidden from the caller. */
   byCodes(codes: readonly string[], options: SearchOptions): Promise<ReadonlyMap<string, LinkState>>;
   /** Returns the codes that the index has for each filter, newest first. The caller must read and check the links. */
@@ -94,30 +106,14 @@ export function newSearchService(
       return { hits: [], tags: [], total: request.countUpTo && 0, complete: true };
     return router({ ...request, filter: { ...request.filter, creatorId } }, options);
   };
-  /** Returns the name under which the index has the links of a host. */
-  const domainFilter = async (given: string, options: SearchOptions): Promise<string> => {
-    const host = checkHost(given, 'domain');
-    const configured = dependencies.shards.map()?.domains?.find((one) => hostsOf(one).includes(host));
-    if (configured !== undefined || host === defaultDomain) return configured?.name ?? host;
-    // Links can outlast their domain.
-    const filter = { domain: host, statuses: linkStatuses };
-    const { hits, complete } = await queryIndex({ type: 'links', filter, limit: 1 }, options);
-    if (hits.length > 0) return host;
-    if (bases.ownHosts.has(host) || URL.parse(bases.publicUrl)?.hostname === host) return defaultDomain;
-    if (complete) await requireDomain(dependencies.shards, host, options);
-    return host;
-  };
+  const storedFilter = filterConverter(dependencies, queryIndex, bases);
   return {
-    links: async ({ limit, cursor, tags, byClicks = false, byRelevance, includeTotal, ...fields }, options) => {
-      const text = fields.text && withCodes(fields.text, bases, dependencies.shards.map()?.domains ?? []);
-      const domain =
-        fields.domain === defaultDomain ? fields.domain : fields.domain && (await domainFilter(fields.domain, options));
-      const url = fields.url && urlFilter(fields.url, 'url');
-      const filter = { ...fields, text, domain, url, tags: tags?.map((tag) => tagFilter(tag)) };
+    links: async ({ limit, cursor, byClicks = false, byRelevance, oldestFirst, includeTotal, ...fields }, options) => {
+      const filter = await storedFilter(fields, options);
       const after = cursor === undefined ? undefined : hitOfCursor(cursor, byClicks);
       const countUpTo = includeTotal === true ? limits.searchMaxTotal : undefined;
-      const { hits, total, complete } = await queryIndex(
-        { type: 'links', filter, byClicks, byRelevance, countUpTo, after, limit: limit + 1 },
+      const { hits, total, complete, truncated } = await queryIndex(
+        { type: 'links', filter, byClicks, byRelevance, oldestFirst, countUpTo, after, limit: limit + 1 },
         options,
       );
       const { links, last } = await readHits(
@@ -127,7 +123,13 @@ export function newSearchService(
         options,
       );
       const hasMore = last !== undefined && last !== hits.at(-1);
-      return { links, nextCursor: hasMore ? toBase64Url(encodeIndexMessage(last)) : undefined, total, complete };
+      return { links, nextCursor: hasMore ? toBase64Url(encodeIndexMessage(last)) : undefined, total, complete, truncated };
+    },
+    summarize: async ({ anyTags, absentUtm, excludeBlocked, byClicks, ...fields }, options) => {
+      const filter = await storedFilter(fields, options);
+      const summarize = { anyTags, absentUtm, excludeBlocked };
+      const { summary, complete } = await queryIndex({ type: 'links', filter, summarize, byClicks, limit: 1 }, options);
+      return { summary, filter, complete };
     },
     byCodes: async (codes, { ifCreator, deadlineMs }) => {
       const links = await readLinks(dependencies, codes, { consistency: 'linearizable', deadlineMs });
@@ -146,8 +148,37 @@ export function newSearchService(
   };
 }
 
+/** Returns a function that converts a filter, as people type it, to the values that links store. */
+function filterConverter(
+  dependencies: ServiceDependencies,
+  queryIndex: (request: IndexRequest, options: SearchOptions) => Promise<IndexResponse>,
+  bases: ShortUrlBases,
+): (filter: LinkFilter, options: SearchOptions) => Promise<LinkFilter> {
+  /** Returns the name under which the index has the links of a host. */
+  const domainFilter = async (given: string, options: SearchOptions): Promise<string> => {
+    const host = checkHost(given, 'domain');
+    const configured = dependencies.shards.map()?.domains?.find((one) => hostsOf(one).includes(host));
+    if (configured !== undefined || host === defaultDomain) return configured?.name ?? host;
+    // Links can outlast their domain.
+    const filter = { domain: host, statuses: linkStatuses };
+    const { hits, complete } = await queryIndex({ type: 'links', filter, limit: 1 }, options);
+    if (hits.length > 0) return host;
+    if (bases.ownHosts.has(host) || URL.parse(bases.publicUrl)?.hostname === host) return defaultDomain;
+    if (complete) await requireDomain(dependencies.shards, host, options);
+    return host;
+  };
+  return async ({ tags, ...fields }, options) => {
+      const text = fields.text && withCodes(fields.text, bases, dependencies.shards.map()?.domains ?? []);
+      const domain =
+        fields.domain === defaultDomain ? fields.domain : fields.domain && (await domainFilter(fields.domain, options));
+      const url = fields.url && urlFilter(fields.url, 'url');
+      return { ...fields, text, domain, url, tags: tags?.map((tag) => tagFilter(tag)) };
+};
+}
+
 /** An index of release 0.3 ignores the fields that it does not know, and would return wrong results. */
-function requirementOf({ filter, each, byRelevance, countUpTo }: IndexRequest): LevelRequirement {
+function requirementOf({ filter, each, byRelevance, oldestFirst, countUpTo }: IndexRequest): LevelRequirement {
+  if (oldestFirst === true) return features.oldestFirst;
   if (each !== undefined) return features.reuse;
   return byRelevance === true || (filter.statuses ?? filter.domain ?? countUpTo) !== undefined
     ? features.searchFilters

@@ -160,7 +160,7 @@ export class SharedReports {
     if (stats === undefined) throw new ServiceError('notFound', 'this link is not in the report', { field: 'codes' });
     if (report.utmCampaign === undefined || !stats.caveats.includes('totalsUnfiltered')) return stats;
     // The links may have served other campaigns, whose clicks the all-time totals would reveal.
-    return { ...stats, allTime: stats.period, hidesTotals: true };
+    return { ...stats, allTime: stats.period, imported: 0, hidesTotals: true };
   }
 
   async #selectionOf(

@@ -11,13 +11,13 @@ import type { ServiceDependencies } from '../shared/dependencies.ts';
  * Creates a search service over an in-memory index. Timers never fire, so only queries update the index and no cleanup
  * is needed.
  */
-export function memorySearch(given: ServiceDependencies): SearchService {
+export function memorySearch(given: ServiceDependencies, maxLinks = 10_000): SearchService {
   const dependencies = { ...given, historyMs: 30 * 24 * 3_600_000 };
   const { query } = new Indexer({
     ...dependencies,
     timers: new ManualClock(),
     storage: {
-      open: (source) => new SqliteIndex(':memory:', source, 10_000),
+      open: (source) => new SqliteIndex(':memory:', source, maxLinks),
       isUnusable: () => false,
       remove: () => {},
       hasSpace: () => true,

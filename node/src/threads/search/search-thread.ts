@@ -2,7 +2,8 @@
 // Runs the thread that maintains and queries the search index.
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { isUnusableIndex, SqliteIndex } from '../../adapters/search/sqlite-index.ts';
+import { isUnusableIndex } from '../../adapters/search/index-errors.ts';
+import { SqliteIndex } from '../../adapters/search/sqlite-index.ts';
 import { dataDirPaths, removeSearchIndex } from '../../adapters/system/data-dir.ts';
 import { diskSpace } from '../../adapters/system/disk-space.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';

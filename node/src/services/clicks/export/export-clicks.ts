@@ -19,7 +19,7 @@ import { idOfTarget, idOfUrl, targetFilters, utmOfTargets } from '../read/attrib
 import type { ClickFilter } from '../read/click-filter.ts';
 import type { Period } from '../read/click-period.ts';
 import { continuedLink, exportedLinks } from './export-links.ts';
-import type { ExportedLink, LinksRequest } from './export-links.ts';
+import type { ExportedLink, ExportedPage, LinksRequest } from './export-links.ts';
 
 export interface ExportRequest extends LinksRequest {
   readonly filter: ClickFilter;
@@ -31,6 +31,8 @@ export interface ExportPage<Row> {
   readonly rows: readonly Row[];
   readonly nextCursor: string | undefined;
   readonly caveats: readonly Caveat[];
+  /** Set if links are omitted because of `search.maxLinks`. */
+  readonly truncated?: boolean | undefined;
 }
 
 export interface LinkRow extends PeriodCounts {
@@ -72,7 +74,7 @@ export async function exportLinkRows(request: ExportRequest, cursor: string | un
       return [{ ...counts, link, utm, allTime: clicks + importedClicks(link.fields ?? {}) }];
     });
     const assumed = assumptions(request, page.links, (one) => bySeries.get(one)?.targets ?? []);
-    return { rows, nextCursor: page.nextCursor, caveats: [...stats.caveats, ...assumed, ...omissions(page)] };
+    return { rows, nextCursor: page.nextCursor, caveats: [...stats.caveats, ...assumed, ...omissions(page)], truncated: page.truncated };
   }
 }
 
@@ -84,7 +86,7 @@ export async function exportCombinations(
   const { reader, filter, period, firstDay, options } = request;
   const within = cursor?.startsWith('~') === true ? parseCursor(cursor) : undefined;
   for (let attempt = 0; ; attempt++) {
-    const page =
+    const page: ExportedPage =
       within === undefined
         ? await exportedLinks(request, cursor, pageSizes[attempt] ?? 1)
         : { links: [await continuedLink(request, within.link)], nextCursor: within.next, complete: true };
@@ -105,6 +107,7 @@ export async function exportCombinations(
       nextCursor:
         nextMs === undefined ? page.nextCursor : `~${nextMs}~${page.nextCursor ?? ''}~${createRevision}~${code}`,
       caveats: [...(isFilterIncomplete ? (['filterIncomplete'] as const) : []), ...assumed, ...omissions(page)],
+truncated: page.truncated,
     };
   }
 }

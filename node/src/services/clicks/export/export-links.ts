@@ -27,10 +27,11 @@ export interface ExportedLink extends LinkId {
   readonly fields: SelectedLink | undefined;
 }
 
-interface ExportedPage {
+export interface ExportedPage {
   readonly links: readonly ExportedLink[];
   readonly nextCursor: string | undefined;
   readonly complete: boolean;
+  readonly truncated?: boolean | undefined;
 }
 
 /** @throws ServiceError */
@@ -42,7 +43,7 @@ export async function exportedLinks(
   const { selector, options } = request;
   if (cursor?.startsWith('s') === true) return remainingLinks(request, positionOf(cursor), limit);
   const deleted = isHistory(selector) ? 'also' : undefined;
-  const page = await listLinks(request, selector, { byClicks: false, limit, cursor, deleted }, options);
+  const page = await listLinks(request, selector, { limit, cursor, deleted }, options);
   const next = isWholeCluster(request) ? cursorOf({ partition: undefined, after: '' }) : undefined;
   return { ...page, links: page.links.map(exported), nextCursor: page.nextCursor ?? next };
 }
@@ -57,7 +58,7 @@ export async function continuedLink(request: LinksRequest, id: LinkId): Promise<
           [...(await search.byCodes([id.code], options)).values()],
           linearizable(options),
         )
-      : (await listLinks(request, selector, { byClicks: false, limit: Infinity, cursor: undefined }, options)).links;
+      : (await listLinks(request, selector, { limit: Infinity, cursor: undefined }, options)).links;
   const fields = candidates.find(
     ({ code, createRevision }) => code === id.code && createRevision === id.createRevision,
   );

@@ -29,6 +29,8 @@ import type { SeriesPage, SeriesPageQuery } from '../read/list-link-series.ts';
 import { OrderedTotals } from '../read/ordered-totals.ts';
 import { readSeries } from '../read/read-series.ts';
 import type { Share } from '../read/shares.ts';
+import { visitedSeries } from '../read/visited-series.ts';
+import type { VisitedSeries } from '../read/visited-series.ts';
 import { PeriodSums } from './period-sums.ts';
 import type { PeriodCounts, PeriodStats } from './period-sums.ts';
 
@@ -46,6 +48,8 @@ export interface SumQuery extends SeriesQuery {
   readonly includePrevious: boolean;
   /** Whether to return an incomplete result, instead of an error, if the shard has no quorum. */
   readonly mayBePartial: boolean;
+  /** Replaces `namesMax`, for a result that is added to others. */
+  readonly maxNames?: number;
 }
 
 export interface SeriesCounts extends PeriodCounts {
@@ -92,9 +96,10 @@ export interface ClickReader {
   combinations(query: SeriesQuery & Span, options: CallOptions): Promise<CombinationPage>;
   /** Lists the series of all links that have visits, including deleted links. */
   linkSeries(query: SeriesPageQuery, options: CallOptions): Promise<SeriesPage>;
+  visited(max: number, options: CallOptions): Promise<VisitedSeries>;
 }
 
-/** A query starts no further series once it has read this much. */
+/** A call starts no further series once it has read this much. */
 const readLimits = { rows: 200_000, bytes: 64 * 1024 * 1024 } as const;
 const pageMaxCombinations = 10_000;
 /** The time to wait for a quorum, so that a node in a minority partition responds promptly. */
@@ -142,6 +147,9 @@ export function newClickReader({ shards, clock }: Dependencies): ClickReader {
     async combinations(query, options) {
       return retryMoved(async () => combinations(shards, query, confirmed(options)));
     },
+    async visited(max, options) {
+      return retryMoved(async () => visitedSeries({ shards, clock }, max, linearizable(options)));
+    },
     async linkSeries(query, options) {
       return retryMoved(async () => listLinkSeries({ shards, clock }, query, linearizable(options)));
     },
@@ -180,7 +188,7 @@ async function sum(
       for (const block of part.blocks) bytes += block.bytes.length;
     }
     return {
-      stats: sums.stats(),
+      stats: sums.stats(query.maxNames),
       previousSeries: includePrevious ? sums.seriesOf(period.previous) : [],
       bySeries,
       seriesByRule: sums.seriesByRule(),

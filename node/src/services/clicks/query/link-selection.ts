@@ -2,6 +2,7 @@
 // Finds the links that a query selects. Tags, domains and campaigns have no series of their own, because links can
 // change. Their statistics are therefore computed from the series of links: those that have the tag or domain now, and
 // those that have ever had the campaign.
+import { defaultDomain, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { searchFilterLevel } from '@shortlink/common/levels.ts';
 import { normalizeTag } from '@shortlink/common/link-attributes.ts';
@@ -13,12 +14,14 @@ import type { Clock } from '../../../ports/clock.ts';
 import { shortened } from '../../../ports/deadline.ts';
 import type { LinkFilter } from '../../../ports/search-index.ts';
 import type { CallOptions, Shards } from '../../../ports/shards.ts';
-import { matchesUtm, selectsUtm, utmPhrases } from '../../../ports/utm-values.ts';
+import { matchesUtm, normalizeUtm, selectsUtm, utmFields, utmPhrases } from '../../../ports/utm-values.ts';
 import { storesDestinations, withFormerUrls } from '../../click-storage/former-urls.ts';
 import type { AttributedLink } from '../../click-storage/former-urls.ts';
 import { checkCreatorId } from '../../links/fields/link-fields.ts';
 import type { LinksService } from '../../links/links.ts';
+import type { SearchService, SearchSummary } from '../../search/search.ts';
 import { linearizable } from '../../shared/dependencies.ts';
+import { linkOfSeries, linkSeries } from '../../shared/link-series.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { selectsTargets, urlsOf } from '../read/attribution.ts';
 import type { TargetSelector } from '../read/attribution.ts';
@@ -50,7 +53,6 @@ export type SelectedLink = AttributedLink & { readonly status?: LinkStatus };
 type Deleted = 'also' | 'only' | undefined;
 
 interface PageQuery {
-  readonly byClicks: boolean;
   readonly limit: number;
   readonly cursor: string | undefined;
 }
@@ -59,29 +61,22 @@ interface Page {
   readonly links: readonly SelectedLink[];
   readonly nextCursor: string | undefined;
   readonly complete: boolean;
+  readonly truncated?: boolean | undefined;
 }
 
-interface FoundLinks {
-  readonly links: readonly AttributedLink[];
-  readonly isComplete: boolean;
+export interface SelectionSummary extends SearchSummary {
+  readonly selector: LinkSelector;
 }
 
 export interface SelectionDependencies {
   readonly clock: Clock;
   readonly shards: Pick<Shards, 'map' | 'read'>;
   readonly links: Pick<LinksService, 'get' | 'history'>;
-  readonly search: {
+  readonly search: Pick<SearchService, 'summarize'> & {
     links(query: LinkFilter & PageQuery, options: ClickOptions): Promise<Page>;
     byCodes(codes: readonly string[], options: ClickOptions): Promise<ReadonlyMap<string, SelectedLink>>;
   };
 }
-
-/** Statistics cover at most this many links. */
-export const selectionMaxLinks = 2000;
-
-const pageLinks = 500;
-/** The search only narrows a selection by UTM parameters, so its pages can have few matches. */
-const pagesMax = 50;
 
 /** @throws ServiceError */
 export function checkSelector(
@@ -132,7 +127,7 @@ export async function listLinks(
   const [, position, after] = /^(\d{1,3})\.(.*)$/.exec(cursor) ?? [];
   if (position === undefined) throw invalidCursor();
   const at = Number(position);
-  const { code, codes = code === undefined ? undefined : [code], creatorId, tag, domain } = selector;
+  const { code, codes = code === undefined ? undefined : [code], tag } = selector;
   if (codes !== undefined) {
     const all = await Promise.all(codes.map(async (one) => selectedLink(dependencies, one, selector, options)));
     const links = [...new Map(all.map((link) => [link.code, link])).values()];
@@ -142,11 +137,8 @@ export async function listLinks(
   const choices = selector.tags?.map(normalizeTag) ?? [];
   const tags = [tag, choices[at]].filter((one) => one !== undefined);
   const { shards } = dependencies;
-  const utm = utmPhrases(selector);
-  const byUtm = storesDestinations(shards) ? { utm } : { text: utm.join(' ') || undefined };
-  const statuses = statusesOf(dependencies, deleted);
-  if (statuses?.length === 0) return { links: [], nextCursor: undefined, complete: true };
-  const filter = { creatorId, tags: tags.length === 0 ? undefined : tags, domain, statuses, ...byUtm };
+  const filter = { ...filterOf(dependencies, selector, deleted), tags: tags.length === 0 ? undefined : tags };
+  if (filter.statuses?.length === 0) return { links: [], nextCursor: undefined, complete: true };
   const found = await dependencies.search.links({ ...filter, ...page, cursor: after || undefined }, options);
   const links = (await withFormerUrls(shards, found.links, linearizable(options))).filter(
     (link) => hasHadUtm(link, selector) && !choices.slice(0, at).some((earlier) => link.tags?.includes(earlier)),
@@ -156,6 +148,7 @@ export async function listLinks(
     links,
     nextCursor: found.nextCursor === undefined ? nextTag : `${at}.${found.nextCursor}`,
     complete: found.complete,
+    truncated: found.truncated,
   };
 }
 
@@ -165,43 +158,52 @@ export function invalidCursor(): ServiceError {
   });
 }
 
-/** Returns up to `max` of the selected links, newest first unless `byClicks` is set. @throws ServiceError */
-export async function collectLinks(
-  dependencies: SelectionDependencies,
-  selector: LinkSelector,
-  { max, byClicks = false, deleted }: { readonly max: number; readonly byClicks?: boolean; readonly deleted?: Deleted },
-  options: ClickOptions,
-): Promise<FoundLinks> {
-  const links: Link[] = [];
-  let isComplete = true;
-  for (let cursor: string | undefined, pages = 1; ; pages++) {
-    const page: Page = await listLinks(
-      dependencies,
-      selector,
-      { byClicks, limit: pageLinks, cursor, deleted },
-      options,
-    );
-    links.push(...page.links);
-    cursor = page.nextCursor;
-    isComplete = isComplete && page.complete;
-    if (cursor === undefined || links.length > max || pages === pagesMax)
-      return { links: links.slice(0, max), isComplete: isComplete && cursor === undefined && links.length <= max };
-  }
+/** The search only narrows a selection by UTM values, and the result lacks the choice of `tags`. */
+function filterOf(dependencies: SelectionDependencies, selector: LinkSelector, deleted: Deleted): LinkFilter {
+  const { creatorId, tag, domain } = selector;
+  const utm = utmPhrases(selector);
+  const byUtm = storesDestinations(dependencies.shards) ? { utm } : { text: utm.join(' ') || undefined };
+  const tags = tag === undefined ? undefined : [tag];
+  return { creatorId, tags, domain, statuses: statusesOf(dependencies, deleted), ...byUtm };
 }
 
-/** If too many links match, those that most likely have clicks are chosen: the most clicked ones, then the newest. */
-export async function findLinks(
+/** Counts the links of a selector that has no codes, without reading them. @throws ServiceError */
+export async function summarizeLinks(
   dependencies: SelectionDependencies,
   selector: LinkSelector,
+  { deleted, byClicks }: { readonly deleted?: Deleted; readonly byClicks?: boolean },
   options: ClickOptions,
-): Promise<FoundLinks> {
-  const list = async (byClicks: boolean, max: number) =>
-    collectLinks(dependencies, selector, { max, byClicks }, options);
-  const newest = await list(false, selectionMaxLinks);
-  const isFull = !newest.isComplete && newest.links.length === selectionMaxLinks;
-  const popular = isFull ? (await list(true, selectionMaxLinks / 2)).links : [];
-  const byCode = new Map([...popular, ...newest.links].map((link) => [link.code, link]));
-  return { links: [...byCode.values()].slice(0, selectionMaxLinks), isComplete: newest.isComplete };
+): Promise<SelectionSummary> {
+  const filter = filterOf(dependencies, selector, deleted);
+  if (filter.statuses?.length === 0) return { selector, filter, summary: { links: 0, imported: 0 }, complete: true };
+  const absentUtm = utmFields.filter((field) => normalizeUtm(selector[field] ?? '') === 'none');
+  const query = { ...filter, anyTags: selector.tags?.map(normalizeTag), absentUtm, byClicks };
+  return { selector, ...(await dependencies.search.summarize(query, options)) };
+}
+
+/** Reads the links of the series, and returns those that are selected and visible to the caller. @throws ServiceError */
+export async function matchingLinks(
+  { search, shards }: SelectionDependencies,
+  { selector, filter }: SelectionSummary,
+  series: readonly string[],
+  options: ClickOptions,
+): Promise<readonly SelectedLink[]> {
+  const { creatorId, domain, tags = [], statuses = liveStatuses } = filter;
+  const choices = selector.tags?.map(normalizeTag) ?? [];
+  const wanted = new Set(series);
+  const codes = new Set(series.flatMap((one) => linkOfSeries(one)?.code ?? []));
+  const links = [...(await search.byCodes([...codes], options)).values()].filter((link) => {
+    const hasTag = (tag: string): boolean => link.tags?.includes(tag) === true;
+    return (
+      wanted.has(linkSeries(link)) &&
+      statuses.some((status) => status === link.status) &&
+      (creatorId === undefined || creatorId === link.creatorId) &&
+      (domain === undefined || domain === (splitCode(link.code).domain ?? defaultDomain)) &&
+      tags.every(hasTag) &&
+      (choices.length === 0 || choices.some(hasTag))
+    );
+  });
+  return (await withFormerUrls(shards, links, linearizable(options))).filter((link) => hasHadUtm(link, selector));
 }
 
 /** Like `linkOf`, with the link's former destinations. @throws ServiceError */

@@ -208,7 +208,7 @@ export class PeriodSums {
     return clicks;
   }
 
-  stats(): PeriodStats & { readonly caveats: readonly SumsCaveat[] } {
+  stats(maxNames = namesMax): PeriodStats & { readonly caveats: readonly SumsCaveat[] } {
     const daily = this.#daily;
     const profiles = [...this.#profiles.values()];
     const listOf = (terms: ReadonlyMap<string, Term>): Share[] =>
@@ -237,7 +237,7 @@ export class PeriodSums {
       const named = sharesOf(shares, (name) => (name === omitted ? 'other' : nameOf(name))).filter(
         ({ name }) => name !== '',
       );
-      const listed = named.filter(({ name }) => name !== 'other').slice(0, namesMax);
+      const listed = named.filter(({ name }) => name !== 'other').slice(0, maxNames);
       return withRemainder(withRemainder(listed, 'other', sumOf(named)), none, total);
     };
     const inApps = profiles.map(({ app, directClicks }) => ({ name: app, clicks: directClicks }));

@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// Hides links from click queries, whichever selectors a query has.
+// Hides links from click queries.
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import { notFound } from '../../shared/result-errors.ts';
 import type { SelectionDependencies } from './link-selection.ts';
 
 type Sources = Pick<SelectionDependencies, 'links' | 'search'>;
 
-/** Returns sources in which only the links that pass the test exist. */
-export function restrictLinks({ links, search }: Sources, isIncluded: (link: Link) => boolean): Sources {
+/**
+ * Returns sources in which only the unblocked links that pass the test exist. A summary cannot apply the test, so a
+ * query must name its links, or have selectors that imply the test.
+ */
+export function restrictLinks({ links, search }: Sources, test: (link: Link) => boolean): Sources {
+  const isIncluded = (link: Link): boolean => link.block === undefined && test(link);
   return {
     links: {
       get: async (code, options) => {
@@ -22,6 +26,7 @@ export function restrictLinks({ links, search }: Sources, isIncluded: (link: Lin
       },
     },
     search: {
+      summarize: async (query, options) => search.summarize({ ...query, excludeBlocked: true }, options),
       byCodes: async (codes, options) =>
         new Map([...(await search.byCodes(codes, options))].filter(([, link]) => isIncluded(link))),
       links: async (query, options) => {

@@ -3,14 +3,12 @@
 import { mayHaveDropped } from '../../../core/statemachine/rows/former-destinations.ts';
 import { byUtmField, matchesUtm } from '../../../ports/utm-values.ts';
 import type { UtmField } from '../../../ports/utm-values.ts';
-import { omitted } from '../../click-storage/combinations.ts';
 import { wasEdited } from '../../click-storage/former-urls.ts';
 import type { AttributedLink } from '../../click-storage/former-urls.ts';
 import { idOfTarget, idOfUrl, isAssumed, selectsTargets, urlsOf, utmOfTargets } from '../read/attribution.ts';
 import type { TargetSelector } from '../read/attribution.ts';
-import { sharesOf, sumOf, withRemainder } from '../read/shares.ts';
+import { sharesOf } from '../read/shares.ts';
 import type { Share } from '../read/shares.ts';
-import { namesMax } from './period-sums.ts';
 
 export interface LinkTargets {
   readonly link: AttributedLink;
@@ -28,10 +26,9 @@ export function utmShares(links: readonly LinkTargets[]): Readonly<Record<UtmFie
 
 /** Returns the clicks by `idOfTarget`. */
 export function destinationShares(links: readonly LinkTargets[]): readonly Share[] {
-  const all = sharesOf(
+  return sharesOf(
     links.flatMap(({ link, targets }) => sharesOf(targets, (name) => idOfTarget(name, idOfUrl(link.url)))),
   );
-  return withRemainder(all.slice(0, namesMax), omitted, sumOf(all));
 }
 
 /** Returns the targets whose attribution may be wrong, because they were not recorded and their link has changed. */

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+// The figures of a set of links. Those of further links can be added without keeping all links in memory.
+import { importedClicks } from '@shortlink/common/link-origin.ts';
+import { byUtmField } from '../../../ports/utm-values.ts';
+import type { UtmField } from '../../../ports/utm-values.ts';
+import type { KindCounts } from '../../click-storage/click-series.ts';
+import type { AttributedLink } from '../../click-storage/former-urls.ts';
+import { linkSeries } from '../../shared/link-series.ts';
+import { idOfUrl, urlsOf } from '../read/attribution.ts';
+import type { TargetSelector } from '../read/attribution.ts';
+import { sharesOf, sumOf } from '../read/shares.ts';
+import type { Share } from '../read/shares.ts';
+import type { Summed } from './click-reader.ts';
+import { mergePoints, mergeShares, mergeStats, withTopNames } from './merge-stats.ts';
+import { namesMax } from './period-sums.ts';
+import { assumedTargets, destinationShares, hasOtherTargets, selectsAssumed, utmShares } from './target-shares.ts';
+
+export interface RankedLink {
+  readonly link: AttributedLink;
+  /** In the period. */
+  readonly clicks: number;
+}
+
+export interface LinkTotals extends Omit<Summed, 'bySeries'> {
+  readonly linkCount: number;
+  /** The most clicked links in descending order, and any others whose URLs a response needs. */
+  readonly ranked: readonly RankedLink[];
+  /** Without `imported`. */
+  readonly allTime: KindCounts;
+  readonly imported: number;
+  readonly tags: readonly Share[];
+  readonly utm: Readonly<Record<UtmField, readonly Share[]>>;
+  /** By `idOfTarget`. */
+  readonly destinations: readonly Share[];
+  readonly assumedClicks: number;
+  readonly selectsAssumed: boolean;
+  readonly hasOtherTargets: boolean;
+  /** False if selected links were left out. */
+  readonly isComplete: boolean;
+}
+
+/** The referrers, sources and rules that are told apart while totals are added. */
+export const mergedNamesMax = 10_000;
+const rankedMax = 2000;
+
+export function totalsOf(selector: TargetSelector, given: readonly AttributedLink[], { bySeries, ...summed }: Summed): LinkTotals {
+  const links = given.map((link) => {
+    const { clicks = 0, targets = [] } = bySeries.get(linkSeries(link)) ?? {};
+    return { link, clicks, targets };
+  });
+  const visited = links.filter(({ targets }) => targets.length > 0);
+  return {
+    ...summed,
+    linkCount: links.length,
+    ranked: links.toSorted(byClicks),
+    allTime: sumKinds([...bySeries.values()].map(({ allTime }) => allTime)),
+    imported: given.reduce((sum, link) => sum + importedClicks(link), 0),
+    tags: sharesOf(visited.flatMap(({ link, clicks }) => (link.tags ?? []).map((name) => ({ name, clicks })))),
+    utm: utmShares(visited),
+    destinations: destinationShares(visited),
+    assumedClicks: sumOf(assumedTargets(visited)),
+    selectsAssumed: selectsAssumed(selector, visited),
+    hasOtherTargets: hasOtherTargets(selector, links),
+    isComplete: true,
+  };
+}
+
+export function mergeTotals(a: LinkTotals, b: LinkTotals): LinkTotals {
+  const stats = withTopNames(mergeStats(a.stats, b.stats), mergedNamesMax);
+  const destinations = mergeShares(a.destinations, b.destinations);
+  // A name can enter the top only through the clicks of `b`, which then has a link with its URL.
+  const listed = [...destinations.slice(0, namesMax), ...withTopNames(stats, namesMax).rules];
+  const unnamed = new Set(listed.map(({ name }) => name.replace('rule-', '')));
+  const ranked: RankedLink[] = [];
+  for (const one of [...a.ranked, ...b.ranked].sort(byClicks)) {
+    const before = unnamed.size;
+    if (one.clicks > 0) for (const url of urlsOf(one.link)) unnamed.delete(idOfUrl(url));
+    if (ranked.length < rankedMax || unnamed.size < before) ranked.push(one);
+  }
+  return {
+    stats,
+    previousSeries: mergePoints(a.previousSeries, b.previousSeries),
+    seriesByRule: new Map([...a.seriesByRule, ...b.seriesByRule]),
+    partial: a.partial || b.partial,
+    linkCount: a.linkCount + b.linkCount,
+    ranked,
+    allTime: sumKinds([a.allTime, b.allTime]),
+    imported: a.imported + b.imported,
+    tags: mergeShares(a.tags, b.tags),
+    utm: byUtmField((field) => mergeShares(a.utm[field], b.utm[field])),
+    destinations,
+    assumedClicks: a.assumedClicks + b.assumedClicks,
+    selectsAssumed: a.selectsAssumed || b.selectsAssumed,
+    hasOtherTargets: a.hasOtherTargets || b.hasOtherTargets,
+    isComplete: a.isComplete && b.isComplete,
+  };
+}
+
+function byClicks(a: RankedLink, b: RankedLink): number {
+  return b.clicks - a.clicks;
+}
+
+function sumKinds(all: readonly KindCounts[]): KindCounts {
+  const sum = (kind: keyof KindCounts): number => all.reduce((total, counts) => total + counts[kind], 0);
+  return { clicks: sum('clicks'), bots: sum('bots'), previews: sum('previews') };
+}

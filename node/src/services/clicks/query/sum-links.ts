@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+// Adds up the clicks of the links that a query selects. Only links that both match and have had visits contribute, so a
+// query reads whichever of those two sets is smaller: it lists the matches from the search index, or it lists the
+// visited links from the click records and tests each. In the second case, the index supplies the number of matches and
+// their imported totals. Links are summed in batches, until none is left or the query's time is used up.
+import { defined } from '@shortlink/common/assert.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { remainingMs, shortened } from '../../../ports/deadline.ts';
+import type { AttributedLink } from '../../click-storage/former-urls.ts';
+import { linkSeries } from '../../shared/link-series.ts';
+import { asServiceError } from '../../shared/result-errors.ts';
+import { selectsTargets, targetFilters } from '../read/attribution.ts';
+import type { VisitedSeries } from '../read/visited-series.ts';
+import type { ClickReader, SumQuery } from './click-reader.ts';
+import { listLinks, matchingLinks, summarizeLinks } from './link-selection.ts';
+import type { ClickOptions, LinkSelector, SelectionDependencies, SelectionSummary } from './link-selection.ts';
+import { mergedNamesMax, mergeTotals, totalsOf } from './link-totals.ts';
+import type { LinkTotals } from './link-totals.ts';
+import { withTopNames } from './merge-stats.ts';
+import { namesMax } from './period-sums.ts';
+
+export type Sums = Omit<SumQuery, 'series' | 'mayBePartial'>;
+
+export interface SumDependencies extends SelectionDependencies {
+  readonly reader: ClickReader;
+  readonly sumLimits?: typeof defaultLimits;
+}
+
+interface SumRequest {
+  readonly selector: LinkSelector;
+  readonly sums: Sums;
+  readonly deleted?: 'only';
+}
+
+export interface SelectionTotals extends LinkTotals {
+  /** True if no selected link with visits was left out, although links with imported totals may be. */
+  readonly hasAllVisits: boolean;
+}
+
+const defaultLimits = { batchLinks: 2000, visitedLinks: 100_000 };
+const pagesPerBatch = 4;
+/** The rest of a query's time is for naming destinations, and for measuring what was left out. */
+const summingShare = 0.7;
+/** A step that runs out of time may fail slightly before its deadline. */
+const batchMinMs = 50;
+
+/** @throws ServiceError */
+export async function sumLinks(dependencies: SumDependencies, request: SumRequest, options: ClickOptions): Promise<SelectionTotals> {
+  const { selector, deleted } = request;
+  const batches = new Batches(dependencies, request, options);
+  const matches = selector.codes === undefined ? await summarizeLinks(dependencies, selector, { deleted }, options) : undefined;
+  const { shouldList, visited } = await chooseSources(dependencies, matches, options);
+  const isListed = shouldList && (await batches.addListed());
+  if (isListed || visited === undefined || matches?.summary === undefined)
+    return { ...batches.totals, isComplete: isListed, hasAllVisits: isListed };
+  const hasAllVisits = (await batches.addVisited(visited.series, matches)) && visited.isComplete;
+  const { totals } = batches;
+  if (!hasAllVisits) return { ...totals, isComplete: false, hasAllVisits };
+  const { links, imported } = matches.summary;
+  return {
+    ...totals,
+    linkCount: Math.max(links, totals.linkCount),
+    imported: Math.max(imported, totals.imported),
+    // The links without visits were not read, so their imported totals may belong to other campaigns too.
+    hasOtherTargets: totals.hasOtherTargets || (selectsTargets(selector) && imported > totals.imported),
+    isComplete: matches.complete,
+    hasAllVisits,
+  };
+}
+
+/** If the index is incomplete, the visited links also supply the matches that it lacks. */
+async function chooseSources(
+  { reader, clock, sumLimits = defaultLimits }: SumDependencies,
+  matches: SelectionSummary | undefined,
+  options: ClickOptions,
+): Promise<{ readonly shouldList: boolean; readonly visited?: VisitedSeries }> {
+  if (matches?.summary === undefined) return { shouldList: true };
+  const { links } = matches.summary;
+  if (matches.complete && links <= sumLimits.batchLinks) return { shouldList: true };
+  const { deadlineMs } = shortened(clock, options, { share: 1 / 2 });
+  const visited = await reader.visited(sumLimits.visitedLinks, { deadlineMs }).catch(asServiceError);
+  if (visited instanceof ServiceError) return { shouldList: true };
+  // Of two sets of similar size, the visited links are in the better order if time runs out.
+  const visitedCount = visited.isComplete ? visited.series.length : sumLimits.visitedLinks;
+  return { shouldList: visitedCount > sumLimits.batchLinks && 2 * links <= visitedCount, visited };
+}
+
+class Batches {
+  readonly #dependencies: SumDependencies;
+  readonly #request: SumRequest;
+  readonly #size: number;
+  readonly #summing: ClickOptions;
+  readonly #addedSeries = new Set<string>();
+  /** The first batch may use all of the query's time, because there is no result without it. */
+  #options: ClickOptions;
+  #totals: LinkTotals | undefined;
+
+  constructor(dependencies: SumDependencies, request: SumRequest, options: ClickOptions) {
+    this.#dependencies = dependencies;
+    this.#request = request;
+    this.#size = (dependencies.sumLimits ?? defaultLimits).batchLinks;
+    this.#summing = shortened(dependencies.clock, options, { share: summingShare });
+    this.#options = options;
+  }
+
+  get totals(): LinkTotals {
+    const totals = defined(this.#totals, 'the totals of the first batch');
+    return { ...totals, stats: withTopNames(totals.stats, namesMax) };
+  }
+
+  /** Returns whether it has added all matches. */
+  async addListed(): Promise<boolean> {
+    const { selector, deleted } = this.#request;
+    const limit = Math.ceil(this.#size / pagesPerBatch);
+    let cursor: string | undefined;
+    let isComplete = true;
+    const hasFinished = await this.#addAll(async () => {
+      const links: AttributedLink[] = [];
+      for (let pages = 0; pages < pagesPerBatch; pages++) {
+        const page = await listLinks(this.#dependencies, selector, { limit, cursor, deleted }, this.#options);
+        links.push(...page.links);
+        isComplete &&= page.complete;
+        cursor = page.nextCursor;
+        if (cursor === undefined) break;
+      }
+      return { links, isLast: cursor === undefined };
+    });
+    return hasFinished && isComplete;
+  }
+
+  /** Returns whether it has examined all of the series. */
+  async addVisited(series: readonly string[], matches: SelectionSummary): Promise<boolean> {
+    const rest = [...series];
+    return this.#addAll(async () => {
+      const links = await matchingLinks(this.#dependencies, matches, rest.splice(0, this.#size), this.#options);
+      return { links, isLast: rest.length === 0 };
+    });
+  }
+
+  /** Returns false if time ran out. */
+  async #addAll(next: () => Promise<{ links: readonly AttributedLink[]; isLast: boolean }>): Promise<boolean> {
+    let pending: readonly AttributedLink[] = [];
+    let isLast = false;
+    try {
+      while (pending.length > 0 || !isLast) {
+        if (this.#isOutOfTime()) return false;
+        if (pending.length === 0) ({ links: pending, isLast } = await next());
+        pending = await this.#add(pending);
+      }
+      return true;
+    } catch (error) {
+      if (error instanceof ServiceError && this.#isOutOfTime()) return false;
+      throw error;
+    }
+  }
+
+  /** Returns the links that exceeded the limits of one read. */
+  async #add(given: readonly AttributedLink[]): Promise<readonly AttributedLink[]> {
+    const { selector, sums } = this.#request;
+    const bySeries = new Map(given.map((link) => [linkSeries(link), link]));
+    const links = [...bySeries].flatMap(([series, link]) => (this.#addedSeries.has(series) ? [] : [link]));
+    const query = { ...sums, series: links.map(linkSeries), targets: targetFilters(selector, links) };
+    const summed = await this.#dependencies.reader.sum(
+      { ...query, mayBePartial: false, maxNames: mergedNamesMax },
+      { deadlineMs: this.#options.deadlineMs },
+    );
+    const isSummed = (link: AttributedLink): boolean => summed.bySeries.has(linkSeries(link));
+    const added = totalsOf(selector, links.filter(isSummed), summed);
+    for (const series of summed.bySeries.keys()) this.#addedSeries.add(series);
+    this.#totals = this.#totals === undefined ? added : mergeTotals(this.#totals, added);
+    this.#options = this.#summing;
+    return links.filter((link) => !isSummed(link));
+  }
+
+  #isOutOfTime(): boolean {
+    return this.#totals !== undefined && remainingMs(this.#dependencies.clock, this.#summing) < batchMinMs;
+  }
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the links that have had visits, from the click records alone. A link without visits has no record, and
+// therefore costs nothing here.
+import { clickPartitions, scanSegment } from '../../../core/statemachine/rows/click-records.ts';
+import { recordKinds, recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
+import { remainingMs, shortened } from '../../../ports/deadline.ts';
+import type { ReadOptions } from '../../../ports/shards.ts';
+import { StoredClicks } from '../../click-storage/stored-clicks.ts';
+import type { KeyRange } from '../../click-storage/stored-clicks.ts';
+import type { ServiceDependencies } from '../../shared/dependencies.ts';
+import { currentMap } from '../../shared/find-shard.ts';
+import { linkOfSeries } from '../../shared/link-series.ts';
+
+export interface VisitedSeries {
+  /** The most recently visited links of each shard come first. Deleted links are included. */
+  readonly series: readonly string[];
+  readonly isComplete: boolean;
+}
+
+const shardsAtOnce = 2;
+const partitions = Array.from({ length: clickPartitions }, (_, partition) => partition);
+const allHeads: KeyRange = { kind: 'seriesHead', gte: recordSuffix('seriesHead', ''), lt: Uint8Array.of(recordKinds.seriesHead + 1) };
+
+/** Returns at most `max` series, and stops looking for older ones after half of its time. @throws ServiceError */
+export async function visitedSeries(
+  { shards, clock }: Pick<ServiceDependencies, 'shards' | 'clock'>,
+  max: number,
+  options: ReadOptions,
+): Promise<VisitedSeries> {
+  const scanning = shortened(clock, options, { share: 1 / 2 });
+  const hasTime = (): boolean => remainingMs(clock, scanning) > 0;
+  const rest = currentMap(shards).shards.map(({ id }) => new StoredClicks(shards, id, () => options));
+  // The revisions of different shards are not comparable, so their lists are interleaved.
+  const all = new TopSeries(max);
+  let isComplete = true;
+  while (rest.length > 0) {
+    const scans = rest.splice(0, shardsAtOnce).map(async (stored) => scanShard(stored, max, hasTime));
+    for (const found of await Promise.all(scans)) {
+      for (const [i, series] of found.series.entries()) all.add(series, -i);
+      isComplete &&= found.isComplete;
+    }
+  }
+  return all.result(isComplete);
+}
+
+/** Segments come first, so that a fold cannot hide a series. */
+async function scanShard(stored: StoredClicks, max: number, hasTime: () => boolean): Promise<VisitedSeries> {
+  const found = new TopSeries(max);
+  const add = (series: string, revision: number): void => {
+    if (linkOfSeries(series) !== undefined) found.add(series, revision);
+  };
+  await stored.scanSegments(await stored.floor(), partitions, (segment) =>
+    scanSegment(segment, undefined, (series) => add(series, segment.revision)),
+  );
+  for await (const heads of stored.scan(allHeads)) {
+    for (const { id, revision } of heads) add(id, revision);
+    if (!hasTime()) return found.result(false);
+  }
+  return found.result(true);
+}
+
+/** Keeps the series with the highest scores. */
+class TopSeries {
+  readonly #max: number;
+  #scores = new Map<string, number>();
+  #hasDropped = false;
+
+  constructor(max: number) {
+    this.#max = max;
+  }
+
+  add(series: string, score: number): void {
+    if (score > (this.#scores.get(series) ?? -Infinity)) this.#scores.set(series, score);
+    if (this.#scores.size > 1.5 * this.#max) this.#trim();
+  }
+
+  result(hasSeenAll: boolean): VisitedSeries {
+    this.#trim();
+    return { series: [...this.#scores.keys()], isComplete: hasSeenAll && !this.#hasDropped };
+  }
+
+  #trim(): void {
+    this.#hasDropped ||= this.#scores.size > this.#max;
+    this.#scores = new Map([...this.#scores].sort((a, b) => b[1] - a[1]).slice(0, this.#max));
+  }
+}
