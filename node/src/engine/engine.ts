@@ -102,7 +102,7 @@ export class Engine implements EngineApi, PeerHandler {
       const node = replicas.locations.nodeOf(shard, message.to);
       if (node !== undefined) outbox.lease(node, { shard, message });
     };
-    const ring = new RingWatch({ nodeId, replicas, outbox, clock, readNowMs, settings: config.ring });
+    const ring = new RingWatch({ nodeId, replicas, outbox, peers, clock, readNowMs, settings: config.ring });
     const diskSpace = new DiskSpaceGuard({ ...deps, nodeId, map, config, ring });
     const areCrossRegion = replicas.locations.areCrossRegion.bind(replicas.locations);
     const shared = { hasLeases: config.hasLeases, balancing: config.balancing, sendLease, areCrossRegion, diskSpace };

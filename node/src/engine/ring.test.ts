@@ -175,6 +175,9 @@ describe('a new leader of the meta group', () => {
     before.host.replicasByShard.get(metaShardId)?.raw.transferLeader(successor?.id ?? 0);
     await cluster.until('the transfer', () => before.ring.view() === undefined && fleet.view !== undefined, 20);
     expect(fleet.stateOf(victim)).toBe('ALIVE');
+    // Only decisions start afresh. The report includes the silence before the transfer.
+    const reported = fleet.leader.ring.report()?.nodes.filter(({ state }) => state !== 'ALIVE');
+    expect(reported).toMatchObject([{ id: victim.nodeId, state: 'DOWN' }]);
     await cluster.run(40);
     expect(fleet.node(victim)?.isOut).toBe(false);
     await cluster.until('the node is marked OUT', () => fleet.node(victim)?.isOut === true, outTicks);

@@ -24,6 +24,18 @@ export const ringMetrics = {
     labels: { state: ['ALIVE', 'SUSPECT', 'DOWN', 'OUT'] },
     help: 'Cluster nodes by liveness state. Only the leader of the meta group reports it.',
   },
+  shortlink_node_member_reachable: {
+    type: 'gauge',
+    merge: 'max',
+    labels: { node: 'node', name: 'node' },
+    help: '1 for this node and each member that it is connected to, otherwise 0. The labels are the member’s ID and name. It is also reported without a quorum.',
+  },
+  shortlink_node_member_down: {
+    type: 'gauge',
+    merge: 'max',
+    labels: { node: 'node', name: 'node' },
+    help: '1 while the member with this ID and name is DOWN or OUT. Only the leader of the meta group reports it.',
+  },
   shortlink_node_ring_braked: {
     type: 'gauge',
     merge: 'max',

@@ -52,3 +52,9 @@ export function endpointOf(api: Api, node: Node): string {
 export function replicasOn(cluster: ClusterView, nodeId: string): number {
   return cluster.shards.flatMap((shard) => shard.replicas).filter((replica) => replica.nodeId === nodeId).length;
 }
+
+/** Names the nodes to which the responding node has no connection. Returns undefined if there are none. */
+export function unreachableNodes({ raw, nodes }: ClusterView): string | undefined {
+  const names = nodes.filter(({ isReachable }) => isReachable === false).map(({ name }) => name);
+  return names.length === 0 ? undefined : `${raw.self.name} cannot reach ${names.toSorted().join(', ')}`;
+}

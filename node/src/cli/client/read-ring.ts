@@ -2,7 +2,7 @@
 import type { Node, Ring, RingNode } from '@shortlink/client/api.gen.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Api } from './api-client.ts';
-import { readCluster } from './read-cluster.ts';
+import { readCluster, unreachableNodes } from './read-cluster.ts';
 import type { ClusterView } from './read-cluster.ts';
 
 /** The output of `shortlink ring status --output json`. Scripts rely on it. */
@@ -21,12 +21,16 @@ interface RingMember extends Pick<Node, 'id' | 'name' | 'zone' | 'weight'>, Part
  */
 export async function readRing(api: Api): Promise<{ readonly cluster: ClusterView; readonly status: RingStatus }> {
   const cluster = await readCluster(api);
-  const { ring } = cluster.raw;
-  if (ring === null) throw new CliError('unavailable', 'the meta group leader is not responding; try again');
-  return { cluster, status: statusOf(cluster, ring) };
+  return { cluster, status: ringStatusOf(cluster) };
 }
 
-function statusOf(cluster: ClusterView, ring: Ring): RingStatus {
+/** @throws CliError `unavailable` if the meta group leader did not report the ring's state */
+export function ringStatusOf(cluster: ClusterView): RingStatus {
+  const { ring } = cluster.raw;
+  if (ring === null) {
+    const detail = unreachableNodes(cluster) ?? 'try again';
+    throw new CliError('unavailable', `the meta group leader is not responding; ${detail}`);
+  }
   const nodes = cluster.nodes.map(({ id, name, zone, weight, state }): RingMember => {
     const report = ring.nodes.find((node) => node.id === id);
     return {

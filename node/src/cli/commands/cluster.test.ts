@@ -38,6 +38,18 @@ describe('info', () => {
     expect(out).toMatch(/^1 +b +a, b$/m);
   });
 
+  test.each([
+    [null, 'UNREACHABLE'],
+    ['ALIVE', 'UNREACHABLE'],
+    ['DOWN', 'DOWN'],
+  ])('shows a disconnected node with the liveness %s as %s', async (liveness, shown) => {
+    const nodes = [{ ...node('aa', 'a'), liveness, isReachable: false }, node('bb', 'b')];
+    const api = await apiWithBodies({ ...both, self: { name: 'b' }, nodes });
+    const { out, err, exitCode } = await runCli(['info', '--api', api.url]);
+    expect(out).toMatch(new RegExp(`^a +aa +z +active ${shown} +2 `, 'm'));
+    expect({ err, exitCode }).toEqual({ err: 'shortlink: warning: b cannot reach a', exitCode: 0 });
+  });
+
   test('before the cluster has formed, reports what the node is waiting for', async () => {
     const api = await apiWithBodies({ clusterId: null, self: { waitingFor: 'node c of cluster.initialNodes' } });
     const result = await runCli(['info', '--api', api.url]);

@@ -7,9 +7,9 @@ import { renderTable } from '@shortlink/common/cli/table.ts';
 import { clientOf } from '../client/api-client.ts';
 import type { Api } from '../client/api-client.ts';
 import { apiOf, clientFlags } from '../client/client-flags.ts';
-import { endpointOf, findNode, readCluster, replicasOn } from '../client/read-cluster.ts';
+import { endpointOf, findNode, readCluster, unreachableNodes } from '../client/read-cluster.ts';
 import type { ClusterView } from '../client/read-cluster.ts';
-import { cells } from '../output/cells.ts';
+import { nodeTable } from '../output/node-table.ts';
 import { printResult } from '../output/print-result.ts';
 
 const nodeArgument = { name: 'node', help: 'node ID or name' } as const;
@@ -22,16 +22,12 @@ export const infoCommand = command({
   run: async ({ flags, io }) => {
     const cluster = await readCluster(apiOf(flags));
     printResult(io, flags.output, cluster.raw, () => infoText(cluster));
+    const unreachable = unreachableNodes(cluster);
+    if (unreachable !== undefined) io.err(`shortlink: warning: ${unreachable}`);
   },
 });
 
 function infoText(cluster: ClusterView): string {
-  const nodes = cluster.nodes.map((node) => {
-    const leads = cluster.shards.filter((shard) => shard.leaderNodeId === node.id).length;
-    const { redirect, api, grpc, peer } = node.addresses;
-    const state = (node.liveness ?? 'ALIVE') === 'ALIVE' ? node.state : `${node.state} ${node.liveness}`;
-    return cells(node.name, node.id, node.zone, state, replicasOn(cluster, node.id), leads, redirect, api, grpc, peer);
-  });
   const nameOf = (id: string | null): string => cluster.nodes.find((node) => node.id === id)?.name ?? id ?? 'unknown';
   const shards = cluster.shards.map((shard) => [
     shard.id === 0 ? '0 (meta)' : String(shard.id),
@@ -42,7 +38,7 @@ function infoText(cluster: ClusterView): string {
   return [
     `cluster ${cluster.clusterId}`,
     ...(typeof problem === 'string' ? [`warning: ${problem}`] : []),
-    renderTable(['node', 'id', 'zone', 'state', 'replicas', 'leads', 'redirect', 'api', 'grpc', 'peer'], nodes),
+    nodeTable(cluster),
     renderTable(['shard', 'leader', 'replicas'], shards),
   ].join('\n\n');
 }

@@ -82,6 +82,17 @@ describe('ring status', () => {
     expect(result).toMatchObject({ exitCode: 5 });
     expect(result.err).toContain('the meta group leader is not responding');
   });
+
+  test('without a quorum, names the unreachable nodes, and prints no JSON', async () => {
+    const nodes = cluster.nodes.map((node) => ({ ...node, liveness: null, isReachable: node.name === 'a' }));
+    const body = { ...cluster, self: { name: 'a' }, nodes, ring: null };
+    const api = await apiWithBodies(body, body);
+    const failure = { exitCode: 5, err: expect.stringContaining('a cannot reach b') };
+    const table = await runCli(['ring', 'status', '--api', api.url]);
+    expect(table).toMatchObject({ ...failure, out: expect.stringMatching(/^b .* UNREACHABLE /m) });
+    const json = await runCli(['ring', 'status', '--output', 'json', '--api', api.url]);
+    expect(json).toMatchObject({ ...failure, out: '' });
+  });
 });
 
 describe('admin commands', () => {

@@ -6,10 +6,11 @@ import { limits } from '@shortlink/common/limits.ts';
 import type { RawValues } from '@shortlink/common/options.ts';
 import { clientOf } from '../client/api-client.ts';
 import { apiOf, clientFlags } from '../client/client-flags.ts';
-import { findNode } from '../client/read-cluster.ts';
-import { readRing } from '../client/read-ring.ts';
+import { findNode, readCluster } from '../client/read-cluster.ts';
+import { readRing, ringStatusOf } from '../client/read-ring.ts';
 import type { RingStatus } from '../client/read-ring.ts';
 import { cells } from '../output/cells.ts';
+import { nodeTable } from '../output/node-table.ts';
 import { printResult } from '../output/print-result.ts';
 
 const nodeArgument = { name: 'node', help: 'node ID or name' } as const;
@@ -32,11 +33,14 @@ export const ringStatus = command({
     'The meta group leader marks nodes ALIVE, SUSPECT or DOWN based on heartbeats. A node that stays DOWN is ' +
       'marked OUT, and other nodes take over its replicas and chunks. If too many nodes are DOWN, the brake pauses ' +
       'all data movement.',
+    'Without that leader, the command shows which nodes the responding node cannot reach, and exits with code 5.',
   ],
   args: [],
   flags: clientFlags,
   run: async ({ flags, io }) => {
-    const { status } = await readRing(apiOf(flags));
+    const cluster = await readCluster(apiOf(flags));
+    if (cluster.raw.ring === null && flags.output === 'table') io.out(nodeTable(cluster));
+    const status = ringStatusOf(cluster);
     printResult(io, flags.output, status, () => statusText(status));
   },
 });

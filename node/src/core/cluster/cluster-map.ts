@@ -267,6 +267,11 @@ export function levelOf(map: Pick<ClusterMap, 'level'> | undefined): number {
   return map?.level ?? firstLevel;
 }
 
+/** Returns a node's name for use in messages, or its ID if the map does not list it. */
+export function nodeName(map: ClusterMap | undefined, id: NodeId): string {
+  return map?.nodes.find((node) => node.id === id)?.name ?? id;
+}
+
 export function isSameDescription(a: NodeDescription, b: NodeDescription): boolean {
   const text = ({ addresses: { peer, redirect, api, grpc }, ...node }: NodeDescription): string =>
     JSON.stringify([

@@ -88,7 +88,7 @@ export function assessLiveness(
   return { nodes: assessed, brake, ...(brakes.size > 0 && { otherBrakes: brakes }) };
 }
 
-function stateOf(silentMs: number, { suspectAfterMs, downAfterMs }: RingSettings): Liveness {
+export function stateOf(silentMs: number, { suspectAfterMs, downAfterMs }: RingSettings): Liveness {
   if (silentMs < suspectAfterMs) return 'ALIVE';
   return silentMs < downAfterMs ? 'SUSPECT' : 'DOWN';
 }

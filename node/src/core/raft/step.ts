@@ -87,7 +87,7 @@ function ignoresVotes(raft: Raft, message: Message): boolean {
   if (raft.logger.level <= infoLevel) {
     const remaining = electionTicks - raft.electionElapsed;
     const decision = describeDecision(raft, message, 'ignored', 'from');
-    raft.logger.log(infoLevel, `${decision}: lease is not expired (remaining ticks: ${remaining})`);
+    raft.logger.log(infoLevel, `${decision}: lease is not expired (remaining ticks: ${remaining})`, 'vote');
   }
   return true;
 }

@@ -52,6 +52,17 @@ describe('the failure detector', () => {
     expect(stateOf('n1', 2)?.state).toBe('DOWN');
   });
 
+  it('can include the silence before the term, also for a node that never sent a heartbeat', () => {
+    detector.track(map);
+    nowMs += 50_000;
+    detector.onHeartbeat('n1', facts);
+    nowMs += 2000;
+    detector.track({ ...map });
+    const nodes = detector.assess(map, 2).nodes.map((node) => detector.withEarlierSilence(node));
+    expect(nodes.find(({ id }) => id === 'n1')).toMatchObject({ state: 'SUSPECT', silentMs: 2000 });
+    expect(nodes.find(({ id }) => id === 'n2')).toMatchObject({ state: 'DOWN', silentMs: 52_000 });
+  });
+
   it('ignores heartbeats that it received as a follower', () => {
     detector.onHeartbeat('n2', facts);
     nowMs += 100;

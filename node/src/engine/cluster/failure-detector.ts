@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
-import { assessLiveness } from '../../core/cluster/liveness.ts';
-import type { ClusterLiveness, HeartbeatHistory, RingSettings } from '../../core/cluster/liveness.ts';
+import { assessLiveness, stateOf } from '../../core/cluster/liveness.ts';
+import type { ClusterLiveness, HeartbeatHistory, NodeLiveness, RingSettings } from '../../core/cluster/liveness.ts';
 import { firstHome } from '../../core/cluster/regions.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { NodeHeartbeat } from '../../ports/peers.ts';
@@ -27,6 +27,9 @@ export class FailureDetector {
   readonly #clock: Clock;
   readonly #settings: RingSettings;
   readonly #historyById = new Map<NodeId, NodeHistory>();
+  /** When this process first saw each node in the cluster map. */
+  #listedAtMsById = new Map<NodeId, number>();
+  #tracked: ClusterMap | undefined;
   #term: number | undefined;
 
   constructor(clock: Clock, settings: RingSettings) {
@@ -41,6 +44,22 @@ export class FailureDetector {
     if (silentMs >= this.#settings.suspectAfterMs) history.steadySinceMs = nowMs;
     history.lastMs = nowMs;
     history.lastHeartbeat = heartbeat;
+  }
+
+  /** Records which nodes are expected to send heartbeats. Followers of the meta group receive them too. */
+  track(map: ClusterMap): void {
+    if (map === this.#tracked) return;
+    const nowMs = this.#clock.monotonicMs();
+    this.#tracked = map;
+    this.#listedAtMsById = new Map(map.nodes.map(({ id }) => [id, this.#listedAtMsById.get(id) ?? nowMs]));
+  }
+
+  /** Extends a node's silence to the time before the measurement restarted. */
+  withEarlierSilence(node: NodeLiveness): NodeLiveness {
+    const nowMs = this.#clock.monotonicMs();
+    const sinceMs = this.#historyById.get(node.id)?.lastMs ?? this.#listedAtMsById.get(node.id) ?? nowMs;
+    const silentMs = Math.max(node.silentMs, nowMs - sinceMs);
+    return { ...node, silentMs, state: node.state === 'OUT' ? 'OUT' : stateOf(silentMs, this.#settings) };
   }
 
   /** Restarts the measurement for all nodes. */

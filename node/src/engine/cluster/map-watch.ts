@@ -79,7 +79,7 @@ export class MapWatch {
       return decodeMap(payload);
     } catch (error) {
       if (!(error instanceof DecodeError) || error instanceof LaterReleaseError) throw error;
-      this.#options.observer.log('warn', 'a node sent a malformed cluster map', { node, fault: error.message });
+      this.#options.observer.log('warn', 'a node sent a malformed cluster map', { peer: node, fault: error.message });
       return undefined;
     }
   }

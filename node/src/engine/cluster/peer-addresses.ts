@@ -144,7 +144,7 @@ export class PeerAddresses {
     if (listed === undefined || address === this.#addressOf(id)) return;
     if (address === listed) this.#found.delete(id);
     else this.#found.set(id, address);
-    this.#options.observer.log('info', 'peer address changed', { node: id, address, listed });
+    this.#options.observer.log('info', 'peer address changed', { peer: id, address, listed });
     this.#updateTransport();
   }
 

@@ -32,7 +32,7 @@ export class RingKeeper {
     if (command === undefined) return;
     this.#isBusy = true;
     try {
-      observer.log('warn', 'updating the ring', { command });
+      observer.log('warn', 'updating the ring', { command, ...('nodeId' in command && { peer: command.nodeId }) });
       await driver.propose(command);
     } finally {
       this.#isBusy = false;

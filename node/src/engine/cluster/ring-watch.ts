@@ -7,7 +7,7 @@ import type { ClusterLiveness, RingSettings } from '../../core/cluster/liveness.
 import { isHeld } from '../../core/cluster/meta-state.ts';
 import type { MetaState } from '../../core/cluster/meta-state.ts';
 import type { Clock } from '../../ports/clock.ts';
-import type { NodeHeartbeat } from '../../ports/peers.ts';
+import type { NodeHeartbeat, Peers } from '../../ports/peers.ts';
 import type { ChunkCounts, LevelReport, RingReport } from '../../ports/ring-report.ts';
 import type { Outbox } from '../host/outbox.ts';
 import type { Replicas } from '../host/replicas.ts';
@@ -29,6 +29,7 @@ export interface RingWatchOptions {
   readonly nodeId: NodeId;
   readonly replicas: Replicas;
   readonly outbox: Outbox;
+  readonly peers: Pick<Peers, 'isConnected'>;
   readonly clock: Clock;
   readonly settings: RingSettings;
   readonly readNowMs: () => number;
@@ -63,6 +64,8 @@ export class RingWatch {
    */
   tick(): void {
     this.#view = undefined;
+    const machine = this.#options.replicas.byShard.get(metaShardId)?.machine;
+    if (machine instanceof MetaMachine && machine.state.map !== undefined) this.#detector.track(machine.state.map);
   }
 
   /** Records another node's heartbeat. The meta group leader responds with the list of unresponsive nodes. */
@@ -122,6 +125,7 @@ export class RingWatch {
     if (view === undefined) return undefined;
     return this.#reporter.report({
       ...view,
+      liveness: this.reportedLiveness(view),
       level: this.levelOf(view),
       leaderNodeId: this.#options.nodeId,
       lastHeartbeatOf: (id) => this.#detector.lastHeartbeatOf(id),
@@ -129,6 +133,18 @@ export class RingWatch {
       readers: this.#readers,
       nowMs: this.#options.readNowMs(),
     });
+  }
+
+  /**
+   * Returns the liveness for reports, metrics and logs. A new leader gives every node the full timeouts before it acts,
+   * but it must not report a node as ALIVE that is still disconnected and was already silent before the election.
+   */
+  reportedLiveness({ liveness }: LeaderView): ClusterLiveness {
+    const { nodeId, peers } = this.#options;
+    const nodes = liveness.nodes.map((node) =>
+      node.id === nodeId || peers.isConnected(node.id) ? node : this.#detector.withEarlierSilence(node),
+    );
+    return { ...liveness, nodes };
   }
 
   /** Returns whether any node is on hold. Always false unless this node leads the meta group. */

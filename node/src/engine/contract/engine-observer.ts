@@ -10,7 +10,8 @@ export interface EngineObserver {
   /** A leader proposed an entry with this many mutations. Each link in a batch counts as one. */
   proposed(mutations: number): void;
   count(what: EngineEvent, times?: number): void;
-  log(level: 'info' | 'warn' | 'error', message: string, fields?: Readonly<Record<string, unknown>>): void;
+  /** The field `peer` is the ID of the node that the message is about. The log adds that node's name. */
+  log(level: 'debug' | 'info' | 'warn' | 'error', message: string, fields?: Readonly<Record<string, unknown>>): void;
 }
 
 export type EngineEvent =

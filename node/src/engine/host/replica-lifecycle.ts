@@ -186,7 +186,7 @@ export class ReplicaLifecycle {
       settings,
       loadWindowMs: this.#options.balancing.windowMs,
       random: (bound) => random.int(bound),
-      onRaftLog: (text) => observer.log('info', text, { shard }),
+      onRaftLog: (level, text) => observer.log(level, text, { shard }),
       leases: this.#options,
     });
     replicas.byShard.set(shard, replica);

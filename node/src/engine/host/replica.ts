@@ -35,7 +35,7 @@ export interface ReplicaOptions {
   readonly settings: RaftSettings;
   readonly loadWindowMs: number;
   readonly random: (bound: number) => number;
-  readonly onRaftLog: (text: string) => void;
+  readonly onRaftLog: (level: 'debug' | 'info', text: string) => void;
   readonly leases: LeaseDeps;
 }
 
@@ -132,7 +132,7 @@ export class Replica {
       vouchedReads: true,
       disableProposalForwarding: true,
       isHeavyEntry: ({ type, data }) => type === 'normal' && this.machine.isHeavyEntry(data),
-      logger: { level: 1, log: (_level, text) => options.onRaftLog(text) },
+      logger: { level: 1, log: (_level, text, topic) => options.onRaftLog(topic === 'vote' ? 'debug' : 'info', text) },
       ...options.settings,
     });
     this.spares = new SpareFollowers(options.key.replicaId, this.raw);

@@ -4,6 +4,7 @@ import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { firstLevel, newestLevel, releaseFor } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { nodeName } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { encodeJson } from '../../core/cluster/map-codec.ts';
 import { isReader } from '../../core/cluster/regions.ts';
@@ -171,8 +172,9 @@ export class Router {
 
   /** Sends a request to a specific node, whether or not it leads the shard. Fails immediately if the node is DOWN. */
   sendToNode(node: NodeId, request: RoutedRequest, respond: Respond): void {
-    if (!this.#options.peers.isConnected(node) || this.#options.ring.isSilent(node))
-      return respond('unavailable', errorPayload(`node ${node} is unreachable from this node`));
+    const { peers, ring, map } = this.#options;
+    if (!peers.isConnected(node) || ring.isSilent(node))
+      return respond('unavailable', errorPayload(`node ${nodeName(map(), node)} is unreachable from this node`));
     const { kind, shard, payload, timeoutMs, hops } = request;
     this.#options.forwarder.forward(node, { kind, shard, payload, timeoutMs, hops }, respond);
     this.#options.replicas.wake();
@@ -354,9 +356,10 @@ export class Router {
 
   /** Returns the reason why the request cannot be sent to the node, or undefined if it can. */
   #reasonNotToSend(node: NodeId, { kind, payload }: RoutedRequest): string | undefined {
-    const { peers } = this.#options;
+    const { peers, map } = this.#options;
     // A request to a disconnected node would be lost, and the client would wait until the deadline.
-    if (!peers.isConnected(node)) return `the shard’s leader, node ${node}, is unreachable from this node`;
+    if (!peers.isConnected(node))
+      return `the shard’s leader, node ${nodeName(map(), node)}, is unreachable from this node`;
     const supported = peers.supportedLevelOf(node) ?? firstLevel;
     if (kind !== 'read' || supported >= newestLevel) return undefined;
     const needed = levelOfRead(payload);

@@ -71,7 +71,12 @@ export class SnapshotTransfers {
       term: message.term,
       metadata: snapshot.metadata,
     };
-    observer.log('info', 'sending a snapshot', { shard: replica.shard, to: node, index: snapshot.metadata.index });
+    observer.log('info', 'sending a snapshot', {
+      shard: replica.shard,
+      to: node,
+      peer: node,
+      index: snapshot.metadata.index,
+    });
     peers.sendSnapshot(node, this.#sourceOf(replica, header, reader));
   }
 
@@ -99,7 +104,12 @@ export class SnapshotTransfers {
     const batch = kv.batch();
     const slot = allocateSlot(kv, header.shard, batch);
     kv.write(batch, { sync: true });
-    observer.log('info', 'receiving a snapshot', { shard: header.shard, from, index: header.metadata.index });
+    observer.log('info', 'receiving a snapshot', {
+      shard: header.shard,
+      from,
+      peer: from,
+      index: header.metadata.index,
+    });
     return new SnapshotWriter({
       kv,
       header,

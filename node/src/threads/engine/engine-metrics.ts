@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { NodeId } from '@shortlink/common/ids.ts';
 import type { Logger } from 'pino';
 import type { DiskSpace } from '../../adapters/system/disk-space.ts';
 import { findShard, levelOf } from '../../core/cluster/cluster-map.ts';
@@ -47,7 +48,12 @@ const recorders: { readonly [E in EngineEvent]: (metrics: MetricsSink, times: nu
 };
 
 /** Turns engine events into metrics and log lines. */
-export function meteredObserver(metrics: MetricsSink, logger: Logger, clock: Clock): EngineObserver {
+export function meteredObserver(
+  metrics: MetricsSink,
+  logger: Logger,
+  clock: Clock,
+  nameOf: (node: NodeId) => string | undefined,
+): EngineObserver {
   return {
     time: (what, work) => {
       if (what !== 'fsync') return work();
@@ -63,7 +69,10 @@ export function meteredObserver(metrics: MetricsSink, logger: Logger, clock: Clo
     },
     proposed: (mutations) => metrics.observe('shortlink_node_proposal_mutations', mutations),
     count: (what, times = 1) => recorders[what](metrics, times),
-    log: (level, message, fields) => logger[level](fields ?? {}, message),
+    log: (level, message, fields = {}) => {
+      const { peer } = fields;
+      logger[level](typeof peer === 'string' ? { ...fields, peerName: nameOf(peer) } : fields, message);
+    },
   };
 }
 
@@ -75,7 +84,6 @@ export class EngineGauges {
   readonly #shardGauges: ShardGauges;
   readonly #regionGauges: RegionGauges;
   #shards = new Set<string>();
-  #peers = new Set<string>();
 
   /** @param diskSpace measures the node's data volume */
   constructor(engine: Engine, metrics: MetricsSink, diskSpace: () => DiskSpace | undefined) {
@@ -115,7 +123,6 @@ export class EngineGauges {
     this.#forget(shards);
     this.#shardGauges.publish();
     this.#regionGauges.publish();
-    this.#publishPeers();
     this.#publishRing();
     this.#publishMachine();
     this.#metrics.set('shortlink_node_queue_length', proposals, { queue: 'proposals' });
@@ -156,7 +163,7 @@ export class EngineGauges {
     const view = ring.view();
     if (view === undefined) this.#metrics.remove('shortlink_node_level_possible');
     else this.#metrics.set('shortlink_node_level_possible', ring.levelOf(view).possible);
-    const liveness = view?.liveness;
+    const liveness = view && ring.reportedLiveness(view);
     for (const state of ['ALIVE', 'SUSPECT', 'DOWN', 'OUT'] as const) {
       const count = liveness?.nodes.filter((node) => node.state === state).length;
       if (count === undefined) this.#metrics.remove('shortlink_node_ring_nodes', { state });
@@ -164,16 +171,6 @@ export class EngineGauges {
     }
     if (liveness === undefined) this.#metrics.remove('shortlink_node_ring_braked');
     else this.#metrics.set('shortlink_node_ring_braked', liveness.brake === undefined ? 0 : 1);
-  }
-
-  #publishPeers(): void {
-    const { volume, nodeId, deps } = this.#engine;
-    const nodes = new Set((volume.map?.nodes ?? []).map((node) => node.id).filter((node) => node !== nodeId));
-    for (const node of nodes)
-      this.#metrics.set('shortlink_node_peer_connected', deps.peers.isConnected(node) ? 1 : 0, { node });
-    for (const node of this.#peers)
-      if (!nodes.has(node)) this.#metrics.remove('shortlink_node_peer_connected', { node });
-    this.#peers = nodes;
   }
 
   #forget(present: Set<string>): void {

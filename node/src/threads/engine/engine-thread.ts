@@ -43,9 +43,11 @@ import type { EngineThreadCommand, EngineReport, EngineThreadData } from '../sha
 import { atOnce, callTime, portChannel, soon } from '../shared/port-channel.ts';
 import { ThreadRoot } from '../shared/thread-root.ts';
 import { watchTls } from '../shared/tls-files.ts';
+import { diskSpaceLog } from './disk-space-log.ts';
 import { EngineGauges, meteredObserver } from './engine-metrics.ts';
 import { engineConfig } from './engine-settings.ts';
 import { formationGuard } from './formation-guard.ts';
+import { MemberMonitor } from './member-monitor.ts';
 import { openKv } from './open-kv.ts';
 import { Ticker } from './ticker.ts';
 import { ZoneFile } from './zone-file.ts';
@@ -166,6 +168,18 @@ function reportHealth(engine: Engine): void {
   parts.defer(() => clearInterval(timer));
 }
 
+/** Samples the engine and its volume periodically, for the metrics and the log. */
+function reportState(engine: Engine): void {
+  const gauges = new EngineGauges(engine, metrics, () => diskSpace(config.data.dir));
+  const members = new MemberMonitor(engine, metrics, engine.deps.observer);
+  const logDiskSpace = diskSpaceLog(config, engine.deps.observer);
+  root.reportMetrics(reportIntervalMs, () => {
+    gauges.publish();
+    members.sample();
+    logDiskSpace(diskSpace(config.data.dir));
+  });
+}
+
 function withSimulatedDelay(peers: Peers, open: OpenParts): Peers {
   const oneWayMs = Math.round(config.peer.simulatedRoundTripMs / 2);
   const isRemote = (node: NodeId): boolean => {
@@ -183,8 +197,9 @@ async function start(): Promise<(command: EngineThreadCommand) => void> {
   const { nodeId } = volume;
   writeNodeIdFile(dataDirPaths(config.data.dir), nodeId);
   const zone = await ownZone(volume);
-  const observer = meteredObserver(metrics, logger, systemClock);
   const open: { -readonly [Part in keyof OpenParts]: OpenParts[Part] } = {};
+  const nameOf = (node: NodeId) => open.engine?.volume.map?.nodes.find(({ id }) => id === node)?.name;
+  const observer = meteredObserver(metrics, logger, systemClock, nameOf);
   const transport = newTransport(nodeId, open, observer, random);
   parts.defer(async () => transport.peers.close());
   const linkVersions = new LinkVersions();
@@ -224,8 +239,7 @@ async function start(): Promise<(command: EngineThreadCommand) => void> {
   await transport.start();
   open.ticker = new Ticker(engine, new IdleMode(engine, config.raft), config.raft.tickMs);
   parts.defer(() => open.ticker?.stop());
-  const gauges = new EngineGauges(engine, metrics, () => diskSpace(config.data.dir));
-  root.reportMetrics(reportIntervalMs, () => gauges.publish());
+  reportState(engine);
   reportHealth(engine);
   const shares = { handle: kv.handle, linkVersions: linkVersions.words, leases: leaseBoard.words, pulse: pulse.words };
   root.report({ type: 'opened', start: { nodeId: engine.nodeId, shares } });

@@ -17,7 +17,7 @@ export function onVoteResponse(raft: Raft, message: Message): void {
   const { granted, rejected, result } = poll(raft, message);
   if (raft.logger.level <= infoLevel) {
     const what = `${granted} ${message.type} votes and ${rejected} vote rejections`;
-    raft.logger.log(infoLevel, `${hex(raft.id)} has received ${what}`);
+    raft.logger.log(infoLevel, `${hex(raft.id)} has received ${what}`, 'vote');
   }
   if (result === 'lost') {
     // Uses this replica's own term, because the response to a pre-vote carries a future term.

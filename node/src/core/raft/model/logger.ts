@@ -20,7 +20,11 @@ export const silentLevel: LogLevel = 4;
  */
 export interface RaftLogger {
   readonly level: LogLevel;
-  log(level: LogLevel, text: string): void;
+  /**
+   * Levels are those of etcd. The topic `vote` marks the individual steps of an election, which repeat after every
+   * election timeout while the group has no quorum.
+   */
+  log(level: LogLevel, text: string, topic?: 'vote'): void;
 }
 
 export const silentLogger: RaftLogger = { level: silentLevel, log: () => {} };

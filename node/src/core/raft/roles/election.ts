@@ -53,7 +53,7 @@ export function hup(raft: Raft, campaignType: CampaignType): void {
     return;
   }
   if (logger.level <= infoLevel) {
-    logger.log(infoLevel, `${hex(raft.id)} is starting a new election at term ${raft.term}`);
+    logger.log(infoLevel, `${hex(raft.id)} is starting a new election at term ${raft.term}`, 'vote');
   }
   campaign(raft, campaignType);
 }
@@ -94,7 +94,11 @@ export function campaign(raft: Raft, campaignType: CampaignType): void {
     }
     if (raft.logger.level <= infoLevel) {
       const last = `[logterm: ${lastTerm}, index: ${lastIndex}]`;
-      raft.logger.log(infoLevel, `${hex(raft.id)} ${last} sent ${request} request to ${hex(id)} at term ${raft.term}`);
+      raft.logger.log(
+        infoLevel,
+        `${hex(raft.id)} ${last} sent ${request} request to ${hex(id)} at term ${raft.term}`,
+        'vote',
+      );
     }
     const message = newMessage(request, id);
     message.term = term;
@@ -110,7 +114,7 @@ export function poll(raft: Raft, response: Message): Tally {
   const { type, from, reject } = response;
   if (raft.logger.level <= infoLevel) {
     const what = reject ? `${type} rejection` : type;
-    raft.logger.log(infoLevel, `${hex(raft.id)} received ${what} from ${hex(from)} at term ${raft.term}`);
+    raft.logger.log(infoLevel, `${hex(raft.id)} received ${what} from ${hex(from)} at term ${raft.term}`, 'vote');
   }
   recordVote(raft.tracker, from, !reject);
   return tallyVotes(raft.tracker);

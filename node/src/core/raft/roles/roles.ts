@@ -14,9 +14,9 @@ import { becomeReplicate } from '../tracker/progress.ts';
 
 const emptyEntry: Entry = { term: 0, index: 0, type: 'normal', data: new Uint8Array(0) };
 
-function logRole(raft: Raft, name: string): void {
+function logRole(raft: Raft, name: string, topic?: 'vote'): void {
   if (raft.logger.level <= infoLevel) {
-    raft.logger.log(infoLevel, `${hex(raft.id)} became ${name} at term ${raft.term}`);
+    raft.logger.log(infoLevel, `${hex(raft.id)} became ${name} at term ${raft.term}`, topic);
   }
 }
 
@@ -79,7 +79,7 @@ export function becomePreCandidate(raft: Raft): void {
   raft.tracker.votes.clear();
   raft.lead = noReplica;
   raft.role = 'preCandidate';
-  logRole(raft, 'pre-candidate');
+  logRole(raft, 'pre-candidate', 'vote');
 }
 
 export function becomeLeader(raft: Raft): void {

@@ -21,7 +21,8 @@ export function onVoteRequest(raft: Raft, message: Message): void {
     rejectVote(raft, message);
     return;
   }
-  if (raft.logger.level <= infoLevel) raft.logger.log(infoLevel, describeDecision(raft, message, 'cast', 'for'));
+  if (raft.logger.level <= infoLevel)
+    raft.logger.log(infoLevel, describeDecision(raft, message, 'cast', 'for'), 'vote');
   // The response carries the term of the request. For a pre-vote that term is higher than this replica's; a response
   // with the lower term would be ignored as stale.
   respond(raft, message, message.term, false);
@@ -32,7 +33,8 @@ export function onVoteRequest(raft: Raft, message: Message): void {
 }
 
 export function rejectVote(raft: Raft, message: Message): void {
-  if (raft.logger.level <= infoLevel) raft.logger.log(infoLevel, describeDecision(raft, message, 'rejected', 'from'));
+  if (raft.logger.level <= infoLevel)
+    raft.logger.log(infoLevel, describeDecision(raft, message, 'rejected', 'from'), 'vote');
   respond(raft, message, raft.term, true);
 }
 
