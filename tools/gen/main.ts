@@ -27,6 +27,7 @@ import { errorsPage } from './errors-page.ts';
 import { httpApiPage } from './http-api-page.ts';
 import { levelsPage } from './levels-page.ts';
 import { metricsPage, operatorMetricsPage } from './metrics-page.ts';
+import { nodeRules } from './node-rules.ts';
 import { operatorPage } from './operator-page.ts';
 
 const root = dirname(dirname(import.meta.dirname));
@@ -58,6 +59,7 @@ const files: readonly Generated[] = [
   crdTypesFile('ShortLinkAPIKey', readSchema(root, keyCrdPath)),
   ...chartCrds(root),
   chartRules(),
+  nodeRules(root),
   chartSchema(crd),
   ...chartTexts.map((text) => chartReadme(root, text)),
   ...generateProto(root),

@@ -24,7 +24,7 @@ interface RuleTest {
 }
 
 const { groups } = parse(readSource('charts/shortlink-operator/rules/shortlink.yaml')) as {
-  readonly groups: readonly { readonly rules: readonly Rule[] }[];
+  readonly groups: readonly { readonly name: string; readonly rules: readonly Rule[] }[];
 };
 const rules = groups.flatMap((group) => group.rules);
 const alerts = rules.flatMap((rule) => (rule.alert === undefined ? [] : [{ ...rule, alert: rule.alert }]));
@@ -66,6 +66,21 @@ describe('alerts', () => {
   test('the index defines exactly the shell functions that the runbooks use', () => {
     const functionsIn = (page: string) => readSource(`${runbooks}/${page}.md`).match(/\bsl_\w+/g) ?? [];
     expect(new Set(names.flatMap(functionsIn))).toEqual(new Set(functionsIn('README')));
+  });
+
+  test.each(['Hosts with systemd', 'Docker Compose'])('the runbooks for nodes have commands for %s', (platform) => {
+    const section = readSource(`${runbooks}/README.md`).split(`### ${platform}\n`)[1]?.split('\n#')[0];
+    const defined: readonly string[] = section?.match(/^\w+(?=\(\))/gm) ?? [];
+    const forNodes = groups.filter(({ name }) => name !== 'shortlink-operator').flatMap((group) => group.rules);
+    for (const name of forNodes.flatMap(({ alert }) => alert ?? [])) {
+      const page = readSource(`${runbooks}/${name}.md`);
+      const commands = page.match(/^(?:kubectl|sl|sl_\w+)\b(?!.*# Kubernetes$)/gm) ?? [];
+      expect(commands, name).not.toEqual([]);
+      expect(
+        commands.filter((command) => !defined.includes(command)),
+        name,
+      ).toEqual([]);
+    }
   });
 
   test('an alert\'s rate window is at most half its "for" duration, so that a brief burst cannot trigger it', () => {

@@ -22,8 +22,11 @@ const matcher = /([a-zA-Z_]\w*)\s*(=~|!~|!=|=)\s*"((?:[^"\\]|\\.)*)"/g;
  * use.
  */
 export function selectorsOf(expression: string): Selector[] {
-  // Strip ranges and subqueries, whose durations could be mistaken for metric names.
-  const text = expression.replaceAll(/\[[^\]]*\]/g, '').replaceAll(grouping, ' ');
+  // Strip ranges, subqueries and string arguments, which could be mistaken for metric names.
+  const text = expression
+    .replaceAll(/\[[^\]]*\]/g, '')
+    .replaceAll(/,\s*"[^"]*"/g, '')
+    .replaceAll(grouping, ' ');
   return [...text.matchAll(selector)].flatMap(([, metric = '', matchers = '']) =>
     keywords.has(metric) ? [] : [{ metric, matchers: matchersOf(matchers) }],
   );

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Rules for Prometheus. templates/prometheus-rules.yaml puts them into a PrometheusRule, with RUNBOOKS replaced by
 # monitoring.rules.runbookBaseUrl. Each alert has a page in docs/operations/runbooks and tests in e2e/monitoring/rules.
+# `make fix` generates shortlink-nodes.yaml from this file, without the last group, which needs the operator.
 # A cluster's PodMonitor adds the labels namespace, pod and shortlink_cluster. The operator's per-cluster metrics have
 # cluster_namespace and shortlink_cluster.
 # A burst stays in a rate window after it ends, so an alert on sustained failures needs a window of at most half its `for`.
@@ -130,7 +131,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} is dropping redirect connections.
+          summary: Node {{ $labels.namespace }}/{{ $labels.pod }} is dropping redirect connections.
           description: '{{ $value | printf "%.1f" }} connections per second are dropped because the connection limit (redirect.maxConnections) has been reached.'
           runbook_url: RUNBOOKS/ShortLinkConnectionsDropped.md
       - alert: ShortLinkCountsDropped
@@ -141,7 +142,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} is dropping counts.
+          summary: Node {{ $labels.namespace }}/{{ $labels.pod }} is dropping counts.
           description: '{{ $value | printf "%.0f" }} clicks or additions to series were dropped in 15 minutes. Redirects are not affected.'
           runbook_url: RUNBOOKS/ShortLinkCountsDropped.md
       - alert: ShortLinkWebhookLags
@@ -193,7 +194,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The replica of shard {{ $labels.shard }} on pod {{ $labels.namespace }}/{{ $labels.pod }} is lagging.
+          summary: The replica of shard {{ $labels.shard }} on node {{ $labels.namespace }}/{{ $labels.pod }} is lagging.
           description: '{{ $value }} committed entries are waiting to be applied.'
           runbook_url: RUNBOOKS/ShortLinkReplicaLags.md
       - alert: ShortLinkRegionLags
@@ -210,7 +211,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The replica of shard {{ $labels.shard }} on pod {{ $labels.namespace }}/{{ $labels.pod }} has diverged from its leader.
+          summary: The replica of shard {{ $labels.shard }} on node {{ $labels.namespace }}/{{ $labels.pod }} has diverged from its leader.
           description: The replica has stopped serving. Always investigate, because divergence indicates a bug or data corruption.
           runbook_url: RUNBOOKS/ShortLinkReplicaDiffers.md
       - alert: ShortLinkClockOff
@@ -219,20 +220,45 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} reports clock skew.
+          summary: Node {{ $labels.namespace }}/{{ $labels.pod }} reports clock skew.
           description: Its clock differs from a peer by {{ $value | humanizeDuration }}. A node whose skew exceeds clock.maxJumpMs (10 s by default) cannot be a leader.
           runbook_url: RUNBOOKS/ShortLinkClockOff.md
 
   - name: shortlink-nodes
     rules:
+      # A suspended or deleted ShortLinkCluster has no targets, so it does not raise this alert.
+      - alert: ShortLinkClusterDown
+        expr: max by (namespace, shortlink_cluster) (up{shortlink_cluster!=""}) == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: No node of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is responding.
+          description: Prometheus cannot scrape any node. Unless only Prometheus is disconnected, all redirects and API requests are failing.
+          runbook_url: RUNBOOKS/ShortLinkClusterDown.md
+      # The meta group leader decides which nodes are down. Without it, a node is down if no scraped node can reach it.
+      - record: shortlink:node_down:max
+        expr: |-
+          max by (namespace, shortlink_cluster, pod) (label_replace(
+            max by (namespace, shortlink_cluster, name) (shortlink_node_member_down)
+            or (
+              1 - max by (namespace, shortlink_cluster, name) (shortlink_node_member_reachable)
+              unless on (namespace, shortlink_cluster) shortlink_node_ring_nodes
+            ),
+            "pod", "$1", "name", "(.*)"
+          ))
+      # Before release 0.7, the leader reports only the number of nodes that are down.
       - alert: ShortLinkNodeNotAlive
-        expr: max by (namespace, shortlink_cluster) (sum by (namespace, shortlink_cluster, pod) (shortlink_node_ring_nodes{state=~"DOWN|OUT"})) > 0
+        expr: |-
+          shortlink:node_down:max == 1
+          or on (namespace, shortlink_cluster)
+          max by (namespace, shortlink_cluster) (sum by (namespace, shortlink_cluster, pod) (shortlink_node_ring_nodes{state=~"DOWN|OUT"})) > 0
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: A node of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is down.
-          description: 'Nodes marked DOWN or OUT after missing heartbeats: {{ $value }}.'
+          summary: '{{ with $labels.pod }}Node {{ . }}{{ else }}A node{{ end }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is down.'
+          description: The node has stopped, is stalled, or is disconnected from the other nodes.
           runbook_url: RUNBOOKS/ShortLinkNodeNotAlive.md
       - alert: ShortLinkNodeNotScraped
         expr: up{shortlink_cluster!=""} == 0
@@ -240,7 +266,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Prometheus cannot scrape pod {{ $labels.namespace }}/{{ $labels.pod }}.
+          summary: Prometheus cannot scrape node {{ $labels.namespace }}/{{ $labels.pod }}.
           description: No metrics are available from this node of {{ $labels.shortlink_cluster }}, so alerts that depend on them cannot fire.
           runbook_url: RUNBOOKS/ShortLinkNodeNotScraped.md
       - alert: ShortLinkNodeNotReady
@@ -249,7 +275,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} is not ready.
+          summary: Node {{ $labels.namespace }}/{{ $labels.pod }} is not ready.
           description: The node is running but failing its readiness check. See /readyz for the cause.
           runbook_url: RUNBOOKS/ShortLinkNodeNotReady.md
       - alert: ShortLinkNodeRestarting
@@ -257,7 +283,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} is restarting repeatedly.
+          summary: Node {{ $labels.namespace }}/{{ $labels.pod }} is restarting repeatedly.
           description: The process restarted {{ $value }} times in 30 minutes.
           runbook_url: RUNBOOKS/ShortLinkNodeRestarting.md
       - alert: ShortLinkNodeSick
@@ -266,7 +292,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The disk or engine of pod {{ $labels.namespace }}/{{ $labels.pod }} is stalled.
+          summary: The disk or engine of node {{ $labels.namespace }}/{{ $labels.pod }} is stalled.
           description: The node has stopped sending heartbeats so that other nodes take over.
           runbook_url: RUNBOOKS/ShortLinkNodeSick.md
       - alert: ShortLinkNodesCutOff
@@ -274,6 +300,7 @@ groups:
           count by (namespace, shortlink_cluster) (shortlink_node_peer_connected == 0)
           unless on (namespace, shortlink_cluster)
           sum by (namespace, shortlink_cluster) (shortlink_node_ring_nodes{state=~"SUSPECT|DOWN|OUT"}) > 0
+          unless on (namespace, shortlink_cluster) shortlink:node_down:max == 1
         for: 5m
         labels:
           severity: warning
@@ -296,7 +323,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The disk of pod {{ $labels.namespace }}/{{ $labels.pod }} is slow.
+          summary: The disk of node {{ $labels.namespace }}/{{ $labels.pod }} is slow.
           description: The p99 fsync latency is {{ $value | humanizeDuration }}. Every write waits for an fsync on a majority of replicas.
           runbook_url: RUNBOOKS/ShortLinkSlowDisk.md
       - alert: ShortLinkThreadBlocked
@@ -305,7 +332,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The {{ $labels.thread }} thread of pod {{ $labels.namespace }}/{{ $labels.pod }} has high event loop delay.
+          summary: The {{ $labels.thread }} thread of node {{ $labels.namespace }}/{{ $labels.pod }} has high event loop delay.
           description: The p99 event loop delay is {{ $value | humanizeDuration }}.
           runbook_url: RUNBOOKS/ShortLinkThreadBlocked.md
       - alert: ShortLinkDiskFilling
@@ -316,16 +343,21 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The volume of pod {{ $labels.namespace }}/{{ $labels.pod }} is predicted to fill within a day.
+          summary: The volume of node {{ $labels.namespace }}/{{ $labels.pod }} is predicted to fill within a day.
           description: At the rate of the last six hours, the volume will run out of space within 24 hours.
           runbook_url: RUNBOOKS/ShortLinkDiskFilling.md
+      # A full disk stops the node, so its last measurement counts for a day, unless the target is removed.
       - alert: ShortLinkDiskAlmostFull
-        expr: shortlink_node_disk_free_bytes / shortlink_node_disk_size_bytes < 0.1
+        expr: |-
+          (
+            shortlink_node_disk_free_bytes / shortlink_node_disk_size_bytes
+            or (last_over_time(shortlink_node_disk_free_bytes[1d]) / last_over_time(shortlink_node_disk_size_bytes[1d]) and up)
+          ) < 0.1
         for: 5m
         labels:
           severity: critical
         annotations:
-          summary: The volume of pod {{ $labels.namespace }}/{{ $labels.pod }} is almost full.
+          summary: The volume of node {{ $labels.namespace }}/{{ $labels.pod }} is almost full.
           description: Only {{ $value | humanizePercentage }} of the volume is free. If it fills up, the node exits and cannot restart until space is freed.
           runbook_url: RUNBOOKS/ShortLinkDiskAlmostFull.md
       # A short-lived certificate always expires soon, so it must also be near the end of its lifetime, if the node reports that.
@@ -339,7 +371,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The certificate of pod {{ $labels.namespace }}/{{ $labels.pod }} has not been renewed.
+          summary: The certificate of node {{ $labels.namespace }}/{{ $labels.pod }} has not been renewed.
           description: The certificate expires in {{ $value | humanizeDuration }}, and its renewal is overdue.
           runbook_url: RUNBOOKS/ShortLinkCertificateExpiresSoon.md
       - alert: ShortLinkCertificateExpires
@@ -351,7 +383,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The certificate of pod {{ $labels.namespace }}/{{ $labels.pod }} expires within a day.
+          summary: The certificate of node {{ $labels.namespace }}/{{ $labels.pod }} expires within a day.
           description: The certificate expires in {{ $value | humanizeDuration }}. The node will then be unable to connect to its peers.
           runbook_url: RUNBOOKS/ShortLinkCertificateExpires.md
 
@@ -436,7 +468,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} read a corrupt chunk.
+          summary: Node {{ $labels.namespace }}/{{ $labels.pod }} read a corrupt chunk.
           description: A disk or the object store returned corrupt data. The chunk is recreated or fetched again automatically.
           runbook_url: RUNBOOKS/ShortLinkChunkCorrupt.md
       - alert: ShortLinkChunkMissing
@@ -479,7 +511,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Pod {{ $labels.namespace }}/{{ $labels.pod }} has insufficient disk space for chunk copies.
+          summary: Node {{ $labels.namespace }}/{{ $labels.pod }} has insufficient disk space for chunk copies.
           description: Reads of these chunks fall back to other nodes or the object store.
           runbook_url: RUNBOOKS/ShortLinkNoRoomForCopies.md
       - alert: ShortLinkSuperseded

@@ -310,7 +310,7 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Pod web/links-0 read a corrupt chunk.'
+              summary: 'Node web/links-0 read a corrupt chunk.'
               description: 'A disk or the object store returned corrupt data. The chunk is recreated or fetched again automatically.'
               runbook_url: 'RUNBOOKS/ShortLinkChunkCorrupt.md'
   - name: 'ShortLinkChunkCorrupt is quiet: work is done'
@@ -457,7 +457,7 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Pod web/links-0 has insufficient disk space for chunk copies.'
+              summary: 'Node web/links-0 has insufficient disk space for chunk copies.'
               description: 'Reads of these chunks fall back to other nodes or the object store.'
               runbook_url: 'RUNBOOKS/ShortLinkNoRoomForCopies.md'
   - name: 'ShortLinkNoRoomForCopies is quiet: all were'

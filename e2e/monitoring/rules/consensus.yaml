@@ -175,7 +175,7 @@ tests:
               shard: '1'
               shortlink_cluster: links
             exp_annotations:
-              summary: 'The replica of shard 1 on pod web/links-0 is lagging.'
+              summary: 'The replica of shard 1 on node web/links-0 is lagging.'
               description: '60000 committed entries are waiting to be applied.'
               runbook_url: 'RUNBOOKS/ShortLinkReplicaLags.md'
   - name: 'ShortLinkReplicaLags is quiet: it is worked off'
@@ -205,7 +205,7 @@ tests:
               shard: '1'
               shortlink_cluster: links
             exp_annotations:
-              summary: 'The replica of shard 1 on pod web/links-0 has diverged from its leader.'
+              summary: 'The replica of shard 1 on node web/links-0 has diverged from its leader.'
               description: 'The replica has stopped serving. Always investigate, because divergence indicates a bug or data corruption.'
               runbook_url: 'RUNBOOKS/ShortLinkReplicaDiffers.md'
   - name: 'ShortLinkReplicaDiffers is quiet: all are the same'
@@ -232,7 +232,7 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Pod web/links-0 reports clock skew.'
+              summary: 'Node web/links-0 reports clock skew.'
               description: 'Its clock differs from a peer by 5s. A node whose skew exceeds clock.maxJumpMs (10 s by default) cannot be a leader.'
               runbook_url: 'RUNBOOKS/ShortLinkClockOff.md'
   - name: 'ShortLinkClockOff is quiet: thirty milliseconds apart'

@@ -23,7 +23,7 @@ tests:
               shortlink_cluster: links
             exp_annotations:
               summary: 'A node of web/links is down.'
-              description: 'Nodes marked DOWN or OUT after missing heartbeats: 1.'
+              description: 'The node has stopped, is stalled, or is disconnected from the other nodes.'
               runbook_url: 'RUNBOOKS/ShortLinkNodeNotAlive.md'
   - name: 'ShortLinkNodeNotAlive fires: one is OUT, and the leader moves'
     interval: 1m
@@ -42,7 +42,7 @@ tests:
               shortlink_cluster: links
             exp_annotations:
               summary: 'A node of web/links is down.'
-              description: 'Nodes marked DOWN or OUT after missing heartbeats: 1.'
+              description: 'The node has stopped, is stalled, or is disconnected from the other nodes.'
               runbook_url: 'RUNBOOKS/ShortLinkNodeNotAlive.md'
   - name: 'ShortLinkNodeNotAlive is quiet: all are alive'
     interval: 1m
@@ -84,7 +84,7 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Prometheus cannot scrape pod web/links-0.'
+              summary: 'Prometheus cannot scrape node web/links-0.'
               description: 'No metrics are available from this node of links, so alerts that depend on them cannot fire.'
               runbook_url: 'RUNBOOKS/ShortLinkNodeNotScraped.md'
   - name: 'ShortLinkNodeNotScraped is quiet: it answers'
@@ -120,7 +120,7 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Pod web/links-0 is not ready.'
+              summary: 'Node web/links-0 is not ready.'
               description: 'The node is running but failing its readiness check. See /readyz for the cause.'
               runbook_url: 'RUNBOOKS/ShortLinkNodeNotReady.md'
   - name: 'ShortLinkNodeNotReady is quiet: it starts, which takes two minutes'
@@ -147,7 +147,7 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Pod web/links-0 is restarting repeatedly.'
+              summary: 'Node web/links-0 is restarting repeatedly.'
               description: 'The process restarted 4 times in 30 minutes.'
               runbook_url: 'RUNBOOKS/ShortLinkNodeRestarting.md'
   - name: 'ShortLinkNodeRestarting is quiet: an upgrade restarts it once'
@@ -183,7 +183,7 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'The disk or engine of pod web/links-0 is stalled.'
+              summary: 'The disk or engine of node web/links-0 is stalled.'
               description: 'The node has stopped sending heartbeats so that other nodes take over.'
               runbook_url: 'RUNBOOKS/ShortLinkNodeSick.md'
   - name: 'ShortLinkNodeSick is quiet: heartbeats leave'
@@ -291,7 +291,7 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'The disk of pod web/links-0 is slow.'
+              summary: 'The disk of node web/links-0 is slow.'
               description: 'The p99 fsync latency is 235ms. Every write waits for an fsync on a majority of replicas.'
               runbook_url: 'RUNBOOKS/ShortLinkSlowDisk.md'
   - name: 'ShortLinkSlowDisk is quiet: one of a thousand does'
@@ -323,7 +323,7 @@ tests:
               shortlink_cluster: links
               thread: engine
             exp_annotations:
-              summary: 'The engine thread of pod web/links-0 has high event loop delay.'
+              summary: 'The engine thread of node web/links-0 has high event loop delay.'
               description: 'The p99 event loop delay is 600ms.'
               runbook_url: 'RUNBOOKS/ShortLinkThreadBlocked.md'
   - name: 'ShortLinkThreadBlocked is quiet: the thread of the chunks is, which may compute for long'
@@ -365,7 +365,7 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'The volume of pod web/links-0 is predicted to fill within a day.'
+              summary: 'The volume of node web/links-0 is predicted to fill within a day.'
               description: 'At the rate of the last six hours, the volume will run out of space within 24 hours.'
               runbook_url: 'RUNBOOKS/ShortLinkDiskFilling.md'
   - name: 'ShortLinkDiskFilling is quiet: it stays as it is'
@@ -407,7 +407,7 @@ tests:
               severity: critical
               shortlink_cluster: links
             exp_annotations:
-              summary: 'The volume of pod web/links-0 is almost full.'
+              summary: 'The volume of node web/links-0 is almost full.'
               description: 'Only 5% of the volume is free. If it fills up, the node exits and cannot restart until space is freed.'
               runbook_url: 'RUNBOOKS/ShortLinkDiskAlmostFull.md'
   - name: 'ShortLinkDiskAlmostFull is quiet: a fifth is free'
@@ -436,7 +436,7 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'The certificate of pod web/links-0 has not been renewed.'
+              summary: 'The certificate of node web/links-0 has not been renewed.'
               description: 'The certificate expires in 2d 23h 30m 0s, and its renewal is overdue.'
               runbook_url: 'RUNBOOKS/ShortLinkCertificateExpiresSoon.md'
   - name: 'ShortLinkCertificateExpiresSoon is quiet: in a month'
@@ -485,7 +485,7 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'The certificate of pod web/links-0 has not been renewed.'
+              summary: 'The certificate of node web/links-0 has not been renewed.'
               description: 'The certificate expires in 10h 0m 0s, and its renewal is overdue.'
               runbook_url: 'RUNBOOKS/ShortLinkCertificateExpiresSoon.md'
   - name: 'ShortLinkCertificateExpires fires: in ten hours'
@@ -503,7 +503,7 @@ tests:
               severity: critical
               shortlink_cluster: links
             exp_annotations:
-              summary: 'The certificate of pod web/links-0 expires within a day.'
+              summary: 'The certificate of node web/links-0 expires within a day.'
               description: 'The certificate expires in 10h 0m 0s. The node will then be unable to connect to its peers.'
               runbook_url: 'RUNBOOKS/ShortLinkCertificateExpires.md'
   - name: 'ShortLinkCertificateExpires is quiet: a third of a day is left'
@@ -534,7 +534,7 @@ tests:
               severity: critical
               shortlink_cluster: links
             exp_annotations:
-              summary: 'The certificate of pod web/links-0 expires within a day.'
+              summary: 'The certificate of node web/links-0 expires within a day.'
               description: 'The certificate expires in 1h 0m 0s. The node will then be unable to connect to its peers.'
               runbook_url: 'RUNBOOKS/ShortLinkCertificateExpires.md'
   - name: 'ShortLinkCertificateExpires is quiet: in two days'

@@ -275,7 +275,7 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Pod web/links-0 is dropping counts.'
+              summary: 'Node web/links-0 is dropping counts.'
               description: '150 clicks or additions to series were dropped in 15 minutes. Redirects are not affected.'
               runbook_url: 'RUNBOOKS/ShortLinkCountsDropped.md'
   - name: 'ShortLinkCountsDropped fires: the count buffer is full'
@@ -295,7 +295,7 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Pod web/links-0 is dropping counts.'
+              summary: 'Node web/links-0 is dropping counts.'
               description: '30 clicks or additions to series were dropped in 15 minutes. Redirects are not affected.'
               runbook_url: 'RUNBOOKS/ShortLinkCountsDropped.md'
   - name: 'ShortLinkCountsDropped is quiet: the last drop was long ago'
@@ -324,7 +324,7 @@ tests:
               severity: warning
               shortlink_cluster: links
             exp_annotations:
-              summary: 'Pod web/links-0 is dropping redirect connections.'
+              summary: 'Node web/links-0 is dropping redirect connections.'
               description: '0.2 connections per second are dropped because the connection limit (redirect.maxConnections) has been reached.'
               runbook_url: 'RUNBOOKS/ShortLinkConnectionsDropped.md'
   - name: 'ShortLinkConnectionsDropped is quiet: none is dropped'
