@@ -21,6 +21,8 @@ export interface PrometheusOptions {
   readonly targets: readonly ScrapeTarget[];
   /** File with the rules that Prometheus evaluates. */
   readonly rulesFile: string;
+  /** The scrape interval, which is also the scrape timeout. Defaults to `1s`. */
+  readonly interval?: string;
 }
 
 export interface QueryResult {
@@ -34,7 +36,7 @@ interface QueryResponse {
   readonly data?: { readonly result: readonly { readonly metric: Readonly<Record<string, string>> }[] };
 }
 
-/** A real Prometheus server on the loopback interface, which scrapes its targets every second. */
+/** A real Prometheus server on the loopback interface. */
 export class PrometheusServer implements AsyncDisposable {
   readonly #directory: string;
   readonly #url: string;
@@ -56,11 +58,11 @@ export class PrometheusServer implements AsyncDisposable {
   }
 
   /** Starts Prometheus and resolves once it serves queries. */
-  static async start({ programs, targets, rulesFile }: PrometheusOptions): Promise<PrometheusServer> {
+  static async start({ programs, targets, rulesFile, interval = '1s' }: PrometheusOptions): Promise<PrometheusServer> {
     const directory = mkdtempSync(join(tmpdir(), 'shortlink-prometheus-'));
     const configs = targets.map(({ address, labels }) => ({ targets: [address], labels }));
     const config = {
-      global: { scrape_interval: '1s', evaluation_interval: '1s' },
+      global: { scrape_interval: interval, evaluation_interval: interval },
       rule_files: [rulesFile],
       scrape_configs: [{ job_name: 'shortlink', static_configs: configs }],
     };
@@ -81,11 +83,17 @@ export class PrometheusServer implements AsyncDisposable {
     return { series: data?.result.length ?? 0, error };
   }
 
+  /** Returns the labels of each series that an expression yields. */
+  async labels(expression: string, time?: Date): Promise<readonly Readonly<Record<string, string>>[]> {
+    const { data, error } = await this.#evaluate(expression, time);
+    if (data === undefined) throw new Error(`Prometheus rejected ${expression}: ${error}`);
+    return data.result.map(({ metric }) => metric);
+  }
+
   /** Returns the sorted names of the alerts that were pending or firing at `time`. */
   async alerts(time: Date): Promise<readonly string[]> {
-    const { data, error } = await this.#evaluate('count by (alertname) (ALERTS)', time);
-    if (data === undefined) throw new Error(`Prometheus did not list its alerts: ${error}`);
-    return data.result.map(({ metric }) => metric['alertname'] ?? '').toSorted();
+    const series = await this.labels('count by (alertname) (ALERTS)', time);
+    return series.flatMap(({ alertname }) => alertname ?? []).toSorted();
   }
 
   /**

@@ -28,6 +28,7 @@ const files = {
   browser: 'e2e/console/smoke.e2e.ts',
   memoryLimits: 'e2e/memory/limits.e2e.ts',
   memoryRequests: 'e2e/memory/requests.e2e.ts',
+  incidents: 'e2e/monitoring/incidents.e2e.ts',
   largeExport: 'e2e/scenarios/static-export-size.e2e.ts',
 } as const;
 
@@ -105,6 +106,7 @@ export function fullStages(): Stage[] {
     // The harnesses of earlier releases use both workers' ports, and E2E_PROGRAM would replace their CLI.
     vitest('processes-released', ['processes'], files.releasedCommands),
     vitest('memory-limits', ['bundles'], files.memoryLimits, files.memoryRequests),
+    vitest('incidents', ['bundles'], files.incidents),
     stage('costs', [node, 'bench/src/main.ts', 'costs']),
     vitest('mixed-versions-slow', ['bundles'], slow, files.mixedVersions),
     vitest('package', ['package']),
