@@ -1053,6 +1053,10 @@ export interface Availability {
   readonly unreachableNodes: number;
   /** Shards that reject writes because their disks are full or their uploads are behind. Absent before release 0.5. */
   readonly fullShards?: number;
+  /** The severity of the worst problem with uploads, checkpoints, backups, click commits or retention. */
+  readonly health?: "healthy" | "critical" | "warning" | "unknown";
+  /** Why a node holds clicks in memory instead of committing them. */
+  readonly clicksHeld?: string;
 }
 
 export interface Backup {
@@ -1503,8 +1507,10 @@ export interface ClickStats {
   readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "topLinksIncomplete">;
   /** Whether this node counts clicks; see the clicks.enabled option. */
   readonly counting: boolean;
-  /** True if a node is unreachable, so that recent clicks may be missing. */
+  /** True if a node is unreachable or holds clicks, so that recent clicks may be missing. */
   readonly partial: boolean;
+  /** Why a node holds clicks in memory instead of committing them. */
+  readonly clicksHeld?: string;
 }
 
 export interface Cluster {
@@ -1530,6 +1536,8 @@ export interface Cluster {
   readonly ring: Ring | null;
   /** Omitted by release 0.3 and earlier. */
   readonly audit?: AuditStatus;
+  /** Omitted by release 0.6 and earlier. */
+  readonly health?: Health;
 }
 
 export interface CollectOrder {
@@ -1953,6 +1961,25 @@ export interface GenerationWait {
   readonly step: "votes" | "export" | "readback" | "placement" | "holders" | "older" | "retire";
   /** How many are outstanding. */
   readonly missing: number;
+}
+
+export interface Health {
+  /** The severity of the worst problem with uploads, checkpoints, backups, click commits or retention. */
+  readonly status: "healthy" | "critical" | "warning" | "unknown";
+  /** Most severe first. */
+  readonly problems: ReadonlyArray<HealthProblem>;
+}
+
+export interface HealthProblem {
+  /** A stable identifier, such as ClicksHeld. Later releases may add more. */
+  readonly reason: string;
+  readonly severity: "critical" | "warning" | "unknown";
+  readonly affects: ReadonlyArray<"uploads" | "checkpoints" | "backups" | "retention" | "clicks">;
+  readonly meaning: string;
+  /** The cause on the first node. For backups, only administrators receive it. */
+  readonly message?: string;
+  /** The names of the nodes that are in this state. */
+  readonly nodes: ReadonlyArray<string>;
 }
 
 export interface Heartbeat {
@@ -3039,7 +3066,7 @@ export interface SharedStats {
   readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "topLinksIncomplete">;
   /** Whether this node counts clicks; see the clicks.enabled option. */
   readonly counting: boolean;
-  /** True if a node is unreachable, so that recent clicks may be missing. */
+  /** True if a node is unreachable or holds clicks, so that recent clicks may be missing. */
   readonly partial: boolean;
   /** The shared link. */
   readonly code?: string;

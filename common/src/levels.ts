@@ -162,6 +162,9 @@ export const creationOrderLevel = 8;
 /** From this level on, clicks are stored as combinations, in segments and rows (docs/spec/clicks.md). */
 export const clickLevel = 6;
 
+/** From this level on, a node that shuts down may commit its counts to the space that is reserved for links. */
+export const reserveLevel = 8;
+
 /** From this level on, a click records its destination, and shards keep the former destinations of links. */
 export const attributionLevel = 7;
 

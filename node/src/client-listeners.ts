@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Opens the client-facing ports (redirects, the APIs and `live`), and closes them on shutdown.
+import { problemIf } from '@shortlink/common/health-states.ts';
 import { checkedHostPort } from '@shortlink/common/host-port.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import { widenServerWindows } from './adapters/peers/server-window.ts';
@@ -15,6 +16,7 @@ import { memorySizes } from './config/memory-budget.ts';
 import type { Config } from './config/options.ts';
 import { respAddresses } from './config/resp-options.ts';
 import { serveCalls } from './engine/client/calls.ts';
+import { RemoteEngine } from './engine/client/remote-engine.ts';
 import { callWithin } from './ports/deadline.ts';
 import { loadConsoleBundle } from './servers/console/console-bundle.ts';
 import { ConsoleSite, shortUrlBase } from './servers/console/console-site.ts';
@@ -37,6 +39,9 @@ import type { EngineWorker } from './threads/engine/engine-worker.ts';
 import type { ClientAccess } from './threads/gateway/client-access.ts';
 import { newServices } from './threads/gateway/services.ts';
 import type { Services } from './threads/gateway/services.ts';
+import { droppedCountsProbe } from './threads/health/dropped-counts.ts';
+import { JobProblems } from './threads/health/job-problems.ts';
+import { ProblemReporter } from './threads/health/problem-reporter.ts';
 import { LiveWorker } from './threads/live/live-worker.ts';
 import { groupMetrics } from './threads/main/group-metrics.ts';
 import { openRooms } from './threads/main/node-rooms.ts';
@@ -312,10 +317,15 @@ function newConsoleSite({ links, redirect }: Config): ConsoleSite {
   }));
 }
 
-function startJobs(services: ReturnType<typeof newServices>, { metrics, onError }: ListenerDependencies) {
+function startJobs(services: ReturnType<typeof newServices>, { engine, metrics, hub, onError }: ListenerDependencies) {
+  const jobs = new JobProblems(metrics);
+  const problems = new ProblemReporter('main', new RemoteEngine(portChannel(engine.connect()), atOnce));
+  problems.watch(() => [...jobs.all, ...problemIf('AdditionsHeld', services.counts.whyHeld)]);
+  problems.watch(droppedCountsProbe(hub, systemClock));
   return [
-    services.newStreamJanitor(onError),
-    services.newExpiryJanitor(onError),
+    problems,
+    services.newStreamJanitor({ onError, onRound: jobs.onRound }),
+    services.newExpiryJanitor({ onError, onRound: jobs.onRound }),
     services.newWebhookDeliverer(onError),
     services.failedSignIns,
     services.newLagMonitor({ onGroups: groupMetrics(metrics), onError }),

@@ -31,6 +31,7 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
   readonly oldImages = new Map<string, number>();
   /** The version that nodes report, except for nodes that run release 0.1. */
   version = '0.2.0';
+  problems: NodeReport['problems'] = [];
   backupReport: BackupReport = {
     earliestMs: undefined,
     last: undefined,
@@ -179,6 +180,7 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
       leaders: model.shards.flatMap(({ id, leader }) => (leader === undefined ? [] : [{ shard: id, nodeId: leader }])),
       ring: isMember && hasMeta && !isIsolated ? this.#ring(region) : undefined,
       region,
+      problems: this.problems,
       joinProblem: this.#rejected.get(nodeId),
       unreachableNodeIds: model.nodes
         .filter((node) => (isIsolated && model.regionOf(node) !== region) || this.#cannotDial(nodeId, node.id))

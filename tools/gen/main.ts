@@ -24,6 +24,7 @@ import { dashboardFile } from './dashboards/dashboard.ts';
 import { nodeDashboard } from './dashboards/node-dashboard.ts';
 import { operatorDashboard } from './dashboards/operator-dashboard.ts';
 import { errorsPage } from './errors-page.ts';
+import { healthPage } from './health-page.ts';
 import { httpApiPage } from './http-api-page.ts';
 import { levelsPage } from './levels-page.ts';
 import { metricsPage, operatorMetricsPage } from './metrics-page.ts';
@@ -42,6 +43,7 @@ const files: readonly Generated[] = [
   { path: 'docs/reference/configuration.md', text: configurationPage() },
   { path: 'docs/reference/errors.md', text: errorsPage() },
   { path: 'docs/reference/feature-levels.md', text: levelsPage() },
+  { path: 'docs/reference/health.md', text: healthPage() },
   { path: 'docs/reference/metrics.md', text: metricsPage() },
   { path: 'docs/reference/operator-metrics.md', text: operatorMetricsPage() },
   { path: 'docs/reference/operator.md', text: operatorPage() },

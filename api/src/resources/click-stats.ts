@@ -80,7 +80,11 @@ export const clickStats = z
     total: natural.describe(
       'All-time clicks, without bots and link previews. Filters do not apply to all-time totals.',
     ),
-    importedClicks: positive.optional().describe('The click totals that were imported with the current links. They belong to no period, and are part of total. If coverage.basis is history, this field needs top or includeImported, and only includeImported adds it to total.'),
+    importedClicks: positive
+      .optional()
+      .describe(
+        'The click totals that were imported with the current links. They belong to no period, and are part of total. If coverage.basis is history, this field needs top or includeImported, and only includeImported adds it to total.',
+      ),
     bots: natural.describe('All-time visits by crawlers and monitors, and HEAD requests.'),
     previews: natural.describe('All-time link previews, and prefetches that were redirected.'),
     period: z
@@ -154,6 +158,9 @@ export const clickStats = z
     coverage: coverage.optional().describe('Which clicks the statistics describe.'),
     caveats,
     counting: z.boolean().describe('Whether this node counts clicks; see the clicks.enabled option.'),
-    partial: z.boolean().describe('True if a node is unreachable, so that recent clicks may be missing.'),
+    partial: z
+      .boolean()
+      .describe('True if a node is unreachable or holds clicks, so that recent clicks may be missing.'),
+    clicksHeld: z.string().optional().describe('Why a node holds clicks in memory instead of committing them.'),
   })
   .meta({ id: 'ClickStats' });

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The schema of the cluster status.
+import { allWork, severities } from '@shortlink/common/health-states.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { z } from 'zod';
 import { describedEnum, natural, nodeId, positive, timestamp } from '../schemas.ts';
@@ -144,6 +145,28 @@ const ring = z
   })
   .meta({ id: 'Ring' });
 
+const healthStatus = z
+  .enum(['healthy', ...severities])
+  .describe('The severity of the worst problem with uploads, checkpoints, backups, click commits or retention.');
+
+const healthProblem = z
+  .object({
+    reason: z.string().describe('A stable identifier, such as ClicksHeld. Later releases may add more.'),
+    severity: z.enum(severities),
+    affects: z.array(z.enum(allWork)),
+    meaning: z.string(),
+    message: z
+      .string()
+      .optional()
+      .describe('The cause on the first node. For backups, only administrators receive it.'),
+    nodes: z.array(z.string()).describe('The names of the nodes that are in this state.'),
+  })
+  .meta({ id: 'HealthProblem' });
+
+export const health = z
+  .object({ status: healthStatus, problems: z.array(healthProblem).describe('Most severe first.') })
+  .meta({ id: 'Health' });
+
 export const availability = z
   .object({
     changes: z
@@ -159,6 +182,8 @@ export const availability = z
       .describe(
         'Shards that reject writes because their disks are full or their uploads are behind. Absent before release 0.5.',
       ),
+    health: healthStatus.optional(),
+    clicksHeld: z.string().optional().describe('Why a node holds clicks in memory instead of committing them.'),
   })
   .meta({ id: 'Availability' });
 
@@ -195,5 +220,6 @@ export const cluster = z
     replicas: z.array(replicaStatus),
     ring: ring.nullable().describe(needsMetaLeader),
     audit: audit.optional().describe('Omitted by release 0.3 and earlier.'),
+    health: health.optional().describe('Omitted by release 0.6 and earlier.'),
   })
   .meta({ id: 'Cluster' });

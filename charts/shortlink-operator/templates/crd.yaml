@@ -2255,7 +2255,7 @@ spec:
                   description: The generation of the specification that this status describes, or -1 if there is none yet.
                 conditions:
                   type: array
-                  description: 'The state of the cluster. Each condition has a reason. The types are: Ready, Progressing, Degraded, Scaling, Upgrading, UploadsHealthy, BackupsCurrent, RingBalanced, StorageResizing, CertificatesValid, ZonesKnown, PodsSpread, RegionsHealthy, SizeAdvised, Monitored, DomainsSynced, Stalled, Paused, Suspended.'
+                  description: 'The state of the cluster. Each condition has a reason. The types are: Ready, Progressing, Degraded, Scaling, Upgrading, UploadsHealthy, BackupsCurrent, JobsHealthy, RingBalanced, StorageResizing, CertificatesValid, ZonesKnown, PodsSpread, RegionsHealthy, SizeAdvised, Monitored, DomainsSynced, Stalled, Paused, Suspended.'
                   maxItems: 32
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
@@ -2328,6 +2328,11 @@ spec:
                   type: string
                   description: Number of ready and desired pods, such as `2/3`.
                   maxLength: 20
+                problems:
+                  type: array
+                  description: The health states that the nodes report, most severe first, such as `ClicksHeld`. Absent if there are none.
+                  x-kubernetes-list-type: atomic
+                  items: { type: string }
                 summary:
                   type: string
                   description: >-

@@ -63,7 +63,7 @@ function omissionOf({ coverage, omittedLinks }: ShownStats): string {
 }
 
 export function Warnings({ stats }: Props): VNode {
-  const { counting, partial, caveats = [] } = stats;
+  const { counting, partial, clicksHeld, caveats = [] } = stats;
   return (
     <>
       {!counting && (
@@ -71,12 +71,15 @@ export function Warnings({ stats }: Props): VNode {
           Click counting is off. An administrator can turn it on with the <code>clicks.enabled</code> option.
         </Notice>
       )}
-      {partial && <Notice tone="warn">Part of the cluster is unavailable, so recent clicks may be missing.</Notice>}
-      {caveats.includes('linksOmitted') && (
+      {clicksHeld !== undefined && (
         <Notice tone="warn">
-{omissionOf(stats)}
+          Recent clicks are missing until the server can store them. The cause is: {clicksHeld}.
         </Notice>
       )}
+      {partial && clicksHeld === undefined && (
+        <Notice tone="warn">Part of the cluster is unavailable, so recent clicks may be missing.</Notice>
+      )}
+      {caveats.includes('linksOmitted') && <Notice tone="warn">{omissionOf(stats)}</Notice>}
       {caveats.includes('utcBreakdowns') && (
         <Notice tone="warn" action={<Button onClick={() => setParam('tz', 'UTC')}>Show in UTC</Button>}>
           Older QR scans, bot visits and breakdowns are stored per UTC day, so they include clicks outside this period.

@@ -46,6 +46,16 @@ export function OutageBanner({ changes, redirects, unreachableNodes, fullShards 
   );
 }
 
+export function CriticalBanner(): VNode {
+  return (
+    <div class="outage">
+      <Notice tone="bad">
+        <strong>Uploads and backups have stopped.</strong> <a href="#/cluster">See the cause</a>
+      </Notice>
+    </div>
+  );
+}
+
 export function AvailabilitySummary({ changes, redirects, failuresTolerated }: Api.Availability): VNode {
   // Redirects work exactly if every shard has a quorum.
   const hasQuorum = redirects === 'available';

@@ -10,6 +10,8 @@ import { Loaded, Notice } from '../ui/states.tsx';
 import { AvailabilitySummary } from './availability.tsx';
 import { Backups } from './backups.tsx';
 import { HashRing } from './hash-ring.tsx';
+import { healthNotices } from './health-notices.ts';
+import type { HealthNotice } from './health-notices.ts';
 import { lagText, nodeName, pendingWork, regionName } from './pending-work.ts';
 import { Regions } from './regions.tsx';
 import { ShardLoad } from './shard-load.tsx';
@@ -53,6 +55,9 @@ export function ClusterPage({ user }: { readonly user: Api.Session }): VNode {
                   {...cluster.availability}
                   pending={pendingWork(cluster, chunks.data ?? [], load.data)}
                 />
+                {healthNotices(cluster.health).map((notice) => (
+                  <Problem key={notice.reason} {...notice} />
+                ))}
               </>
             )}
             {cluster.regions !== null && (
@@ -91,9 +96,9 @@ interface HealthProps extends ClusterProps, Pick<Api.Availability, 'changes' | '
   readonly pending: readonly string[];
 }
 
-function Health({ cluster, changes, redirects, pending }: HealthProps): VNode {
+function Health({ cluster, changes, redirects, pending }: HealthProps): VNode | null {
   if (pending.length === 0 && changes === 'available')
-    return (
+    return cluster.health?.status !== 'healthy' ? null : (
       <Notice tone="good">
         <strong>Healthy.</strong> All nodes are alive, every shard has a leader, and no data is moving.
       </Notice>
@@ -111,6 +116,18 @@ function Health({ cluster, changes, redirects, pending }: HealthProps): VNode {
           <li key={text}>{text}</li>
         ))}
       </ul>
+    </Notice>
+  );
+}
+
+function Problem({ reason, tone, title, cause, scope }: HealthNotice): VNode {
+  return (
+    <Notice tone={tone}>
+      <strong>{title}</strong>
+      <div>{cause}</div>
+      <div>
+        <code>{reason}</code> · {scope}
+      </div>
     </Notice>
   );
 }

@@ -72,10 +72,10 @@ function ringWork(cluster: Api.Cluster): readonly (string | false)[] {
   if (cluster.ring === null) return ['The meta group has no reachable leader, so disk usage is unknown'];
   const { nodes, brake, chunks, level } = cluster.ring;
   return [
-    ...nodes.flatMap(({ id, state, silentMs, chunkProblem, storeProblem }) => [
+    ...nodes.flatMap(({ id, state, silentMs, chunkProblem }) => [
       state !== 'ALIVE' &&
         `${nodeName(cluster, id)} is ${state.toLowerCase()}: last heartbeat ${Math.round(silentMs / 1000)} s ago`,
-      ...[chunkProblem, storeProblem].map((problem) => problem !== null && `${nodeName(cluster, id)}: ${problem}`),
+      chunkProblem !== null && `${nodeName(cluster, id)}: ${chunkProblem}`,
     ]),
     cluster.regions === null && brake !== null && `Rebalancing is paused. ${capitalize(brake)}`,
     chunks.underReplicated > 0 && `Waiting for more copies of ${plural(chunks.underReplicated, 'chunk')}`,

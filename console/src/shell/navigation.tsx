@@ -24,7 +24,8 @@ export function Navigation({ main, secondary, administration, current, availabil
     more.current?.focus();
   });
   const others = [...secondary, ...administration];
-  const isDegraded = availability?.changes === 'available' && availability.unreachableNodes > 0;
+  const hasProblem = availability?.health === 'critical' || availability?.health === 'warning';
+  const isDegraded = availability?.changes === 'available' && (availability.unreachableNodes > 0 || hasProblem);
   const link = (screen: Screen): VNode => (
     <a
       key={screen.path}

@@ -3,7 +3,7 @@
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { OutageBanner, useAvailability } from '../cluster/availability.tsx';
+import { CriticalBanner, OutageBanner, useAvailability } from '../cluster/availability.tsx';
 import { JobPanel } from '../jobs/job-panel.tsx';
 import { isJobRunning } from '../jobs/jobs.ts';
 import { LinkPage } from '../link-page/link-page.tsx';
@@ -62,6 +62,7 @@ export function Shell({ user }: { readonly user: Api.Session }): VNode {
       </header>
       <main ref={main} tabIndex={-1}>
         {availability && <OutageBanner {...availability} />}
+        {availability?.health === 'critical' && user.role === 'admin' && section !== '/cluster' && <CriticalBanner />}
         <div key={user.creatorId} class="page stack">
           {code === undefined ? <Page user={user} /> : <LinkPage key={code} code={code} />}
         </div>

@@ -103,7 +103,7 @@ tests:
               shortlink_cluster: links
             exp_annotations:
               summary: 'The backups of web/links are not current (BackupDamaged).'
-              description: 'A backup is damaged, or a scheduled backup or verification is overdue. shortlink backup status shows the cause.'
+              description: 'A backup has failed, is damaged or is overdue, or its store is unsafe. shortlink info shows the cause.'
               runbook_url: 'RUNBOOKS/ShortLinkBackupsNotCurrent.md'
   - name: 'ShortLinkBackupsNotCurrent is quiet: the first backup works on its second attempt'
     interval: 1m
@@ -129,7 +129,7 @@ tests:
               shortlink_cluster: links
             exp_annotations:
               summary: 'Chunk operations in web/links are failing.'
-              description: '15 operations failed in 15 minutes and will be retried. The usual cause is an object store that is unreachable or rejects requests.'
+              description: 'Failed operations are retried. The usual cause is an object store that is unreachable or rejects requests.'
               runbook_url: 'RUNBOOKS/ShortLinkObjectStoreFailing.md'
   - name: 'ShortLinkObjectStoreFailing is quiet: a two-minute burst that has ended'
     interval: 1m

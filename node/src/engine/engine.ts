@@ -122,9 +122,9 @@ export class Engine implements EngineApi, PeerHandler {
     const quorumLoss = new QuorumLossDetector({ ...base, electionTicks: config.raft.electionTicks });
     const control = new GroupControl(replicas, ring, clock, new ShardProbe(base));
     const router = new Router({ ...base, ring, quorumLoss, control });
-    const { disk } = host;
-    const member = new ClusterMember({ ...base, config, self, peerAddresses, ring, router, lifecycle, disk });
-    const health = healthCheck({ ...base, config, self, router, quorumLoss, formation: member.formation });
+    const parts = { ...base, config, self, router, quorumLoss };
+    const member = new ClusterMember({ ...parts, peerAddresses, ring, lifecycle, disk: host.disk });
+    const health = healthCheck({ ...parts, formation: member.formation });
 
     this.#config = config;
     this.deps = deps;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the admin requests that administrators and the operator send to a node, and their responses.
+import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import type { ShardCopy } from '@shortlink/common/salvage/messages.ts';
 import type { HotKey } from '../core/balance/key-sample.ts';
@@ -23,6 +24,8 @@ export type AdminRequest = AdminAction & {
 
 type AdminAction =
   | { readonly type: 'status' }
+  /** Internal to a node: replaces the health problems of one of its threads. */
+  | { readonly type: 'reportProblems'; readonly thread: string; readonly problems: readonly HealthProblem[] }
   /** Requests the ring report, which the meta group leader builds. */
   | { readonly type: 'ring' }
   /** Returns the node state that a salvage needs. If `survivors` is set, the node first leaves Raft permanently. */
@@ -124,6 +127,7 @@ export interface NodeStatus {
   readonly fullDiskShards?: readonly ShardId[] | undefined;
   /** The value of `chunks.maxHotBytes`. Undefined without an object store. */
   readonly maxHotBytes?: number | undefined;
+  readonly problems?: readonly HealthProblem[] | undefined;
 }
 
 export interface SalvageState {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import type { LeaseMessage } from '../core/lease/lease-message.ts';
 import type { Message } from '../core/raft/model/types.ts';
@@ -81,6 +82,8 @@ export interface NodeHeartbeat extends NodeStorageStatus {
   readonly supportedLevel: number;
   /** How long the node keeps events. Undefined or 0 if it records none. */
   readonly eventsKeepMs?: number | undefined;
+  /** Undefined from release 0.6 and earlier. */
+  readonly problems?: readonly HealthProblem[] | undefined;
 }
 
 /** A packet of a `NodeChannel`, which the transport does not decode. */

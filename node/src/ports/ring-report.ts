@@ -35,6 +35,8 @@ export interface RingNode {
   readonly storeProblem: string | undefined;
   /** How long the node keeps events, or 0. Also undefined if the leader runs release 0.3 or earlier. */
   readonly eventsKeepMs?: number | undefined;
+  /** Also undefined if the node or the leader runs release 0.6 or earlier. */
+  readonly problems?: readonly { readonly reason: string; readonly message: string }[] | undefined;
 }
 
 export interface RegionReport {

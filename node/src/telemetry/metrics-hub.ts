@@ -4,6 +4,7 @@ import { metricsAtZero, snapshotOfReport } from './local-metrics.ts';
 import type { LocalMetrics, MetricsReport } from './local-metrics.ts';
 import { nodeMetrics } from './metrics.ts';
 import { processMetrics } from './process-metrics.ts';
+import type { CounterName } from './sink.ts';
 
 /** Merges the metrics of all threads of the process into one page for Prometheus. */
 export class MetricsHub {
@@ -30,6 +31,13 @@ export class MetricsHub {
     const last = this.#latest.get(thread);
     if (last !== undefined) this.#ended.push(last.filter(({ name }) => nodeMetrics[name].type !== 'gauge'));
     this.#latest.delete(thread);
+  }
+
+  /** Returns the sum of a counter over all threads and labels. */
+  total(counter: CounterName): number {
+    return [this.#local.report(), ...this.#latest.values(), ...this.#ended]
+      .flatMap((report) => report.find(({ name }) => name === counter)?.series ?? [])
+      .reduce((sum, { value }) => sum + value, 0);
   }
 
   /** Returns all metrics in the Prometheus text format. `readiness` is the current state of `/readyz`. */

@@ -5,6 +5,7 @@ import { byteSizes, counts, secondsFine } from './buckets.ts';
 import { cacheMetrics } from './cache-metrics.ts';
 import { clickMetrics } from './click-metrics.ts';
 import { countMetrics } from './count-metrics.ts';
+import { healthMetrics } from './health-metrics.ts';
 import { requestMetrics } from './request-metrics.ts';
 import { ringMetrics } from './ring-metrics.ts';
 import { roomMetrics } from './room-metrics.ts';
@@ -169,7 +170,7 @@ export const nodeMetrics = {
     type: 'gauge',
     merge: 'max',
     labels: { shard: 'shard' },
-    help: 'Age of the newest checkpoint of a shard, reported by its leader. Later writes would be lost if all nodes were lost.',
+    help: 'Age of the newest checkpoint of a shard, reported by its leader. Later writes would be lost if all nodes were lost. +Inf until the leader has read or written a checkpoint.',
   },
   shortlink_node_dead_messages_age_seconds: {
     type: 'gauge',
@@ -361,6 +362,7 @@ export const nodeMetrics = {
   },
 
   ...backupMetrics,
+  ...healthMetrics,
   ...requestMetrics,
   ...searchMetrics,
   ...countMetrics,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Converts the nodes' gRPC responses into the operator's report types.
 import { timestampMs } from '@bufbuild/protobuf/wkt';
+import { knownProblem } from '@shortlink/common/health-states.ts';
 import { reshardingEventKinds } from '@shortlink/common/shard-listing.ts';
 import type { ShardListing } from '@shortlink/common/shard-listing.ts';
 import type {
@@ -38,6 +39,7 @@ export function nodeReport({
   region,
   joinProblem,
   unreachableNodeIds,
+  health,
 }: GetStatusResponse): NodeReport {
   return {
     nodeId: nodeId === '' ? undefined : nodeId,
@@ -51,6 +53,7 @@ export function nodeReport({
     ...(region !== '' && { region }),
     ...(joinProblem && { joinProblem: { reason: joinProblem.reason, message: joinProblem.message } }),
     ...(unreachableNodeIds.length > 0 && { unreachableNodeIds }),
+    ...(health && { problems: health.problems.map((one) => ({ ...knownProblem(one), nodes: one.nodes })) }),
   };
 }
 

@@ -2135,6 +2135,13 @@ export const shortLinkClusterSchema: Schema = {
           "type": "string",
           "maxLength": 20
         },
+        "problems": {
+          "type": "array",
+          "items": {
+            "type": "string"
+          },
+          "x-kubernetes-list-type": "atomic"
+        },
         "summary": {
           "type": "string",
           "maxLength": 100

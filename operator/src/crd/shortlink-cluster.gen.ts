@@ -1180,8 +1180,8 @@ export interface ShortLinkClusterStatus {
   readonly observedGeneration?: number;
   /**
    * The state of the cluster. Each condition has a reason. The types are: Ready, Progressing, Degraded, Scaling,
-   * Upgrading, UploadsHealthy, BackupsCurrent, RingBalanced, StorageResizing, CertificatesValid, ZonesKnown,
-   * PodsSpread, RegionsHealthy, SizeAdvised, Monitored, DomainsSynced, Stalled, Paused, Suspended.
+   * Upgrading, UploadsHealthy, BackupsCurrent, JobsHealthy, RingBalanced, StorageResizing, CertificatesValid,
+   * ZonesKnown, PodsSpread, RegionsHealthy, SizeAdvised, Monitored, DomainsSynced, Stalled, Paused, Suspended.
    */
   readonly conditions?: readonly ConditionsItemStatus[];
   /** ID assigned when the cluster formed. */
@@ -1205,6 +1205,8 @@ export interface ShortLinkClusterStatus {
   readonly readyReplicas?: number;
   /** Number of ready and desired pods, such as `2/3`. */
   readonly readyPods?: string;
+  /** The health states that the nodes report, most severe first, such as `ClicksHeld`. Absent if there are none. */
+  readonly problems?: readonly string[];
   /**
    * The state of the cluster in a few words, such as `Healthy` or `Degraded: 2 nodes down`. The wording can change, so
    * scripts should read the conditions.

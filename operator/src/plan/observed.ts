@@ -2,6 +2,7 @@
 // The observed state of a cluster, which is the planner's input. It is plain data, so that plans can be printed, tested
 // and reproduced.
 
+import type { ClusterProblem } from '@shortlink/common/health-states.ts';
 import type { CacheDefinition, JoinProblem, LevelReport, RegionPolicy } from '../ports/cluster-api.ts';
 
 /** Identifies one version of an object, so that a delete cannot affect a newer object with the same name. */
@@ -201,6 +202,8 @@ export interface ClusterState {
   readonly chunks: { readonly total: number; readonly underReplicated: number; readonly moving: number };
   /** Undefined if the meta group leader runs release 0.1. */
   readonly level: LevelReport | undefined;
+  /** Most severe first. Undefined if all responding nodes run release 0.6 or earlier. */
+  readonly problems?: readonly ClusterProblem[] | undefined;
   /**
    * Pods whose nodes report that they belong to another cluster, for example because the pod's volume is left over from
    * before a restore.

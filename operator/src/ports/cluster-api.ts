@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { ClusterProblem } from '@shortlink/common/health-states.ts';
 import type { ShardListing, SplitRequest } from '@shortlink/common/shard-listing.ts';
 import type { BackupReport } from './recovery-api.ts';
 
@@ -28,6 +29,8 @@ export interface NodeReport {
   readonly joinProblem?: JoinProblem | undefined;
   /** Members to which the node has no connection. */
   readonly unreachableNodeIds?: readonly string[] | undefined;
+  /** The health problems of the whole cluster. Undefined from release 0.6 and earlier. */
+  readonly problems?: readonly ClusterProblem[] | undefined;
 }
 
 export interface JoinProblem {

@@ -36,6 +36,7 @@ import { newBackupEvents } from './status/backup-status.ts';
 import { conditionsAfterFailure } from './status/conditions.ts';
 import type { ClusterEvent } from './status/event-table.ts';
 import { actionText, stepText } from './status/event-text.ts';
+import { newHealthEvents } from './status/health-status.ts';
 import { newReshardingEvents } from './status/resharding-status.ts';
 import { statusOf } from './status/status.ts';
 import { summaryOf } from './status/summary.ts';
@@ -185,7 +186,8 @@ export class Reconciler {
       podMonitorProblem: caches.absence(resources.podMonitor),
     });
     await this.#writeStatus(cluster, status, signal);
-    for (const event of [...newReshardingEvents(cluster, listing), ...newBackupEvents(cluster, backups)])
+    const events = [newReshardingEvents(cluster, listing), newBackupEvents(cluster, backups)];
+    for (const event of [...events.flat(), ...newHealthEvents(cluster, observed)])
       this.#options.publishClusterEvent(event);
     if (done.cause !== undefined) throw done.cause;
     if (plan.steps.length > 0) return { requeueAfterMs: afterStepMs };

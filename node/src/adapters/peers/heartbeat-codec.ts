@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes and decodes node heartbeats, which report chunks, free disk space, problems and the feature level.
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
+import type { HealthProblem } from '@shortlink/common/health-states.ts';
+import { knownProblem } from '@shortlink/common/health-states.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import { firstLevel } from '@shortlink/common/levels.ts';
 import { shorten } from '@shortlink/common/shorten.ts';
@@ -13,6 +15,8 @@ import type { WireWriter } from './wire-writer.ts';
 const shortages: readonly (Shortage | undefined)[] = [undefined, 'streams', 'rows'];
 /** The maximum size of a problem description. Longer ones are truncated. */
 const problemMaxBytes = 512;
+/** A node sends at most one problem for each health state. */
+const problemsMax = 100;
 /**
  * The maximum number of unresponsive nodes that a message may list. It equals the maximum number of nodes in the
  * placement ring.
@@ -33,6 +37,13 @@ export function writeNodeHeartbeat(writer: WireWriter, field: number, heartbeat:
   writer.uint(6, supportedLevel);
   writer.uint(7, shortages.indexOf(heartbeat.shortage));
   writer.uint(8, heartbeat.eventsKeepMs ?? 0);
+  writer.uint(9, Number(heartbeat.problems !== undefined));
+  for (const { reason, message } of heartbeat.problems ?? []) {
+    const problemStart = writer.begin(10, reason.length + message.length);
+    writer.bytes(1, utf8(reason));
+    writer.bytes(2, problemBytes(message));
+    writer.end(problemStart);
+  }
   writer.end(start);
 }
 
@@ -44,6 +55,8 @@ export function readNodeHeartbeat(reader: WireReader): NodeHeartbeat {
   let supportedLevel = firstLevel;
   let shortage: Shortage | undefined;
   let eventsKeepMs: number | undefined;
+  let reportsProblems = false;
+  const problems: HealthProblem[] = [];
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     if (field === 1) chunksHeld = reader.uint32();
     else if (field === 2) chunkBytes = reader.uint();
@@ -53,10 +66,22 @@ export function readNodeHeartbeat(reader: WireReader): NodeHeartbeat {
     else if (field === 6) supportedLevel = reader.uint32();
     else if (field === 7) shortage = shortages[reader.uint()];
     else if (field === 8) eventsKeepMs = reader.uint();
+    else if (field === 9) reportsProblems = reader.uint() !== 0;
+    else if (field === 10 && problems.length < problemsMax) problems.push(reader.nested(readProblem));
     else reader.skip();
   }
   const storage = { chunksHeld, chunkBytes, diskFreeBytes, chunkProblem, objectStoreProblem };
-  return { ...storage, supportedLevel, shortage, eventsKeepMs };
+  return { ...storage, supportedLevel, shortage, eventsKeepMs, ...(reportsProblems && { problems }) };
+}
+
+function readProblem(reader: WireReader): HealthProblem {
+  const problem = { reason: '', message: '' };
+  for (let field = reader.next(); field !== 0; field = reader.next()) {
+    if (field === 1) problem.reason = problemText(reader.bytes()) ?? '';
+    else if (field === 2) problem.message = problemText(reader.bytes()) ?? '';
+    else reader.skip();
+  }
+  return knownProblem(problem);
 }
 
 export function writeSilentNodes(writer: WireWriter, field: number, nodes: readonly NodeId[]): void {

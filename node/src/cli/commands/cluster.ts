@@ -9,6 +9,7 @@ import type { Api } from '../client/api-client.ts';
 import { apiOf, clientFlags } from '../client/client-flags.ts';
 import { endpointOf, findNode, readCluster, unreachableNodes } from '../client/read-cluster.ts';
 import type { ClusterView } from '../client/read-cluster.ts';
+import { healthText } from '../output/health-text.ts';
 import { nodeTable } from '../output/node-table.ts';
 import { printResult } from '../output/print-result.ts';
 
@@ -16,7 +17,7 @@ const nodeArgument = { name: 'node', help: 'node ID or name' } as const;
 
 export const infoCommand = command({
   path: ['info'],
-  summary: 'Show the nodes and shards of the cluster',
+  summary: 'Show the nodes, shards and health of the cluster',
   args: [],
   flags: clientFlags,
   run: async ({ flags, io }) => {
@@ -40,6 +41,7 @@ function infoText(cluster: ClusterView): string {
     ...(typeof problem === 'string' ? [`warning: ${problem}`] : []),
     nodeTable(cluster),
     renderTable(['shard', 'leader', 'replicas'], shards),
+    healthText(cluster.raw.health),
   ].join('\n\n');
 }
 

@@ -33,7 +33,11 @@ export const linkStats = command({
       default: 'days',
       help: 'Compare with as many days before, or with the same days a week or month earlier. Implies --previous.',
     },
-    'include-imported': { kind: 'bool', default: false, help: 'Add imported totals to the all-time clicks of an owner or of all links. Other selections always include them.' },
+    'include-imported': {
+      kind: 'bool',
+      default: false,
+      help: 'Add imported totals to the all-time clicks of an owner or of all links. Other selections always include them.',
+    },
     top: { kind: 'int', min: 1, max: 100, help: 'Also show this many of the most clicked links.' },
     interval: { kind: 'enum', values: ['hour', 'day'], default: 'day', help: 'Resolution of the time series.' },
     ...teamFlags,
@@ -52,13 +56,17 @@ export const linkStats = command({
     else printResult(io, output, stats, () => statsText(stats));
     if (stats.period.clicks === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);
     if (!stats.counting) io.err('warning: this node does not count clicks; set clicks.enabled to true');
-    if (stats.partial) io.err('warning: the shard has no quorum, so recent clicks may be missing');
+    if (stats.clicksHeld !== undefined) io.err(`warning: recent clicks are held in memory: ${stats.clicksHeld}`);
+    else if (stats.partial) io.err('warning: the shard has no quorum, so recent clicks may be missing');
     for (const caveat of stats.caveats ?? []) io.err(`warning: ${caveatTexts[caveat] ?? caveat}`);
     for (const note of notesOf(stats, flags['include-imported'])) io.err(`note: ${note}`);
   },
 });
 
-function notesOf({ period, coverage, omitted = [], assumedClicks, importedClicks }: ClickStats, includeImported: boolean): string[] {
+function notesOf(
+  { period, coverage, omitted = [], assumedClicks, importedClicks }: ClickStats,
+  includeImported: boolean,
+): string[] {
   const { basis, linkClicks = period.clicks, deleted, overLimit } = coverage ?? {};
   const linksOf = ({ links, complete }: ExcludedLinks, noun: string): string =>
     `${complete ? '' : 'at least '}${counted(links, noun)}`;
@@ -74,7 +82,9 @@ function notesOf({ period, coverage, omitted = [], assumedClicks, importedClicks
         : `the all-time total includes ${counted(importedClicks, 'imported click')}`,
     );
   if (basis === 'history' && coverage?.complete === false && linkClicks < period.clicks)
-    notes.push(`the top links leave out ${counted(period.clicks - linkClicks, 'click')} on deleted or unexamined links`);
+    notes.push(
+      `the top links leave out ${counted(period.clicks - linkClicks, 'click')} on deleted or unexamined links`,
+    );
   else if (basis === 'history' && linkClicks !== period.clicks)
     notes.push(
       `the top links are chosen from current links with ${counted(linkClicks, 'click')}; add --current-links to count only those`,

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Schedules the creation, verification and deletion of backups, and detects when they are overdue (`backup.*`).
+import { problemIf } from '@shortlink/common/health-states.ts';
+import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import { pendingJobs } from './backup-state.ts';
 import type { BackupJob, BackupState } from './backup-state.ts';
 
@@ -83,6 +85,24 @@ export function backupProblem(state: BackupState, policy: BackupPolicy, nowMs: n
   const hasNeverVerified = verification === undefined && failure('verify') !== '';
   if (!hasNeverVerified && !isOverdue(verification?.atMs ?? nowMs, policy.verifyIntervalMs)) return undefined;
   return { reason: 'VerificationOverdue', message: `no backup has been verified recently${failure('verify')}` };
+}
+
+/** Extends `backupProblem` with failures that have not made a backup overdue yet, and with what is unknown. */
+export function backupHealth(
+  state: BackupState | undefined,
+  policy: BackupPolicy,
+  nowMs: number,
+): readonly HealthProblem[] {
+  if (state === undefined) return problemIf('BackupsUnknown', 'the state of the backups has not been read');
+  const problem = backupProblem(state, policy, nowMs);
+  if (problem !== undefined) return [problem];
+  if (state.last === undefined && policy.intervalMs > 0)
+    return problemIf('BackupsUnknown', 'the first backup is not complete');
+  // Every successful backup also prunes, which resolves an earlier failure to prune.
+  const created = lastAttempt(state, 'create');
+  const pruned = lastAttempt(state, 'prune');
+  const pruneFailure = pruned !== undefined && pruned.id > (created?.id ?? 0) ? pruned.message : undefined;
+  return problemIf('BackupFailed', created?.message ?? pruneFailure);
 }
 
 /**

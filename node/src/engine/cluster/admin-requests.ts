@@ -54,7 +54,7 @@ export interface AdminDeps {
   readonly replicas: Replicas;
   readonly router: Router;
   readonly ring: RingWatch;
-  readonly member: Pick<ClusterMember, 'driver' | 'formation'>;
+  readonly member: Pick<ClusterMember, 'driver' | 'formation' | 'problems'>;
   readonly self: Pick<OwnDescription, 'regionProblem'>;
   readonly peers: Pick<Peers, 'isConnected'>;
   readonly departure: Departure;
@@ -100,6 +100,9 @@ export class Admin {
     switch (request.type) {
       case 'status':
         return { type: 'status', status: this.#nodeStatus() };
+      case 'reportProblems':
+        this.#deps.member.problems.report(request.thread, request.problems);
+        return { type: 'accepted' };
       case 'ring': {
         const report = await this.#fetchRingReport();
         return report === undefined ? noLeader : { type: 'ring', report: this.#forOwnRegion(report) };
@@ -311,6 +314,7 @@ export class Admin {
       lowDiskShards: shards.filter((shard) => diskSpace.of(shard) !== undefined),
       fullDiskShards: shards.filter((shard) => diskSpace.of(shard) === 'rows'),
       maxHotBytes: config.maxHotBytes,
+      problems: member.problems.all,
     };
   }
 }

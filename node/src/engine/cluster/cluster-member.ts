@@ -12,6 +12,7 @@ import type { EngineObserver } from '../contract/engine-observer.ts';
 import type { DiskProbe } from '../host/disk-probe.ts';
 import type { Forwarder } from '../host/forwarder.ts';
 import type { Outbox } from '../host/outbox.ts';
+import type { QuorumLossDetector } from '../host/quorum-loss-detector.ts';
 import type { ReplicaLifecycle } from '../host/replica-lifecycle.ts';
 import type { Replicas } from '../host/replicas.ts';
 import type { Router } from '../host/router.ts';
@@ -27,6 +28,7 @@ import type { MapFeed } from './map-feed.ts';
 import { MapWatch } from './map-watch.ts';
 import { MembershipDriver } from './membership-driver.ts';
 import { newFormation } from './new-formation.ts';
+import { NodeProblems } from './node-problems.ts';
 import type { OwnDescription } from './own-description.ts';
 import type { PeerAddresses } from './peer-addresses.ts';
 import { RingKeeper } from './ring-keeper.ts';
@@ -41,6 +43,7 @@ export interface ClusterMemberOptions {
   readonly maps: MapFeed;
   readonly ring: RingWatch;
   readonly replicas: Replicas;
+  readonly quorumLoss: QuorumLossDetector;
   readonly router: Router;
   readonly forwarder: Forwarder;
   readonly outbox: Outbox;
@@ -67,6 +70,7 @@ export interface ClusterMemberOptions {
 export class ClusterMember {
   readonly driver: MembershipDriver;
   readonly heartbeats: Heartbeats;
+  readonly problems: NodeProblems;
   readonly formation: Formation;
   readonly #volume: Volume;
   readonly #replicas: Replicas;
@@ -99,7 +103,9 @@ export class ClusterMember {
       drainUploadMs: config.drainUploadMs,
       removalNoticeMs: config.removalNoticeMs,
     });
+    this.problems = new NodeProblems({ ...options, map: () => volume.map });
     this.heartbeats = new Heartbeats({
+      problems: this.problems,
       ...options,
       nodeId: volume.nodeId,
       suspectAfterMs: config.ring.suspectAfterMs,

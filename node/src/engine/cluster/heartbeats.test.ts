@@ -49,6 +49,7 @@ class Bench {
     const { map } = applyMetaCommand(emptyMetaState, { type: 'initialize', record }).state;
     const meta = metaNodes.map((nodeId, i) => ({ id: i + 1, nodeId, role: 'voter' as const }));
     this.heartbeats = new Heartbeats({
+      problems: { all: [] },
       nodeId: 'a',
       disk: this.disk,
       outbox: this.#outbox,
@@ -133,7 +134,7 @@ describe('heartbeats', () => {
     };
     bench.heartbeats.setStorageStatus(facts);
     bench.run(suspectAfterMs);
-    expect(bench.sent.get('b')?.[0]).toEqual({ ...facts, supportedLevel: 7 });
+    expect(bench.sent.get('b')?.[0]).toEqual({ ...facts, problems: [], supportedLevel: 7 });
     bench.diskFreeBytes = 99;
     bench.run(suspectAfterMs);
     expect(bench.sent.get('b')?.at(-1)?.diskFreeBytes).toBe(5);

@@ -8,6 +8,7 @@ import type { DiskProbe } from '../host/disk-probe.ts';
 import type { Outbox } from '../host/outbox.ts';
 import type { Replicas } from '../host/replicas.ts';
 import type { DiskSpaceGuard } from './disk-space-guard.ts';
+import type { NodeProblems } from './node-problems.ts';
 
 export interface HeartbeatOptions {
   readonly nodeId: NodeId;
@@ -29,6 +30,7 @@ export interface HeartbeatOptions {
   /** Called after this thread has stalled. Heartbeats from other nodes may still be waiting to be processed. */
   readonly onStall: () => void;
   readonly diskSpace: Pick<DiskSpaceGuard, 'own'>;
+  readonly problems: Pick<NodeProblems, 'all'>;
 }
 
 /** The number of heartbeats per `suspectAfterMs`, so that losing a few does not make a node SUSPECT. */
@@ -135,6 +137,7 @@ export class Heartbeats {
       supportedLevel,
       shortage,
       eventsKeepMs: this.#options.eventsKeepMs,
+      problems: this.#options.problems.all,
     };
     onOwn(heartbeat);
     // When disk space is low or has just recovered, also notify the nodes that share a shard with this node. The

@@ -39,9 +39,10 @@ export const isObservation: Shape<GroupObservation> = hasFields<GroupObservation
   load: isOptional(isShardLoad),
 });
 
+const isProblem = hasFields({ reason: isText, message: isText });
 const hasLists = hasFields({
   leaderNodeId: isText,
-  nodes: isListOf(hasFields({ id: isText, state: isText })),
+  nodes: isListOf(hasFields({ id: isText, state: isText, problems: isOptional(isListOf(isProblem)) })),
   chunks: hasFields({ total: isCount }),
   level: isOptional(hasFields({ current: isCount, behind: isListOf(hasFields({ nodeId: isText })) })),
   regions: isOptional(isListOf(hasFields({ name: isText, operatorEpoch: isCount }))),

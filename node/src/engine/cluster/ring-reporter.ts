@@ -59,6 +59,7 @@ export class RingReporter {
         chunkProblem: heartbeat?.chunkProblem,
         storeProblem: heartbeat?.objectStoreProblem,
         eventsKeepMs: heartbeat && (heartbeat.eventsKeepMs ?? 0),
+        problems: heartbeat?.problems,
       };
     });
     const regions = regionNames(map).map((name) => ({

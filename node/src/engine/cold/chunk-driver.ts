@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import { defaultCheckpointAges } from '../../core/backup/checkpoint-plan.ts';
 import type { CheckpointAges } from '../../core/backup/checkpoint-plan.ts';
 import type { ChunkPolicy } from '../../core/lifecycle/plan-generations.ts';
@@ -86,6 +87,10 @@ export class ChunkDriver {
     this.#retired = new RetiredObjects(context, collector.minAgeMs);
     this.#copies = new CopyDriver(context);
     this.#backupJobs = backupPorts && new BackupJobs(context, backupPorts);
+  }
+
+  get backupProblems(): readonly HealthProblem[] {
+    return this.#backupJobs?.problems ?? [];
   }
 
   start(): void {

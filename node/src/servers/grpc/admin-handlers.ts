@@ -22,6 +22,7 @@ import {
 import type { ClusterMap, ReplicaInfo } from '../../core/cluster/cluster-map.ts';
 import type { NodeStatus, ReplicaStatus } from '../../ports/admin.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
+import { clusterProblems } from '../../services/admin/cluster-health.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
 import { regionName } from '../../services/admin/regions.ts';
 import { cacheStatuses } from '../../services/caches/caches.ts';
@@ -112,6 +113,7 @@ function statusMessage(status: NodeStatus, ring: RingReport | undefined) {
     region,
     ...(joinProblem && { joinProblem }),
     unreachableNodeIds: [...unreachable],
+    health: { problems: clusterProblems(status, ring).map((one) => ({ ...one, nodes: [...one.nodes] })) },
   });
 }
 

@@ -110,5 +110,6 @@ export function statsJson(stats: ClickStats) {
     caveats,
     counting,
     partial,
+    clicksHeld: stats.clicksHeld,
   };
 }

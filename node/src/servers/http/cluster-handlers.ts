@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the cluster status and the administration of nodes and shards.
 import type { clusterOperations } from '@shortlink/api/resources/cluster.ts';
+import { clusterProblems } from '../../services/admin/cluster-health.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
 import { auditStatus } from '../../services/events/audit-status.ts';
 import type { EventService } from '../../services/events/events.ts';
 import { clusterJson } from './cluster-json.ts';
 import type { Handlers } from './handler.ts';
+import { healthJson } from './health-json.ts';
 
 export function clusterHandlers(admin: AdminService, events: EventService): Handlers<typeof clusterOperations> {
   return {
-    getCluster: async (_input, { options }) => {
+    getCluster: async (_input, { options, principal }) => {
       const [status, ring] = await Promise.all([admin.status(options), admin.ring(options)]);
-      return { ...clusterJson(status, ring), audit: auditStatus(events.keepMs, status, ring) };
+      const health = healthJson(clusterProblems(status, ring), principal?.scope === 'admin');
+      return { ...clusterJson(status, ring), audit: auditStatus(events.keepMs, status, ring), health };
     },
     getAvailability: async (_input, { options }) => admin.availability(options),
     raiseLevel: async ({ body }, { options }) => admin.raiseLevel(body.level, options),

@@ -14,14 +14,20 @@ import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.t
 import { sendAdminRequest } from './admin-request.ts';
 import { availabilityOf, fullShardFinder } from './availability.ts';
 import type { Availability } from './availability.ts';
+import { healthStatus, newRecentProblems, whyClicksAreHeld } from './cluster-health.ts';
 import { newReshardingService } from './resharding.ts';
 import type { ReshardingService } from './resharding.ts';
+
+interface HealthSummary {
+  readonly health: ReturnType<typeof healthStatus>;
+  readonly clicksHeld: string | undefined;
+}
 
 /** Cluster administration for the operator and the CLI. Methods throw ServiceError. */
 export interface AdminService {
   readonly resharding: ReshardingService;
   status(options: CallOptions): Promise<NodeStatus>;
-  availability(options: CallOptions): Promise<Availability>;
+  availability(options: CallOptions): Promise<Availability & HealthSummary>;
   /** Returns the meta group leader's report on all nodes, or undefined if that leader is unreachable. */
   ring(options: CallOptions): Promise<RingReport | undefined>;
   /**
@@ -58,13 +64,15 @@ export function newAdminService(dependencies: Pick<ServiceDependencies, 'shards'
     assert(response.type === 'status', 'a status request returns a status');
     return response.status;
   };
+  const recentProblems = newRecentProblems(dependencies);
   const findFullShards = fullShardFinder(dependencies);
   return {
     resharding: newReshardingService(dependencies),
     status,
     availability: async (options) => {
       const own = await status(options);
-      return availabilityOf(own, await findFullShards(own));
+      const [full, problems] = await Promise.all([findFullShards(own), recentProblems()]);
+      return { ...availabilityOf(own, full), health: healthStatus(problems), clicksHeld: whyClicksAreHeld(problems) };
     },
     ring: async (options) => {
       const response = await shards.admin({ type: 'ring' }, options);

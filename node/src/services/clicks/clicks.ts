@@ -8,6 +8,8 @@ import { importedClicks } from '@shortlink/common/link-origin.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import { shortened } from '../../ports/deadline.ts';
 import type { UtmField } from '../../ports/utm-values.ts';
+import { whyClicksAreHeld } from '../admin/cluster-health.ts';
+import type { RecentProblems } from '../admin/cluster-health.ts';
 import { dayMs, firstKeptDay, overviewSeries } from '../click-storage/click-series.ts';
 import type { KindCounts, Visits } from '../click-storage/click-series.ts';
 import { omitted, ruleIdOf } from '../click-storage/combinations.ts';
@@ -87,9 +89,13 @@ export interface ClickStats {
   readonly counting: boolean;
   /** True if a node was unreachable, so that recent clicks may be missing. */
   readonly partial: boolean;
+  /** Why a node holds clicks in memory instead of committing them. */
+  readonly clicksHeld?: string | undefined;
 }
 
-export interface ClickDependencies extends ServiceDependencies, Omit<SumDependencies, 'shards'> {}
+export interface ClickDependencies extends ServiceDependencies, Omit<SumDependencies, 'shards'> {
+  readonly recentProblems?: RecentProblems | undefined;
+}
 
 export interface ClickSettings {
   readonly enabled: ClickSetting;
@@ -128,11 +134,13 @@ export class ClickService {
       : await Promise.all([this.#rank(query, sums, options), this.#imports(query, options)]);
     const { caveats, ...stats } = totals.stats;
     const { allTime, previousSeries } = totals;
-    const [{ rules, destinations }, excluded] = await Promise.all([
+    const [{ rules, destinations }, excluded, clicksHeld] = await Promise.all([
       this.#name(stats.rules, examined, options),
       isSummed && query.codes === undefined ? this.#excluded(query, sums, totals, options) : {},
+      this.#dependencies.recentProblems?.().then(whyClicksAreHeld),
     ]);
-    const ranking = query.top === undefined ? undefined : rankingOf(query.top, examined, isOfLinks ? Infinity : stats.clicks);
+    const ranking =
+      query.top === undefined ? undefined : rankingOf(query.top, examined, isOfLinks ? Infinity : stats.clicks);
     const applies: Readonly<Partial<Record<Caveat, boolean>>> = {
       ...Object.fromEntries(caveats.map((caveat) => [caveat, true])),
       totalsUnfiltered: !new Matcher(filter).isEmpty || totals.hasOtherTargets,
@@ -163,7 +171,8 @@ export class ClickService {
       assumedClicks: examined?.assumedClicks ?? 0,
       caveats: (Object.keys(caveatTexts) as Caveat[]).filter((caveat) => applies[caveat] === true),
       counting: countsClicks(this.#settings.enabled, this.#dependencies.shards.map()),
-      partial: totals.partial,
+      partial: totals.partial || clicksHeld !== undefined,
+      clicksHeld,
     };
   }
 

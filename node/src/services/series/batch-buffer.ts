@@ -6,6 +6,7 @@
 import { toHex } from '@shortlink/common/bytes.ts';
 import type { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { reserveLevel } from '@shortlink/common/levels.ts';
 import { salvagedNotice } from '@shortlink/common/salvage/messages.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
@@ -50,6 +51,8 @@ type AdditionState = 'committed' | 'buffered' | 'dropped';
 const defaultFlushMs = 2000;
 const defaultMaxBytes = 64 * 1024 * 1024;
 const shutdownFlushMs = 20;
+/** Long enough for one retry of a failed batch. */
+const heldAfterMs = 3000;
 const writeTimeoutMs = 10_000;
 /**
  * A batch older than this is dropped instead of retried. The shard may have applied it and since discarded the
@@ -67,6 +70,7 @@ export class BatchBuffer<Added extends Addition, Item extends PendingItem<Added>
   #bytes = 0;
   #flushMs: number;
   #cancelFlush: CancelTimer | undefined;
+  #isShuttingDown = false;
   #isClosed = false;
   #finalError: ServiceError | undefined;
 
@@ -82,6 +86,13 @@ export class BatchBuffer<Added extends Addition, Item extends PendingItem<Added>
    */
   get finalError(): ServiceError | undefined {
     return this.#finalError;
+  }
+
+  /** Why a shard keeps rejecting its additions, or undefined if none does. */
+  get whyHeld(): string | undefined {
+    const nowMs = this.#options.clock.monotonicMs();
+    const batches = [...this.#queues.values()].flatMap((queue) => queue.batches);
+    return batches.find(({ failure, createdMs }) => failure && nowMs - createdMs >= heldAfterMs)?.failure?.message;
   }
 
   /** Returns the ID of this buffer's deduplication record in a shard. */
@@ -122,6 +133,7 @@ export class BatchBuffer<Added extends Addition, Item extends PendingItem<Added>
    * running.
    */
   beginShutdown(): void {
+    this.#isShuttingDown = true;
     this.#flushMs = shutdownFlushMs;
     this.flush();
   }
@@ -240,15 +252,24 @@ export class BatchBuffer<Added extends Addition, Item extends PendingItem<Added>
     const sentAs = [...earlier, id];
     for (const item of items) item.sentAs = sentAs;
     const command = this.#format.commandOf(id, earlier, items);
+    const commands: Command[] = this.#needsReserve(batch) ? [command, { type: 'useReserve' }] : [command];
     try {
-      await this.#options.shards.write(shard, [command], callWithin(this.#options.clock, writeTimeoutMs));
+      await this.#options.shards.write(shard, commands, callWithin(this.#options.clock, writeTimeoutMs));
       return true;
     } catch (error) {
       const failure = asServiceError(error);
+      batch.failure = failure;
       if (failure.message.includes(salvagedNotice)) this.#finalError = failure;
       this.#options.metrics.add('shortlink_node_counts_flush_failures_total', 1);
       return false;
     }
+  }
+
+  /** A shutdown would lose the additions that a nearly full shard rejects, so they may then use the space of links. */
+  #needsReserve({ failure }: Batch<Item>): boolean {
+    return (
+      this.#isShuttingDown && failure?.kind === 'overloaded' && levelOf(this.#options.shards.map()) >= reserveLevel
+    );
   }
 
   /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Holds the uncommitted additions for one shard: the additions that are waiting for a flush, and the batches that are
 // not confirmed yet.
+import type { ServiceError } from '@shortlink/common/errors.ts';
 import type { BatchId } from '../../core/statemachine/commands/series/add-counts.ts';
 
 export interface Addition {
@@ -38,6 +39,8 @@ export interface QueueFormat<Item> {
 export interface Batch<Item> {
   /** Assigned when the batch is first sent to this shard. */
   sequence?: number;
+  /** The error of the last attempt. */
+  failure?: ServiceError;
   /** See `AddCounts.earlier`. */
   readonly earlier: readonly BatchId[];
   /** On the monotonic clock. */

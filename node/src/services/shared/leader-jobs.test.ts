@@ -18,7 +18,7 @@ it('starts a round at every interval, but never two at once', async () => {
     startsMs.push(clock.monotonicMs());
     await jobs.pause(durationsMs.shift() ?? 0);
   };
-  jobs.repeat(round, 100, 10);
+  jobs.repeat('coldExpiry', round, 100, 10);
   await clock.advance(500);
   expect(startsMs).toEqual([10, 110, 360, 460]);
 });
@@ -27,7 +27,7 @@ it('continues after a failed round, and reports only unexpected errors', async (
   const { clock, jobs, errors } = start();
   const bug = new Error('bug');
   const failures = [new ServiceError('unavailable', 'no quorum'), bug];
-  jobs.repeat(async () => Promise.reject(failures.shift() ?? bug), 100);
+  jobs.repeat('coldExpiry', async () => Promise.reject(failures.shift() ?? bug), 100);
   await clock.advance(200);
   expect(errors).toEqual([bug]);
 });
@@ -35,9 +35,13 @@ it('continues after a failed round, and reports only unexpected errors', async (
 it('ends a round at its next pause when it is stopped, and leaves no timer', async () => {
   const { clock, jobs } = start();
   let steps = 0;
-  jobs.repeat(async () => {
-    for (; steps < 10; steps++) await jobs.pause(10);
-  }, 100);
+  jobs.repeat(
+    'coldExpiry',
+    async () => {
+      for (; steps < 10; steps++) await jobs.pause(10);
+    },
+    100,
+  );
   await clock.advance(125);
   jobs.stop();
   clock.checkNoTimers();
@@ -47,7 +51,7 @@ it('ends a round at its next pause when it is stopped, and leaves no timer', asy
 
 it('reports no error of work that fails after it is stopped', async () => {
   const { jobs, errors } = start();
-  const attempt = jobs.attempt(async () => Promise.reject(new Error('closed')));
+  const attempt = jobs.attempt('coldExpiry', async () => Promise.reject(new Error('closed')));
   jobs.stop();
   await attempt;
   expect(errors).toEqual([]);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Schedules periodic work on the shards that this node leads. Leadership may change at any time, so all such work must
-// be harmless if two nodes do it at once. Work that fails is simply repeated in the next round.
+// be harmless if two nodes do it at once. Work that fails is reported, and repeated in the next round.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
@@ -8,6 +8,7 @@ import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { CancelTimer, Clock, Timers } from '../../ports/clock.ts';
 import { callWithin } from '../../ports/deadline.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
+import type { JobName } from '../../telemetry/health-metrics.ts';
 import type { ServiceDependencies } from './dependencies.ts';
 
 export interface JobTools {
@@ -15,6 +16,8 @@ export interface JobTools {
   readonly timers: Timers;
   /** Called with unexpected errors. */
   readonly onError: (error: unknown) => void;
+  /** Called after each round, with the message of its last failure if there was one. */
+  readonly onRound?: ((job: JobName, failure: string | undefined) => void) | undefined;
 }
 
 const statusTimeoutMs = 30_000;
@@ -22,6 +25,8 @@ const statusTimeoutMs = 30_000;
 export class JobScheduler {
   readonly #tools: JobTools;
   readonly #timers = new Set<CancelTimer>();
+  /** The last failure in the current round of each job. */
+  readonly #failures = new Map<JobName, string>();
   #isStopped = false;
 
   constructor(tools: JobTools) {
@@ -33,19 +38,24 @@ export class JobScheduler {
   }
 
   /** Starts `round` at every interval, but not before the previous round has ended. */
-  repeat(round: () => Promise<void>, intervalMs: number, firstDelayMs: number = intervalMs): void {
-    const { clock } = this.#tools;
+  repeat(job: JobName, round: () => Promise<void>, intervalMs: number, firstDelayMs: number = intervalMs): void {
+    const { clock, onRound } = this.#tools;
     this.#after(firstDelayMs, () => {
       const nextMs = clock.monotonicMs() + intervalMs;
-      void this.attempt(round).then(() => this.repeat(round, intervalMs, nextMs - clock.monotonicMs()));
+      this.#failures.delete(job);
+      void this.attempt(job, round).then(() => {
+        if (!this.#isStopped) onRound?.(job, this.#failures.get(job));
+        this.repeat(job, round, intervalMs, nextMs - clock.monotonicMs());
+      });
     });
   }
 
   /** Runs a part of a round, whose failure must not prevent the other parts. */
-  async attempt(work: () => Promise<void>): Promise<void> {
+  async attempt(job: JobName, work: () => Promise<void>): Promise<void> {
     try {
       await work();
     } catch (error) {
+      this.#failures.set(job, error instanceof ServiceError ? error.message : 'internal error; see the node’s log');
       // After `stop`, the resources that the work uses may have been closed.
       if (!(error instanceof ServiceError) && !this.#isStopped) this.#tools.onError(error);
     }

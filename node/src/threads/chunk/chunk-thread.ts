@@ -2,6 +2,7 @@
 // Runs the thread that builds, moves and deletes chunks. Client reads never wait for this thread, because they are
 // served by the cold thread.
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { problemIf } from '@shortlink/common/health-states.ts';
 import { DiskChunkFiles } from '../../adapters/chunk-files/disk-chunk-files.ts';
 import { attachReader } from '../../adapters/rocksdb/rocks-kv-engine.ts';
 import { AdaptivePause } from '../../adapters/system/adaptive-pause.ts';
@@ -21,6 +22,8 @@ import { ObjectStoreHealth } from '../../engine/cold/object-store/object-store-h
 import { openChunkWork } from '../../engine/cold/open-chunk-work.ts';
 import type { ChunkWorkPorts } from '../../engine/cold/open-chunk-work.ts';
 import { watchSalvageMarker } from '../../engine/recovery/salvage/watch-marker.ts';
+import { ChunkProblems } from '../health/chunk-problems.ts';
+import { ProblemReporter } from '../health/problem-reporter.ts';
 import { spaceForCopies } from '../shared/disk-shortage.ts';
 import type { ChunkBuilderData, ChunkThreadCommand, ChunkReport, CopyNotice, CorruptCopy } from '../shared/messages.ts';
 import { portChannel, soon } from '../shared/port-channel.ts';
@@ -71,6 +74,17 @@ function announcingChunks(observer: ChunkObserver): ChunkObserver {
   };
 }
 
+function reportProblems(engine: RemoteEngine, context: ChunkContext, storeHealth: ObjectStoreHealth): ProblemReporter {
+  const problems = new ProblemReporter('chunk', engine);
+  parts.defer(() => problems.stop());
+  problems.watch(() => problemIf('Superseded', context.supersession.message));
+  problems.watch(() => problemIf('ObjectStoreFailing', storeHealth.text));
+  problems.watch(() =>
+    problemIf('ObjectStoreUnchecked', context.mayWrite() ? undefined : 'the check has not passed yet'),
+  );
+  return problems;
+}
+
 root.run(async () => {
   const paths = dataDirPaths(config.data.dir);
   const objects = await openOwnStore(config.objectStore, paths.objectStoreFile);
@@ -88,6 +102,7 @@ root.run(async () => {
     storeHealth,
   });
   const gate = { isSafe: false, isOpen: false };
+  const progress = new ChunkProblems(systemClock, config.chunks.checkpointEveryMs);
   const pause = new AdaptivePause();
   const ports: ChunkWorkPorts = {
     self: nodeId,
@@ -101,7 +116,7 @@ root.run(async () => {
     clock: systemClock,
     timers: systemTimers,
     random: new SystemRandom(),
-    observer: announcingChunks(meters.observer),
+    observer: announcingChunks(progress.observe(meters.observer)),
     onSuperseded: (message) => {
       meters.onSuperseded(message);
       root.report({ type: 'notice', message });
@@ -119,6 +134,8 @@ root.run(async () => {
   copies.onBatch((corrupt) => {
     for (const { name } of corrupt) void context.dropCopy(name).catch(fatal);
   });
+  const problems = reportProblems(engine, context, storeHealth);
+  problems.watch(() => [...progress.all, ...driver.backupProblems]);
   void openGate(gate, storeHealth, context).catch(fatal);
   parts.defer(await watchSalvageMarker(ports));
   driver.start();

@@ -13,6 +13,7 @@ import type { BackupObserver, BackupPorts } from '../../engine/recovery/backup/j
 import type { ObjectStore } from '../../ports/object-store.ts';
 import { newBackupRecord } from '../../services/admin/backup-record.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
+import { BackupStoreCheck } from '../health/backup-store-check.ts';
 import { callTime, portChannel, soon } from '../shared/port-channel.ts';
 import { openOwnStore } from './open-own-store.ts';
 
@@ -48,6 +49,7 @@ export function openBackups(config: Config, deps: BackupDependencies): (BackupPo
     record: newBackupRecord({ shards, clock, random, sha256 }),
     observer: meteredBackups(deps),
     openStore,
+    storeCheck: new BackupStoreCheck({ openStore, clock, random }),
     [Symbol.asyncDispose]: async () => (await opened?.catch(() => undefined))?.close(),
   };
 }

@@ -4,6 +4,7 @@
 // that API clients send.
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { problemIf } from '@shortlink/common/health-states.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
 import { Slots } from '../../adapters/system/slots.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
@@ -22,6 +23,8 @@ import { newClickReader } from '../../services/clicks/query/click-reader.ts';
 import type { ClickReader } from '../../services/clicks/query/click-reader.ts';
 import { ClickRecorder } from '../../services/clicks/record/click-recorder.ts';
 import { VisitorClassifier } from '../../services/visitors/visitors.ts';
+import { JobProblems } from '../health/job-problems.ts';
+import { ProblemReporter } from '../health/problem-reporter.ts';
 import { connectShards } from '../shared/connect-shards.ts';
 import type { ClicksThreadCommand, ClicksThreadData } from '../shared/messages.ts';
 import { portChannel, soon } from '../shared/port-channel.ts';
@@ -97,7 +100,12 @@ root.run(async () => {
   });
   // The clicks of a purged link stay in segments until their fold, which must leave enough time to erase them.
   const foldMs = Math.min(config.clicks.foldMs, config.streams.eraseWithinMs / 20);
-  const folder = new ClickFolder({ ...tools, metrics, keepDays: config.clicks.keepDays, foldMs, onError });
+  const jobs = new JobProblems(metrics);
+  const problems = new ProblemReporter('clicks', engine);
+  problems.watch(() => [...jobs.all, ...problemIf('ClicksHeld', recorder.whyHeld)]);
+  parts.defer(() => problems.stop());
+  const { onRound } = jobs;
+  const folder = new ClickFolder({ ...tools, metrics, keepDays: config.clicks.keepDays, foldMs, onError, onRound });
   parts.defer(() => folder.stop());
   let isShuttingDown = false;
   parts.defer(async () => {

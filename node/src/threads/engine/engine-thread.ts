@@ -35,6 +35,7 @@ import { StoreCorruptError, StoreFailedError } from '../../ports/kv-engine.ts';
 import type { PeerHandler, Peers } from '../../ports/peers.ts';
 import type { SearchEndpoint } from '../../ports/search-index.ts';
 import { publicKeyText } from '../../servers/auth/signed-token.ts';
+import { problemPublisher, problemsToPublish } from '../health/problem-publisher.ts';
 import { http2Connections, newRequestMemory } from '../memory/request-limiter.ts';
 import { connectSearch } from '../search/connect-search.ts';
 import { limitPeerConnections, limitPeerMemory } from '../shared/connection-budget.ts';
@@ -172,10 +173,12 @@ function reportHealth(engine: Engine): void {
 function reportState(engine: Engine): void {
   const gauges = new EngineGauges(engine, metrics, () => diskSpace(config.data.dir));
   const members = new MemberMonitor(engine, metrics, engine.deps.observer);
+  const publishProblems = problemPublisher(metrics, logger);
   const logDiskSpace = diskSpaceLog(config, engine.deps.observer);
   root.reportMetrics(reportIntervalMs, () => {
     gauges.publish();
     members.sample();
+    publishProblems(problemsToPublish(engine));
     logDiskSpace(diskSpace(config.data.dir));
   });
 }
@@ -231,6 +234,8 @@ async function start(): Promise<(command: EngineThreadCommand) => void> {
   );
   parts.defer(async () => engine.stop());
   open.engine = engine;
+  if (config.objectStore.url !== '')
+    engine.member.problems.report('chunk', [{ reason: 'ObjectStoreUnchecked', message: 'the node is starting' }]);
   zone?.onZone((name) => engine.self.useZone(name));
   parts.defer(() => zone?.stop());
   const maxConnections = Math.min(peerConnections(openFiles), http2Connections(config));

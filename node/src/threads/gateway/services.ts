@@ -27,6 +27,7 @@ import { Users } from '../../services/access/users.ts';
 import { Acks } from '../../services/acks/acks.ts';
 import { newChunkService } from '../../services/admin/chunks.ts';
 import type { ChunkService } from '../../services/admin/chunks.ts';
+import { newRecentProblems } from '../../services/admin/cluster-health.ts';
 import { newMaintenanceService } from '../../services/admin/maintenance-service.ts';
 import type { MaintenanceService } from '../../services/admin/maintenance-service.ts';
 import { noBackups } from '../../services/admin/no-backups.ts';
@@ -66,6 +67,7 @@ import { newSeriesService } from '../../services/series/series.ts';
 import type { SeriesService } from '../../services/series/series.ts';
 import { SharedReports } from '../../services/shared-reports/shared-reports.ts';
 import type { ServiceDependencies } from '../../services/shared/dependencies.ts';
+import type { JobTools } from '../../services/shared/leader-jobs.ts';
 import { requireLevel } from '../../services/shared/require-level.ts';
 import { newLargeMessages } from '../../services/streams/large/large-messages.ts';
 import type { LargeMessages } from '../../services/streams/large/large-messages.ts';
@@ -92,6 +94,8 @@ import { atIterationEnd } from '../shared/port-channel.ts';
 import { linkPolicy } from './link-policy.ts';
 import { newWebhookServices } from './webhook-services.ts';
 import type { WebhookServices } from './webhook-services.ts';
+
+type JobListener = Pick<JobTools, 'onError' | 'onRound'>;
 
 export interface Services extends WebhookServices {
   readonly shards: Shards;
@@ -127,9 +131,9 @@ export interface Services extends WebhookServices {
   readonly acks: Acks;
   readonly largeMessages: LargeMessages;
   /** Creates and starts the background cleanup of streams. One per process is enough. */
-  readonly newStreamJanitor: (onError: (error: unknown) => void) => StreamJanitor;
+  readonly newStreamJanitor: (listener: JobListener) => StreamJanitor;
   /** Creates and starts the background retention of expired links. One per process is enough. */
-  readonly newExpiryJanitor: (onError: (error: unknown) => void) => ExpiryJanitor;
+  readonly newExpiryJanitor: (listener: JobListener) => ExpiryJanitor;
   readonly streamTails: StreamTails;
   readonly admin: AdminService;
   readonly salvage: SalvageJobs;
@@ -229,8 +233,8 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     newLagMonitor: (listener) => new LagMonitor({ ...timedDependencies, ...listener, topics, groups }),
     acks: new Acks(dependencies, streams, memorySizes(config).queueBytes / 2),
     largeMessages: newLargeMessages(partsTools, streams),
-    newExpiryJanitor: (onError) => new ExpiryJanitor({ ...timedDependencies, retention: policy, onError }),
-    newStreamJanitor: (onError) => new StreamJanitor({ ...timedDependencies, onError }),
+    newExpiryJanitor: (listener) => new ExpiryJanitor({ ...timedDependencies, ...listener, retention: policy }),
+    newStreamJanitor: (listener) => new StreamJanitor({ ...timedDependencies, ...listener }),
     streamTails: new StreamTails({ ...timedDependencies, feeds, streams }),
     ...newWebhookServices(config.webhooks, { ...dependencies, events }, metrics),
     admin: newAdminService(dependencies),
@@ -248,7 +252,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
 }
 
 function clickServices(dependencies: ClickDependencies & { readonly links: LinksService }, config: Config) {
-  const clicks = new ClickService(dependencies, config.clicks);
+  const clicks = new ClickService({ ...dependencies, recentProblems: newRecentProblems(dependencies) }, config.clicks);
   return { clicks, sharedReports: new SharedReports({ ...dependencies, clicks }) };
 }
 

@@ -105,6 +105,7 @@ export function observe(
     clusterState: {
       clusterId: 'c',
       mapEpoch: 1,
+      problems: [],
       ringEpoch: 1,
       operatorEpoch: 1,
       shardReplicas: 3,

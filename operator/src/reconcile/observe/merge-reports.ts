@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { onePerState } from '@shortlink/common/health-states.ts';
 import type { ClusterNode, ClusterReplica, ClusterShard, ClusterState } from '../../plan/observed.ts';
 import type { ClusterMapReport, MapNode, MapShard, NodeReport, RingReport } from '../../ports/cluster-api.ts';
 import { inOwnRegion } from './own-region.ts';
@@ -23,6 +24,7 @@ export function mergeReports(
   const ring = newest(reports.flatMap((report) => report.ring ?? []));
   const map = newest(reports.flatMap((report) => report.map ?? []));
   if (ring === undefined || map === undefined || map.epoch < (mapEpochs.get(map.clusterId) ?? 0)) return undefined;
+  const health = reports.flatMap((report) => (report.ring && report.problems ? [report.problems] : []));
   const whole: ClusterState = {
     mapEpoch: map.epoch,
     clusterId: map.clusterId,
@@ -40,6 +42,7 @@ export function mergeReports(
     chunks: ring.chunks,
     level: ring.level,
     foreignPods,
+    ...(health.length > 0 && { problems: onePerState(health.flat()) }),
   };
   return inOwnRegion(whole, map, ring, reports);
 }

@@ -198,6 +198,10 @@ export const conditionTable = {
       ),
     },
   },
+  JobsHealthy: {
+    meaning: 'Clicks are committed, and expired data is deleted.',
+    reasons: { Running: on('No node reports a problem with this work.', '') },
+  },
   RingBalanced: {
     meaning: 'All chunk copies are on their assigned nodes, and those nodes are alive.',
     reasons: {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Computes a cluster's conditions, such as Ready, Degraded and Progressing, with their reasons and messages.
+import { behindGenerations } from '@shortlink/common/health-states.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import type { ConditionsItemStatus, ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { rejectionIn, shardName } from '../../plan/disruption-check.ts';
@@ -17,6 +18,7 @@ import { backupVerdicts } from './backup-status.ts';
 import { certificatesVerdict } from './certificates-verdict.ts';
 import type { ConditionType, ReasonOf } from './condition-table.ts';
 import { actionText } from './event-text.ts';
+import { jobsRunning, withHealth } from './health-status.ts';
 import { quorumLossText, sharedMachineText } from './outage-text.ts';
 import { readyPodCount } from './ready-pods.ts';
 import { regionsVerdict } from './region-status.ts';
@@ -25,11 +27,6 @@ import { sentence } from './sentence.ts';
 import { verdict } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
 
-/**
- * A shard is behind once this many generations are waiting for upload. Writes are rejected once 16 generations are
- * waiting.
- */
-const behindThreshold = 4;
 const lateMs = 60 * 60_000;
 /** How long a pod may take to start before the cluster counts as degraded. */
 const startMs = 60_000;
@@ -56,7 +53,7 @@ export interface Situation {
 /** Returns all conditions. A condition keeps its transition time as long as its status stays the same. */
 export function conditionsOf(situation: Situation): readonly ConditionsItemStatus[] {
   const { cluster, observed } = situation;
-  return verdicts(situation).map((one) => conditionOf(cluster, one, observed.nowMs));
+  return verdicts(situation).map((one) => conditionOf(cluster, withHealth(one, observed), observed.nowMs));
 }
 
 /**
@@ -96,6 +93,7 @@ function verdicts(situation: Situation): Verdict[] {
     during(situation, 'StorageResizing', { busy: 'Resizing', idle: 'VolumesAsWanted' }),
     uploads(situation),
     ...backupVerdicts(cluster, situation.backups),
+    jobsRunning,
     ringVerdict(cluster, observed),
     certificatesVerdict(observed, situation.tls),
     zones(observed),
@@ -263,7 +261,7 @@ function uploads({ cluster, observed: { nowMs, clusterState }, uploads: shards }
   const schedule = uploadSchedule(cluster);
   if (schedule !== undefined && 'problem' in schedule) return verdict(type, 'WrongSchedule', schedule.problem);
   if (shards === undefined) return verdict(type, 'NoAnswer', 'No node reports its upload status.');
-  const behind = shards.filter(({ waiting }) => waiting >= behindThreshold);
+  const behind = shards.filter(({ waiting }) => waiting >= behindGenerations);
   if (behind.length > 0) return verdict(type, 'Behind', `Uploads are behind: ${behind.map(waitingText).join(', ')}.`);
   const failing = clusterState?.nodes.find(({ objectStoreProblem }) => objectStoreProblem !== undefined);
   if (failing?.objectStoreProblem !== undefined)

@@ -20,6 +20,7 @@ const idle: Plan = {
 const clusterState: ClusterState = {
   clusterId: 'c',
   mapEpoch: 2,
+  problems: [],
   ringEpoch: 5,
   operatorEpoch: 1,
   shardReplicas: 3,

@@ -14,6 +14,7 @@ import { backupStatus } from './backup-status.ts';
 import { conditionsOf } from './conditions.ts';
 import type { Situation } from './conditions.ts';
 import { stepText } from './event-text.ts';
+import { problemsStatus } from './health-status.ts';
 import { memberState, readyPodCount } from './ready-pods.ts';
 import { regionsStatus } from './region-status.ts';
 import { reshardingStatus, shardUsage } from './resharding-status.ts';
@@ -46,7 +47,7 @@ export function statusOf(input: StatusInput): ShortLinkClusterStatus {
   return {
     ...(metadata.generation === undefined ? {} : { observedGeneration: metadata.generation }),
     conditions,
-    summary: summaryOf({ ...seen, conditions }),
+    summary: summaryOf({ ...seen, ...problemsStatus(observed), conditions }),
     image,
     replicas: pods.length,
     readyReplicas,
@@ -56,6 +57,7 @@ export function statusOf(input: StatusInput): ShortLinkClusterStatus {
     ...pick(before, ['defaultImage', 'defaultImagePullPolicy', 'caBundle']),
     ...seen,
     ...levelStatus(input),
+    ...problemsStatus(observed),
     ...reshardingStatus(cluster, listing),
     ...(upload === undefined ? {} : { upload }),
     ...(backup === undefined ? {} : { backup }),

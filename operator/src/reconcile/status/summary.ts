@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Summarizes a status in a few words, for the STATUS column of `kubectl get`.
+import type { HealthReason } from '@shortlink/common/health-states.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import type { ShortLinkClusterStatus } from '../../crd/shortlink-cluster.gen.ts';
 import type { ReasonOf } from './condition-table.ts';
@@ -14,12 +15,15 @@ const causes: Readonly<Record<string, string>> = {
   PodNotReady: 'pod not ready',
   RegionProblem: 'region problem',
   NodeNotAlive: 'node unresponsive',
-} satisfies Partial<Record<ReasonOf<'Degraded'>, string>>;
+  Superseded: 'superseded',
+  HistoryDiverged: 'history diverged',
+} satisfies Partial<Record<ReasonOf<'Degraded'> | HealthReason, string>>;
 
 /** The conditions that do not affect `Degraded`, but still keep a cluster from being healthy. */
 const warnings = [
   ['UploadsHealthy', 'uploads failing'],
   ['BackupsCurrent', 'backups not current'],
+  ['JobsHealthy', 'jobs failing'],
   ['CertificatesValid', 'certificates invalid'],
   ['RegionsHealthy', 'region unavailable'],
   ['DomainsSynced', 'domains not synced'],
@@ -47,7 +51,8 @@ export function summaryOf(status: ShortLinkClusterStatus): string {
   if (find('Paused')?.status === 'True') return 'Paused';
   if (activity !== undefined) return activity;
   const warning = warnings.find(([type]) => find(type)?.status === 'False' && find(type)?.reason !== 'Disabled');
-  return warning === undefined ? 'Healthy' : `Serving: ${warning[1]}`;
+  if (warning !== undefined) return `Serving: ${warning[1]}`;
+  return status.problems === undefined ? 'Healthy' : 'Serving: health unknown';
 }
 
 function causeOf({ nodes = [], ring }: ShortLinkClusterStatus, reason: string): string {

@@ -10,6 +10,7 @@ export type Addition = 'streams' | 'counts' | 'rows';
 
 /** Returns the kind of data that the commands add, or undefined if they need almost no disk space, as deletions do. */
 export function additionOf(commands: readonly Command[]): Addition | undefined {
+  if (commands.some(({ type }) => type === 'useReserve')) return 'rows';
   const additions = flattenCommands(commands).map(additionOfOne);
   return additions.includes('streams') ? 'streams' : additions.find((addition) => addition !== undefined);
 }

@@ -51,6 +51,7 @@ import { inherit } from './resharding/inherit.ts';
 import { pin } from './resharding/pin.ts';
 import { addCounts, addCountsOnce } from './series/add-counts.ts';
 import { retainSeries } from './series/retain-series.ts';
+import { useReserve } from './series/use-reserve.ts';
 import { stateHashCheck } from './state-hash-check.ts';
 import { appendStream } from './streams/append-stream.ts';
 import { changeStream } from './streams/change-stream.ts';
@@ -118,6 +119,7 @@ const commands = {
   addCounts,
   addCountsOnce,
   retainSeries,
+  useReserve,
   appendClicks,
   appendClicksOnce,
   foldClicks,

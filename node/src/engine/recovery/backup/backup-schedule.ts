@@ -86,12 +86,12 @@ export class BackupSchedule {
     this.#syncLedShards(role);
     for (const [shard, index] of wanted)
       if (this.#backups.get(shard)?.requestCheckpoint(index) === true) this.#dueAtMs.delete(shard);
-    if (this.#context.supersession.message !== undefined) return;
-    this.#checkForMarker(role.clusterId);
-    if (this.#context.mayWrite()) this.#startDue(shards, role);
     this.#context.observer.checkpointAges(
       new Map([...this.#backups].map(([shard, { checkpointAgeMs }]) => [shard, checkpointAgeMs])),
     );
+    if (this.#context.supersession.message !== undefined) return;
+    this.#checkForMarker(role.clusterId);
+    if (this.#context.mayWrite()) this.#startDue(shards, role);
   }
 
   #startDue(shards: readonly WatchedShard[], { map, terms }: NodeRole): void {

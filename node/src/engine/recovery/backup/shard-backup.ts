@@ -36,7 +36,7 @@ export class ShardBackup {
   readonly #checkpoints: ShardCheckpoints;
   readonly #thinning: ManifestThinning;
   #led: LedShard;
-  #freshAsOfMs: number;
+  #freshAsOfMs = -Infinity;
   #isLoaded = false;
   #windowMs: number;
   /**
@@ -63,7 +63,6 @@ export class ShardBackup {
       this.#checkpoints,
       async () => !this.#checkpoints.isDamaged && !this.#mayNeedOlder() && this.#mayDelete(0),
     );
-    this.#freshAsOfMs = context.clock.nowMs();
     this.#windowMs = this.#checkpoints.windowMs;
   }
 
@@ -84,7 +83,7 @@ export class ShardBackup {
     return this.#manifests.published;
   }
 
-  /** The age of the newest checkpoint. More recent changes would be lost if all nodes failed. */
+  /** The age of the newest checkpoint, or Infinity if none is known. Later changes would be lost if all nodes failed. */
   get checkpointAgeMs(): number {
     return Math.max(0, this.#context.clock.nowMs() - this.#freshAsOfMs);
   }
@@ -171,7 +170,7 @@ export class ShardBackup {
   async #load(): Promise<void> {
     if (this.#isLoaded) return;
     const takenAtMs = await this.#checkpoints.load();
-    if (takenAtMs !== undefined) this.#freshAsOfMs = Math.min(this.#freshAsOfMs, takenAtMs);
+    if (takenAtMs !== undefined) this.#freshAsOfMs = takenAtMs;
     this.#isLoaded = true;
   }
 

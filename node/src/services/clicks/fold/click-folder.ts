@@ -9,6 +9,7 @@ import { clickPartitions, slotOf } from '../../../core/statemachine/rows/click-r
 import { recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { ReadOptions } from '../../../ports/shards.ts';
+import type { JobName } from '../../../telemetry/health-metrics.ts';
 import type { MetricsSink } from '../../../telemetry/sink.ts';
 import { dayMs } from '../../click-storage/click-series.ts';
 import { recordsOf } from '../../series/stored-series.ts';
@@ -41,11 +42,15 @@ export class ClickFolder {
   constructor(tools: FolderTools) {
     this.#tools = tools;
     this.#jobs = new JobScheduler(tools);
-    const repeat = (round: (led: readonly ShardId[]) => Promise<void>): void =>
-      this.#jobs.repeat(async () => round(await ledShards(tools, clickLevel)), Math.min(tools.foldMs, foldRoundMinMs));
-    repeat(async (led) => this.#foldRound(led));
-    repeat(async (led) => this.#reportLag(led));
-    if (tools.keepDays > 0) repeat(async (led) => this.#sweepRound(led));
+    const repeat = (job: JobName, round: (led: readonly ShardId[]) => Promise<void>): void =>
+      this.#jobs.repeat(
+        job,
+        async () => round(await ledShards(tools, clickLevel)),
+        Math.min(tools.foldMs, foldRoundMinMs),
+      );
+    repeat('clickFolds', async (led) => this.#foldRound(led));
+    repeat('clickFoldLag', async (led) => this.#reportLag(led));
+    if (tools.keepDays > 0) repeat('clickRetention', async (led) => this.#sweepRound(led));
   }
 
   /** A round in progress ends at its next pause. */
@@ -67,7 +72,7 @@ export class ClickFolder {
   }
 
   async #foldShard(shard: ShardId, pace: FoldTools['pace']): Promise<void> {
-    await this.#jobs.attempt(async () => {
+    await this.#jobs.attempt('clickFolds', async () => {
       for (const partition of (await oldestSegmentsOf(this.#tools, shard)).keys())
         for (let folds = 0; folds < foldsPerPartitionMax; folds++)
           if (await foldPartition({ ...this.#tools, pace }, shard, partition)) break;
@@ -86,7 +91,7 @@ export class ClickFolder {
   async #sweepRound(led: readonly ShardId[]): Promise<void> {
     const { clock } = this.#tools;
     for (const shard of led.filter((one) => (this.#sweepsMs.get(one) ?? -Infinity) <= clock.monotonicMs()))
-      await this.#jobs.attempt(async () => {
+      await this.#jobs.attempt('clickRetention', async () => {
         const isFinal = await sweepOldClicks(this.#tools, shard, async () => this.#jobs.pause(sweepPauseMs));
         this.#sweepsMs.set(shard, isFinal ? Infinity : clock.monotonicMs() + dayMs);
       });
@@ -105,7 +110,8 @@ export async function needsFolder(tools: ShardTools, keepDays: number): Promise<
   const found = await ledShards(tools, clickLevel)
     .then(async (led) => Promise.all(led.map(async (shard) => hasRecords(shard).catch(asServiceError))))
     .catch(asServiceError);
-  return Array.isArray(found) && found.includes(true);
+  // A shard that cannot be read needs the folder too, which reports the failure.
+  return Array.isArray(found) && found.some((result) => result !== false);
 }
 
 /** Checks that find nothing to do must not wake an idle shard. */

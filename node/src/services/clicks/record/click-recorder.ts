@@ -45,6 +45,11 @@ export class ClickRecorder {
     else this.#dailySums.add(link, visitor, atMs);
   }
 
+  /** Why visits cannot be committed, or undefined if they can. */
+  get whyHeld(): string | undefined {
+    return this.#buffers[0].whyHeld ?? this.#buffers[1].whyHeld;
+  }
+
   /** Starts the commit of all visits. */
   drain(): void {
     this.#dailySums.drain();

@@ -35,7 +35,7 @@ export class ColdExpiry {
   async round(): Promise<void> {
     const led = await ledShards(this.#dependencies, coldExpiryLevel);
     for (const shard of this.#doneUntilMs.keys()) if (!led.includes(shard)) this.#doneUntilMs.delete(shard);
-    for (const shard of led) await this.#jobs.attempt(async () => this.#collect(shard));
+    for (const shard of led) await this.#jobs.attempt('coldExpiry', async () => this.#collect(shard));
   }
 
   async #collect(shard: ShardId): Promise<void> {

@@ -48,15 +48,16 @@ export class ExpiryJanitor {
   readonly #progress: RecordStore<ScanProgress>;
   readonly #jobs: JobScheduler;
   #isScanned = false;
-  #sweptAtMs = -Infinity;
+  /** The time of each shard's last successful sweep. */
+  readonly #sweptAtMs = new Map<ShardId, number>();
 
   constructor(tools: JanitorTools) {
     this.#tools = tools;
     this.#progress = newRecordStore(tools, scanRecords);
     this.#jobs = new JobScheduler(tools);
-    this.#jobs.repeat(async () => this.round(), roundIntervalMs);
+    this.#jobs.repeat('linkRetention', async () => this.round(), roundIntervalMs);
     const coldExpiry = new ColdExpiry(tools, this.#jobs);
-    this.#jobs.repeat(async () => coldExpiry.round(), coldExpiryIntervalMs);
+    this.#jobs.repeat('coldExpiry', async () => coldExpiry.round(), coldExpiryIntervalMs);
   }
 
   stop(): void {
@@ -70,14 +71,16 @@ export class ExpiryJanitor {
     if (map === undefined || levelOf(map) < expiredLinkLevel) return;
     const keepMs = expiredKeepMs(map, retention);
     const isScanDue = !this.#isScanned && map.policy.keepsExpiredLinks !== true;
-    const isSweepDue = keepMs !== undefined && Math.abs(clock.nowMs() - this.#sweptAtMs) >= sweepIntervalMs;
+    const sinceSweepMs = (shard: ShardId): number =>
+      Math.abs(clock.nowMs() - (this.#sweptAtMs.get(shard) ?? -Infinity));
+    const due = map.shards.filter(({ id }) => sinceSweepMs(id) >= sweepIntervalMs);
+    const isSweepDue = keepMs !== undefined && due.length > 0;
     if (!isScanDue && !isSweepDue) return;
     const [firstLed] = await ledShards(this.#tools, expiredLinkLevel);
     if (firstLed !== map.shards[0]?.id) return;
     if (isScanDue) await this.#scan(map, keepMs);
     if (!isSweepDue) return;
-    this.#sweptAtMs = clock.nowMs();
-    for (const { id } of map.shards) await this.#jobs.attempt(async () => this.#sweep(id, keepMs));
+    for (const { id } of due) await this.#jobs.attempt('linkRetention', async () => this.#sweep(id, keepMs));
   }
 
   /** The position is a code, so it stays valid when shards split or merge. */
@@ -120,6 +123,7 @@ export class ExpiryJanitor {
       );
       before = page.next;
     }
+    this.#sweptAtMs.set(shard, clock.nowMs());
   }
 
   async #retain(shard: ShardId, codes: readonly string[], keepMs: number | undefined): Promise<void> {

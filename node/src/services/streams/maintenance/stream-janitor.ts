@@ -18,7 +18,7 @@ export class StreamJanitor {
   constructor(tools: ServiceDependencies & JobTools) {
     this.#tools = tools;
     this.#jobs = new JobScheduler(tools);
-    this.#jobs.repeat(async () => this.round(), scanIntervalMs, tools.random.int(scanIntervalMs));
+    this.#jobs.repeat('streamRetention', async () => this.round(), scanIntervalMs, tools.random.int(scanIntervalMs));
   }
 
   stop(): void {
@@ -28,13 +28,13 @@ export class StreamJanitor {
   /** Scans all shards that this node leads. @throws ServiceError */
   async round(): Promise<void> {
     for (const shard of await ledShards(this.#tools, streamLevel)) {
-      await this.#jobs.attempt(async () => collectExpiredStreams(this.#tools, shard));
-      await this.#jobs.attempt(async () => this.#freeParts(shard));
+      await this.#jobs.attempt('streamRetention', async () => collectExpiredStreams(this.#tools, shard));
+      await this.#jobs.attempt('streamRetention', async () => this.#freeParts(shard));
     }
   }
 
   async #freeParts(shard: ShardId): Promise<void> {
     for await (const names of hiddenStreamsOf(this.#tools, shard))
-      await this.#jobs.attempt(async () => freeUnneededParts(this.#tools, shard, names));
+      await this.#jobs.attempt('streamRetention', async () => freeUnneededParts(this.#tools, shard, names));
   }
 }

@@ -6,10 +6,11 @@
 // job's attempt count, and rechecks the count before each step that two nodes must not run concurrently. Every job can
 // be restarted at any point, so a new leader simply claims the interrupted job again.
 import { ServiceError } from '@shortlink/common/errors.ts';
+import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
 import { backupLevel } from '@shortlink/common/levels.ts';
-import { backupProblem, dueJob } from '../../../../core/backup/backup-policy.ts';
+import { backupHealth, backupProblem, dueJob } from '../../../../core/backup/backup-policy.ts';
 import { messageMaxLength, pendingJobs, withJob, withJobChanged } from '../../../../core/backup/backup-state.ts';
 import type { BackupJob, BackupState } from '../../../../core/backup/backup-state.ts';
 import { levelOf } from '../../../../core/cluster/cluster-map.ts';
@@ -61,6 +62,12 @@ export class BackupJobs {
     return this.#state?.wantedCheckpoints ?? [];
   }
 
+  get problems(): readonly HealthProblem[] {
+    const { policy, storeCheck } = this.#ports;
+    const ofStore = this.#leads ? (storeCheck?.problems ?? []) : [];
+    return [...ofStore, ...backupHealth(this.#state, policy, this.#context.clock.nowMs())];
+  }
+
   stop(): void {
     this.#isStopped = true;
   }
@@ -71,6 +78,7 @@ export class BackupJobs {
     const { policy, observer } = this.#ports;
     this.#leads = terms.has(metaShardId) && supersession.message === undefined;
     if (clock.monotonicMs() >= this.#pollAtMs) void this.#poll(clusterId).catch(onFatal);
+    if (this.#leads) void this.#ports.storeCheck?.refresh().catch(onFatal);
     const state = this.#state;
     if (state === undefined) return;
     observer.seen(state, backupProblem(state, policy, clock.nowMs()));
@@ -134,6 +142,7 @@ export class BackupJobs {
     try {
       if (job.attempts > attemptsMax)
         throw new BackupError(`the job was interrupted ${attemptsMax} times; check that every shard has a leader`);
+      if (job.kind === 'create') await ports.storeCheck?.require();
       const target = { objects: await ports.openStore(), codec: context.codec, yieldThread: context.yieldThread, pace };
       await this.#perform({ context, clusterId, job, target, save, expect: (bytes) => void (progress.bytes = bytes) });
       progress.bytesDone = progress.bytes;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the dependencies that backups need in addition to `ChunkContext`, and the context of a running job.
+import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import type { BackupPolicy, BackupProblem } from '../../../../core/backup/backup-policy.ts';
 import type { BackupJob, BackupState, DamagedObject } from '../../../../core/backup/backup-state.ts';
@@ -16,6 +17,15 @@ export interface BackupObserver {
   ended(job: BackupJob): void;
 }
 
+/** The safety check of the backup store, which only the node that runs the jobs performs. */
+export interface StoreCheck {
+  readonly problems: readonly HealthProblem[];
+  /** Runs the check if it is due. */
+  refresh(): Promise<void>;
+  /** Runs the check unless it has passed. @throws BackupError if the store is unsafe, or ObjectStoreError */
+  require(): Promise<void>;
+}
+
 export interface BackupPorts {
   readonly url: string;
   readonly policy: BackupPolicy;
@@ -23,6 +33,7 @@ export interface BackupPorts {
   readonly observer: BackupObserver;
   /** @throws ObjectStoreError */
   readonly openStore: () => Promise<ObjectStore>;
+  readonly storeCheck?: StoreCheck | undefined;
 }
 
 /** One attempt at a job. Its functions throw if another leader has taken over the job. */

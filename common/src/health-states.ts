@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+// Lists every state in which a node stops or skips background work while it keeps serving requests. Threads report their
+// states to the engine, heartbeats carry them to the meta group leader, and any node combines them into the cluster's
+// health. The API, `shortlink info`, the console, the metrics, the operator and the reference page derive from this table.
+
+const storeWork = ['uploads', 'checkpoints', 'backups', 'retention'] as const;
+export const allWork = [...storeWork, 'clicks'] as const;
+export type Work = (typeof allWork)[number];
+
+/** Most severe first. A `critical` state lasts until an administrator decides which data to keep. */
+export const severities = ['critical', 'warning', 'unknown'] as const;
+
+export interface HealthState {
+  readonly severity: (typeof severities)[number];
+  readonly affects: readonly Work[];
+  /** The alert that fires if the state persists. */
+  readonly alert: string;
+  readonly meaning: string;
+  /** Markdown, with links relative to docs/reference. */
+  readonly todo: string;
+}
+
+/** A shard is behind once this many generations are waiting for upload. */
+export const behindGenerations = 4;
+
+/** Most severe first, and causes before their consequences. The keys are public identifiers. */
+export const healthStates = {
+  Superseded: {
+    severity: 'critical',
+    affects: storeWork,
+    alert: 'ShortLinkSuperseded',
+    meaning: 'Another cluster was restored from this cluster’s objects.',
+    todo: 'Decide [which cluster to keep](../operations/runbooks/ShortLinkSuperseded.md).',
+  },
+  HistoryDiverged: {
+    severity: 'critical',
+    affects: storeWork,
+    alert: 'ShortLinkHistoryDiverged',
+    meaning:
+      'The object store contains another history of this cluster, for example after its volumes were rolled back.',
+    todo: 'Decide [which history to keep](../operations/runbooks/ShortLinkHistoryDiverged.md).',
+  },
+  BackupStoreUnsafe: {
+    severity: 'warning',
+    affects: ['backups'],
+    alert: 'ShortLinkBackupsNotCurrent',
+    meaning: 'The backup store failed the safety check, and could lose data.',
+    todo: 'Run `shortlink object-store check` on it, and use another [store](../operations/object-store.md).',
+  },
+  ShardWithoutLeader: {
+    severity: 'warning',
+    affects: allWork,
+    alert: 'ShortLinkWorkStopped',
+    meaning: 'A node has not reached a leader of a shard for three election timeouts.',
+    todo: 'See [quorum loss](../operations/node-failure.md#quorum-loss).',
+  },
+  ObjectStoreFailing: {
+    severity: 'warning',
+    affects: storeWork,
+    alert: 'ShortLinkObjectStoreFailing',
+    meaning: 'The object store is unreachable, rejects requests, or contains none of this cluster’s objects.',
+    todo: 'See [object store outages](../operations/tiered-storage.md#object-store-outages).',
+  },
+  ChunkTaskFailing: {
+    severity: 'warning',
+    affects: ['uploads', 'checkpoints', 'retention'],
+    alert: 'ShortLinkWorkStopped',
+    meaning: 'An upload, checkpoint, merge or deletion keeps failing for another reason, such as a damaged chunk.',
+    todo: 'Fix the cause in the message. `shortlink chunk scrub` finds damaged chunks.',
+  },
+  UploadsBehind: {
+    severity: 'warning',
+    affects: ['uploads'],
+    alert: 'ShortLinkWorkStopped',
+    meaning: 'A shard has four or more generations waiting for upload, or one that has waited for an hour.',
+    todo: 'Find out [what the upload is waiting for](../operations/runbooks/ShortLinkUploadBacklog.md).',
+  },
+  CheckpointOverdue: {
+    severity: 'warning',
+    affects: ['checkpoints'],
+    alert: 'ShortLinkWorkStopped',
+    meaning: 'A shard’s checkpoint is more than five minutes late.',
+    todo: 'See [old checkpoints](../operations/runbooks/ShortLinkCheckpointOld.md).',
+  },
+  BackupDamaged: {
+    severity: 'warning',
+    affects: ['backups'],
+    alert: 'ShortLinkBackupsNotCurrent',
+    meaning: 'A backup has missing or corrupt objects.',
+    todo: 'See [verify backups](../operations/backup.md#verify-backups).',
+  },
+  BackupOverdue: {
+    severity: 'warning',
+    affects: ['backups'],
+    alert: 'ShortLinkBackupsNotCurrent',
+    meaning: 'A scheduled backup has not completed.',
+    todo: 'Run `shortlink backup create --wait`, which shows the error.',
+  },
+  BackupFailed: {
+    severity: 'warning',
+    affects: ['backups'],
+    alert: 'ShortLinkBackupsNotCurrent',
+    meaning: 'The last attempt to create a backup or to delete expired ones failed.',
+    todo: 'Fix the cause in the message, and run `shortlink backup create --wait`.',
+  },
+  BackupUnlocked: {
+    severity: 'warning',
+    affects: ['backups'],
+    alert: 'ShortLinkBackupsNotCurrent',
+    meaning: 'The bucket uses Object Lock, but the locks of the last backup’s objects could not be extended.',
+    todo: 'See [versioned and locked buckets](../operations/backup.md#versioned-and-locked-buckets).',
+  },
+  VerificationOverdue: {
+    severity: 'warning',
+    affects: ['backups'],
+    alert: 'ShortLinkBackupsNotCurrent',
+    meaning: 'A scheduled verification has not completed.',
+    todo: 'Run `shortlink backup verify --wait`, which shows the error.',
+  },
+  CountsDropped: {
+    severity: 'warning',
+    affects: ['clicks'],
+    alert: 'ShortLinkCountsDropped',
+    meaning: 'A node has dropped clicks or additions to series in the last five minutes.',
+    todo: 'See [dropped counts](../operations/runbooks/ShortLinkCountsDropped.md).',
+  },
+  ClicksHeld: {
+    severity: 'warning',
+    affects: ['clicks'],
+    alert: 'ShortLinkWorkStopped',
+    meaning: 'A node holds clicks in memory, because their shard is low on space or unavailable.',
+    todo: 'Free disk space, or fix the other cause in the message. The clicks are then committed.',
+  },
+  AdditionsHeld: {
+    severity: 'warning',
+    affects: ['clicks'],
+    alert: 'ShortLinkWorkStopped',
+    meaning: 'A node holds additions to series in memory, because their shard is low on space or unavailable.',
+    todo: 'See `ClicksHeld`.',
+  },
+  FoldsFailing: {
+    severity: 'warning',
+    affects: ['clicks'],
+    alert: 'ShortLinkWorkStopped',
+    meaning: 'Committed clicks cannot be folded into daily rows, so statistics become slower.',
+    todo: 'Fix the cause in the message. The job is retried.',
+  },
+  RetentionFailing: {
+    severity: 'warning',
+    affects: ['retention'],
+    alert: 'ShortLinkWorkStopped',
+    meaning: 'A job that deletes expired links, clicks or streams keeps failing.',
+    todo: 'Fix the cause in the message. The job is retried.',
+  },
+  ErasureOverdue: {
+    severity: 'warning',
+    affects: ['retention'],
+    alert: 'ShortLinkWorkStopped',
+    meaning: 'Deleted data has been due for removal from the object store for six hours.',
+    todo: 'Check [merges](../operations/runbooks/ShortLinkMergesFallBehind.md) and [garbage collection](../operations/runbooks/ShortLinkGarbageStays.md).',
+  },
+  NodeUnknown: {
+    severity: 'unknown',
+    affects: allWork,
+    alert: 'ShortLinkHealthUnknown',
+    meaning: 'A node is unreachable, has a stalled thread, or runs release 0.6 or earlier.',
+    todo: '[Recover the node](../operations/node-failure.md), or finish the upgrade.',
+  },
+  ObjectStoreUnchecked: {
+    severity: 'unknown',
+    affects: storeWork,
+    alert: 'ShortLinkHealthUnknown',
+    meaning: 'A node has not finished checking the object store, and does not write to it yet.',
+    todo: 'This is normal after a start. If it persists, check the connection to the store.',
+  },
+  CheckpointUnknown: {
+    severity: 'unknown',
+    affects: ['checkpoints'],
+    alert: 'ShortLinkHealthUnknown',
+    meaning: 'A shard’s leader has neither read nor written a checkpoint yet.',
+    todo: 'This is normal after an election. If it persists, check the connection to the store.',
+  },
+  BackupsUnknown: {
+    severity: 'unknown',
+    affects: ['backups'],
+    alert: 'ShortLinkHealthUnknown',
+    meaning:
+      'The state of the backups is unread, the backup store is unchecked, or the first scheduled backup is not complete.',
+    todo: 'If this persists, run `shortlink backup status`.',
+  },
+} as const satisfies Readonly<Record<string, HealthState>>;
+
+export type HealthReason = keyof typeof healthStates;
+export const healthReasons = Object.keys(healthStates) as readonly HealthReason[];
+
+/** A state that a node is in. */
+export interface HealthProblem {
+  readonly reason: HealthReason;
+  readonly message: string;
+}
+
+export interface ClusterProblem extends HealthProblem {
+  /** The names of the nodes that are in this state. The message is that of the first. */
+  readonly nodes: readonly string[];
+}
+
+export function problemIf(reason: HealthReason, message: string | undefined): readonly HealthProblem[] {
+  return message === undefined ? [] : [{ reason, message }];
+}
+
+/** Reads a problem from another process. A state of a later release counts as unknown, and is never ignored. */
+export function knownProblem({
+  reason,
+  message,
+}: {
+  readonly reason: string;
+  readonly message: string;
+}): HealthProblem {
+  const known = healthReasons.find((one) => one === reason);
+  return known === undefined ? { reason: 'NodeUnknown', message: `${reason}: ${message}` } : { reason: known, message };
+}
+
+/** Keeps the first problem of each state, in the order of the table. */
+export function onePerState<Problem extends HealthProblem>(problems: readonly Problem[]): readonly Problem[] {
+  return healthReasons.flatMap((reason) => problems.find((one) => one.reason === reason) ?? []);
+}

@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Health } from '@shortlink/client/api.gen.ts';
+
+/** Describes the cluster's health for `shortlink info`. */
+export function healthText(health: Health | undefined): string {
+  if (health === undefined) return 'health: unknown, because this node runs release 0.6 or earlier';
+  const problems = health.problems.flatMap(({ reason, nodes, affects, meaning, message }) => [
+    `  ${reason} on ${nodes.join(', ')} (affects ${affects.join(', ')})`,
+    `    ${message ?? meaning}`,
+  ]);
+  return [`health: ${health.status}`, ...problems].join('\n');
+}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+import { onePerState, problemIf } from '@shortlink/common/health-states.ts';
+import type { HealthProblem } from '@shortlink/common/health-states.ts';
+import { metaShardId } from '@shortlink/common/ids.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { QuorumLossDetector } from '../host/quorum-loss-detector.ts';
+
+export interface NodeProblemsOptions {
+  readonly clock: Clock;
+  readonly map: () => { readonly shards: readonly { readonly id: ShardId }[] } | undefined;
+  readonly quorumLoss: Pick<QuorumLossDetector, 'has'>;
+}
+
+/** Threads repeat their reports several times within this period. */
+const reportTtlMs = 60_000;
+
+/** Collects the health problems of this node's threads. */
+export class NodeProblems {
+  readonly #options: NodeProblemsOptions;
+  readonly #reports = new Map<string, { readonly problems: readonly HealthProblem[]; readonly atMs: number }>();
+
+  constructor(options: NodeProblemsOptions) {
+    this.#options = options;
+  }
+
+  /** Replaces the previous report of a thread. */
+  report(thread: string, problems: readonly HealthProblem[]): void {
+    this.#reports.set(thread, { problems, atMs: this.#options.clock.monotonicMs() });
+  }
+
+  get all(): readonly HealthProblem[] {
+    const { clock, map, quorumLoss } = this.#options;
+    const lost = [...(map()?.shards ?? []), { id: metaShardId }].find(({ id }) => quorumLoss.has(id));
+    const stalled = [...this.#reports].find(([, { atMs }]) => clock.monotonicMs() - atMs > reportTtlMs);
+    return onePerState([
+      ...[...this.#reports.values()].flatMap(({ problems }) => problems),
+      ...problemIf('ShardWithoutLeader', lost && `shard ${lost.id} has no reachable leader`),
+      ...problemIf('NodeUnknown', stalled && `the ${stalled[0]} thread has stopped reporting`),
+    ]);
+  }
+}
