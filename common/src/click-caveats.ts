@@ -11,7 +11,7 @@ export const caveatTexts = {
     'visits are not included if they are from before feature level 6, or lack a detail that a filter needs',
   totalsUnfiltered: 'filters apply only to the period, so the all-time totals include all visits',
   destinationAssumed:
-    'clicks from before feature level 7 did not record their destination, so they are selected by the current URL of their link',
+    'clicks from before feature level 7 did not record their destination, nor those before level 8 the UTM values that a rule inherits, so they are selected by the current URL of their link',
   retention: 'the period starts before the oldest day that clicks.keepDays retains',
   linksOmitted:
     'some matching links are not included, because the selection is too large or the search index is incomplete',

@@ -168,6 +168,12 @@ export const reserveLevel = 8;
 /** From this level on, a click records its destination, and shards keep the former destinations of links. */
 export const attributionLevel = 7;
 
+/** A visit to a rule or template also records the link's own URL, whose UTM values it may inherit. */
+export const inheritedUtmLevel = 8;
+
+/** A link can have both a redirect status and `forwardQuery`. */
+export const queryStatusLevel = 8;
+
 /** From this level on, shards store shared reports. */
 export const sharedReportLevel = 6;
 

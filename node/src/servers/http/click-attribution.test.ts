@@ -54,11 +54,16 @@ test('destinations and campaigns agree with a plain list of visits after any edi
     const tools = { ...fakeDependencies(shards), keepDays: 0, pace: async () => {} };
     shards.nowMs = nowMs;
     for (const code of ['a', 'z']) await links.create({ code, url: spring, creatorId: 'ann' }, options);
-    const visits: { code: string; url: string }[] = [];
+    const visits: { code: string; url: string; campaign: string }[] = [];
     for (const { code, action, url, takesRule } of steps) {
       const link = await links.get(code, reading);
       const rules = takesRule.map((takes) => (takes ? link.rules?.[0]?.url : undefined));
-      visits.push(...rules.map((rule) => ({ code, url: rule ?? link.url })));
+      for (const rule of rules)
+        visits.push({
+          code,
+          url: rule ?? link.url,
+          campaign: campaignOf(rule?.includes('utm_') === true ? rule : link.url),
+        });
       await recordVisits(
         tools,
         rules.map((rule) => ({
@@ -67,6 +72,7 @@ test('destinations and campaigns agree with a plain list of visits after any edi
           atMs: shards.nowMs,
           ruleId: rule === undefined ? 0 : ruleIdOf(rule),
           destinationId: ruleIdOf(rule ?? link.url),
+          linkUrlId: rule === undefined ? 0 : ruleIdOf(link.url),
         })),
       );
       if (action === 'url') await links.update(code, { url }, options);
@@ -84,7 +90,7 @@ test('destinations and campaigns agree with a plain list of visits after any edi
       [{ code: 'a' }, visits.filter(({ code }) => code === 'a')] as const,
       ...urls.map((url) => [{ destination: [url] }, visits.filter((one) => one.url === url)] as const),
       ...['spring', 'summer', 'none'].map(
-        (utmCampaign) => [{ utmCampaign }, visits.filter(({ url }) => campaignOf(url) === utmCampaign)] as const,
+        (utmCampaign) => [{ utmCampaign }, visits.filter(({ campaign }) => campaign === utmCampaign)] as const,
       ),
     ];
     for (const [selector, expected] of cases) {
@@ -92,7 +98,7 @@ test('destinations and campaigns agree with a plain list of visits after any edi
       const stats = await clicks.stats({ ...selector, interval: 'day', from: { ms: nowMs, isDate: false } }, reading);
       expect(stats).toMatchObject({ period: { clicks: expected.length }, assumedClicks: 0 });
       expect(sharesOf(stats.destinations ?? [])).toEqual(sharesOf(shares));
-      expect(stats.utm?.utmCampaign).toEqual(sharesOf(shares, campaignOf));
+      expect(stats.utm?.utmCampaign).toEqual(sharesOf(expected.map(({ campaign }) => ({ name: campaign, clicks: 1 }))));
     }
   });
   await fc.assert(property, { numRuns: 8 });
@@ -132,6 +138,34 @@ test.each([4, 6])(
       });
   },
 );
+
+test.each([
+  [7, { spring: 1, summer: 3 }, ['totalsUnfiltered', 'destinationAssumed']],
+  [8, { spring: 4, summer: 0 }, ['totalsUnfiltered']],
+])('at level %i, a rule without UTM values inherits those of its link', async (level, afterEdit, caveats) => {
+  api.shards.level = level;
+  const rule = 'https://example.com/de';
+  await post('links', { code: 'ruled', url: spring, rules: [{ languages: ['de'], url: rule }] });
+  await post('clicks:import', { code: 'ruled', visits: [{ at: '2030-03-12' }, { at: '2030-03-12', count: 3, rule }] });
+  expect(await get('?utmCampaign=spring')).toMatchObject({ period: { clicks: 4 }, caveats: [] });
+  expect(await get('?utmCampaign=none')).toMatchObject({ total: 0, period: { clicks: 0 } });
+  expect((await get(`:export?rows=combinations&destination=${rule}`)).combinations).toMatchObject([
+    { count: 3, destination: rule, utmCampaign: 'spring' },
+  ]);
+  await api.request('PATCH', '/api/v1/links/ruled', { body: { url: summer } });
+  for (const [campaign, clicks] of Object.entries(afterEdit))
+    expect(await get(`?utmCampaign=${campaign}`)).toMatchObject({ period: { clicks }, caveats });
+});
+
+test.each([7, 8])('at level %i, a template without UTM values inherits those of its link', async (level) => {
+  api.shards.level = level;
+  const urlTemplate = 'https://example.com/docs/{path}';
+  await post('links', { code: 'docs', url: summer, urlTemplate });
+  const link = await api.links.get('docs', { ...options, consistency: 'linearizable' });
+  const target = { destinationId: ruleIdOf(urlTemplate), linkUrlId: ruleIdOf(summer) };
+  await recordVisits(fakeDependencies(api.shards), [{ link, visitor: person, atMs: nowMs, ...target }]);
+  expect((await get('?utmCampaign=summer')).destinations).toEqual([{ name: urlTemplate, clicks: 1 }]);
+});
 
 test('at level 6, neither clicks nor edits store a destination', async () => {
   api.shards.level = 6;

@@ -14,6 +14,7 @@ const small: Visit = {
   createRevision: 1,
   ruleId: 0,
   destinationId,
+  linkUrlId: 0,
   creatorId: 'ann',
   peerAddress: '',
   head: 'GET',
@@ -24,7 +25,8 @@ function newQueuePair() {
   const [writer, reader] = [new VisitQueue(memory), new VisitQueue(memory)];
   const add = ({ code, peerAddress, head, ...link }: Visit, start = 0): boolean => {
     const bytes = Buffer.from('-'.repeat(start) + head, 'latin1');
-    return writer.add(code, { ...link, url, ruleUrl: link.ruleId === 0 ? undefined : ruleUrl }, peerAddress, {
+    const linkUrl = link.linkUrlId === 0 ? undefined : url;
+    return writer.add(code, { ...link, url, linkUrl, ruleUrl: link.ruleId === 0 ? undefined : ruleUrl }, peerAddress, {
       bytes,
       start,
       end: bytes.length,
@@ -39,6 +41,7 @@ test('returns accepted visits intact and in order, and never rejects a visit whi
     createRevision: fc.maxSafeNat(),
     ruleId: fc.constantFrom(0, ruleIdOf(ruleUrl)),
     destinationId: fc.constant(destinationId),
+    linkUrlId: fc.constantFrom(0, destinationId),
     creatorId: fc.constantFrom('ann', 'Zoë', '東'.repeat(42)),
     peerAddress: fc.constantFrom('', '2001:db8::1'),
     head: fc.integer({ min: 0, max: 16 * 1024 }).map((length) => String.fromCharCode(length % 256).repeat(length)),

@@ -16,12 +16,16 @@ export interface VisitedLink extends LinkIdentity {
   readonly url: string;
   /** The destination of the rule that matched, if any. */
   readonly ruleUrl?: string | undefined;
+  /** The link's own URL, if a rule or the template supplied the destination. */
+  readonly linkUrl?: string | undefined;
 }
 
 export interface Visit extends LinkIdentity {
   /** 0 if no rule matched. */
   readonly ruleId: number;
   readonly destinationId: number;
+  /** 0 if the visit has no `linkUrl`. */
+  readonly linkUrlId: number;
   readonly code: string;
   readonly peerAddress: string;
   /** The request head, decoded as Latin-1. */
@@ -35,12 +39,12 @@ const readAt = 16;
 const controlBytes = 128;
 
 /**
- * A record consists of the create revision (f64), the lengths of four strings (u16 each), the IDs of the rule and the
- * destination (u32 each), and those strings: code, creator, peer address and request head. Records never wrap around.
- * Instead, the buffer has space for one extra record past the end of the ring. When a record extends into that space,
- * the next record starts at offset 0.
+ * A record consists of the create revision (f64), the lengths of four strings (u16 each), the IDs of the rule, the
+ * destination and the link's URL (u32 each), and those strings: code, creator, peer address and request head. Records
+ * never wrap around. Instead, the buffer has space for one extra record past the end of the ring. When a record extends
+ * into that space, the next record starts at offset 0.
  */
-const recordHeaderBytes = 24;
+const recordHeaderBytes = 28;
 const recordMaxBytes = 20 * 1024;
 
 export function newVisitMemory(bytes: number): SharedArrayBuffer {
@@ -85,6 +89,7 @@ export class VisitQueue {
     view.setFloat64(start, link.createRevision, true);
     view.setUint32(start + 16, link.ruleUrl === undefined ? 0 : ruleIdOf(link.ruleUrl), true);
     view.setUint32(start + 20, ruleIdOf(link.url), true);
+    view.setUint32(start + 24, link.linkUrl === undefined ? 0 : ruleIdOf(link.linkUrl), true);
     let at = this.#writeText(code, start + recordHeaderBytes, start + 8);
     at = this.#writeText(link.creatorId, at, start + 10);
     at = aligned(this.#writeText(peerAddress, at, start + 12));
@@ -112,6 +117,7 @@ export class VisitQueue {
       createRevision: this.#view.getFloat64(start, true),
       ruleId: this.#view.getUint32(start + 16, true),
       destinationId: this.#view.getUint32(start + 20, true),
+      linkUrlId: this.#view.getUint32(start + 24, true),
       code: text(8, 'utf8'),
       creatorId: text(10, 'utf8'),
       peerAddress: text(12, 'utf8'),

@@ -55,17 +55,28 @@ export function hexId(id: number): string {
   return id.toString(16).padStart(8, '0');
 }
 
+/** Separates the ID of a destination from that of its link's own URL. */
+export const linkUrlSeparator = '/';
+
+/** The destination of most visits is a single ID, which stays a number so that counting a visit allocates no text. */
+export type DestinationKey = number | string | undefined;
+
+export function destinationKey(destinationId: number | undefined, linkUrlId = 0): DestinationKey {
+  if (destinationId === undefined || linkUrlId === 0) return destinationId;
+  return hexId(destinationId) + linkUrlSeparator + hexId(linkUrlId);
+}
+
 /**
  * Adds a destination, which only the series of a link stores. It joins the shortest term, the country, because the
  * dictionary of a segment then needs a copy of that term for each link.
  */
-export function withDestination(combination: string, destinationId: number | undefined): string {
-  if (destinationId === undefined) return combination;
+export function withDestination(combination: string, key: DestinationKey): string {
+  if (key === undefined) return combination;
   const [profile, country, referrer] = termsOf(combination);
-  return joinTerms([profile, `${country}|${hexId(destinationId)}`, referrer]);
+  return joinTerms([profile, `${country}|${typeof key === 'number' ? hexId(key) : key}`, referrer]);
 }
 
-/** Splits the second term of a combination. The destination is a `hexId`, `omitted`, or empty if it was not recorded. */
+/** Splits the second term of a combination. The destination is `omitted` if it was dropped, and empty if not recorded. */
 export function routeOf(term: string): { readonly country: string; readonly destination: string } {
   const at = term.indexOf('|');
   return at === -1

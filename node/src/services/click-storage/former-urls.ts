@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the former destinations of links.
-import { attributionLevel } from '@shortlink/common/levels.ts';
+import { attributionLevel, inheritedUtmLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { decodeFormerDestinations, formerDestinationsKey } from '../../core/statemachine/rows/former-destinations.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
@@ -17,6 +17,10 @@ const recordsPerRead = 100;
 
 export function storesDestinations(shards: Pick<Shards, 'map'>): boolean {
   return levelOf(shards.map()) >= attributionLevel;
+}
+
+export function storesLinkUrls(shards: Pick<Shards, 'map'>): boolean {
+  return levelOf(shards.map()) >= inheritedUtmLevel;
 }
 
 export function wasEdited({ revision, createRevision }: Link): boolean {

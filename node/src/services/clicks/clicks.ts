@@ -13,7 +13,7 @@ import type { RecentProblems } from '../admin/cluster-health.ts';
 import { dayMs, firstKeptDay, overviewSeries } from '../click-storage/click-series.ts';
 import type { KindCounts, Visits } from '../click-storage/click-series.ts';
 import { omitted, ruleIdOf } from '../click-storage/combinations.ts';
-import { withFormerUrls } from '../click-storage/former-urls.ts';
+import { storesLinkUrls, withFormerUrls } from '../click-storage/former-urls.ts';
 import type { MutationOptions, ServiceDependencies } from '../shared/dependencies.ts';
 import { linkSeries } from '../shared/link-series.ts';
 import { requireLevel } from '../shared/require-level.ts';
@@ -214,7 +214,8 @@ export class ClickService {
     // The ID of a rule that the link never had would lead to no UTM values.
     const attributed = visits.map((one) => {
       const id = one.ruleId ?? ruleIdOf(link.url);
-      return { ...one, destinationId: known.has(id) ? id : undefined };
+      const linkUrlId = one.ruleId !== undefined && storesLinkUrls(shards) ? ruleIdOf(link.url) : 0;
+      return { ...one, destinationId: known.has(id) ? id : undefined, linkUrlId };
     });
     await importVisits(this.#dependencies, { link, keepDays: this.#settings.keepDays }, attributed, options);
   }

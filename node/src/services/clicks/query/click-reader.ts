@@ -18,7 +18,7 @@ import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap, retryMoved, shardOfKey } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { addDailySums } from '../daily/daily-sums.ts';
-import { assumedTarget, matchTarget } from '../read/attribution.ts';
+import { assumedTarget, matchTarget, recordedTarget } from '../read/attribution.ts';
 import type { TargetFilter } from '../read/attribution.ts';
 import { Matcher, matches } from '../read/click-filter.ts';
 import type { ClickFilter } from '../read/click-filter.ts';
@@ -223,7 +223,7 @@ async function combinations(
         const [term, route, referrer] = termsOf(combination);
         const profile = profileOf(term);
         const { country, destination } = routeOf(route);
-        const target = destination || assumedTarget(profile.rule);
+        const target = recordedTarget(destination, profile.rule) || assumedTarget(profile.rule);
         const byTarget = matchTarget(query.targets?.get(series), target);
         const byReferrer = referrer === '' ? matcher.direct(profile) : matcher.referrer(referrer);
         const match = Math.min(matcher.profile(profile), matcher.country(country), byReferrer, byTarget);

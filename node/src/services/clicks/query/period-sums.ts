@@ -9,7 +9,7 @@ import { details, omitted, profileOf, routeOf } from '../../click-storage/combin
 import type { Detail, Profile } from '../../click-storage/combinations.ts';
 import { sourceOf } from '../../visitors/sources.ts';
 import { DailySumsReader } from '../daily/daily-sums.ts';
-import { assumedTarget, matchTarget } from '../read/attribution.ts';
+import { assumedTarget, matchTarget, recordedTarget } from '../read/attribution.ts';
 import type { TargetFilter } from '../read/attribution.ts';
 import { Matcher, matches } from '../read/click-filter.ts';
 import type { ClickFilter } from '../read/click-filter.ts';
@@ -131,7 +131,7 @@ export class PeriodSums {
       if (profile === undefined || route === undefined || referrer === undefined) return;
       if (quarter < this.#base || quarter >= this.#end) return;
       const { country, destination } = route;
-      const target = targetOf(destination || profile.assumedTarget);
+      const target = targetOf(recordedTarget(destination, profile.rule) || profile.assumedTarget);
       const byReferrer = referrer === direct ? profile.directMatch : referrer.match;
       const match = Math.min(profile.match, country.match, target.match, byReferrer);
       this.#hasUndecided ||= match === matches.undecided;

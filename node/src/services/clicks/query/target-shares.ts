@@ -5,7 +5,7 @@ import { byUtmField, matchesUtm } from '../../../ports/utm-values.ts';
 import type { UtmField } from '../../../ports/utm-values.ts';
 import { wasEdited } from '../../click-storage/former-urls.ts';
 import type { AttributedLink } from '../../click-storage/former-urls.ts';
-import { idOfTarget, idOfUrl, isAssumed, selectsTargets, urlsOf, utmOfTargets } from '../read/attribution.ts';
+import { assumesUtm, idOfTarget, idOfUrl, selectsTargets, utmOfTargets, utmUrlsOf } from '../read/attribution.ts';
 import type { TargetSelector } from '../read/attribution.ts';
 import { sharesOf } from '../read/shares.ts';
 import type { Share } from '../read/shares.ts';
@@ -33,7 +33,11 @@ export function destinationShares(links: readonly LinkTargets[]): readonly Share
 
 /** Returns the targets whose attribution may be wrong, because they were not recorded and their link has changed. */
 export function assumedTargets(links: readonly LinkTargets[]): readonly Share[] {
-  return links.flatMap(({ link, targets }) => (wasEdited(link) ? targets.filter(({ name }) => isAssumed(name)) : []));
+  return links.flatMap(({ link, targets }) => {
+    if (!wasEdited(link)) return [];
+    const isAssumed = assumesUtm(link);
+    return targets.filter(({ name }) => isAssumed(name));
+  });
 }
 
 /** Returns whether the selection may be wrong because of `assumedTargets`. */
@@ -47,7 +51,7 @@ export function hasOtherTargets(selector: TargetSelector, links: readonly LinkTa
   return (
     (selector.destination ?? []).length > 0 ||
     links.some(
-      ({ link }) => mayHaveDropped(link.formerUrls ?? []) || urlsOf(link).some((url) => !matchesUtm(url, selector)),
+      ({ link }) => mayHaveDropped(link.formerUrls ?? []) || utmUrlsOf(link).some((url) => !matchesUtm(url, selector)),
     )
   );
 }

@@ -2,7 +2,7 @@
 // Counts the visits of one node, in the format of the cluster's feature level.
 import { fallbackRevision } from '../../click-storage/click-series.ts';
 import type { CountedLink, VisitTarget } from '../../click-storage/click-series.ts';
-import { storesDestinations } from '../../click-storage/former-urls.ts';
+import { storesDestinations, storesLinkUrls } from '../../click-storage/former-urls.ts';
 import { storesSegments } from '../../click-storage/stored-clicks.ts';
 import type { BufferOptions } from '../../series/batch-buffer.ts';
 import { newCountBuffer } from '../../series/count-buffer.ts';
@@ -40,7 +40,8 @@ export class ClickRecorder {
 
   add(link: CountedLink & VisitTarget, visitor: Visitor, atMs: number): void {
     if (link.createRevision === fallbackRevision) this.#fallbacks.add(link.code, visitor, atMs);
-    else if (storesDestinations(this.#shards)) this.#combinations.add(link, visitor, atMs);
+    else if (storesLinkUrls(this.#shards)) this.#combinations.add(link, visitor, atMs);
+    else if (storesDestinations(this.#shards)) this.#combinations.add({ ...link, linkUrlId: 0 }, visitor, atMs);
     else if (storesSegments(this.#shards)) this.#combinations.add({ ...link, destinationId: undefined }, visitor, atMs);
     else this.#dailySums.add(link, visitor, atMs);
   }

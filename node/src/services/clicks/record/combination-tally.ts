@@ -5,8 +5,8 @@ import { addAmount } from '../../../core/statemachine/rows/add-sums.ts';
 import type { CancelTimer } from '../../../ports/clock.ts';
 import { overviewSeries } from '../../click-storage/click-series.ts';
 import type { CountedLink, VisitTarget } from '../../click-storage/click-series.ts';
-import { combinationOf, quarterMs, withDestination } from '../../click-storage/combinations.ts';
-import type { CountedVisitor } from '../../click-storage/combinations.ts';
+import { combinationOf, destinationKey, quarterMs, withDestination } from '../../click-storage/combinations.ts';
+import type { CountedVisitor, DestinationKey } from '../../click-storage/combinations.ts';
 import { afterFlushDelay } from '../../click-storage/flush-delay.ts';
 import type { FlushTimes } from '../../click-storage/flush-delay.ts';
 import { linkSeries } from '../../shared/link-series.ts';
@@ -19,8 +19,8 @@ interface TallyOptions extends FlushTimes {
 }
 
 interface Tallied extends CountedLink {
-  /** Visits by destination ID, and by the combination without it. */
-  readonly counts: Map<number | undefined, Map<string, number>>;
+  /** Visits by destination, and by the combination without it. */
+  readonly counts: Map<DestinationKey, Map<string, number>>;
   visits: number;
 }
 
@@ -54,8 +54,9 @@ export class CombinationTally {
     const combination = this.#combinations.get(given) ?? given;
     this.#combinations.set(combination, combination);
     const tallied = this.#tallied(link);
-    let counts = tallied.counts.get(link.destinationId);
-    if (counts === undefined) tallied.counts.set(link.destinationId, (counts = new Map()));
+    const key = destinationKey(link.destinationId, link.linkUrlId);
+    let counts = tallied.counts.get(key);
+    if (counts === undefined) tallied.counts.set(key, (counts = new Map()));
     const before = counts.get(combination) ?? 0;
     counts.set(combination, before + 1);
     tallied.visits++;

@@ -7,7 +7,7 @@ import type { Cells } from '../../../core/statemachine/rows/click-cells.ts';
 import { encodeSegment } from '../../../core/statemachine/rows/click-records.ts';
 import { hourMs, overviewSeries } from '../../click-storage/click-series.ts';
 import type { CountedLink, Visits } from '../../click-storage/click-series.ts';
-import { combinationOf, quarterMs, withDestination } from '../../click-storage/combinations.ts';
+import { combinationOf, destinationKey, quarterMs, withDestination } from '../../click-storage/combinations.ts';
 import { storesDestinations } from '../../click-storage/former-urls.ts';
 import { storesSegments } from '../../click-storage/stored-clicks.ts';
 import type { MutationOptions, ServiceDependencies } from '../../shared/dependencies.ts';
@@ -50,11 +50,11 @@ function asSegments(link: CountedLink, visits: readonly Visits[]): AppendClicksO
 function segmentOf(series: string, visits: readonly Visits[]): Uint8Array {
   const hours = [...Map.groupBy(visits, ({ atMs }) => Math.floor(atMs / hourMs)).values()].map((group) => {
     const cells: Cells = new Map();
-    for (const { atMs, visitor, ruleId, destinationId, count } of group)
+    for (const { atMs, visitor, ruleId, destinationId, linkUrlId, count } of group)
       addCell(
         cells,
         Math.floor(atMs / quarterMs),
-        withDestination(combinationOf(visitor, ruleId), destinationId),
+        withDestination(combinationOf(visitor, ruleId), destinationKey(destinationId, linkUrlId)),
         count,
       );
     return { series, cells };
