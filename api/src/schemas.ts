@@ -75,3 +75,5 @@ export const problem = z
       .describe('Present if the write is committed, but did not reach its acknowledgement level in time.'),
   })
   .meta({ id: 'Problem' });
+
+export const filterWarnings = z.array(z.string()).optional().describe('Why a filter value can match nothing.');

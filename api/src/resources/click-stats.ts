@@ -3,7 +3,7 @@
 import { caveatTexts } from '@shortlink/common/click-caveats.ts';
 import type { Caveat } from '@shortlink/common/click-caveats.ts';
 import { z } from 'zod';
-import { natural, positive, timestamp } from '../schemas.ts';
+import { filterWarnings, natural, positive, timestamp } from '../schemas.ts';
 
 const caveat = z.enum(Object.keys(caveatTexts) as [Caveat, ...Caveat[]]);
 const caveatList = Object.entries(caveatTexts).map(([name, text]) => `${name}: ${text}.`);
@@ -157,6 +157,7 @@ export const clickStats = z
       ),
     coverage: coverage.optional().describe('Which clicks the statistics describe.'),
     caveats,
+    warnings: filterWarnings,
     counting: z.boolean().describe('Whether this node counts clicks; see the clicks.enabled option.'),
     partial: z
       .boolean()

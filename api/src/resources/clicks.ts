@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { read } from '../permissions.ts';
-import { boundedArray, cursor, natural, positive, timestamp } from '../schemas.ts';
+import { boundedArray, cursor, filterWarnings, natural, positive, timestamp } from '../schemas.ts';
 import { parseTimestamp } from '../timestamp.ts';
 import { caveats, clickStats, interval } from './click-stats.ts';
 import { truncated } from './search.ts';
@@ -207,6 +207,10 @@ export const clickOperations = {
         .boolean()
         .optional()
         .describe('Leave out blocked links, as a shared report does. Implies currentLinks.'),
+      omitSelection: z
+        .boolean()
+        .optional()
+        .describe('In CSV, leave out the rows that state the period and the filters.'),
       format: z
         .enum(['json', 'csv'])
         .optional()
@@ -258,6 +262,7 @@ export const clickOperations = {
           caveats,
           truncated,
           nextCursor: z.string().optional(),
+          warnings: filterWarnings,
         })
         .meta({ id: 'ClickExportPage' }),
       csv: 'All rows, with their field names in the first line.',

@@ -6,7 +6,7 @@ import { attributeFields } from '../link-attributes.ts';
 import { optionTransferFields } from '../link-options.ts';
 import { operation } from '../operation.ts';
 import { read, write } from '../permissions.ts';
-import { boundedArray, cursor, describedEnum, natural, timestamp, timestampMs } from '../schemas.ts';
+import { boundedArray, cursor, describedEnum, filterWarnings, natural, timestamp, timestampMs } from '../schemas.ts';
 import { creatorId, link, linkCode } from './links.ts';
 import { linkFilters } from './search.ts';
 
@@ -153,6 +153,7 @@ export const importExportOperations = {
             .optional()
             .describe("The URL under which the default domain's links are served, if the node knows it."),
           nextCursor: z.string().optional(),
+          warnings: filterWarnings,
         })
         .meta({ id: 'ExportPage' }),
     },

@@ -5,7 +5,7 @@ import { linkStatuses } from '@shortlink/common/link-status.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { read } from '../permissions.ts';
-import { boundedArray, cursor, natural, positive, timestamp } from '../schemas.ts';
+import { boundedArray, cursor, filterWarnings, natural, positive, timestamp } from '../schemas.ts';
 import { keptUntil } from './link-history.ts';
 import { link } from './links.ts';
 
@@ -82,6 +82,7 @@ export const searchOperations = {
           nextCursor: z.string().optional().describe('Cursor for the next page; absent on the last page.'),
           complete,
           truncated,
+          warnings: filterWarnings,
         })
         .meta({ id: 'SearchPage' }),
     },
@@ -126,6 +127,7 @@ export const searchOperations = {
               .meta({ id: 'TagCount' }),
           ),
           complete,
+          warnings: filterWarnings,
         })
         .meta({ id: 'TagList' }),
     },

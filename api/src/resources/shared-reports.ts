@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { read, write } from '../permissions.ts';
 import type { Permission } from '../permissions.ts';
-import { cursor, describedEnum, positive, timestamp, timestampMs } from '../schemas.ts';
+import { cursor, describedEnum, filterWarnings, positive, timestamp, timestampMs } from '../schemas.ts';
 import { clickStats } from './click-stats.ts';
 import { selection, statsParameters } from './clicks.ts';
 
@@ -69,6 +69,7 @@ export const sharedStats = clickStats
     omitted: true,
     topLinks: true,
     caveats: true,
+    warnings: true,
     counting: true,
     partial: true,
   })
@@ -154,7 +155,7 @@ export const sharedReportOperations = {
       status: 200,
       description: 'A page of reports, in the order of their IDs.',
       schema: z
-        .object({ reports: z.array(sharedReport), nextCursor: z.string().optional() })
+        .object({ reports: z.array(sharedReport), nextCursor: z.string().optional(), warnings: filterWarnings })
         .meta({ id: 'SharedReportPage' }),
     },
     access: 'api',

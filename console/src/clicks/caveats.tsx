@@ -63,9 +63,10 @@ function omissionOf({ coverage, omittedLinks }: ShownStats): string {
 }
 
 export function Warnings({ stats }: Props): VNode {
-  const { counting, partial, clicksHeld, caveats = [] } = stats;
+  const { counting, partial, clicksHeld, caveats = [], warnings } = stats;
   return (
     <>
+      {warnings && <Notice tone="warn">A filter matches nothing: {warnings.join('; ')}.</Notice>}
       {!counting && (
         <Notice tone="warn">
           Click counting is off. An administrator can turn it on with the <code>clicks.enabled</code> option.

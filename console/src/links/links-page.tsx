@@ -49,9 +49,10 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
       {user.role === 'admin' && <SetupChecklist hasLinks={query.data?.total !== 0 || query.data.isFiltered} />}
       <Filters user={user} domains={domains} />
       <Loaded query={query} subject="links">
-        {({ links, total, complete, truncated, isFiltered }) => (
+        {({ links, total, complete, truncated, warnings, isFiltered }) => (
           <div class="stack" aria-busy={query.isLoading}>
             {!complete && <Notice tone="warn">{truncated ? truncatedText : incompleteText}</Notice>}
+            {warnings && <Notice tone="warn">A filter matches nothing: {warnings.join('; ')}.</Notice>}
             {links.length === 0 && <OtherOwnersHint />}
             {links.length > 0 ? (
               <div class="list">

@@ -9,9 +9,11 @@ import type { HintedAttempt } from '@shortlink/client/routing-hint.ts';
 import type { AckLevel } from '@shortlink/common/ack-level.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { ExitName } from '@shortlink/common/cli/exit-codes.ts';
+import type { Io } from '@shortlink/common/cli/io.ts';
 import { isRecord, textOf } from '@shortlink/common/cli/json.ts';
 import type { JsonRecord } from '@shortlink/common/cli/json.ts';
 import { teamHeader } from '@shortlink/common/team-names.ts';
+import { printWarnings } from '../output/print-warnings.ts';
 import { callWithFailover } from './call-with-failover.ts';
 import type { Failure } from './call-with-failover.ts';
 import { networkFailure } from './network-failure.ts';
@@ -53,6 +55,18 @@ const retriedStatuses = new Set([502, 503, 504]);
 /** Returns the typed API. Its methods throw CliError. */
 export function clientOf(api: Api): Methods {
   return apiMethods(async (request) => sendRequest(api, request));
+}
+
+/** Like `clientOf`, but prints the warnings about a query's filters, once for all of its pages. */
+export function queryClientOf(api: Api, io: Io): Methods {
+  const printed = new Set<string>();
+  return apiMethods(async (request) => {
+    const body = await sendRequest(api, request);
+    const all = isRecord(body) && Array.isArray(body['warnings']) ? body['warnings'].map(String) : [];
+    printWarnings(io, { warnings: all.filter((warning) => !printed.has(warning)) });
+    for (const warning of all) printed.add(warning);
+    return body;
+  });
 }
 
 /** Returns the bytes of an operation that responds with an image. @throws CliError */

@@ -123,13 +123,18 @@ export const banRemove = command({
       default: false,
       help: 'With --unblock, also unblock matching links whose block has an unknown cause, or remains from an earlier ban. Implied below feature level 7.',
     },
+    'skip-unconfirmed': {
+      kind: 'bool',
+      default: false,
+      help: 'With --unblock, exit with 0 instead of 4 if such links stay blocked.',
+    },
     'dry-run': { kind: 'bool', default: false, help: 'With --unblock, only list the links that would be unblocked.' },
     ...requestFlags,
   },
   run: async ({ flags, args: given, io }) => {
     const client = clientOf(apiOf(flags));
     const ban = checked(given);
-    for (const name of ['dry-run', 'include-unconfirmed'] as const)
+    for (const name of ['dry-run', 'include-unconfirmed', 'skip-unconfirmed'] as const)
       if (flags[name] && !flags.unblock) throw new CliError('usage', `--${name} requires --unblock`);
     const banned = (await client.listBans()).bans.filter(({ kind }) => kind === ban.kind).map(({ value }) => value);
     // If the address itself is banned, the users who have it matter only if they are banned too.
@@ -158,8 +163,16 @@ export const banRemove = command({
     const outcome = lifted.length === 0 ? notBanned : `lifted the ban of the ${namesOf(lifted)}`;
     const effect = flags.unblock ? `unblocked ${counted(result.codes.length, 'link')}` : 'blocked links stay blocked';
     print(result, `${outcome}; ${effect}`);
+    if (!flags['skip-unconfirmed']) requireConfirmed(result);
   },
 });
+
+/** A script must not conclude that the links redirect again. @throws CliError */
+function requireConfirmed({ codes, unconfirmed }: Scanned): void {
+  if (unconfirmed[0] === undefined || codes.includes(unconfirmed[0].code)) return;
+  const advice = 'pass --include-unconfirmed or --skip-unconfirmed';
+  throw new CliError('conflict', `${counted(unconfirmed.length, 'link')} stayed blocked; ${advice}`);
+}
 
 function liftLines({ bans, codes, examples }: Scanned): readonly string[] {
   const summary = `This lifts the ban of the ${namesOf(bans)}, and unblocks ${counted(codes.length, 'link')}.`;

@@ -11,7 +11,7 @@ import { jsonLine } from '@shortlink/common/cli/visible-text.ts';
 import { eventTypes } from '@shortlink/common/events.ts';
 import type { EventType } from '@shortlink/common/events.ts';
 import { parseOption } from '@shortlink/common/option-values.ts';
-import { clientOf } from '../client/api-client.ts';
+import { queryClientOf } from '../client/api-client.ts';
 import { checkOwners } from '../client/check-owners.ts';
 import { apiOf, clientFlags } from '../client/client-flags.ts';
 import { findOwner } from '../client/find-owner.ts';
@@ -67,7 +67,7 @@ export const eventsCommand = command({
     const printer = printerOf(io, output);
     let { cursor } = flags;
     await untilStopped(io, async ({ signal, waits, outDrained }) => {
-      const client = clientOf({ ...apiOf(flags), signal });
+      const client = queryClientOf({ ...apiOf(flags), signal }, io);
       const actor = flags.actor && (await actorOf(client, io, flags.actor));
       let hasEvents = false;
       for (let isFirst = true; !signal.aborted; isFirst = false) {

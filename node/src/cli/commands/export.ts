@@ -10,7 +10,7 @@ import { CliError, systemFailure } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { counted } from '@shortlink/common/plural.ts';
-import { clientOf } from '../client/api-client.ts';
+import { queryClientOf } from '../client/api-client.ts';
 import { checkOwners } from '../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../client/client-flags.ts';
 import { keepHeapSmall } from '../client/small-heap.ts';
@@ -55,7 +55,7 @@ export const exportCommand = command({
     const format = flags.format === 'auto' ? formatOfFile(io, out, 'ndjson') : flags.format;
     const status = flags.status === 'any' ? [] : [flags.status];
     const filter = { tag: flags.tag, creatorId: flags['creator-id'], domain: flags.domain, status };
-    const api = clientOf(apiOf(flags));
+    const api = queryClientOf(apiOf(flags), io);
     if (format === 'site' && out === '-') throw new CliError('usage', '--format site requires --out DIRECTORY');
     await checkOwners(apiOf(flags), io, [flags['creator-id']]);
     if (format === 'site' || format === 'nginx') {

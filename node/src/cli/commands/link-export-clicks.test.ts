@@ -8,6 +8,7 @@ import { runCli } from '../testing/fake-io.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'shortlink-export-'));
 const api = await startApi();
+const environment = { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken };
 const link = { code: 'sale', creatorId: 'ann', url: 'https://example.com/', title: 'Frühjahr' };
 await api.links.create({ ...link, expiresAtMs: api.shards.nowMs + 1000 }, { deadlineMs: Infinity });
 api.shards.nowMs += 2000;
@@ -16,12 +17,11 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test.each(['export', 'link export-clicks'])(
+test.each(['export', 'link export-clicks --bom'])(
   '%s takes the format from the file name, marks CSV as UTF-8, and includes an expired link',
   async (command) => {
     const run = async (name: string, ...flags: readonly string[]) => {
       const file = join(folder, name);
-      const environment = { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken };
       const { err } = await runCli([...command.split(' '), '--out', file, ...flags], environment);
       return { err, text: readFileSync(file, 'utf8') };
     };
@@ -30,5 +30,20 @@ test.each(['export', 'link export-clicks'])(
       expect(JSON.parse((await run(name)).text)).toMatchObject({ code: 'sale' });
     expect((await run('a.ndjson', '--format', 'csv')).text).toMatch(/^\uFEFFcode,/);
     expect((await run('a.xlsx')).err).toContain('use a name that ends in .csv');
+  },
+);
+
+test('by default, a file of clicks starts with its first heading', async () => {
+  const file = join(folder, 'plain.csv');
+  await runCli(['link', 'export-clicks', '--out', file], environment);
+  expect(readFileSync(file, 'utf8')).toMatch(/^code,/);
+});
+
+test.each(['export', 'link export-clicks', 'link stats', 'link search'])(
+  '%s succeeds with one warning if a filter can match nothing',
+  async (command) => {
+    const { exitCode, err } = await runCli([...command.split(' '), '--domain', 'unknown.example'], environment);
+    expect(exitCode).toBe(0);
+    expect(err.match(/warning: the domain unknown.example is not configured/g)).toHaveLength(1);
   },
 );

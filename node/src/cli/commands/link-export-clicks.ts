@@ -4,7 +4,7 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { caveatTexts } from '@shortlink/common/click-caveats.ts';
 import type { Caveat } from '@shortlink/common/click-caveats.ts';
 import { exportText } from '../../services/clicks/export/click-csv.ts';
-import { clientOf } from '../client/api-client.ts';
+import { queryClientOf } from '../client/api-client.ts';
 import { checkOwners } from '../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../client/client-flags.ts';
 import { clickFlags, selectionOf } from './click-flags.ts';
@@ -31,6 +31,7 @@ export const linkExportClicks = command({
       help: 'Format of the rows. Without this flag, an --out that ends in .ndjson, .jsonl or .json selects ndjson.',
     },
     out: { kind: 'string', verbatim: true, unit: 'PATH', help: 'Write to this file instead of standard output.' },
+    bom: { kind: 'bool', default: false, help: 'Start CSV with a byte order mark, which Excel needs to read UTF-8.' },
     ...clickFlags,
     api: clientFlags.api,
     token: clientFlags.token,
@@ -40,10 +41,9 @@ export const linkExportClicks = command({
   run: async ({ flags, given, args, io }) => {
     const { rows, out = '-' } = flags;
     const format = given.has('format') ? flags.format : formatOfFile(io, out, 'csv');
-    // The byte order mark makes Excel read a file as UTF-8. A program that reads standard output does not expect it.
-    const mark = format === 'csv' && out !== '-' ? '\uFEFF' : '';
+    const mark = format === 'csv' && flags.bom ? '\uFEFF' : '';
     await checkOwners(apiOf(flags), io, [flags['creator-id']]);
-    const api = clientOf(apiOf(flags));
+    const api = queryClientOf(apiOf(flags), io);
     // Fix the last day, so that all pages cover the same period even if the export passes midnight.
     const query = { ...selectionOf(flags), to: flags.to ?? new Date().toISOString(), code: args.code, rows };
     const { header, linesOf } = exportText(rows, format);

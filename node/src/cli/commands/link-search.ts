@@ -7,7 +7,7 @@ import { renderTable } from '@shortlink/common/cli/table.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { maxLabels } from '@shortlink/common/link-attributes.ts';
 import { linkStatuses } from '@shortlink/common/link-status.ts';
-import { clientOf } from '../client/api-client.ts';
+import { queryClientOf } from '../client/api-client.ts';
 import { checkOwners } from '../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../client/client-flags.ts';
 import { cells } from '../output/cells.ts';
@@ -55,7 +55,7 @@ export const linkSearch = command({
     const disabled = flags.disabled === 'any' ? undefined : flags.disabled === 'true';
     const status = flags.status === 'any' ? [] : [flags.status];
     const query = { q: args.word.join(' '), tag, creatorId, domain, status, url, disabled, sort, limit };
-    const client = clientOf(apiOf(flags));
+    const client = queryClientOf(apiOf(flags), io);
     const links: FoundLink[] = [];
     let { cursor } = flags;
     let complete = true;
@@ -88,7 +88,10 @@ export const linkTags = command({
     ...clientFlags,
   },
   run: async ({ flags, io }) => {
-    const result = await clientOf(apiOf(flags)).listTags({ creatorId: flags['creator-id'], limit: flags.limit });
+    const result = await queryClientOf(apiOf(flags), io).listTags({
+      creatorId: flags['creator-id'],
+      limit: flags.limit,
+    });
     const rows = result.tags.map(({ tag, count }) => cells(tag, count));
     printResult(io, flags.output, result, () => renderTable(['tag', 'links'], rows));
     if (rows.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);

@@ -7,7 +7,7 @@ import { caveatTexts } from '@shortlink/common/click-caveats.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { breakdownsOf, clickCsv } from '../../services/clicks/export/click-csv.ts';
 import { LocalDays } from '../../services/clicks/read/local-days.ts';
-import { clientOf } from '../client/api-client.ts';
+import { queryClientOf } from '../client/api-client.ts';
 import { checkOwners } from '../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../client/client-flags.ts';
 import { cells } from '../output/cells.ts';
@@ -40,6 +40,11 @@ export const linkStats = command({
     },
     top: { kind: 'int', min: 1, max: 100, help: 'Also show this many of the most clicked links.' },
     interval: { kind: 'enum', values: ['hour', 'day'], default: 'day', help: 'Resolution of the time series.' },
+    'omit-selection': {
+      kind: 'bool',
+      default: false,
+      help: 'In CSV, leave out the rows that state the period and the filters.',
+    },
     ...teamFlags,
     ...clientFlags,
     output: { ...clientFlags.output, values: ['table', 'json', 'csv'] },
@@ -51,8 +56,10 @@ export const linkStats = command({
     const previousBy = given.has('previous-by') ? flags['previous-by'] : undefined;
     const includePrevious = flags.previous || previousBy !== undefined || undefined;
     const includeImported = flags['include-imported'] || undefined;
-    const stats = await clientOf(apiOf(flags)).getClicks({ ...query, includePrevious, previousBy, includeImported });
-    if (output === 'csv') io.out(clickCsv(stats, query).replaceAll('\r', '').trimEnd());
+    const client = queryClientOf(apiOf(flags), io);
+    const stats = await client.getClicks({ ...query, includePrevious, previousBy, includeImported });
+    const selection = flags['omit-selection'] ? undefined : query;
+    if (output === 'csv') io.out(clickCsv(stats, selection).replaceAll('\r', '').trimEnd());
     else printResult(io, output, stats, () => statsText(stats));
     if (stats.period.clicks === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);
     if (!stats.counting) io.err('warning: this node does not count clicks; set clicks.enabled to true');

@@ -5,7 +5,7 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { datesOf } from '../../services/clicks/export/export-context.ts';
-import { clientOf } from '../client/api-client.ts';
+import { clientOf, queryClientOf } from '../client/api-client.ts';
 import { checkOwners } from '../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../client/client-flags.ts';
 import { expiryFlags, expiryOf } from '../client/expiry-flags.ts';
@@ -94,7 +94,7 @@ export const reportList = command({
     ...requestFlags,
   },
   run: async ({ flags, args, io }) => {
-    const client = clientOf(apiOf(flags));
+    const client = queryClientOf(apiOf(flags), io);
     const reports: SharedReport[] = [];
     let cursor: string | undefined;
     do {

@@ -124,7 +124,7 @@ test("a tag's statistics include the clicks of expired links, and state those of
     });
   expect(clickCsv(await get('clicks?tag=a'))).toContain('\nunlisted,clicksOfDeletedLinks,4\r');
   expect((await get('clicks?tag=a&country=DE')).coverage?.deleted).toMatchObject({ clicks: 0, total: 4 });
-  expect(await get('clicks?domain=other.example')).toMatchObject({ status: 422, field: 'domain' });
+  expect(await get('clicks?domain=other.example')).toMatchObject({ total: 0, warnings: [expect.any(String)] });
 });
 
 test('daily sums have up to 50 referrers, and a period lists up to 100; the rest count as "other"', async () => {
@@ -152,7 +152,7 @@ test.each([
   expect((await response.text()).replaceAll('\r\n', ' ')).toBe(
     'dimension,name,count total,clicks,1 total,bots,0 total,previews,0 period,clicks,1 period,bots,0 period,previews,0 ' +
       'day,2030-03-10,1 country,unknown,1 device,unknown,1 browser,unknown,1 referrer,other,1 os,unknown,1 app,none,1 source,other,1 ' +
-      'rule,none,1 destination,https://example.com/,1 utmSource,none,1 utmMedium,none,1 utmCampaign,none,1 selection,from=2030-03-10, selection,to=2030-03-10, selection,timeZone=UTC, selection,code=hello, ',
+      'rule,none,1 destination,https://example.com/,1 utmSource,none,1 utmMedium,none,1 utmCampaign,none,1 selection,from=2030-03-10,0 selection,to=2030-03-10,0 selection,timeZone=UTC,0 selection,code=hello,0 ',
   );
 });
 

@@ -10,23 +10,26 @@ import type { ClickOptions } from '../../services/clicks/query/link-selection.ts
 import { referrerHost } from '../../services/visitors/referrer.ts';
 import { hasScope, missingPermission } from '../auth/authorization.ts';
 import { downloadHeaders, exportPage, exportPieces } from './click-export.ts';
+import { withFilterWarnings } from './filter-warnings.ts';
 import { JsonText, StreamedText } from './handler.ts';
 import type { Context, Handlers } from './handler.ts';
 
 export function clickHandlers(clicks: ClickService, shortUrlBase = ''): Handlers<typeof clickOperations> {
   return {
-    getClicks: async ({ format, excludeBlocked = false, ...given }, context) => {
-      const query = await withStoredNames({ ...given, currentLinks: excludeBlocked || given.currentLinks });
+    getClicks: withFilterWarnings(async ({ format, omitSelection, excludeBlocked = false, ...given }, context) => {
+      const currentLinks = excludeBlocked || given.currentLinks;
+      const query = await withStoredNames({ ...given, currentLinks }, context.options);
       const service = excludeBlocked ? clicks.within(({ block }) => block === undefined) : clicks;
       const stats = statsJson(await service.stats(query, optionsOf(context)));
       const isCsv =
         format === undefined ? /^text\/csv\b/i.test(context.message.headers.accept ?? '') : format === 'csv';
       if (!isCsv) return stats;
       for (const [name, value] of downloadHeaders('clicks', query, 'csv')) context.setHeader(name, value);
-      return new JsonText(clickCsv(stats, query));
-    },
-    exportClicks: async ({ rows, format, cursor, ...selection }, context) => {
-      const query = clicks.withLastDay({ ...(await withStoredNames(selection)), interval: 'day' } as const);
+      return new JsonText(clickCsv(stats, omitSelection === true ? undefined : query));
+    }),
+    exportClicks: withFilterWarnings(async ({ rows, format, cursor, ...selection }, context) => {
+      const stored = await withStoredNames(selection, context.options);
+      const query = clicks.withLastDay({ ...stored, interval: 'day' } as const);
       const options = () => ({ ...optionsOf(context), ...context.newDeadline() });
       const request = { clicks, shortUrlBase, rows, query, options };
       if (format === 'json') return exportPage(request, cursor);
@@ -34,7 +37,7 @@ export function clickHandlers(clicks: ClickService, shortUrlBase = ''): Handlers
       const prefix = rows === 'links' ? 'link-clicks' : 'click-combinations';
       for (const [name, value] of downloadHeaders(prefix, query, format)) context.setHeader(name, value);
       return new StreamedText(pieces);
-    },
+    }),
     importClicks: async ({ body }, { options }) => {
       // Loaded on demand, because the parsers are large and this thread has no other use for them.
       const { classifyUserAgent } = await import('../../services/visitors/user-agent.ts');

@@ -2,15 +2,17 @@
 // Implements the operations on the audit log.
 import type { eventOperations } from '@shortlink/api/resources/events.ts';
 import type { EventService } from '../../services/events/events.ts';
-import { codeFilter } from '../../services/links/fields/link-filters.ts';
+import { codeFilter, orWarning } from '../../services/links/fields/link-filters.ts';
 import { eventJson } from '../shared/event-json.ts';
+import { withFilterWarnings } from './filter-warnings.ts';
 import type { Handlers } from './handler.ts';
 
 export function eventHandlers(service: EventService): Handlers<typeof eventOperations> {
   return {
-    listEvents: async ({ code, actor, type: types, since: sinceMs, order, limit, cursor }, { options }) => {
+    listEvents: withFilterWarnings(async (input, { options }) => {
+      const { code, actor, type: types, since: sinceMs, order, limit, cursor } = input;
       const query = {
-        code: code && codeFilter(code),
+        code: code && orWarning(code, codeFilter, options),
         actor,
         types,
         sinceMs,
@@ -20,6 +22,6 @@ export function eventHandlers(service: EventService): Handlers<typeof eventOpera
       };
       const page = await service.list(query, options);
       return { ...page, events: page.events.map(eventJson) };
-    },
+    }),
   };
 }

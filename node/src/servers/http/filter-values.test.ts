@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// On every route, a filter value is either normalized or rejected if it could never match as typed.
+// On every route, a filter value is normalized, or causes a warning if it could never match as typed.
 import type { Api } from '@shortlink/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { adminToken as token, startApi } from '../testing/api-fixture.ts';
@@ -46,11 +46,13 @@ test.each([
   expect((await readShared(query)).body).toMatchObject({ period: { clicks } });
 });
 
-test.each(['country=EN', 'browser=Chorme', 'browser=,', 'source=my newsletter', 'referrer=192.0.2.1'])(
-  '%s is rejected by statistics, exports and shared reports',
+test.each(['country=EN', 'browser=other', 'browser=,', 'source=my newsletter', 'referrer=192.0.2.1'])(
+  '%s selects nothing, with a warning, in statistics, exports and shared reports',
   async (query) => {
-    for (const response of [await get(`clicks?${query}`), await get(`clicks:export?${query}`), await readShared(query)])
-      expect(response).toMatchObject({ status: 422, body: { field: query.split('=')[0] } });
+    const warnings = [expect.stringContaining(query.replace(/=.*/, ''))];
+    for (const { body } of [await get(`clicks?${query}`), await readShared(query)])
+      expect(body).toMatchObject({ period: { clicks: 0 }, warnings });
+    expect((await get(`clicks:export?${query}`)).body).toMatchObject({ links: [{ clicks: 0 }], warnings });
   },
 );
 
@@ -69,11 +71,22 @@ const linkRoutes = ['clicks', 'clicks:export', 'links:search', 'links:export'];
 test.each([
   ['tag=spring,autumn', [...linkRoutes, 'shared-reports']],
   ['domain=unknown.example', linkRoutes],
-  ['creatorId=ann%0A', [...linkRoutes, 'tags', 'links']],
+  ['creatorId=ann%0A', ['links:search', 'tags']],
   ['code=https://go.example/sale', ['events', 'shared-reports']],
   ['url=example.com', ['links:search']],
-  ['rule=example.com/b', ['clicks', 'clicks:export']],
-])('%s is rejected by %j', async (query, routes) => {
-  for (const route of routes)
-    expect(await get(`${route}?${query}`), route).toMatchObject({ status: 422, body: { field: query.split('=')[0] } });
+  ['rule=other', ['clicks']],
+])('%s finds nothing, with a warning, in %j', async (query, routes) => {
+  for (const route of routes) {
+    const response = await get(`${route}?${query}`);
+    expect(response, route).toMatchObject({ status: 200, body: { warnings: [expect.any(String)] } });
+    expect(JSON.stringify(response.body), route).not.toMatch(/"sale"|"spring"|"clicks":[1-9]/);
+  }
+});
+
+test.each(['clicks', 'clicks:export'])('the CSV of %s has the warning in a header', async (route) => {
+  const response = await fetch(`${api.origin}/api/v1/${route}?format=csv&browser=東%0Ax`, {
+    headers: { authorization: `Bearer ${token}` },
+  });
+  expect(response.headers.get('x-shortlink-warning')).toContain('no browser is named');
+  expect(await response.text()).toMatch(/^(?:dimension|code),/);
 });

@@ -5,11 +5,12 @@ import type { InputOf, Operations, OutputOf } from '@shortlink/api/operation.ts'
 import type { EventDetails } from '@shortlink/common/events.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { CallOptions } from '../../ports/shards.ts';
+import type { FilterOptions } from '../../services/links/fields/link-filters.ts';
 import type { MutationOptions, QueryOptions } from '../../services/shared/dependencies.ts';
 import type { Principal } from '../auth/principals.ts';
 
 /** The deadline, the caller and the request headers, in the form that services accept. */
-export interface RequestOptions extends MutationOptions, QueryOptions {
+export interface RequestOptions extends MutationOptions, QueryOptions, FilterOptions {
   readonly ifRevision: Revision | undefined;
   /**
    * If set, the caller may access only the links with this creator ID. Every handler that touches links must enforce

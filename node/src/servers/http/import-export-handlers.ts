@@ -15,6 +15,7 @@ import type { ExportEntry } from '../../services/import-export/export-links.ts';
 import type { ImportExportService } from '../../services/import-export/import-export.ts';
 import type { ImportedLink, ImportedVersion } from '../../services/import-export/imported-link.ts';
 import type { SearchService } from '../../services/search/search.ts';
+import { withFilterWarnings } from './filter-warnings.ts';
 import type { Handlers } from './handler.ts';
 import { optionsJson } from './options-json.ts';
 import { filterOf } from './search-handlers.ts';
@@ -30,7 +31,7 @@ export function importExportHandlers(
       const isAdmin = principal?.scope === 'admin';
       return { results: await importExport.import(links.map(importedLinkOf), { ...options, ...settings, isAdmin }) };
     },
-    exportLinks: async ({ cursor = '', ...given }, { options, principal }) => {
+    exportLinks: withFilterWarnings(async ({ cursor = '', ...given }, { options, principal }) => {
       const filter = filterOf(given);
       const isAll = Object.values(filter).every((value) => value === undefined);
       const { entries, next } = isAll
@@ -57,7 +58,7 @@ export function importExportHandlers(
         shortUrlBase: shortUrlBase.startsWith('http') ? shortUrlBase : undefined,
         nextCursor: next,
       };
-    },
+    }),
   };
 }
 

@@ -6,6 +6,7 @@ import type { LinkStatus } from '@shortlink/common/link-status.ts';
 import type { LinkFilter } from '../../ports/search-index.ts';
 import type { ClickService } from '../../services/clicks/clicks.ts';
 import type { FoundLink, SearchService } from '../../services/search/search.ts';
+import { withFilterWarnings } from './filter-warnings.ts';
 import type { Handlers } from './handler.ts';
 import { linkJson } from './link-json.ts';
 
@@ -15,7 +16,8 @@ export function searchHandlers(
   linksUrl: string,
 ): Handlers<typeof searchOperations> {
   return {
-    searchLinks: async ({ url, disabled, sort, includeClicks, includeTotal, limit, cursor, ...given }, { options }) => {
+    searchLinks: withFilterWarnings(async (input, { options }) => {
+      const { url, disabled, sort, includeClicks, includeTotal, limit, cursor, ...given } = input;
       const filter = { ...filterOf(given), url: unlessEmpty(url), disabled };
       const [byClicks, byRelevance] = [sort === 'clicks', sort === 'relevance'];
       const query = { ...filter, byClicks, byRelevance, includeTotal, limit, cursor: unlessEmpty(cursor) };
@@ -25,13 +27,13 @@ export function searchHandlers(
         ...page,
         links: page.links.map((link, i) => ({ ...foundJson(link, linksUrl), clicks: link.clicks ?? totals[i] })),
       };
-    },
+    }),
     listCreators: async ({ limit, ...given }, { options }) =>
       search.creators({ statuses: filterOf(given).statuses, limit }, options),
-    listTags: async ({ sort, limit, ...given }, { options }) => {
+    listTags: withFilterWarnings(async ({ sort, limit, ...given }, { options }) => {
       const { creatorId, statuses } = filterOf(given);
       return search.tags({ creatorId, statuses, byClicks: sort === 'clicks', limit }, options);
-    },
+    }),
   };
 }
 

@@ -20,6 +20,7 @@ import { authenticationDisabled, missingPermission } from '../auth/authorization
 import { apiKeyIdOf } from '../auth/principal-resolver.ts';
 import { actingFor } from '../auth/team-principals.ts';
 import { statsJson } from './click-handlers.ts';
+import { withFilterWarnings } from './filter-warnings.ts';
 import type { Context, Handlers } from './handler.ts';
 
 /** The `redirect` options of these names. */
@@ -58,23 +59,23 @@ export function sharedReportHandlers(services: Services): Handlers<typeof shared
       const url = apiUrl ? `${apiUrl.replace(/\/+$/, '')}/console/#/shared/${token}` : undefined;
       return { ...reportJson(report), ...(await issuerState(services, report.value)), token, url };
     },
-    listSharedReports: async (query, context) => {
+    listSharedReports: withFilterWarnings(async (query, context) => {
       const { reports: found, nextCursor } = await reports.list(query, context.options);
       const listed = found.map(async (one) => ({ ...reportJson(one), ...(await stateOf(one.value, context)) }));
       return { reports: await Promise.all(listed), nextCursor };
-    },
+    }),
     revokeSharedReport: async ({ id }, context) => {
       const report = await reports.get(id, context.options);
       describe(context, report);
       await reports.revoke(report, context.options);
     },
-    readSharedReport: async ({ body: { token }, ...query }, { options }) => {
+    readSharedReport: withFilterWarnings(async ({ body: { token }, ...query }, { options }) => {
       const report = await reports.open(token, options);
       const { code, tag, utmCampaign } = report;
       const link = await reports.linkOf(report, options);
       if ((tag ?? utmCampaign ?? link) === undefined || (await issuerState(services, report)).status !== 'active')
         throw noReport();
-      const stats = await reports.stats(report, await withStoredNames(query), options);
+      const stats = await reports.stats(report, await withStoredNames(query, options), options);
       // Parsing drops the fields that the schema does not list.
       return sharedStats.parse({
         ...statsJson(stats),
@@ -88,7 +89,7 @@ export function sharedReportHandlers(services: Services): Handlers<typeof shared
         organization: brand?.organization || undefined,
         logo: brand?.logo || undefined,
       });
-    },
+    }),
   };
 }
 

@@ -20,7 +20,7 @@ import { responseBytes } from '../links/response-size.ts';
 import { listTrash } from '../links/retention/trash.ts';
 import type { CreateContext } from '../links/write/new-links.ts';
 import { incompleteExport } from '../search/incomplete-export.ts';
-import type { SearchQuery, SearchService } from '../search/search.ts';
+import type { SearchOptions, SearchQuery, SearchService } from '../search/search.ts';
 import { boundedName } from '../shared/bounded-name.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap, retryMoved, shardOfCode } from '../shared/find-shard.ts';
@@ -124,7 +124,7 @@ export async function exportMatches(
   dependencies: ServiceDependencies,
   search: Pick<SearchService, 'links'>,
   query: Omit<SearchQuery, 'limit'>,
-  { deadlineMs, ifCreator }: CallOptions & OwnerRestriction,
+  { deadlineMs, ifCreator, onWarning }: SearchOptions,
 ): Promise<ExportPage> {
   const { shards } = dependencies;
   const reading = { deadlineMs, consistency: 'linearizable' } as const;
@@ -135,7 +135,7 @@ export async function exportMatches(
     return ownLinksPage(dependencies, creatorId, cursor, reading);
   }
   const read = async (limit: number): Promise<ExportPage> => {
-    const { links, nextCursor, complete, truncated } = await search.links({ ...query, limit }, { ...reading, ifCreator });
+    const { links, nextCursor, complete, truncated } = await search.links({ ...query, limit }, { ...reading, ifCreator, onWarning });
     if (!complete) throw incompleteExport(truncated, 'export without a filter');
     const entries = links.map((link) => ({ code: link.code, link: link.removedAtMs === undefined ? link : undefined }));
     return { entries, next: nextCursor };

@@ -11,9 +11,10 @@ import { isLive, linkStatuses, liveStatuses } from '@shortlink/common/link-statu
 import type { LinkStatus } from '@shortlink/common/link-status.ts';
 import type { CreatorCount, LinkFilter, LinkSummary, SearchHit, SummaryFilter, TagCount, TagFilter } from '../../ports/search-index.ts';
 import type { CallOptions } from '../../ports/shards.ts';
-import { checkHost, requireDomain } from '../links/fields/link-domains.ts';
+import { checkHost } from '../links/fields/link-domains.ts';
 import { checkCreatorId } from '../links/fields/link-fields.ts';
-import { tagFilter, urlFilter } from '../links/fields/link-filters.ts';
+import type { FilterOptions } from '../links/fields/link-filters.ts';
+import { orWarning, tagFilter, urlFilter } from '../links/fields/link-filters.ts';
 import { responseBytes, pageMaxBytes } from '../links/response-size.ts';
 import { fromBase64Url, toBase64Url } from '../shared/base64url.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
@@ -37,7 +38,7 @@ export interface SearchQuery extends LinkFilter {
   readonly cursor?: string | undefined;
 }
 
-export interface SearchOptions extends CallOptions {
+export interface SearchOptions extends CallOptions, FilterOptions {
   /** Set if the caller may see only the links of this creator. */
   readonly ifCreator?: string | undefined;
 }
@@ -101,7 +102,7 @@ export function newSearchService(
     await requireLevel(dependencies, requirementOf(request), options);
     const { ifCreator } = options;
     const { creatorId = ifCreator } = request.filter;
-    if (creatorId) checkCreatorId(creatorId);
+    if (creatorId) orWarning(creatorId, checkCreatorId, options);
     if (ifCreator !== undefined && creatorId !== ifCreator)
       return { hits: [], tags: [], total: request.countUpTo && 0, complete: true };
     return router({ ...request, filter: { ...request.filter, creatorId } }, options);
@@ -164,15 +165,15 @@ function filterConverter(
     const { hits, complete } = await queryIndex({ type: 'links', filter, limit: 1 }, options);
     if (hits.length > 0) return host;
     if (bases.ownHosts.has(host) || URL.parse(bases.publicUrl)?.hostname === host) return defaultDomain;
-    if (complete) await requireDomain(dependencies.shards, host, options);
+    if (complete) options.onWarning?.(`the domain ${host} is not configured`);
     return host;
   };
   return async ({ tags, ...fields }, options) => {
       const text = fields.text && withCodes(fields.text, bases, dependencies.shards.map()?.domains ?? []);
       const domain =
         fields.domain === defaultDomain ? fields.domain : fields.domain && (await domainFilter(fields.domain, options));
-      const url = fields.url && urlFilter(fields.url, 'url');
-      return { ...fields, text, domain, url, tags: tags?.map((tag) => tagFilter(tag)) };
+      const url = fields.url && orWarning(fields.url, urlFilter, options);
+      return { ...fields, text, domain, url, tags: tags?.map((tag) => orWarning(tag, tagFilter, options)) };
 };
 }
 

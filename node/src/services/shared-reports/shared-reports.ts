@@ -13,7 +13,8 @@ import { hashOf, idOfToken, newToken } from '../access/secrets.ts';
 import type { ClickQuery, ClickService, ClickStats } from '../clicks/clicks.ts';
 import { checkCreatorId, checkExpiry } from '../links/fields/link-fields.ts';
 import type { OwnerRestriction } from '../links/fields/link-fields.ts';
-import { codeFilter, tagFilter } from '../links/fields/link-filters.ts';
+import type { FilterOptions } from '../links/fields/link-filters.ts';
+import { codeFilter, orWarning, tagFilter } from '../links/fields/link-filters.ts';
 import type { LinksService } from '../links/links.ts';
 import type { RecordStore } from '../records/records.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
@@ -82,14 +83,14 @@ export class SharedReports {
   /** The cursor is the ID of a listed report, so it reveals nothing about those of other owners. */
   async list(
     { cursor, limit, ...subject }: Subject & { readonly cursor?: string | undefined; readonly limit: number },
-    { deadlineMs, ifCreator }: Options,
+    { deadlineMs, ifCreator, onWarning }: Options & FilterOptions,
   ): Promise<{ readonly reports: readonly StoredReport[]; readonly nextCursor?: string | undefined }> {
     if (cursor !== undefined && !/^[0-9a-f]{16}$/.test(cursor))
       throw new ServiceError('invalid', 'cursor must be the nextCursor of the previous page', { field: 'cursor' });
     const reports: StoredReport[] = [];
     for await (const report of findReports(
       this.#dependencies,
-      { ...normalized(subject), after: cursor },
+      { ...normalized(subject, (given, convert) => orWarning(given, convert, { onWarning })), after: cursor },
       { deadlineMs },
     )) {
       if (!isOwnedBy(report.value, ifCreator)) continue;
@@ -206,7 +207,10 @@ function isOwnedBy({ creatorId }: Pick<Report, 'creatorId'>, owner: string | und
   return owner === undefined || creatorId === owner;
 }
 
-function normalized({ code, tag, utmCampaign }: Subject): Subject {
+function normalized(
+  { code, tag, utmCampaign }: Subject,
+  stored = (given: string, convert: (given: string) => string): string => convert(given),
+): Subject {
   const field = tag === undefined ? 'utmCampaign' : 'tag';
   if (code !== undefined && (tag ?? utmCampaign) !== undefined)
     throw new ServiceError('invalid', `specify either code or ${field}, not both`, { field });
@@ -214,7 +218,7 @@ function normalized({ code, tag, utmCampaign }: Subject): Subject {
   // In a query, none stands for all links without a campaign, which is too much to share by mistake.
   if (campaign === '' || campaign === 'none')
     throw new ServiceError('invalid', 'utmCampaign must name a campaign', { field: 'utmCampaign' });
-  return { code: code && codeFilter(code), tag: tag && tagFilter(tag), utmCampaign: campaign };
+  return { code: code && stored(code, codeFilter), tag: tag && stored(tag, tagFilter), utmCampaign: campaign };
 }
 
 function ignoreMissing(error: unknown): undefined {

@@ -56,9 +56,10 @@ export interface CsvStats extends Breakdowns, Omit<KindCounts, 'clicks'> {
   readonly series: readonly { readonly start: string; readonly clicks: number }[];
 }
 
+/** With `filters`, the file has `selection` rows. Their count is 0, because programs read that column as a number. */
 export function clickCsv(
   { total, bots, previews, period, series, ...breakdowns }: CsvStats,
-  filters: Filters = {},
+  filters?: Filters,
 ): string {
   const { previous, topLinks = [], caveats = [], coverage } = breakdowns;
   const { timeZone = 'UTC', scans = 0, fallbacks } = period;
@@ -97,8 +98,8 @@ export function clickCsv(
       previousUntil: local.format(Date.parse(previous.to)),
     }),
   };
-  for (const text of [...Object.entries(bounds).map((entry) => entry.join('=')), ...filterTexts(filters)])
-    rows.push(`selection,${csvCell(text)},`);
+  const selection = filters && [...Object.entries(bounds).map((entry) => entry.join('=')), ...filterTexts(filters)];
+  for (const text of selection ?? []) rows.push(`selection,${csvCell(text)},0`);
   for (const caveat of caveats) rows.push(`caveat,${caveat},`);
   return `${rows.join('\r\n')}\r\n`;
 }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Converts the filters of a query, as people type them, to the names that are stored. A value that can match no visit
-// is an error, because zero clicks would look like a result.
+// causes a warning, because zero clicks would look like a result.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { tagFilter, urlFilter } from '../../links/fields/link-filters.ts';
+import type { FilterOptions } from '../../links/fields/link-filters.ts';
+import { orWarning, tagFilter, urlFilter } from '../../links/fields/link-filters.ts';
 import { referrerHost } from '../../visitors/referrer.ts';
 import { sourceNames, sourceOf } from '../../visitors/sources.ts';
 import type { ClickFilter } from '../read/click-filter.ts';
@@ -13,23 +14,31 @@ const valuesMax = { tags: 20, browser: 50, referrer: 50, source: 50 } as const;
 const unofficialCountry = /^(?:A[AP]|Q[M-Z]|X[A-Z]|ZZ)$/;
 
 /** @throws ServiceError invalid */
-export async function withStoredNames<Query extends ClickFilter & LinkSelector>(query: Query): Promise<Query> {
-  const browsers = valuesOf(query, 'browser');
+export async function withStoredNames<Query extends ClickFilter & LinkSelector>(
+  query: Query,
+  options: FilterOptions,
+): Promise<Query> {
+  const stored = (values: readonly string[] | undefined, convert: (given: string) => string | readonly string[]) =>
+    values?.flatMap((value) => orWarning(value, convert, options));
+  // Loaded on demand, because the parsers are large and this thread has no other use for them.
+  const browserNames = query.browser === undefined ? [] : (await import('../../visitors/user-agent.ts')).browserNames;
   return {
     ...query,
-    tags: valuesOf(query, 'tags')?.map((tag) => tagFilter(tag, 'tags')),
-    country: query.country?.flatMap(countriesOf),
-    browser: browsers && (await Promise.all(browsers.map(browserOf))),
-    referrer: valuesOf(query, 'referrer')?.flatMap((name) => referrersOf(name, 'referrer')),
-    source: valuesOf(query, 'source')?.flatMap((name) => referrersOf(name, 'source').map((one) => sourceOf(one))),
-    rule: query.rule?.map((name) => (/^(?:none|[a-z]+-[\da-f]{8})$/i.test(name) ? name : urlFilter(name, 'rule'))),
+    tags: stored(valuesOf(query, 'tags'), tagFilter),
+    country: stored(query.country, countriesOf),
+    browser: stored(valuesOf(query, 'browser'), (name) => browserOf(name, browserNames)),
+    referrer: stored(valuesOf(query, 'referrer'), (name) => referrersOf(name, 'referrer')),
+    source: stored(valuesOf(query, 'source'), (name) => referrersOf(name, 'source').map((one) => sourceOf(one))),
+    rule: stored(query.rule, (name) => (/^(?:none|[a-z]+-[\da-f]{8})$/i.test(name) ? name : urlFilter(name, 'rule'))),
   };
 }
 
 /** None of these names can contain a comma, so it separates values. */
 function valuesOf(query: ClickFilter & LinkSelector, field: keyof typeof valuesMax): readonly string[] | undefined {
   const values = query[field]?.flatMap((text) => text.split(',').map((one) => one.trim())).filter(Boolean);
-  if (values === undefined || (values.length > 0 && values.length <= valuesMax[field])) return values;
+  // An empty list would select everything.
+  if (values === undefined || values.length === 0) return query[field];
+  if (values.length <= valuesMax[field]) return values;
   throw new ServiceError('invalid', `${field} must have 1 to ${valuesMax[field]} values`, { field });
 }
 
@@ -46,9 +55,7 @@ function countriesOf(given: string): readonly string[] {
 }
 
 /** Accepts a name with fewer or more words, such as Edge or Mozilla Firefox, if only one browser fits. */
-async function browserOf(given: string): Promise<string> {
-  // Loaded on demand, because the parsers are large and this thread has no other use for them.
-  const { browserNames } = await import('../../visitors/user-agent.ts');
+function browserOf(given: string, browserNames: readonly string[]): string {
   const exact = findName(['unknown', ...browserNames], given);
   if (exact !== undefined) return exact;
   const has = (text: string, words: string): boolean => ` ${text} `.toLowerCase().includes(` ${words} `.toLowerCase());

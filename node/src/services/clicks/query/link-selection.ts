@@ -18,12 +18,13 @@ import { matchesUtm, normalizeUtm, selectsUtm, utmFields, utmPhrases } from '../
 import { storesDestinations, withFormerUrls } from '../../click-storage/former-urls.ts';
 import type { AttributedLink } from '../../click-storage/former-urls.ts';
 import { checkCreatorId } from '../../links/fields/link-fields.ts';
+import type { FilterOptions } from '../../links/fields/link-filters.ts';
 import type { LinksService } from '../../links/links.ts';
 import type { SearchService, SearchSummary } from '../../search/search.ts';
 import { linearizable } from '../../shared/dependencies.ts';
 import { linkOfSeries, linkSeries } from '../../shared/link-series.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
-import { selectsTargets, urlsOf } from '../read/attribution.ts';
+import { selectsTargets, utmUrlsOf } from '../read/attribution.ts';
 import type { TargetSelector } from '../read/attribution.ts';
 
 /** `code` and `codes` exclude the other fields below. Otherwise, a link must match every field. */
@@ -39,7 +40,7 @@ export interface LinkSelector extends TargetSelector {
   readonly currentLinks?: boolean | undefined;
 }
 
-export interface ClickOptions extends CallOptions {
+export interface ClickOptions extends CallOptions, FilterOptions {
   /** Set if the caller may see only the links of this creator. */
   readonly ifCreator?: string | undefined;
   /** Whether the caller may see the destinations that links had earlier. */
@@ -113,7 +114,7 @@ export function statusesOf({ shards }: SelectionDependencies, deleted: Deleted):
 }
 
 function hasHadUtm(link: AttributedLink, selector: LinkSelector): boolean {
-  return !selectsUtm(selector) || urlsOf(link).some((url) => matchesUtm(url, selector));
+  return !selectsUtm(selector) || utmUrlsOf(link).some((url) => matchesUtm(url, selector));
 }
 
 /** Returns a page of the selected links. A page before the last may be empty. @throws ServiceError */
