@@ -22,6 +22,7 @@ import {
   machineLevel,
   managedLevel,
   presetLevel,
+  queryStatusLevel,
   recordIndexLevel,
   recordLevel,
   redirectSettingLevel,
@@ -158,6 +159,11 @@ export const features = {
   redirectStatuses: {
     level: redirectSettingLevel,
     feature: 'redirect statuses per link',
+    page: 'link-options.md#redirect-status',
+  },
+  queryStatuses: {
+    level: queryStatusLevel,
+    feature: 'links with both redirectStatus and forwardQuery',
     page: 'link-options.md#redirect-status',
   },
   reuse: { level: reuseLevel, feature: 'requests with reuse', page: 'links.md#reuse-an-existing-link' },

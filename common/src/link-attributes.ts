@@ -169,7 +169,7 @@ export const optionAttributes = {
     kind: 'number',
     max: 308,
     description:
-      'The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options.',
+      'The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery.',
   },
   ...textOptions,
   ...booleanOptions,
@@ -286,12 +286,23 @@ export function requiredLevelOf(
  * Returns the API name of an option that the link combines with a redirect status. Options need 302 and 303: browsers
  * would cache a 301 and skip them, and a 307 after a form would send the password to the destination.
  */
-export function statusConflictOf(link: LinkOptions): string | undefined {
-  if (!link.redirectStatus) return undefined;
-  const name = optionNames.find(
-    (one) => one !== 'redirectStatus' && one !== 'importedVisits' && !isEmptyValue(link[one] ?? ''),
-  );
+export function statusConflictOf(link: LinkOptions, allowsQuery = true): string | undefined {
+  const name = link.redirectStatus ? uncachedOptionOf(link, allowsQuery) : undefined;
   return name && apiNameOf(name);
+}
+
+/** Returns an option that prevents caching. Forwarding the query does not, because the query is part of a cache's key. */
+export function uncachedOptionOf(link: LinkOptions, allowsQuery = true): keyof LinkOptions | undefined {
+  return optionNames.find((name) => {
+    const isHarmless =
+      name === 'redirectStatus' || name === 'importedVisits' || (allowsQuery && name === 'forwardQuery');
+    return !isHarmless && !isEmptyValue(link[name] ?? '');
+  });
+}
+
+/** Neither a link nor a command has this combination below feature level 8. */
+export function hasQueryStatus({ redirectStatus, forwardQuery }: LinkOptions = {}): boolean {
+  return Boolean(redirectStatus) && forwardQuery === true;
 }
 
 export function isRedirectStatus(value: unknown): value is RedirectStatus {

@@ -14,7 +14,7 @@ const statuses = [
 ] as const;
 
 export function StatusField({ error, ...field }: FieldProps): VNode {
-  const hint = 'Only for links without rules, forwarding or the options above.';
+  const hint = 'Only for links without rules, path forwarding or restrictions.';
   return <Select<string> {...field} options={statuses} hint={hint} error={error?.replaceAll(/\w+/g, withLabel)} />;
 }
 

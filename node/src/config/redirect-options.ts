@@ -29,6 +29,11 @@ export const redirectOptions = {
     default: 302,
     help: 'HTTP status code for redirects. Clients may cache 301 and 308 indefinitely and miss later changes to the link.',
   },
+  'redirect.statusWithQuery': {
+    kind: 'bool',
+    default: false,
+    help: 'Apply redirect.status and redirect.maxAgeSeconds to links whose only option is forwardQuery, instead of an uncached 302.',
+  },
   'redirect.maxAgeSeconds': {
     kind: 'int',
     default: 30,

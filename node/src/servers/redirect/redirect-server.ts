@@ -34,6 +34,7 @@ export interface RedirectServerOptions extends Pick<
   readonly clock: Clock;
   readonly metrics: MetricsSink;
   readonly status: RedirectStatus;
+  readonly statusWithQuery?: boolean;
   readonly maxAgeSeconds: number;
   readonly maxConnections: number;
   /** Whether other threads listen on the same address. */
@@ -99,6 +100,7 @@ export class RedirectServer {
       domains: options.domains,
       responses: new Responses(options),
       pages: new VisitorPages(options.branding),
+      queryStatus: options.statusWithQuery === true ? options.status : undefined,
       goLinks: options.goLinks,
       limits: { ...defaultLimits, ...options.limits },
       monotonicMs: () => clock.monotonicMs(),

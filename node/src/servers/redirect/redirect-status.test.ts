@@ -41,7 +41,6 @@ it.each([
   ['confirmVisit', { confirmVisit: true }],
   ['validFrom', { validFromMs: 1 }],
   ['expiredUrl', { expiredUrl: url }],
-  ['forwardQuery', { forwardQuery: true }],
   ['forwardPath', { forwardPath: true }],
   ['urlTemplate', { urlTemplate: `${url}/{1}` }],
   ['rules', { rules: [{ percent: 50, url }] }],
@@ -54,6 +53,35 @@ it.each([
   await expect(links.update('a', option, callOptions)).rejects.toThrow(message);
   await links.update('a', { ...option, redirectStatus: null }, callOptions);
   await expect(links.update('a', status, callOptions)).rejects.toThrow(message);
+});
+
+it('combines a status with query forwarding from level 8, in any order', async () => {
+  const { create, links, shards, visit } = await startRedirects();
+  await create('a', { redirectStatus: 308 });
+  await create('b', { forwardQuery: true });
+  const changes = {
+    a: async () => links.update('a', { forwardQuery: true }, callOptions),
+    b: async () => links.update('b', { redirectStatus: 308 }, callOptions),
+    c: async () => create('c', { redirectStatus: 308, forwardQuery: true }),
+  };
+  shards.level = 7;
+  for (const change of Object.values(changes)) await expect(change()).rejects.toThrow('feature level 8');
+  shards.level = 8;
+  for (const [code, change] of Object.entries(changes)) {
+    await change();
+    await links.update(code, { title: 'Edited' }, callOptions);
+    expect(await visit(`/${code}?x=1`)).toBe(`308 ${url}?x=1`);
+  }
+});
+
+it.each([
+  [false, 302],
+  [true, 301],
+])('if statusWithQuery is %s, a link that only forwards the query uses %i', async (statusWithQuery, status) => {
+  const { create, visit } = await startRedirects({ statusWithQuery });
+  await create('a', { forwardQuery: true });
+  await create('b', { forwardQuery: true, rules: [{ percent: 50, url }] });
+  expect([await visit('/a?x=1'), await visit('/b')]).toEqual([`${status} ${url}?x=1`, `302 ${url}`]);
 });
 
 it('accepts only one of two concurrent updates that conflict', async () => {

@@ -2,7 +2,7 @@
 // Looks up the link of each request on a connection, and chooses the response.
 import type { Socket } from 'node:net';
 import { joinCode } from '@shortlink/common/domains.ts';
-import { isRedirectStatus, statusConflictOf } from '@shortlink/common/link-attributes.ts';
+import { isRedirectStatus, uncachedOptionOf } from '@shortlink/common/link-attributes.ts';
 import type { ConditionalLink } from '../../core/statemachine/reads/resolution.ts';
 import { fallbackRevision } from '../../services/click-storage/click-series.ts';
 import { isCodePath } from '../../services/links/fields/link-codes.ts';
@@ -48,6 +48,8 @@ export interface ResponderContext {
   readonly responses: Responses;
   readonly pages: VisitorPages;
   readonly count: (result: RedirectResult) => void;
+  /** The status of links that only forward the query, and have no status of their own. */
+  readonly queryStatus?: number | undefined;
   readonly onVisit?: OnVisit | undefined;
   /**
    * Evaluates link options such as passwords and visit limits. Without a gate, requests for links with options receive
@@ -175,9 +177,10 @@ export class Responder {
   }
 
   #evaluate(slot: Slot, code: string, link: ConditionalLink & { readonly ageMs?: number }, remainder?: string): void {
-    const { gate, count, onVisit, responses, onError } = this.#context;
+    const { gate, count, onVisit, responses, onError, queryStatus } = this.#context;
     const { ageMs, options } = link;
-    const status = ageMs === undefined && statusConflictOf(options) === undefined ? options.redirectStatus : undefined;
+    const wanted = ageMs === undefined ? options.redirectStatus || queryStatus : undefined;
+    const status = wanted !== undefined && uncachedOptionOf(options) === undefined ? wanted : undefined;
     const finish = (outcome: GateOutcome): void => {
       if (outcome.kind === 'gone') return this.#gone(slot, code, outcome);
       if (outcome.kind !== 'redirect') return this.#withoutRedirect(slot, outcome);
@@ -186,8 +189,9 @@ export class Responder {
         : responses.temporaryRedirect(outcome.url, slot, ageMs);
       if (response === undefined) return this.#notFound(slot);
       count(ageMs === undefined ? 'found' : 'stale');
-      if (outcome.isRepeat !== true)
-        onVisit?.(code, { ...link, url: outcome.destination, ruleUrl: outcome.ruleUrl }, this.#socket, slot.head);
+      const { destination: url, ruleUrl } = outcome;
+      const linkUrl = ruleUrl === undefined && url === link.url ? undefined : link.url;
+      if (outcome.isRepeat !== true) onVisit?.(code, { ...link, url, ruleUrl, linkUrl }, this.#socket, slot.head);
       this.#send(slot, response);
     };
     const outcome = gate?.decide(link, {

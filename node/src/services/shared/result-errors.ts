@@ -2,6 +2,7 @@
 // Maps the results of rejected writes, such as a taken code or a revision mismatch, to client errors.
 import { InvariantError } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { queryStatusLevel } from '@shortlink/common/levels.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
 import type { DeadReason } from '../../core/statemachine/rows/link.ts';
 
@@ -49,7 +50,9 @@ export function notFound(): ServiceError {
 }
 
 export function statusConflict(option: string): ServiceError {
-  const message = `redirectStatus cannot be combined with ${option}, because links with options always use 302 or 303; remove one of them`;
+  const cause =
+    option === 'forwardQuery' ? `that requires feature level ${queryStatusLevel}` : 'such links always use 302 or 303';
+  const message = `redirectStatus cannot be combined with ${option}, because ${cause}; remove one of them`;
   return new ServiceError('invalid', message, { field: 'redirectStatus' });
 }
 

@@ -169,6 +169,7 @@ root.run(async () => {
     clock: systemClock,
     metrics,
     status: config.redirect.status,
+    statusWithQuery: config.redirect.statusWithQuery,
     maxAgeSeconds: config.redirect.maxAgeSeconds,
     maxConnections: config.redirect.maxConnections,
     limits: { idleTimeoutMs: config.connections.idleTimeoutMs },

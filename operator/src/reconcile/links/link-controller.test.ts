@@ -73,7 +73,7 @@ describe('a ShortLink', () => {
     await rig.kubectl.applyCluster({}, 7);
     expect(await apply('docs', { redirectStatus: 301, disabled: true })).toMatchObject({ reason: 'Synced' });
     expect(await stored()).toMatchObject({ redirectStatus: 301, disabled: true });
-    expect(await apply('docs', { redirectStatus: 301, forwardQuery: true })).toMatchObject({ reason: 'Invalid' });
+    expect(await apply('docs', { redirectStatus: 301, forwardPath: true })).toMatchObject({ reason: 'Invalid' });
     expect(await apply('docs', { forwardQuery: true })).toMatchObject({ reason: 'Synced' });
     expect(await stored()).not.toHaveProperty('redirectStatus');
   });

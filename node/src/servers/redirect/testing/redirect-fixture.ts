@@ -28,7 +28,7 @@ export const browser = [
   'User-Agent: Mozilla/5.0 (Windows NT 10.0; Win64; x64; rv:120.0) Gecko/20100101 Firefox/120.0',
 ];
 
-interface Settings extends Pick<RedirectServerOptions, 'branding'> {
+interface Settings extends Pick<RedirectServerOptions, 'branding' | 'statusWithQuery'> {
   readonly isGoLinkDomain?: boolean;
   readonly apiUrl?: string;
   readonly domain?: Pick<Domain, 'rootUrl' | 'notFoundUrl' | 'caseInsensitive' | 'previewPage'>;
@@ -81,6 +81,7 @@ export async function startRedirects(settings: Settings = {}) {
     clock,
     metrics: noMetrics,
     status: 301,
+    statusWithQuery: settings.statusWithQuery === true,
     maxAgeSeconds: 30,
     maxConnections: 200,
     onVisit: (code, { url, ruleUrl }) => {

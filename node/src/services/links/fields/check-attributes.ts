@@ -8,6 +8,7 @@ import {
   apiNameOf,
   attributeProblem,
   hasAnyAttribute,
+  hasQueryStatus,
   linkAttributeNames,
   normalizeAttribute,
   redirectStatusRule,
@@ -96,6 +97,7 @@ export function checkValidity({
 
 /** Returns the feature level that a link command needs; undefined if every release can apply it. */
 export function requirementOf({ attributes, ifCreator }: LinkExtension): LevelRequirement | undefined {
+  if (attributes !== undefined && hasQueryStatus(attributes)) return features.queryStatuses;
   const required = attributes && requiredLevelOf(attributes);
   if (required !== undefined) return { level: required.level, feature: `links with the field "${required.field}"` };
   return ifCreator === undefined ? undefined : features.ownerPermissions;

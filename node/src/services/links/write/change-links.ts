@@ -3,8 +3,10 @@
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
+import { queryStatusLevel } from '@shortlink/common/levels.ts';
 import { publicAttributeNames, settableOptionNames } from '@shortlink/common/link-attributes.ts';
 import type { LinkAttributeChanges } from '@shortlink/common/link-attributes.ts';
+import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { DeleteLink } from '../../../core/statemachine/commands/links/delete-link.ts';
 import { linkExtension } from '../../../core/statemachine/commands/links/link-extension.ts';
 import type { LinkExtension } from '../../../core/statemachine/commands/links/link-extension.ts';
@@ -57,7 +59,11 @@ export function updateCommand(
   writeOptionalNumber(canonical, expiresAtMs ?? undefined).uint8(disabled === undefined ? 2 : Number(disabled));
   writeOptionalNumber(canonical, ifRevision);
   const dedup = requestDedup(context, options, withExtension(canonical, extension));
-  return { type: 'updateLink', dedup, code, url, expiresAtMs, disabled, ifRevision, ...extension };
+  const { redirectStatus, forwardQuery } = extension.attributes ?? {};
+  const mayCombine =
+    (redirectStatus ?? forwardQuery) !== undefined && levelOf(context.shards.map()) >= queryStatusLevel;
+  const command = { type: 'updateLink', dedup, code, url, expiresAtMs, disabled, ifRevision, ...extension } as const;
+  return mayCombine ? { ...command, allowsQueryStatus: true } : command;
 }
 
 /** @throws ServiceError */

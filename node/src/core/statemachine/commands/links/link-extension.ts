@@ -29,6 +29,8 @@ export interface LinkExtension {
   readonly coldHistory?: ColdLookupResult | undefined;
   /** Set by the leader if the command maintains the link's former destinations. `cold` is that record in chunks. */
   readonly destinations?: { readonly cold?: ColdLookupResult | undefined } | undefined;
+  /** From feature level 8, lets an update combine a redirect status with `forwardQuery`. */
+  readonly allowsQueryStatus?: true;
 }
 
 export interface LinkChange extends LinkExtension {
@@ -39,6 +41,7 @@ export interface LinkChange extends LinkExtension {
 /** The bits of the byte that says which optional fields follow. */
 const hasHistory = 1;
 const hasDestinations = 2;
+const queryStatusFlag = 4;
 
 export const linkExtension = {
   isUsed: ({ attributes, ifCreator, history, destinations }: LinkExtension): boolean =>
@@ -46,10 +49,15 @@ export const linkExtension = {
     history !== undefined ||
     ifCreator !== undefined ||
     (attributes !== undefined && linkAttributeNames.some((name) => attributes[name] !== undefined)),
-  write(writer: ByteWriter, { attributes, ifCreator, history, coldHistory, destinations }: LinkExtension): void {
+  write(writer: ByteWriter, extension: LinkExtension): void {
+    const { attributes, ifCreator, history, coldHistory, destinations, allowsQueryStatus } = extension;
     writer.bytes(encodeAttributes(attributes ?? {}));
     writeOptional(writer, ifCreator, (creatorId) => writer.text(creatorId));
-    writer.uint8((history === undefined ? 0 : hasHistory) | (destinations === undefined ? 0 : hasDestinations));
+    writer.uint8(
+      (history === undefined ? 0 : hasHistory) |
+        (destinations === undefined ? 0 : hasDestinations) |
+        (allowsQueryStatus === true ? queryStatusFlag : 0),
+    );
     if (history !== undefined) writeOptional(writer.varint(history.keepMs), history.actor, (name) => writer.text(name));
     writeColdLookup(writer, coldHistory);
     if (destinations !== undefined) writeColdLookup(writer, destinations.cold);
@@ -58,7 +66,8 @@ export const linkExtension = {
     const block = reader.bytes();
     const ifCreator = readOptional(reader, () => reader.text());
     const flags = reader.uint8();
-    if (flags > (hasHistory | hasDestinations)) throw new DecodeError(`a link command has the unknown flags ${flags}`);
+    if (flags > (hasHistory | hasDestinations | queryStatusFlag))
+      throw new DecodeError(`a link command has the unknown flags ${flags}`);
     return {
       ...command,
       attributes: block.length === 0 ? undefined : decodeAttributes(block),
@@ -68,6 +77,7 @@ export const linkExtension = {
           ? undefined
           : { keepMs: reader.varint(), actor: readOptional(reader, () => reader.text()) },
       coldHistory: readColdLookup(reader),
+      ...((flags & queryStatusFlag) !== 0 && { allowsQueryStatus: true }),
       ...((flags & hasDestinations) !== 0 && { destinations: { cold: readColdLookup(reader) } }),
     };
   },

@@ -2,7 +2,7 @@
 // Changes a link's URL, expiry, attributes or disabled flag. Only a new expiry revives an expired link.
 import type { Revision } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { statusConflictOf } from '@shortlink/common/link-attributes.ts';
+import { hasQueryStatus, statusConflictOf } from '@shortlink/common/link-attributes.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { withAttributeChanges } from '../../rows/attribute-block.ts';
 import {
@@ -85,7 +85,9 @@ function apply(context: ApplyContext, command: UpdateLink): CommandResult {
   if (lacksFormerDestinations(context, command)) return { kind: 'lookAgain' };
   const before = found.link;
   const after = withAttributeChanges(before, command.attributes);
-  const option = statusConflictOf(after);
+  const allowsQuery =
+    command.allowsQueryStatus === true || hasQueryStatus(before) || hasQueryStatus(command.attributes);
+  const option = statusConflictOf(after, allowsQuery);
   if (option !== undefined) return { kind: 'statusConflict', option };
   const link = changeLink(context, command, found, {
     ...after,
