@@ -27,7 +27,9 @@ type Reader = (text: string, notices: Notices) => readonly SourceRow[];
 
 function importTarget(name: string, sample: string, read: Reader): Target {
   const parse = (text: string): unknown =>
-    read(text, new Notices()).map((row) => linksOf(row, { baseUrl: url, zoneOf: () => undefined }));
+    read(text, new Notices()).map((row) =>
+      linksOf(row, { baseUrl: url, zoneOf: () => undefined, onStatusLost: () => {} }),
+    );
   return textTarget(`import-${name}`, [sample], parse, ['ImportError']);
 }
 

@@ -57,6 +57,10 @@ export const domainOperations = {
             .string()
             .optional()
             .describe('The host name in the short URLs of the default domain, if the node knows it.'),
+          defaultPath: z
+            .string()
+            .optional()
+            .describe('The path that precedes the codes in those URLs, such as /go, if any.'),
         })
         .meta({ id: 'DomainList' }),
     },

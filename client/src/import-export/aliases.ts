@@ -69,7 +69,8 @@ export class Aliases {
     const configured = host === undefined ? undefined : this.#domains.of(host);
     if ((configured === undefined && !isOwnHost && !url.startsWith('/')) || !URL.canParse(url, unknownOrigin))
       return undefined;
-    return joinCode(pathCode(new URL(url, unknownOrigin).pathname), host === undefined ? domain : configured);
+    const code = this.#domains.codeOf(pathCode(new URL(url, unknownOrigin).pathname), host ?? domain);
+    return joinCode(code, host === undefined ? domain : configured);
   }
 
   record(link: ImportedLink, { status, code }: ImportResult): void {

@@ -9,6 +9,7 @@ import type { Matcher } from './patterns.ts';
 import { caseNotice } from './products.ts';
 import { reasons, redirectRow, RuleList } from './rule-list.ts';
 import type { Claim, Redirect } from './rule-list.ts';
+import { redirectStatusOf } from './source-status.ts';
 import type { Notices, SourceRow } from './source.ts';
 
 interface Scope {
@@ -25,8 +26,7 @@ interface Scope {
 }
 
 const inDirectory = 'the rule is in a <Directory> section; import its content as an .htaccess file';
-const statuses: Readonly<Record<string, string>> = { permanent: '301', temp: '302', seeother: '303', gone: '410' };
-const isRedirectStatus = (status: string): boolean => /^30[12378]$/.test(statuses[status.toLowerCase()] ?? status);
+const isRedirectStatus = (status: string): boolean => redirectStatusOf(status) !== undefined;
 
 /** @throws ImportError */
 export function apacheRows(
@@ -150,7 +150,9 @@ function aliasRow(directive: Directive, scope: Scope): SourceRow {
   const { line, name, args, sections } = directive;
   const hasStatus =
     /^(?:redirect|redirectmatch)$/.test(name) && /^(?:\d+|permanent|temp|seeother|gone)$/i.test(args[0] ?? '');
-  const [status = '', from = '', to, extra] = hasStatus ? args : ['302', ...args];
+  const [status = '', from = '', to, extra] = hasStatus
+    ? args
+    : [name === 'redirectpermanent' ? '301' : '302', ...args];
   const [isRedirect, isConditional] = [isRedirectStatus(status), isInConditionalSection(directive)];
   const claim = { line, isConditional, isRedirect };
   // In a section, the path may be omitted, and the rule then comes before all others.
@@ -169,7 +171,7 @@ function aliasRow(directive: Directive, scope: Scope): SourceRow {
   else {
     const url = isMatch ? to.replaceAll(/\\([$&])/g, '$1').replace(/^[^?#]*/, escaped) : to;
     const redirect = { line, host: scope.host, path: literal.text, url, forwardsQuery: !url.includes('?') };
-    row = linkRow({ ...redirect, isPrefix: literal.isPrefix }, scope.aliases, scope);
+    row = linkRow({ ...redirect, status: redirectStatusOf(status), isPrefix: literal.isPrefix }, scope.aliases, scope);
     if (from.startsWith('(?i)')) scope.notices.add(caseNotice('Apache'));
   }
   if (isMatch) claimRegex(scope.aliases, { pattern: from, base: undefined, ignoresCase: false }, claim, scope.budget);
@@ -333,5 +335,6 @@ function literalRewriteRow(rule: Directive, regex: Regex, { rewriterOf }: RuleCo
   if (regex.ignoresCase) scope.notices.add(caseNotice('Apache'));
   const forwardsQuery = !flags.has('QSD') && (query === undefined || flags.has('QSA'));
   const url = flags.has('NE') ? text : escaped(text);
-  return linkRow({ line, host: scope.host, ...literal, url, forwardsQuery }, scope.rewrites, scope);
+  const status = redirectStatusOf(flags.get('R') || '302');
+  return linkRow({ line, host: scope.host, ...literal, url, forwardsQuery, status }, scope.rewrites, scope);
 }

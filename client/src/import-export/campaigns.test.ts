@@ -22,6 +22,7 @@ Spring,LinkedIn,${url}?a=%7E#top,,linkedin,-,,,`;
 
 test.each([
   'URL,Source,Medium,Campaign',
+  'URL,UTM Campaign Source,UTM Campaign Medium,UTM Campaign Name',
   'URL,Source,UTM Medium,Campaign',
   'Website URL,Campaign Source,Campaign Medium,Campaign Name',
 ])('reads UTM values under the headings %s', async (headings) => {
@@ -40,6 +41,28 @@ test('UTM values apply to every web destination, and replace a different value w
       warnings: [expect.stringContaining('utm_source was changed from "old"')],
     },
   ]);
+});
+
+test('labels do not overwrite the values of a finished URL, unless the user assigns their columns', async () => {
+  const finished = `${url}?utm_source=fb&utm_campaign=spring27`;
+  const csv = `Campaign,Source,URL\nSpring Sale,Facebook,${finished}`;
+  expect((await readRows(csv)).rows).toMatchObject([
+    {
+      link: { url: finished },
+      warnings: ['utm_source', 'utm_campaign'].map((name): unknown => expect.stringContaining(`keeps its ${name}`)),
+    },
+  ]);
+  expect(await read(csv, { columns: { utmSource: 'Source' } })).toEqual([{ url: finished.replace('fb', 'Facebook') }]);
+});
+
+test('a language describes the links of a campaign sheet, but may restrict those of another table', async () => {
+  const csv = `listing,language,source,placement,campaign,content,url\nApp,de,a,top,c,d,${url}\nApp,en,b,top,c,d,${url}`;
+  expect(await readRows(csv)).toMatchObject({
+    rows: ['a', 'b'].map((source) => ({ link: { url: `${url}?utm_source=${source}&utm_campaign=c&utm_content=d` } })),
+    notices: expect.stringContaining('"language" only describes the links'),
+  });
+  for (const other of [`code,url,language\na,${url},de`, `code,url,utm_source,allowed countries\na,${url},b,DE`])
+    expect(await read(other)).toEqual([expect.stringContaining('may restrict the link')]);
 });
 
 test('does not take an unknown column of a campaign sheet for the code', async () => {

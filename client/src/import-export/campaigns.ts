@@ -6,7 +6,7 @@ import { isAbsoluteUrl, isNull } from './cells.ts';
 import { isHeadingOf } from './headings.ts';
 import type { Field } from './headings.ts';
 import { excerpt } from './source.ts';
-import type { Fields } from './source.ts';
+import type { SourceRow } from './source.ts';
 
 export const utmParameters = {
   utmSource: 'utm_source',
@@ -72,8 +72,20 @@ export function isChannelHeading(name: string): boolean {
   return /^(?:channel|platform|placement|audience|kanal|canal)$/.test(name);
 }
 
-/** Sets the row's UTM values in a web URL. A column takes precedence over a value that the URL already has. */
-export function withCampaign(url: string, fields: Fields, warn: (message: string) => void): string {
+/** In a campaign sheet, such a column describes an advertisement. In a list of redirects, it is a condition. */
+export function isAudienceHeading(name: string): boolean {
+  return /^(?:target|ad|campaign)?(?:languages?|country|countries|devices?)(?:code|name|type)?$/.test(name);
+}
+
+/**
+ * Sets the row's UTM values in a web URL. A column takes precedence over a value that the URL already has, unless its
+ * meaning is only implied: "Source" may be a label, such as "Facebook Ads", for a finished URL.
+ */
+export function withCampaign(
+  url: string,
+  { fields = {}, impliedUtm = {} }: Pick<SourceRow, 'fields' | 'impliedUtm'>,
+  warn: (message: string) => void,
+): string {
   let result = url;
   for (const field of /^(?:https?:|\/)/i.test(url) ? utmFields : []) {
     const value = fields[field]?.trim() ?? '';
@@ -81,6 +93,10 @@ export function withCampaign(url: string, fields: Fields, warn: (message: string
     const name = utmParameters[field];
     const former = parameterOf(url, name);
     if (former === value) continue;
+    if (former !== '' && field in impliedUtm) {
+      warn(`the URL keeps its ${name} ${excerpt(former)}; to use ${excerpt(value)}, rename its column to ${name}`);
+      continue;
+    }
     if (former !== '')
       warn(`${name} was changed from ${excerpt(former)} to ${excerpt(value)}, the value in its column`);
     result = withParameter(result, name, value);

@@ -1,6 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the values in cells: absent values, flags, counts, lists and addresses.
 
+/** Returns an empty text if the table or the row lacks the column. */
+export function cellAt(cells: readonly string[], index: number | undefined): string {
+  return index === undefined ? '' : (cells[index] ?? '');
+}
+
+/** A CSV file has these names in the language of the spreadsheet. Other words, as in `#SALE!`, are text. */
+const errorNames = `REF VALUE DIV/0 NAME NUM NULL SPILL CALC FIELD BLOCKED CONNECT BUSY UNKNOWN ERROR
+  BEZUG WERT ZAHL ÜBERLAUF VALEUR NOM NOMBRE NUL VALOR NULO NOME NÚM RIF VALORE VERW WAARDE NAAM GETAL DEEL/0
+  ADR ARG NAZWA LICZBA DZIEL/0 ССЫЛКА ЗНАЧ ИМЯ ЧИСЛО ДЕЛ/0`.replaceAll(/\s+/g, '|');
+const formulaError = new RegExp(String.raw`^(?:#[¡¿]?(?:${errorNames}) ?[!?]|#(?:N/[ABD]|NV|Н/Д)|Err:5\d\d)$`);
+
+/** Matches what Excel, Google Sheets and LibreOffice show for a formula that failed. */
+export function isFormulaError(text: string): boolean {
+  return formulaError.test(text);
+}
+
 export function isNull(text = ''): boolean {
   return text === '' || /^(?:-|null|none|n\/a|nan|never|\\n|000[01]-0[01]-0[01].*)$/i.test(text);
 }

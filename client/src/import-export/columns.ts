@@ -2,8 +2,8 @@
 // Maps columns to the fields of a link by their headings, and accounts for every other column: it is reported as ignored,
 // or rejects its row if it may hold a restriction or the code.
 import { parameterOf } from '../url-parameters.ts';
-import { impliedUtmColumns, isChannelHeading, isVagueName, utmParameters } from './campaigns.ts';
-import { isName, isSet } from './cells.ts';
+import { impliedUtmColumns, isAudienceHeading, isChannelHeading, isVagueName, utmParameters } from './campaigns.ts';
+import { cellAt, isFormulaError, isName, isSet } from './cells.ts';
 import { fields, headingsOf, isHeadingOf, nameFields, normalizeHeading } from './headings.ts';
 import type { Field } from './headings.ts';
 import { stricterStatus } from './link-state.ts';
@@ -11,6 +11,7 @@ import { isProductExport } from './products.ts';
 import { adviceOf, ignoring, indexOfColumn, labelOf, readAs } from './questions.ts';
 import { isPasswordFlag, restrictions, suspicionOf } from './restrictions.ts';
 import type { Suspicion } from './restrictions.ts';
+import { statusInOtherColumns } from './source-status.ts';
 import { excerpt } from './source.ts';
 import type { Fields, Notices, ReadOptions, SourceRow } from './source.ts';
 
@@ -111,12 +112,15 @@ export function columnsOf(headings: readonly string[], choices: Choices): Column
       field !== undefined ||
       ignored.includes(index) ||
       fields.some((one) => chosen[one] === -1 && isHeadingOf(one, name));
+    const isAudience = isCampaign && isAudienceHeading(name);
+    const suspicion = isAudience ? (): boolean => false : suspicionOf(headings[index] ?? '', name);
     unused.push({
       index,
-      mayRestrict: isDismissed ? undefined : suspicionOf(headings[index] ?? '', name),
+      mayRestrict: isDismissed ? undefined : suspicion,
       mayBeCode:
         !isDismissed &&
         !isDecided &&
+        !isAudience &&
         !isChannelHeading(name) &&
         (!hasName || nameFields.some((one) => isHeadingOf(one, name))),
     });
@@ -136,7 +140,7 @@ export function rowOf(line: number, cells: readonly string[], columns: Columns, 
   const { headings, unused, isOwnExport } = columns;
   const { values, conflict } = fieldsOf(cells, columns, notices);
   const hasName = nameFields.some((field) => values[field] !== undefined);
-  let problem = conflict;
+  let problem = formulaProblem(cells, columns) ?? conflict;
   if (columns.isCampaign) noteMissingUtm(values, columns, notices);
   for (const { index, mayRestrict, mayBeCode } of unused) {
     const cell = cells[index] ?? '';
@@ -150,7 +154,27 @@ export function rowOf(line: number, cells: readonly string[], columns: Columns, 
       ? `the column ${label} may restrict the link; ${adviceOf([ignore])} to import the link without it`
       : `the column ${label} may hold the code; ${adviceOf([readAs('code', headings, index), ignore])}`;
   }
-  return problem === undefined ? { line, fields: values, isExact: isOwnExport } : { line, problem };
+  if (problem !== undefined) return { line, problem };
+  return {
+    line,
+    fields: values,
+    isExact: isOwnExport,
+    impliedUtm: columns.implied,
+    hasOwnerId: /^\W*creator[\W_]*id/i.test(cellAt(headings, columns.mapping.creatorId)),
+    sourceStatus: statusInOtherColumns(cells, headings, unused),
+  };
+}
+
+export function isUsed({ mapping, fallbacks }: Columns, index: number): boolean {
+  return Object.values(mapping).includes(index) || fallbacks.some(([, column]) => column === index);
+}
+
+/** This product's export has no formulas, and must keep a title that looks like an error. */
+function formulaProblem(cells: readonly string[], columns: Columns): string | undefined {
+  const index = cells.findIndex((cell, i) => isFormulaError(cell) && isUsed(columns, i));
+  if (index === -1 || columns.isOwnExport) return undefined;
+  const { headings } = columns;
+  return `the column ${labelOf(headings, index)} has the formula error ${cells[index]}; correct or clear the cell`;
 }
 
 /** A spreadsheet saves merged cells as CSV with their value in the first row only. */

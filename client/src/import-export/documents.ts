@@ -5,6 +5,7 @@ import { checkJsonSize, itemsMax, tooMany } from './bounds.ts';
 import { isSingleLink, linkListsOf } from './json-entries.ts';
 import type { Path } from './json-entries.ts';
 import { Pages } from './pages.ts';
+import { redirectStatusOf } from './source-status.ts';
 import { excerpt, ImportError } from './source.ts';
 import type { Entry, Notices, Parsers } from './source.ts';
 
@@ -47,7 +48,12 @@ export function listsOf({ value, locate }: Document, notices: Notices): readonly
   );
   return lists.map(({ path, name, items, isKeyed }) => ({
     name,
-    entries: items.map(([key, item]) => ({ line: lines.get([...path, key].join('\0')) ?? 1, value: item, isKeyed })),
+    entries: items.map(([key, item]) => ({
+      line: lines.get([...path, key].join('\0')) ?? 1,
+      value: item,
+      isKeyed,
+      sourceStatus: redirectStatusOf(name),
+    })),
   }));
 }
 

@@ -12,13 +12,16 @@ const unknownMax = 20;
 export class ImportOwners {
   readonly #api: Methods;
   readonly #matching: NameMatching;
+  readonly #idMatching: NameMatching;
   readonly #matches = new Map<string, OwnerMatch>();
   #directory: OwnerDirectory | undefined;
   #unknown = 0;
 
-  constructor(api: Methods, matching: NameMatching) {
+  /** `idMatching` applies to a column whose heading says that it holds creator IDs. */
+  constructor(api: Methods, matching: NameMatching, idMatching: NameMatching = 'none') {
     this.#api = api;
     this.#matching = matching;
+    this.#idMatching = idMatching;
   }
 
   async *resolve(batches: AsyncIterable<readonly LinkRow[]>): AsyncGenerator<readonly LinkRow[]> {
@@ -30,10 +33,8 @@ export class ImportOwners {
         this.#directory ??= await OwnerDirectory.load(this.#api);
         // An export has many creator IDs that are new to this cluster, and none of them is a typing error.
         if (!this.#directory.has(text) && (row.hasExactOwner === true || ++this.#unknown > unknownMax)) continue;
-        this.#matches.set(
-          text,
-          await this.#directory.match(text, row.hasExactOwner === true ? 'none' : this.#matching),
-        );
+        const matching = row.hasOwnerId === true ? this.#idMatching : this.#matching;
+        this.#matches.set(text, await this.#directory.match(text, row.hasExactOwner === true ? 'none' : matching));
       }
       yield rows.map((row) => this.#withOwner(row));
     }

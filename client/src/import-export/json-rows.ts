@@ -157,7 +157,7 @@ export function jsonRows(layout: InferredColumns, options: ReadOptions, notices:
   };
   const shapes = new Map<string, Columns>();
   return (entry) => {
-    const { line, value, skipped } = entry;
+    const { line, value, skipped, sourceStatus } = entry;
     if (skipped !== undefined) return { line, skipped };
     if (value === undefined || value === null) return { line, problem: 'the line is not a JSON object' };
     const record = recordOf(value);
@@ -170,11 +170,8 @@ export function jsonRows(layout: InferredColumns, options: ReadOptions, notices:
     const code = record[own.mapping.code ?? -1]?.[1];
     if (typeof code === 'number' && !Number.isSafeInteger(code))
       return { line, problem: 'the code is a number that may have lost digits; put it in quotes' };
-    return rowOf(
-      line,
-      record.map(([, item]) => textOf(item)),
-      own,
-      notices,
-    );
+    const cells = record.map(([, item]) => textOf(item));
+    const row = rowOf(line, cells, own, notices);
+    return sourceStatus === undefined ? row : { ...row, sourceStatus };
   };
 }

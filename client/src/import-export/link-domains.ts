@@ -2,6 +2,7 @@
 // Assigns the hosts in a file to the domains of the cluster.
 import type { Domain, DomainList } from '../api.gen.ts';
 import { defaultDomain, hostNameOf } from '../codes.ts';
+import { pathCode } from './link-names.ts';
 import { ImportError } from './source.ts';
 
 const hostsMax = 1000;
@@ -11,12 +12,14 @@ export class DomainChoice {
   readonly fallback: string;
   readonly #domains: readonly Domain[];
   readonly #defaultHost: string | undefined;
+  readonly #defaultPath: string;
   readonly #byHost = new Map<string, string | undefined>();
 
   /** @throws ImportError if `fallback` is not configured */
-  constructor({ domains, defaultHost }: DomainList, fallback = defaultDomain) {
+  constructor({ domains, defaultHost, defaultPath = '' }: DomainList, fallback = defaultDomain) {
     this.#domains = domains;
     this.#defaultHost = defaultHost && hostNameOf(defaultHost);
+    this.#defaultPath = pathCode(defaultPath);
     const name = this.of(fallback);
     if (name === undefined) throw new ImportError(`the domain ${fallback} is not configured; add it first`);
     this.fallback = name;
@@ -25,6 +28,17 @@ export class DomainChoice {
   /** Like `of`, but also knows the cluster's own host, whose links go to the fallback like those without a host. */
   ofShortUrl(host: string): string | undefined {
     return this.of(host) ?? (hostNameOf(host) === this.#defaultHost ? this.fallback : undefined);
+  }
+
+  /** Removes the path of the cluster's public URL from a code that is the whole path of a request to its host. */
+  codeOf(path: string, host: string | undefined): string {
+    if (this.#defaultPath === '' || !`${path}/`.startsWith(`${this.#defaultPath}/`)) return path;
+    const bare = (name = ''): string => hostNameOf(name).replace(/^www\./, '');
+    const isOwn =
+      host === undefined
+        ? this.fallback === defaultDomain
+        : bare(host) === bare(this.#defaultHost) && (this.of(host) ?? defaultDomain) === defaultDomain;
+    return isOwn ? path.slice(this.#defaultPath.length + 1) : path;
   }
 
   /** Returns the domain that has this host, if any. */

@@ -9,8 +9,10 @@ import { countOf, isNull, isOff, isSet, jsonListOf, startsWithHost, tagsOf } fro
 import { parseDate, precisionOf } from './dates.ts';
 import { destinationOf, relativeProblem } from './destinations.ts';
 import type { DestinationContext } from './destinations.ts';
-import { namesOf } from './link-names.ts';
+import { namesOf, pathCode } from './link-names.ts';
 import { stateOf } from './link-state.ts';
+import { keptStatus } from './source-status.ts';
+import type { StatusPolicy } from './source-status.ts';
 import { excerpt, isObject } from './source.ts';
 import type { Fields, ReadOptions, SourceRow } from './source.ts';
 import type { TimeZone } from './time-zone.ts';
@@ -26,6 +28,9 @@ export type LinkRow =
       readonly mayStartWithHost?: boolean;
       /** Whether the owner is a creator ID from this product's export, and not a name. */
       readonly hasExactOwner?: boolean;
+      readonly hasOwnerId?: SourceRow['hasOwnerId'];
+      /** Whether the code is the whole path of a short URL. */
+      readonly isRequestPath?: boolean;
       readonly warnings: readonly string[];
       readonly fallback?: SourceRow['fallback'];
     }
@@ -36,7 +41,7 @@ export type LinkRow =
       readonly message: string;
     };
 
-export interface RowContext extends Pick<ReadOptions, 'dateOrder' | 'baseUrl' | 'forwardQuery'> {
+export interface RowContext extends StatusPolicy, Pick<ReadOptions, 'dateOrder' | 'baseUrl' | 'forwardQuery'> {
   /** Whether the source forwards the query of links that do not say otherwise. */
   readonly forwardsQuery?: boolean | undefined;
   readonly isOwnExport?: boolean | undefined;
@@ -69,11 +74,12 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
   const reject = (message: string): undefined => void problems.push(message);
   const link = linkOf(fields, { name: names[0], dateOrder, zoneOf, baseUrl, isExact, warn, reject });
   if (problems.length > 0) return [{ line, status: 'invalid', message: [...new Set(problems)].join('; ') }];
-  addCampaign(link, fields, warn);
+  addCampaign(link, row, warn);
   link.disabled = state.isDisabled || undefined;
   link.blocked = isBlocked || undefined;
   link.hasPassword = state.hasPassword || undefined;
   link.forwardQuery = forwardsQuery(fields, context) || undefined;
+  link.redirectStatus ??= keptStatus(row, link, context, warn);
   const isInherited =
     context.forwardQuery === undefined && context.isOwnExport !== true && link.urlTemplate === undefined;
   if (isInherited && link.forwardQuery === true && /^[^?#]*\?[^#]/.test(link.url ?? ''))
@@ -91,14 +97,16 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
       host,
       mayStartWithHost,
       hasExactOwner: isExact,
+      hasOwnerId: row.hasOwnerId,
+      isRequestPath: path.startsWith('/') && pathCode(path) === code,
       warnings,
       link: withoutUndefined({ ...link, code, clicks }),
     };
   });
 }
 
-function addCampaign(link: LinkFields, fields: Fields, warn: Reading['warn']): void {
-  const tagged = (url: string): string => withCampaign(url, fields, warn);
+function addCampaign(link: LinkFields, row: SourceRow, warn: Reading['warn']): void {
+  const tagged = (url: string): string => withCampaign(url, row, warn);
   link.url &&= tagged(link.url);
   link.expiredUrl &&= tagged(link.expiredUrl);
   link.urlTemplate &&= tagged(link.urlTemplate);

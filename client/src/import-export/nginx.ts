@@ -10,6 +10,7 @@ import type { Directive } from './nginx-syntax.ts';
 import { literalOf } from './patterns.ts';
 import { caseNotice } from './products.ts';
 import { afterUnknownPattern, reasons, redirectRow } from './rule-list.ts';
+import { redirectStatusOf } from './source-status.ts';
 import type { Notices, SourceRow } from './source.ts';
 
 /** The literal path that a rule or a map entry is for. */
@@ -197,6 +198,7 @@ function followedRow(site: Site, origin: Directive, source: Source): SourceRow {
       path,
       url: redirect.url,
       forwardsQuery: redirect.forwardsQuery,
+      status: statusOf(outcome.by),
       isPrefix: source.isPrefix,
     });
   };
@@ -213,6 +215,11 @@ function followedRow(site: Site, origin: Directive, source: Source): SourceRow {
   const row = rowFor(first);
   const rows = row.fields === undefined ? [row, ...others.map(rowFor)] : [row];
   return rows.find(({ fields }) => fields) ?? rows.find(({ skipped }) => skipped?.endsWith('first') !== true) ?? row;
+}
+
+/** Reads `return STATUS URL` or `rewrite PATTERN URL FLAG`. */
+function statusOf({ name, args }: Directive): number {
+  return redirectStatusOf(name === 'rewrite' ? args[2] : args[0]) ?? 302;
 }
 
 function usesMap({ configuration }: Site, rule: Directive): boolean {

@@ -20,6 +20,7 @@ import { ghostRow, withSubpaths } from './path-matching.ts';
 import { productOf } from './products.ts';
 import { tableWildcards } from './rule-list.ts';
 import { isVercelList, netlifyRows, redirectLines, siteRows } from './site-redirects.ts';
+import { statusNotices } from './source-status.ts';
 import { excerpt, ImportError, jsonLineMaxLength, Notices, rowMaxLength, separators } from './source.ts';
 import type {
   Entry,
@@ -95,11 +96,19 @@ export async function openImport(file: ImportFile, options: ReadOptions & Parser
   for (const notice of [...product.notices, ...(layout ? inferenceNotices(layout) : [])]) notices.add(notice);
   for (const { index } of layout?.unused ?? []) if (layout?.headings[index]) notices.ignore(layout.headings[index]);
   const zoneOf = zonesOf(format, options, notices);
+  const lostStatuses = new Set<number>();
   let scanned: Promise<DateOrder | undefined> | undefined;
   async function* links(onRead?: (bytes: number) => void): AsyncGenerator<readonly LinkRow[]> {
     if (error !== undefined) throw error;
     if (layout !== undefined) checkColumns(layout, options);
-    const context = { ...options, zoneOf, forwardsQuery: product.forwardsQuery, isOwnExport: layout?.isOwnExport };
+    const context = {
+      ...options,
+      zoneOf,
+      forwardsQuery: product.forwardsQuery,
+      isOwnExport: layout?.isOwnExport,
+      productStatus: product.status,
+      onStatusLost: (status: number): void => void lostStatuses.add(status),
+    };
     const checkWildcards = tableWildcards();
     let count = 0;
     for await (const batch of rows(counted(file, onRead))) {
@@ -116,7 +125,8 @@ export async function openImport(file: ImportFile, options: ReadOptions & Parser
     if (format === 'json' && count === product.pageSize)
       notices.add(`the file may be incomplete: it has ${count} links, which is one page of the API; ${pagesAdvice}`);
   }
-  return { format, ...(layout && { layout }), table, sheets, notices: () => notices.list(), links };
+  const allNotices = (): readonly string[] => [...statusNotices(lostStatuses), ...notices.list()];
+  return { format, ...(layout && { layout }), table, sheets, notices: allNotices, links };
 }
 
 /** People write local times in spreadsheets, whereas databases and APIs store UTC. @throws ImportError */

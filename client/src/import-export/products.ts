@@ -10,6 +10,8 @@ import type { ReadOptions, SourceRow } from './source.ts';
 export interface Product {
   readonly notices: readonly string[];
   readonly forwardsQuery?: boolean;
+  /** The HTTP status of its redirects. */
+  readonly status?: number;
   readonly dateOrder?: DateOrder;
   /** The most links in a response of an API that has no paging fields. */
   readonly pageSize?: number;
@@ -53,6 +55,7 @@ const products: readonly KnownProduct[] = [
   },
   {
     name: 'bitly',
+    status: 301,
     signatures: ['bitlink', 'custombitlink', 'customlink'],
     omits: omission("Bitly's CSV", 'expiry and routing rules', 'remove such rows first'),
     notices: [],
@@ -74,6 +77,7 @@ const products: readonly KnownProduct[] = [
   { name: 'Ghost', signatures: ['from to permanent'], notices: [], translate: ghostRow, forwardsQuery: true },
   {
     name: 'yourls',
+    status: 301,
     signatures: ['keyword url timestamp ip'],
     omits: omission("YOURLS's table of links", 'the passwords and limits that plugins add', 'remove such rows first'),
     notices: [],

@@ -38,14 +38,16 @@ export interface Redirect {
   readonly path: string;
   readonly url: string;
   readonly forwardsQuery: boolean;
+  readonly status?: number | undefined;
   /** Whether the rule also matches longer paths. */
   readonly isPrefix?: boolean | undefined;
 }
 
-export function redirectRow({ line, host, path, url, forwardsQuery, isPrefix }: Redirect): SourceRow {
+export function redirectRow({ line, host, path, url, forwardsQuery, status, isPrefix }: Redirect): SourceRow {
   const shortUrl = (host === undefined ? '' : `https://${host}`) + path.replaceAll('%', '%25');
   const warning = isPrefix === true ? 'the rule also redirects longer paths, but the link does not' : undefined;
-  return { line, fields: { shortUrl, url, forwardQuery: String(forwardsQuery) }, warning, isExact: true };
+  const fields = { shortUrl, url, forwardQuery: String(forwardsQuery) };
+  return { line, fields, sourceStatus: status, warning, isExact: true };
 }
 
 /** The requests that a rule takes. */

@@ -5,6 +5,7 @@ import type { ImportedLink, ImportResult, Methods } from '../api.gen.ts';
 import { defaultDomain, percentDecoded } from '../codes.ts';
 import { Aliases, linkFinder, targetOf } from './aliases.ts';
 import type { Target } from './aliases.ts';
+import { sendAll } from './batches.ts';
 import { DomainChoice } from './link-domains.ts';
 import type { LinkRow } from './link-rows.ts';
 import { sendWithFallback } from './path-fallback.ts';
@@ -43,9 +44,6 @@ export interface ImportSummary {
   isStopped: boolean;
 }
 
-const batchMaxLinks = 1000;
-/** In characters, each of which takes at most six bytes of a 4 MiB request. */
-const batchMaxLength = 600_000;
 const hostsMax = 100;
 /** A dry run stores nothing, so it remembers this many codes to find duplicates in the file. */
 const dryRunCodesMax = 200_000;
@@ -97,25 +95,6 @@ export async function runImport(
   return summary;
 }
 
-async function sendAll(
-  rows: AsyncIterable<readonly LinkRow[]>,
-  summary: ImportSummary,
-  send: (batch: readonly LinkRow[]) => Promise<void>,
-): Promise<void> {
-  let sent = Promise.resolve();
-  try {
-    for await (const batch of batchesOf(rows)) {
-      await sent;
-      if (summary.isStopped) break;
-      sent = send(batch);
-      // The next `await` reports a failure.
-      sent.catch(() => {});
-    }
-  } finally {
-    await sent;
-  }
-}
-
 /** A malformed rule or a foreign creator fails the whole request, which is then repeated without those rows. */
 async function resultsOf(
   all: readonly ImportedLink[],
@@ -159,17 +138,25 @@ function causeOf(
 function inDomain(row: LinkRow, domains: DomainChoice): LinkRow {
   if (row.link === undefined) return row;
   if (row.mayStartWithHost === true) return inDomain(withHostOfCode(row, domains), domains);
+  if (row.isRequestPath === true) return inDomain(withoutPublicPath(row, domains), domains);
   const own = row.host === undefined ? undefined : domains.ofShortUrl(row.host);
   const domain = own ?? domains.fallback;
   if (domain === defaultDomain) return own === undefined ? row : { ...row, host: undefined };
   return { ...row, link: { ...row.link, domain }, host: own === undefined ? row.host : undefined };
 }
 
+function withoutPublicPath(row: Extract<LinkRow, { link: ImportedLink }>, domains: DomainChoice): LinkRow {
+  const code = row.link.code && domains.codeOf(row.link.code, row.host);
+  if (!code) return { line: row.line, status: 'skipped', message: 'the short URL is the root of its domain' };
+  return { ...row, isRequestPath: false, link: { ...row.link, code } };
+}
+
 /** `s.example/menu` is a code with a period, unless that host is configured. */
 function withHostOfCode(row: Extract<LinkRow, { link: ImportedLink }>, domains: DomainChoice): LinkRow {
   const [host = '', ...path] = (row.link.code ?? '').split('/');
   const link = { ...row.link, code: path.join('/') };
-  if (domains.ofShortUrl(host) !== undefined) return { ...row, mayStartWithHost: false, host, link };
+  if (domains.ofShortUrl(host) !== undefined)
+    return { ...row, mayStartWithHost: false, isRequestPath: true, host, link };
   const warning = `${host} is not a configured domain, so it became part of the code; if it is a host, pass --columns shortUrl=COLUMN`;
   return { ...row, mayStartWithHost: false, warnings: [...row.warnings, warning] };
 }
@@ -178,30 +165,6 @@ function withHostOfCode(row: Extract<LinkRow, { link: ImportedLink }>, domains: 
 export function hostNotices({ hosts }: ImportSummary, fallback = defaultDomain): readonly string[] {
   const target = fallback === defaultDomain ? 'the default domain' : fallback;
   return Array.from(hosts, ([host, count]) => `${host} is not a configured domain; its links (${count}) use ${target}`);
-}
-
-async function* batchesOf(rows: AsyncIterable<readonly LinkRow[]>): AsyncGenerator<readonly LinkRow[]> {
-  let batch: LinkRow[] = [];
-  let length = 0;
-  for await (const some of rows) {
-    for (const row of some) {
-      length += lengthOf(row.link ?? {});
-      if (batch.push(row) < batchMaxLinks && length < batchMaxLength) continue;
-      yield batch;
-      [batch, length] = [[], 0];
-    }
-  }
-  if (batch.length > 0) yield batch;
-}
-
-/** Returns the length of the link in JSON, not counting escapes in its texts. */
-function lengthOf(link: ImportedLink): number {
-  let length = 2;
-  for (const name in link) {
-    const value = link[name as keyof ImportedLink];
-    length += name.length + 6 + (typeof value === 'string' ? value : JSON.stringify(value ?? null)).length;
-  }
-  return length;
 }
 
 function asIfWritten(

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Describes the columns of a table by the values in its first rows.
-import { isAbsoluteUrl, isAddress, isHttpStatus, isName, isOff, isOn } from './cells.ts';
+import { cellAt, isAbsoluteUrl, isAddress, isHttpStatus, isName, isOff, isOn } from './cells.ts';
 import { parseDate } from './dates.ts';
 import { normalizeHeading } from './headings.ts';
 
@@ -21,8 +21,12 @@ export class Sample {
     this.rows = rows;
   }
 
+  name(index: number | undefined): string {
+    return cellAt(this.names, index);
+  }
+
   values(index: number | undefined): readonly string[] {
-    return this.rows.map((cells) => cells[index ?? -1] ?? '').filter((cell) => cell !== '');
+    return this.rows.map((cells) => cellAt(cells, index)).filter((cell) => cell !== '');
   }
 
   most(index: number | undefined, test: (text: string) => boolean): boolean {

@@ -45,7 +45,7 @@ https://old.example/* ${url}:splat 301!
     const rule = (from: string, more = '') => `[[redirects]]\nfrom = "/${from}"\nto = "${url}${from}"\n${more}\n`;
     const toml = `[build]\npublish = "a"\n${rule('a', 'status = 301')}${rule('b', 'conditions = { Role = ["x"] }')}${rule('c', 'status = 200')}`;
     expect(await read(toml)).toEqual([link('a', true), skipped(7, 'condition'), skipped(11, 'not a redirect')]);
-    expect((await readRows(toml)).notices).toBe('ignored columns: build');
+    expect((await readRows(toml)).notices).toMatch(/^ignored columns: build$/m);
   });
 
   test('imports the plain redirects of vercel.json, and gives a reason for each skipped rule', async () => {
@@ -70,7 +70,7 @@ https://old.example/* ${url}:splat 301!
       skipped(7, 'line 6'),
       link('p/x', true),
     ]);
-    expect((await readRows(json)).notices).toBe('ignored columns: rewrites');
+    expect((await readRows(json)).notices).toMatch(/^ignored columns: rewrites$/m);
   });
 });
 

@@ -5,6 +5,7 @@ import { Budget } from './bounds.ts';
 import { escapeRegex, literalOf, matcherOf } from './patterns.ts';
 import { reasons, redirectRow, RuleList } from './rule-list.ts';
 import type { Claim } from './rule-list.ts';
+import { redirectStatusOf } from './source-status.ts';
 import { ImportError, isObject, rowMaxLength, withWarning } from './source.ts';
 import type { Entry, LineReader, Notices, ParseToml, SourceRow } from './source.ts';
 import { SkippedRules, splatFields } from './splats.ts';
@@ -85,7 +86,9 @@ class SiteRules {
     if (from.length > rowMaxLength) return [{ line, problem: tooLong(rowMaxLength) }];
     this.#budget.addRow();
     const { host, site, path, pattern, base } = sourceOf(from, this.#syntax);
-    const isRedirect = /^(?:30[12378]!?|redirect)$/.test(JSON.stringify(status ?? 301).replaceAll('"', ''));
+    const statusText = JSON.stringify(status ?? 301).replaceAll('"', '');
+    const isRedirect = /^(?:30[12378]!?|redirect)$/.test(statusText);
+    const redirect = { line, host, path, forwardsQuery: true, status: redirectStatusOf(statusText) };
     const claim = { line, host: site, isConditional: conditions.length > 0, isRedirect };
     const rule = pattern === undefined && this.#variants.length < variantsMax ? linkRuleOf(conditions, to) : undefined;
     let row: SourceRow;
@@ -94,7 +97,7 @@ class SiteRules {
     else if (claim.isConditional && rule === undefined) row = { line, skipped: reasons.condition };
     else if (!isRedirect) row = { line, skipped: reasons.noRedirect };
     else if (typeof to !== 'string') row = { line, problem: 'the rule has no destination' };
-    else row = this.#rules.check(redirectRow({ line, host, path, url: to, forwardsQuery: true }), path, site);
+    else row = this.#rules.check(redirectRow({ ...redirect, url: to }), path, site);
     if (row.fields !== undefined && rule !== undefined) {
       this.#variants.push({ ...claim, path, rule });
       return [];
@@ -182,7 +185,7 @@ export function siteRows(entries: readonly Entry[], notices: Notices, syntax = v
   const rules = new SiteRules(syntax);
   const rows = entries.flatMap(({ line, value }) => {
     const { source, from = source, origin = from, regex, to, destination = to, ...rest } = isObject(value) ? value : {};
-    const { status, statusCode = status, type, env, force: _force, permanent: _permanent, ...others } = rest;
+    const { status, statusCode = status, type, env, force: _force, permanent, ...others } = rest;
     const all = Object.entries(others).flatMap(([key, inner]): Conditions => {
       const isRemark = /^(?:headers|\W*comment|\/\/|description)$/.test(key);
       if (isRemark) notices.ignore(key);
@@ -196,12 +199,16 @@ export function siteRows(entries: readonly Entry[], notices: Notices, syntax = v
       line,
       from: site !== undefined && typeof path === 'string' ? `${String(site[1])}${path}` : path,
       to: env === undefined ? destination : undefined,
-      status: statusCode ?? type,
+      status: statusCode ?? type ?? (syntax === vercel ? vercelStatus(permanent) : undefined),
       conditions: all.filter((one) => one !== site),
     });
     return env === undefined ? own : [{ line, skipped: reasons.variable }];
   });
   return [...rows, ...rules.end()].toSorted((a, b) => a.line - b.line);
+}
+
+function vercelStatus(permanent: unknown): number {
+  return permanent === false ? 307 : 308;
 }
 
 /** The value of a condition is a regular expression. */

@@ -60,6 +60,8 @@ export interface ReadOptions {
   readonly baseUrl?: string | undefined;
   /** Overrides whether links forward the query. By default, they do if their source did. */
   readonly forwardQuery?: boolean | undefined;
+  /** Gives each link the redirect status that it had in the source, instead of the cluster's. */
+  readonly keepStatus?: boolean | undefined;
 }
 
 /** Options that resolve a doubt about the columns. */
@@ -79,6 +81,12 @@ export interface SourceRow {
   readonly warning?: string | undefined;
   /** Whether a program wrote or served the values as they are, so that they need no correction. */
   readonly isExact?: boolean;
+  /** The UTM columns that only the kind of the table identifies. */
+  readonly impliedUtm?: Readonly<Partial<Record<Field, number>>>;
+  /** Whether the heading of the owner's column says that it holds creator IDs. */
+  readonly hasOwnerId?: boolean;
+  /** The HTTP status with which the source redirected, if no field states it. */
+  readonly sourceStatus?: number | undefined;
   /** What happens if the path options that the importer added cannot be stored. By default, the row is invalid. */
   readonly fallback?: 'withoutPaths' | 'skip';
 }
@@ -89,6 +97,8 @@ export interface Entry {
   readonly value: unknown;
   /** Whether the first field of the value is the key under which the item is listed. */
   readonly isKeyed?: boolean;
+  /** The HTTP status of the list that has the item. */
+  readonly sourceStatus?: number | undefined;
   /** Why the item is not a link. */
   readonly skipped?: string;
 }

@@ -61,7 +61,7 @@ export class Dump {
   #tuple: { readonly line: number; readonly cells: string[]; length: number } | undefined;
   #depth = 0;
   /** Dumps repeat the columns in each statement. */
-  #latest: { readonly key: string; readonly mapping: Columns } | undefined;
+  #latest: { readonly key: string; readonly mapping: Columns; readonly status: number | undefined } | undefined;
 
   /** `start` is the beginning of the text, which must also be pushed. */
   constructor(start: string, options: ReadOptions, notices: Notices) {
@@ -140,8 +140,9 @@ export class Dump {
   #mappingOf(columns: readonly string[]): Columns {
     const key = columns.join('\0');
     if (this.#latest?.key === key) return this.#latest.mapping;
-    for (const notice of productOf(columns, this.#options).notices) this.#notices.add(notice);
-    this.#latest = { key, mapping: columnsOf(columns, choicesIn(columns, this.#options)) };
+    const { notices, status } = productOf(columns, this.#options);
+    for (const notice of notices) this.#notices.add(notice);
+    this.#latest = { key, status, mapping: columnsOf(columns, choicesIn(columns, this.#options)) };
     return this.#latest.mapping;
   }
 
@@ -196,7 +197,8 @@ export class Dump {
       const [id = '', host = ''] = ['id', 'address'].map((column) => cells[columns.indexOf(column)]);
       if (this.#hostsById.size < hostsMax && id.length + host.length < 300) this.#hostsById.set(id, host);
     } else if (cells.length === columns.length) {
-      const row = rowOf(line, cells, mapping, this.#notices);
+      const read = rowOf(line, cells, mapping, this.#notices);
+      const row = { ...read, sourceStatus: read.sourceStatus ?? this.#latest?.status };
       const domain = this.#hostsById.get(row.fields?.domain ?? '');
       this.#rows.push(domain === undefined ? row : { ...row, fields: { ...row.fields, domain } });
     } else this.#rows.push({ line, problem: `the row has ${cells.length} values for ${columns.length} columns` });

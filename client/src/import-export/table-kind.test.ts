@@ -40,6 +40,10 @@ test.each([
   [`URL,Link,utm_source\n${shop}tea,https://bit.ly/menu,a`, `${shop}tea?utm_source=a`],
   [`Slug,URL,Source,Campaign\nmenu,${shop},mail,spring`, tagged('mail')],
   [`source,target,utm_campaign\n/menu,${shop},a`, `${shop}?utm_campaign=a`],
+  [`keyword,url,campaign\nmenu,${shop},spring`, shop],
+  [`source,url\nmenu,${shop}`, shop],
+  [`source,target,campaign\nmenu,${shop},spring`, shop],
+  [JSON.stringify([{ keyword: 'menu', url: shop, campaign: 'spring' }]), shop],
   [`source,target\nmenu,${shop}`, shop],
   [`keyword,url,utm_source\nmenu,${shop},`, shop],
   [`keyword,url,ios_url\nmenu,${shop},${tagged('ios')}`, shop],
@@ -78,4 +82,14 @@ test.each(['utm_source,utm_medium', 'a,b,c'])('rows that are wider than the head
   await expect(read(`${header}\n${'x,'.repeat(width)}${shop}\n${'y,'.repeat(width)}${shop}`)).rejects.toThrow(
     `line 1 has ${width} cells, but line 2 has ${width + 1}`,
   );
+});
+
+test.each([
+  ['source,campaign', {}, shop],
+  ['source,campaign', { utmSource: 'source' }, tagged('mail')],
+  ['utm_source,campaign', {}, `${shop}?utm_source=mail`],
+  ['source,medium', {}, `${shop}?utm_source=mail&utm_medium=spring`],
+])('if the user names the code and the URL, the columns %s and %j give %s', async (headings, more, url) => {
+  const columns = { code: 'code', url: 'url', ...more };
+  expect(await read(`code,url,${headings}\nmenu,${shop},mail,spring`, { columns })).toEqual([{ code: 'menu', url }]);
 });

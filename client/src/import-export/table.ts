@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the separator and the header of a CSV file or worksheet, and turns the rows below it into fields.
 import { utmFields } from './campaigns.ts';
-import { countOf, isAbsoluteUrl, isAddress, isDenial, isName, isNullLiteral, isPath } from './cells.ts';
-import { choicesIn, columnsOf, noPasswordNotice, restrictingColumns, rowOf } from './columns.ts';
+import { countOf, isAbsoluteUrl, isAddress, isDenial, isFormulaError, isName, isNullLiteral, isPath } from './cells.ts';
+import { choicesIn, columnsOf, isUsed, noPasswordNotice, restrictingColumns, rowOf } from './columns.ts';
 import { cellText } from './csv.ts';
 import type { TableRow } from './csv.ts';
 import { inferColumns } from './infer-columns.ts';
@@ -184,10 +184,10 @@ export function rowsOfTable(
     const texts = raw.map(cellText);
     if (line < firstLine) return [];
     if (problem !== undefined) return [{ line, problem }];
-    // Concatenated exports repeat their header, and a Markdown table underlines it.
-    if (texts.every((cell) => /^(?::?-{3,}:?)?$/.test(cell)) || texts.every((cell, i) => cell === (headings[i] ?? '')))
+    // Concatenated exports repeat their header.
+    if (texts.every((cell, i) => isBlank(cell, i, layout)) || texts.every((cell, i) => cell === (headings[i] ?? '')))
       return [];
-    const cells = hasNulls ? texts.map((text, i) => (deniesAccess(text, i, layout) ? text : withoutNull(text))) : texts;
+    const cells = hasNulls ? texts.map((text, i) => valueOf(text, i, layout)) : texts;
     if (cells.slice(width).some((cell) => cell !== ''))
       return [
         {
@@ -209,6 +209,17 @@ export function rowsOfTable(
     const row = withHyperlinks(rowOf(line, cells, layout, notices), hyperlinks, layout);
     return [marker === undefined ? row : withWarning(row, marker.warning)];
   });
+}
+
+/** A Markdown table underlines its header, and a formula that is filled down fails in the rows below the data. */
+function isBlank(text: string, index: number, layout: Layout): boolean {
+  return /^(?::?-{3,}:?)?$/.test(text) || (isFormulaError(text) && !isUsed(layout, index));
+}
+
+/** In a column that is imported, `#N/A` is a failed lookup, not an absent value. */
+function valueOf(text: string, index: number, layout: Layout): string {
+  const isError = isFormulaError(text) && isUsed(layout, index);
+  return isError || deniesAccess(text, index, layout) ? text : withoutNull(text);
 }
 
 function isTotal(cells: readonly string[], { mapping }: Layout): boolean {

@@ -96,6 +96,31 @@ describe('workbooks', () => {
     ]);
   });
 
+  test.each([
+    ['End date', '#REF!'],
+    ['End date', '#N/A'],
+    ['UTM Campaign', '#REF!'],
+    ['Code', '#N/A'],
+    ['Title', '#NAME?'],
+    ['Tags', '#BEZUG!'],
+    ['Link expires on', '#¡VALOR!'],
+    ['Password', '#N/A'],
+    ['Clicks', 'Err:502'],
+  ])('under %s, the formula error %s rejects its row in every format', async (heading, error) => {
+    const files = [
+      workbook(row(1, 'URL', text('B1', heading)) + row(2, url, `<c r="B2" t="e"><f>A9</f><v>${error}</v></c>`)),
+      `URL\t${heading}\n${url}\t${error}\n`,
+      JSON.stringify([{ url, [heading]: error }]),
+    ];
+    for (const file of files)
+      expect(await read(file)).toEqual([matching(`invalid: the column "${heading}" has the formula error ${error}`)]);
+  });
+
+  test('a hashtag is not a formula error, and an error in a column that is not imported does no harm', async () => {
+    const csv = `Code\tURL\tTitle\tCost\na\t${url}\t#SALE!\t#DIV/0!\n\t\t\t#DIV/0!\n`;
+    expect(await read(csv)).toEqual([{ code: 'a', url, title: '#SALE!' }]);
+  });
+
   test('a workbook that would exhaust memory is rejected', async () => {
     await expect(read(workbook(`<row r="900000">${text('XFD900000', 'x')}</row>`))).rejects.toThrow('2,000,000 cells');
     await expect(read(workbook(' '.repeat(1_000_000)))).rejects.toThrow('a cell');

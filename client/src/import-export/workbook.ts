@@ -5,6 +5,7 @@ import { columnNumber, detailsOf } from './hyperlinks.ts';
 import type { MergedRange } from './hyperlinks.ts';
 import { ImportError } from './source.ts';
 import type { ImportFile, Parsers } from './source.ts';
+import type { Entries } from './zip.ts';
 import { pack, tooLarge, unpackXml } from './zip.ts';
 
 const fileMaxBytes = 10 * 1024 * 1024;
@@ -28,7 +29,7 @@ export async function readSheets(
     checkSizes(texts.values());
     const details = detailsOf(texts);
     let length = 0;
-    return (await read(pack(entries))).map(({ sheet: name, data }, sheet) => {
+    return (await read(pack(withErrorsAsText(entries, texts)))).map(({ sheet: name, data }, sheet) => {
       const { hyperlinks, merged = [] } = details[sheet] ?? {};
       const table = data.map((row, i) => ({ line: i + 1, cells: row.map(textOf), hyperlinks: hyperlinks?.get(i + 1) }));
       fillMerged(table, merged);
@@ -40,6 +41,16 @@ export async function readSheets(
     if (error instanceof ImportError) throw error;
     throw new ImportError('the file is a ZIP archive, but not a readable XLSX workbook; save it as XLSX or CSV');
   }
+}
+
+/** The library returns a cell with a formula error as empty, so its type is changed to the text result of a formula. */
+function withErrorsAsText(entries: Entries, texts: ReadonlyMap<string, string>): Entries {
+  const changed = new Map(entries);
+  for (const [name, xml] of texts) {
+    const retyped = xml.replaceAll(/(<(?:\w+:)?c\s[^<>]*?\bt\s*=\s*["'])e(?=["'])/g, '$1str');
+    if (retyped.length !== xml.length) changed.set(name, new TextEncoder().encode(retyped));
+  }
+  return changed;
 }
 
 /** A cell that is merged over several rows belongs to each of them that is not empty. */

@@ -202,6 +202,15 @@ function ReadSettings({ settings }: { readonly settings: ReadOptions }): VNode {
         ]}
         onChange={(forwardQuery) => onChange({ ...settings, forwardQuery })}
       />
+      <Select<boolean | undefined>
+        label="Status of the redirects"
+        value={settings.keepStatus}
+        options={[
+          [undefined, 'The server’s default'],
+          [true, 'As in the source'],
+        ]}
+        onChange={(keepStatus) => onChange({ ...settings, keepStatus })}
+      />
     </>
   );
 }

@@ -71,6 +71,27 @@ test('an import matches teams and addresses, but neither display names nor creat
   expect(await ownerOf('exact')).toBe('MARKETING');
 });
 
+test.each([
+  ['Owner', 'script', [], 'Marketing'],
+  ['Owner', 'script', ['--match-owners'], 'team:marketing'],
+  ['creator_id', 'terminal', [], 'Marketing'],
+  ['creatorId', 'script', ['--match-owners'], 'team:marketing'],
+])('the column %s, imported in a %s with the flags %j, gives the owner %s', async (heading, place, flags, owner) => {
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'shortlink-owners-'));
+  const path = join(directory.path, 'sheet.csv');
+  const code = [heading, ...flags].join('');
+  writeFileSync(path, `Code,URL,${heading}\n${code},${url},Marketing\n`);
+  const environment = { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken };
+  const { out } = await runCli(
+    ['import', path, ...flags],
+    environment,
+    place === 'terminal' ? async () => 'y' : undefined,
+  );
+  expect(out).toContain('the team marketing');
+  expect(await ownerOf(code)).toBe(owner);
+  await api.links.delete(code, options);
+});
+
 test('a contributor imports the rows of the selected team, and learns why others fail', async () => {
   const { token } = JSON.parse((await run('api-key create cleo --role contributor --output json')).out) as {
     token: string;

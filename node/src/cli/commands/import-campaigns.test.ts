@@ -47,3 +47,22 @@ test('a campaign sheet imports as separate links, whose export has short URLs an
   expect(await cli('import', exported)).toMatch(/^1 created, 2 exists$/m);
   expect((await api.request('GET', '/api/v1/links/copy')).body).toMatchObject({ rules });
 });
+
+test.each([
+  ['shorturl', 'https://example.net/go/menu', 'menu'],
+  ['shorturl', 'www.Example.net/go/go/menu/', 'go/menu'],
+  ['source', '/go/menu', 'menu'],
+  ['code', 'example.net/go/menu', 'menu'],
+  ['code', 'go/menu', 'go/menu'],
+  ['code,shorturl', 'go/menu,https://example.net/go/go/menu', 'go/menu'],
+  ['shorturl', 'https://example.net/golf', 'golf'],
+  ['shorturl', 'https://other.example/go/menu', 'go/menu'],
+])('if the public URL has a path, the %s %s gives the code %s', async (headings, cells, code) => {
+  const api = await startApi({ shortUrlBase: 'https://example.net/go/' });
+  onTestFinished(async () => api.server.close());
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'shortlink-import-'));
+  const sheet = join(directory.path, 'sheet.csv');
+  writeFileSync(sheet, `${headings},target\n${cells},https://example.com/\n`);
+  await runCli(['import', sheet], { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: apiToken });
+  expect((await api.request('GET', '/api/v1/links:export')).body).toMatchObject({ links: [{ code }] });
+});

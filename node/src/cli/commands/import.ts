@@ -12,7 +12,7 @@ import { clientOf } from '../client/api-client.ts';
 import { ackFlags, apiOf, clientFlags, teamFlags } from '../client/client-flags.ts';
 import { settingsFlag } from '../dev/settings-flag.ts';
 
-const clusterOnlyFlags = ['api', 'token', 'team', 'ack', 'timeout', 'reuse'];
+const clusterOnlyFlags = ['api', 'token', 'team', 'ack', 'timeout', 'reuse', 'match-owners'];
 const intoOnlyFlags = ['add-domain', 'set'];
 
 export const importCommand = command({
@@ -93,6 +93,16 @@ export const importCommand = command({
       help: "Make all links forward the visitor's query. By default, each link keeps its setting from the source.",
     },
     'no-forward-query': { kind: 'bool', default: false, help: 'Turn off query forwarding for all links.' },
+    'keep-status': {
+      kind: 'bool',
+      default: false,
+      help: "Give each link the redirect status that it had in the source, such as 301, instead of the cluster's.",
+    },
+    'match-owners': {
+      kind: 'bool',
+      default: false,
+      help: 'Replace owners by the teams, people and API keys that they name. In a terminal, this is the default, except for a creatorId column.',
+    },
     'exact-owners': {
       kind: 'bool',
       default: false,
@@ -126,6 +136,8 @@ export const importCommand = command({
   run: async ({ flags, given, args, io }) => {
     const { 'forward-query': forwards, 'no-forward-query': drops } = flags;
     if (forwards && drops) throw new CliError('usage', '--forward-query cannot be combined with --no-forward-query');
+    if (flags['match-owners'] && flags['exact-owners'])
+      throw new CliError('usage', '--match-owners cannot be combined with --exact-owners');
     const { into } = flags;
     const misplaced = (into === undefined ? intoOnlyFlags : clusterOnlyFlags).find((name) => given.has(name));
     if (misplaced !== undefined) {
@@ -141,6 +153,7 @@ export const importCommand = command({
       ignore: flags.ignore,
       separator: flags.separator === 'auto' ? undefined : flags.separator,
       forwardQuery: forwards || drops ? forwards : undefined,
+      keepStatus: flags['keep-status'],
       domain: flags.domain,
       encoding: flags.encoding,
       timeZone: flags['time-zone'],
@@ -155,7 +168,10 @@ export const importCommand = command({
       const { importFile } = await import('../client/import-client.ts');
       (await import('../client/small-heap.ts')).keepHeapSmall();
       const api = clientOf(apiOf(flags));
-      const owners = flags['exact-owners'] ? undefined : new ImportOwners(api, 'verified');
+      const requested = flags['match-owners'] ? 'verified' : 'none';
+      // A script looks its links up by the creator IDs in its file.
+      const matching = io.ask === undefined ? requested : 'verified';
+      const owners = flags['exact-owners'] ? undefined : new ImportOwners(api, matching, requested);
       return importFile(io, { api, owners }, importing);
     }
     const { loadFile } = await import('../object-store/load-file.ts');

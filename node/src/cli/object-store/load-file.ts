@@ -16,6 +16,7 @@ import type { BulkLoad } from '../../offline/bulk-load.ts';
 import { loadFailure } from '../../offline/staging.ts';
 import { newImportParser } from '../../servers/http/import-export-handlers.ts';
 import { linkJson } from '../../servers/http/link-json.ts';
+import { defaultAddressOf } from '../../servers/shared/short-url.ts';
 import { checkHost } from '../../services/links/fields/link-domains.ts';
 import { importFile } from '../client/import-client.ts';
 import type { Destination, ImportRequest } from '../client/import-client.ts';
@@ -59,10 +60,9 @@ export async function loadFile(io: Io, flags: LoadFlags, importing: ImportReques
       onProgress,
       onLeftover,
     };
-    const defaultHost = URL.parse(request.config.links.publicUrl)?.hostname;
     const list = {
       domains: [defaultDomain, ...domains].map((name) => ({ name, aliases: [] })),
-      ...(defaultHost && { defaultHost }),
+      ...defaultAddressOf(request.config.links.publicUrl),
     };
     await withBulkLoad(request, async (load) =>
       importFile(io, { ...destinationOf(load, list, flags), signal, onProgress }, importing),

@@ -3,6 +3,7 @@
 import type { domainOperations } from '@shortlink/api/resources/domains.ts';
 import type { DomainService } from '../../services/domains/domains.ts';
 import { describeDomain } from '../shared/describe-change.ts';
+import { defaultAddressOf } from '../shared/short-url.ts';
 import type { Handlers } from './handler.ts';
 
 export function domainHandlers(domains: DomainService, shortUrlBase = ''): Handlers<typeof domainOperations> {
@@ -12,7 +13,7 @@ export function domainHandlers(domains: DomainService, shortUrlBase = ''): Handl
       const hidden = seesAll ? {} : { creators: undefined, reservedCodes: undefined };
       return {
         domains: (await domains.list(options)).map((domain) => ({ ...domain, ...hidden })),
-        defaultHost: URL.parse(shortUrlBase)?.hostname,
+        ...defaultAddressOf(shortUrlBase),
       };
     },
     putDomain: async ({ domain, body }, { options, describeChange }) => {

@@ -21,3 +21,11 @@ export function shortUrlFor(code: string, base: string, hostHeader = ''): string
   const known = shortUrlOf(code, base);
   return known ?? `http://${URL.parse(`http://${hostHeader}`)?.hostname ?? 'localhost'}${base}/${encodeURI(code)}`;
 }
+
+/** Returns the parts of the default domain's short URLs that precede the code. */
+export function defaultAddressOf(base: string): { readonly defaultHost?: string; readonly defaultPath?: string } {
+  const url = URL.parse(base);
+  if (url === null) return {};
+  const defaultPath = url.pathname.replace(/\/$/, '');
+  return { defaultHost: url.hostname, ...(defaultPath !== '' && { defaultPath }) };
+}
