@@ -285,6 +285,8 @@ export interface Methods {
     readonly includeImported?: boolean | undefined;
     /** Leave out blocked links, as a shared report does. Implies currentLinks. */
     readonly excludeBlocked?: boolean | undefined;
+    /** In CSV, leave out the rows that state the period and the filters. */
+    readonly omitSelection?: boolean | undefined;
     /** Defaults to csv if the Accept header starts with text/csv. The typed client supports only json. */
     readonly format?: "json" | "csv" | undefined;
   }, options?: CallOptions) => Promise<ClickStats>;
@@ -1259,7 +1261,7 @@ export interface Change {
     readonly confirmVisit?: boolean | null;
     /** The first rule that matches the visitor replaces the destination. */
     readonly rules?: ReadonlyArray<RedirectRule> | null;
-    /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options. */
+    /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery. */
     readonly redirectStatus?: number | null;
     /** The required revision. */
     readonly ifRevision?: number;
@@ -1413,11 +1415,13 @@ export interface ClickCoverage {
 export interface ClickExportPage {
   readonly links?: ReadonlyArray<LinkClicks>;
   readonly combinations?: ReadonlyArray<ClickCombination>;
-  /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: clicks from before feature level 7 did not record their destination, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
+  /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: clicks from before feature level 7 did not record their destination, nor those before level 8 the UTM values that a rule inherits, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
   readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "topLinksIncomplete">;
   /** True if links may be missing because of search.maxLinks, so that a retry does not help. */
   readonly truncated?: boolean;
   readonly nextCursor?: string;
+  /** Why a filter value can match nothing. */
+  readonly warnings?: ReadonlyArray<string>;
 }
 
 export interface ClickImport {
@@ -1503,8 +1507,10 @@ export interface ClickStats {
   readonly topTags?: ReadonlyArray<ClickShare>;
   /** Which clicks the statistics describe. */
   readonly coverage?: ClickCoverage;
-  /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: clicks from before feature level 7 did not record their destination, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
+  /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: clicks from before feature level 7 did not record their destination, nor those before level 8 the UTM values that a rule inherits, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
   readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "topLinksIncomplete">;
+  /** Why a filter value can match nothing. */
+  readonly warnings?: ReadonlyArray<string>;
   /** Whether this node counts clicks; see the clicks.enabled option. */
   readonly counting: boolean;
   /** True if a node is unreachable or holds clicks, so that recent clicks may be missing. */
@@ -1722,6 +1728,8 @@ export interface DomainList {
   readonly domains: ReadonlyArray<Domain>;
   /** The host name in the short URLs of the default domain, if the node knows it. */
   readonly defaultHost?: string;
+  /** The path that precedes the codes in those URLs, such as /go, if any. */
+  readonly defaultPath?: string;
 }
 
 export interface DomainSettings {
@@ -1754,6 +1762,8 @@ export interface EventPage {
   readonly more: boolean;
   /** Whether unread events may have expired since the given cursor was returned. */
   readonly missed: boolean;
+  /** Why a filter value can match nothing. */
+  readonly warnings?: ReadonlyArray<string>;
 }
 
 export type EventType = "link.created" | "link.updated" | "link.deleted" | "link.expired" | "link.restored" | "link.imported" | "link.purged" | "link.transferred" | "link.blocked" | "link.unblocked" | "session.created" | "admin.request" | "session.failed" | "user.changed";
@@ -1778,6 +1788,8 @@ export interface ExportPage {
   /** The URL under which the default domain's links are served, if the node knows it. */
   readonly shortUrlBase?: string;
   readonly nextCursor?: string;
+  /** Why a filter value can match nothing. */
+  readonly warnings?: ReadonlyArray<string>;
 }
 
 export interface ExportedLink {
@@ -1816,7 +1828,7 @@ export interface ExportedLink {
   readonly confirmVisit?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
-  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options. */
+  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery. */
   readonly redirectStatus?: number;
   /** Only administrators export it. A link with hasPassword but no hash is imported as disabled. */
   readonly passwordHash?: string;
@@ -1863,7 +1875,7 @@ export interface ExportedVersion {
   readonly confirmVisit?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
-  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options. */
+  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery. */
   readonly redirectStatus?: number;
   /** Only administrators export it. A link with hasPassword but no hash is imported as disabled. */
   readonly passwordHash?: string;
@@ -1918,7 +1930,7 @@ export interface FoundLink {
   readonly confirmVisit?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
-  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options. */
+  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery. */
   readonly redirectStatus?: number;
   /** The visits that count towards maxVisits, if any. Omitted by writes, lists and stale reads. */
   readonly usedVisits?: number;
@@ -2050,7 +2062,7 @@ export interface ImportedLink {
   readonly confirmVisit?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
-  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options. */
+  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery. */
   readonly redirectStatus?: number;
   /** Only administrators export it. A link with hasPassword but no hash is imported as disabled. */
   readonly passwordHash?: string;
@@ -2095,7 +2107,7 @@ export interface ImportedVersion {
   readonly confirmVisit?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
-  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options. */
+  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery. */
   readonly redirectStatus?: number;
   /** Only administrators export it. A link with hasPassword but no hash is imported as disabled. */
   readonly passwordHash?: string;
@@ -2210,7 +2222,7 @@ export interface Link {
   readonly confirmVisit?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
-  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options. */
+  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery. */
   readonly redirectStatus?: number;
   /** The visits that count towards maxVisits, if any. Omitted by writes, lists and stale reads. */
   readonly usedVisits?: number;
@@ -2259,7 +2271,7 @@ export interface LinkChanges {
   readonly confirmVisit?: boolean | null;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule> | null;
-  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options. */
+  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery. */
   readonly redirectStatus?: number | null;
 }
 
@@ -2485,7 +2497,7 @@ export interface NewLink {
   readonly confirmVisit?: boolean | null;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule> | null;
-  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options. */
+  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery. */
   readonly redirectStatus?: number | null;
 }
 
@@ -2850,6 +2862,8 @@ export interface SearchPage {
   readonly complete: boolean;
   /** True if links may be missing because of search.maxLinks, so that a retry does not help. */
   readonly truncated?: boolean;
+  /** Why a filter value can match nothing. */
+  readonly warnings?: ReadonlyArray<string>;
 }
 
 export interface Series {
@@ -3016,6 +3030,8 @@ export interface SharedReport {
 export interface SharedReportPage {
   readonly reports: ReadonlyArray<SharedReport>;
   readonly nextCursor?: string;
+  /** Why a filter value can match nothing. */
+  readonly warnings?: ReadonlyArray<string>;
 }
 
 export interface SharedReportToken {
@@ -3062,8 +3078,10 @@ export interface SharedStats {
   readonly omitted?: ReadonlyArray<ClickShare>;
   /** The most clicked links of the period, if requested. */
   readonly topLinks?: ReadonlyArray<TopLink>;
-  /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: clicks from before feature level 7 did not record their destination, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
+  /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: clicks from before feature level 7 did not record their destination, nor those before level 8 the UTM values that a rule inherits, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
   readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "topLinksIncomplete">;
+  /** Why a filter value can match nothing. */
+  readonly warnings?: ReadonlyArray<string>;
   /** Whether this node counts clicks; see the clicks.enabled option. */
   readonly counting: boolean;
   /** True if a node is unreachable or holds clicks, so that recent clicks may be missing. */
@@ -3153,6 +3171,8 @@ export interface TagList {
   readonly tags: ReadonlyArray<TagCount>;
   /** False if the search index is being built, is behind a shard, or has exceeded its size limit. */
   readonly complete: boolean;
+  /** Why a filter value can match nothing. */
+  readonly warnings?: ReadonlyArray<string>;
 }
 
 export interface Team {
@@ -3286,7 +3306,7 @@ export interface TrashedLink {
   readonly confirmVisit?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
-  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. It cannot be combined with other options. */
+  /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery. */
   readonly redirectStatus?: number;
   /** The visits that count towards maxVisits, if any. Omitted by writes, lists and stale reads. */
   readonly usedVisits?: number;

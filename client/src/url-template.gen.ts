@@ -25,6 +25,10 @@ export function withOwnPlaceholders(template: string): string {
   );
 }
 
+export function hasPlaceholder(url: string): boolean {
+  return url.search(placeholder) !== -1;
+}
+
 /** Returns why the placeholders of a template are invalid, as the end of the sentence "urlTemplate …". */
 export function templateProblem(template: string): string | undefined {
   const [unknown] = /\{+[^{}]{0,40}\}*|\}/.exec(template.replaceAll(placeholder, '_')) ?? [];

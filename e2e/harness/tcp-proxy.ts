@@ -9,6 +9,8 @@ export interface ProxyTarget {
   readonly port: number;
   /** The delay in each direction, so a round trip is delayed by twice this value. */
   readonly delayMs?: number;
+  /** The rate in kbit/s that the uploads of all connections share. */
+  readonly uplinkKbits?: number;
   /**
    * Callbacks that receive the forwarded bytes in order. `up` receives the client's bytes, and `down` receives the
    * server's bytes.
@@ -16,7 +18,9 @@ export interface ProxyTarget {
   readonly observe?: { readonly up: (socket: number, bytes: Buffer) => void; readonly down: (bytes: Buffer) => void };
 }
 
-/** A loopback proxy that can delay, observe, hold and break connections to a server. */
+const packetBytes = 1460;
+
+/** A loopback proxy that can delay, throttle, observe, hold and break connections to a server. */
 export class TcpProxy implements AsyncDisposable {
   readonly port: number;
   readonly #server: Server;
@@ -27,6 +31,7 @@ export class TcpProxy implements AsyncDisposable {
   #isHeld = false;
   #isCut = false;
   #count = 0;
+  #uplinkFreeAtMs = 0;
 
   private constructor(server: Server, target: ProxyTarget) {
     this.#server = server;
@@ -81,25 +86,31 @@ export class TcpProxy implements AsyncDisposable {
     await once(this.#server, 'close');
   }
 
-  #pass(client: Socket, { host, port, observe }: ProxyTarget): void {
+  #pass(client: Socket, { host, port, observe, uplinkKbits }: ProxyTarget): void {
     if (this.#isCut) {
       client.destroy();
       return;
     }
     const number = ++this.#count;
     const server = createConnection({ host, port, noDelay: true });
-    this.#forward(client, server, (bytes) => observe?.up(number, bytes));
+    this.#forward(client, server, (bytes) => observe?.up(number, bytes), uplinkKbits);
     this.#forward(server, client, (bytes) => observe?.down(bytes));
   }
 
-  #forward(from: Socket, to: Socket, onData: (bytes: Buffer) => void): void {
+  #forward(from: Socket, to: Socket, onData: (bytes: Buffer) => void, kbits?: number): void {
     const line = new DelayLine();
     if (this.#isHeld) line.hold();
     this.#lines.add(line);
     this.#sockets.add(from);
     from.on('data', (bytes: Buffer) => {
       onData(bytes);
-      line.push(this.#delayMs, () => to.write(bytes));
+      if (kbits === undefined) return line.push(this.#delayMs, () => to.write(bytes));
+      const nowMs = performance.now();
+      for (let at = 0; at < bytes.length; at += packetBytes) {
+        const packet = bytes.subarray(at, at + packetBytes);
+        this.#uplinkFreeAtMs = Math.max(nowMs, this.#uplinkFreeAtMs) + (packet.length * 8) / kbits;
+        line.push(this.#delayMs + this.#uplinkFreeAtMs - nowMs, () => to.write(packet));
+      }
     });
     from.on('end', () => line.push(this.#delayMs, () => to.end()));
     from.on('error', () => to.destroy());

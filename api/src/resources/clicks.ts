@@ -202,7 +202,12 @@ export const clickOperations = {
     parameters: {
       ...selection,
       ...statsParameters,
-      includeImported: z.boolean().optional().describe('Add imported click totals to the total of a creator or of all links. Other selections always include them.'),
+      includeImported: z
+        .boolean()
+        .optional()
+        .describe(
+          'Add imported click totals to the total of a creator or of all links. Other selections always include them.',
+        ),
       excludeBlocked: z
         .boolean()
         .optional()
@@ -228,7 +233,10 @@ export const clickOperations = {
       const { tag, tags, domain, top, utmSource, utmMedium, utmCampaign, currentLinks, destination } = query;
       const isSearch =
         (tag ?? tags ?? domain ?? top ?? utmSource ?? utmMedium ?? utmCampaign ?? destination) !== undefined;
-      return permissionsOf(query, isSearch || [currentLinks, query.excludeBlocked, query.includeImported].includes(true));
+      return permissionsOf(
+        query,
+        isSearch || [currentLinks, query.excludeBlocked, query.includeImported].includes(true),
+      );
     },
   }),
   exportClicks: operation({

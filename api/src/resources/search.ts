@@ -15,7 +15,10 @@ const complete = z
   .boolean()
   .describe('False if the search index is being built, is behind a shard, or has exceeded its size limit.');
 
-export const truncated = z.boolean().optional().describe('True if links may be missing because of search.maxLinks, so that a retry does not help.');
+export const truncated = z
+  .boolean()
+  .optional()
+  .describe('True if links may be missing because of search.maxLinks, so that a retry does not help.');
 
 const clicks = natural.optional();
 
@@ -64,7 +67,9 @@ export const searchOperations = {
       sort: z
         .enum(['newest', 'clicks', 'relevance', 'oldest'])
         .default('newest')
-        .describe('newest and oldest follow createdAt. clicks lists the most clicked links first, and relevance those whose code is q.'),
+        .describe(
+          'newest and oldest follow createdAt. clicks lists the most clicked links first, and relevance those whose code is q.',
+        ),
       includeTotal: z.boolean().default(false).describe('Return the number of matches.'),
       includeClicks: z.boolean().default(false).describe('Return the clicks of each link. Implied by sort=clicks.'),
       limit: limit.default(50).describe('Maximum page size. Any page may be shorter.'),

@@ -83,7 +83,11 @@ export const sharedStats = clickStats
       .describe(
         'True if total, bots and previews cover only the period, because those of all time could include other campaigns.',
       ),
-    omittedLinks: z.int().positive().optional().describe('With the caveat linksOmitted, at least this many links of the report are not included.'),
+    omittedLinks: z
+      .int()
+      .positive()
+      .optional()
+      .describe('With the caveat linksOmitted, at least this many links of the report are not included.'),
     isOfOneOwner: z.boolean().optional().describe('True if the links of other owners are not included.'),
     organization: z.string().optional().describe('The redirect.organization option.'),
     logo: z.string().optional().describe('The redirect.logo option, a data URL.'),

@@ -184,7 +184,7 @@ spec:
                         maxLength: 8192
                 redirectStatus:
                   type: integer
-                  description: The HTTP status of the redirect. It cannot be combined with rules, forwarding or a template. Requires feature level 7.
+                  description: The HTTP status of the redirect. It cannot be combined with rules, forwardPath or a template. Requires feature level 7, or 8 with forwardQuery.
                   enum: [301, 302, 303, 307, 308]
                 deletionPolicy:
                   type: string

@@ -25,7 +25,8 @@ import { ListHeader, useSelection } from './selection.tsx';
 import { usePages } from './use-pages.tsx';
 
 const incompleteText = 'The search index is incomplete, so some links may not be listed.';
-const truncatedText = 'The search index is full, so older links may not be listed. Find them by their exact code or their owner.';
+const truncatedText =
+  'The search index is full, so older links may not be listed. Find them by their exact code or their owner.';
 
 /** The home screen: shorten a URL, and search and manage links. */
 export function LinksPage({ user }: { readonly user: Api.Session }): VNode {

@@ -41,8 +41,8 @@ export interface ShortLinkSpec {
   /** Redirect rules. The first rule that matches the visitor replaces the destination. */
   readonly rules?: readonly RulesItemSpec[];
   /**
-   * The HTTP status of the redirect. It cannot be combined with rules, forwarding or a template. Requires feature level
-   * 7.
+   * The HTTP status of the redirect. It cannot be combined with rules, forwardPath or a template. Requires feature
+   * level 7, or 8 with forwardQuery.
    */
   readonly redirectStatus?: 301 | 302 | 303 | 307 | 308;
   /**

@@ -43,7 +43,12 @@ export const linkSearch = command({
       default: 'any',
       help: 'Only disabled links, or only enabled ones.',
     },
-    sort: { kind: 'enum', values: ['newest', 'oldest', 'clicks', 'relevance'], default: 'newest', help: 'Order of the links.' },
+    sort: {
+      kind: 'enum',
+      values: ['newest', 'oldest', 'clicks', 'relevance'],
+      default: 'newest',
+      help: 'Order of the links.',
+    },
     limit: { ...limitFlag, default: 50, help: 'Maximum number of links.' },
     cursor: { kind: 'string', help: 'Cursor from the previous page.' },
     all: { kind: 'bool', default: false, help: 'Fetch all matches, in pages of --limit.' },

@@ -70,7 +70,7 @@ it('combines a status with query forwarding from level 8, in any order', async (
   for (const [code, change] of Object.entries(changes)) {
     await change();
     await links.update(code, { title: 'Edited' }, callOptions);
-    expect(await visit(`/${code}?x=1`)).toBe(`308 ${url}?x=1`);
+    expect(await visit(`/${code}?x=1`)).toBe(`308 https://example.org/${code}?x=1`);
   }
 });
 
@@ -80,7 +80,7 @@ it.each([
 ])('if statusWithQuery is %s, a link that only forwards the query uses %i', async (statusWithQuery, status) => {
   const { create, visit } = await startRedirects({ statusWithQuery });
   await create('a', { forwardQuery: true });
-  await create('b', { forwardQuery: true, rules: [{ percent: 50, url }] });
+  await create('b', { url, forwardQuery: true, rules: [{ percent: 50, url }] });
   expect([await visit('/a?x=1'), await visit('/b')]).toEqual([`${status} ${url}?x=1`, `302 ${url}`]);
 });
 

@@ -135,7 +135,10 @@ export async function exportMatches(
     return ownLinksPage(dependencies, creatorId, cursor, reading);
   }
   const read = async (limit: number): Promise<ExportPage> => {
-    const { links, nextCursor, complete, truncated } = await search.links({ ...query, limit }, { ...reading, ifCreator, onWarning });
+    const { links, nextCursor, complete, truncated } = await search.links(
+      { ...query, limit },
+      { ...reading, ifCreator, onWarning },
+    );
     if (!complete) throw incompleteExport(truncated, 'export without a filter');
     const entries = links.map((link) => ({ code: link.code, link: link.removedAtMs === undefined ? link : undefined }));
     return { entries, next: nextCursor };

@@ -9,7 +9,15 @@ import type { LevelRequirement } from '@shortlink/common/features.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { isLive, linkStatuses, liveStatuses } from '@shortlink/common/link-status.ts';
 import type { LinkStatus } from '@shortlink/common/link-status.ts';
-import type { CreatorCount, LinkFilter, LinkSummary, SearchHit, SummaryFilter, TagCount, TagFilter } from '../../ports/search-index.ts';
+import type {
+  CreatorCount,
+  LinkFilter,
+  LinkSummary,
+  SearchHit,
+  SummaryFilter,
+  TagCount,
+  TagFilter,
+} from '../../ports/search-index.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { checkHost } from '../links/fields/link-domains.ts';
 import { checkCreatorId } from '../links/fields/link-fields.ts';
@@ -77,7 +85,10 @@ export interface CreatorPage {
 /** Failures are ServiceErrors. */
 export interface SearchService {
   links(query: SearchQuery, options: SearchOptions): Promise<SearchPage>;
-  summarize(query: LinkFilter & SummaryFilter & Pick<SearchQuery, 'byClicks'>, options: SearchOptions): Promise<SearchSummary>;
+  summarize(
+    query: LinkFilter & SummaryFilter & Pick<SearchQuery, 'byClicks'>,
+    options: SearchOptions,
+  ): Promise<SearchSummary>;
   /** Reads links of any status without the index. Omits those that are no longer kept, or hidden from the caller. */
   byCodes(codes: readonly string[], options: SearchOptions): Promise<ReadonlyMap<string, LinkState>>;
   /** Returns the codes that the index has for each filter, newest first. The caller must read and check the links. */
@@ -124,7 +135,13 @@ export function newSearchService(
         options,
       );
       const hasMore = last !== undefined && last !== hits.at(-1);
-      return { links, nextCursor: hasMore ? toBase64Url(encodeIndexMessage(last)) : undefined, total, complete, truncated };
+      return {
+        links,
+        nextCursor: hasMore ? toBase64Url(encodeIndexMessage(last)) : undefined,
+        total,
+        complete,
+        truncated,
+      };
     },
     summarize: async ({ anyTags, absentUtm, excludeBlocked, byClicks, ...fields }, options) => {
       const filter = await storedFilter(fields, options);
@@ -169,12 +186,12 @@ function filterConverter(
     return host;
   };
   return async ({ tags, ...fields }, options) => {
-      const text = fields.text && withCodes(fields.text, bases, dependencies.shards.map()?.domains ?? []);
-      const domain =
-        fields.domain === defaultDomain ? fields.domain : fields.domain && (await domainFilter(fields.domain, options));
-      const url = fields.url && orWarning(fields.url, urlFilter, options);
-      return { ...fields, text, domain, url, tags: tags?.map((tag) => orWarning(tag, tagFilter, options)) };
-};
+    const text = fields.text && withCodes(fields.text, bases, dependencies.shards.map()?.domains ?? []);
+    const domain =
+      fields.domain === defaultDomain ? fields.domain : fields.domain && (await domainFilter(fields.domain, options));
+    const url = fields.url && orWarning(fields.url, urlFilter, options);
+    return { ...fields, text, domain, url, tags: tags?.map((tag) => orWarning(tag, tagFilter, options)) };
+  };
 }
 
 /** An index of release 0.3 ignores the fields that it does not know, and would return wrong results. */
