@@ -122,7 +122,7 @@ export function bodyLimitsOf({ access, allowsDeepJson }: Operation): {
 export function errorsOf(definition: Operation): readonly ProblemKind[] {
   const { errors = [], headers = [], parameters, body, path, access } = definition;
   const kinds = [...errors];
-  if (body !== undefined) kinds.push('malformed', 'invalid', 'tooLarge', 'unsupportedMediaType');
+  if (body !== undefined) kinds.push('malformed', 'invalid', 'requestTimeout', 'tooLarge', 'unsupportedMediaType');
   if (path.includes('{')) kinds.push('malformed');
   if (access !== 'public') {
     if (parameters !== undefined) kinds.push('invalid');

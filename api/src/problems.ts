@@ -7,6 +7,7 @@ import type { ErrorKind } from '@shortlink/common/errors.ts';
 export const httpProblems = {
   noSuchResource: { status: 404, title: 'Unknown path' },
   methodNotAllowed: { status: 405, title: 'Method not allowed' },
+  requestTimeout: { status: 408, title: 'Request body not received' },
   unsupportedMediaType: { status: 415, title: 'Unsupported media type' },
 } as const;
 

@@ -13,6 +13,8 @@ export class ShortlinkError extends Error {
   readonly isRetryable: boolean;
   /** The server's `Retry-After` value, if it sent one. */
   readonly retryAfterMs: number | undefined;
+  /** Identifies the request in the node's log. */
+  readonly requestId: string | undefined;
   /** Whether the write is committed, although it did not reach its acknowledgement level in time. */
   readonly isCommitted: boolean;
 
@@ -20,6 +22,7 @@ export class ShortlinkError extends Error {
     message: string,
     details: Pick<ShortlinkError, 'status' | 'kind' | 'field' | 'isRetryable'> & {
       readonly retryAfterMs?: number | undefined;
+      readonly requestId?: string | undefined;
       readonly isCommitted?: boolean | undefined;
     },
   ) {
@@ -28,6 +31,7 @@ export class ShortlinkError extends Error {
     this.kind = details.kind;
     this.field = details.field;
     this.isRetryable = details.isRetryable;
+    this.requestId = details.requestId;
     this.retryAfterMs = details.retryAfterMs;
     this.isCommitted = details.isCommitted ?? false;
   }
@@ -44,7 +48,7 @@ export function isFinal(error: unknown): boolean {
 /** Whether a failed request was certainly not executed: the connection was refused, or a node rejected it. */
 export function hadNoEffect(error: unknown): boolean {
   if (error instanceof ShortlinkError)
-    return ['overloaded', 'rate-limited', 'unauthenticated', 'unavailable'].includes(error.kind);
+    return ['overloaded', 'rate-limited', 'request-timeout', 'unauthenticated', 'unavailable'].includes(error.kind);
   const cause: unknown = error instanceof TypeError ? error.cause : undefined;
   return cause instanceof Error && 'code' in cause && cause.code === 'ECONNREFUSED';
 }
@@ -74,6 +78,7 @@ export async function errorOf(response: Response): Promise<ShortlinkError> {
     field,
     isRetryable: retryable,
     retryAfterMs,
+    requestId: response.headers.get('x-request-id') ?? undefined,
     isCommitted,
   });
 }

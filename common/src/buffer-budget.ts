@@ -6,22 +6,29 @@ export interface BufferHolder {
   close(): void;
 }
 
+interface BudgetOptions {
+  /** Raises the limit whenever it returns more than the guaranteed bytes. */
+  readonly spareBytes?: () => number;
+  /** Also limits the total, not counting the connection that buffers the most. */
+  readonly shareBytes?: number;
+  /** Called for each connection that is closed. */
+  readonly onEvicted?: () => void;
+}
+
 /** Limits the data that a set of connections buffers in total, by closing the connections that buffer the most. */
 export class BufferBudget {
   readonly #guaranteedBytes: number;
   readonly #spareBytes: () => number;
   readonly #shareBytes: number;
+  readonly #onEvicted: (() => void) | undefined;
   readonly #sources: (() => readonly BufferHolder[])[] = [];
   /** The total at the last check, and the bytes charged since then. */
   #checkedBytes = 0;
   #chargedBytes = 0;
   #unexaminedBytes = 0;
 
-  /**
-   * The limit is `guaranteedBytes`, or the current `spareBytes` if that is more.
-   * @param shareBytes also limits the total, not counting the connection that buffers the most
-   */
-  constructor(guaranteedBytes: number, spareBytes: () => number = () => 0, shareBytes = Infinity) {
+  constructor(guaranteedBytes: number, { spareBytes = () => 0, shareBytes = Infinity, onEvicted }: BudgetOptions = {}) {
+    this.#onEvicted = onEvicted;
     this.#shareBytes = shareBytes;
     this.#guaranteedBytes = guaranteedBytes;
     this.#spareBytes = spareBytes;
@@ -48,8 +55,12 @@ export class BufferBudget {
     const holders = this.#sources.flatMap((source) => source()).filter(({ bytes }) => bytes > 0);
     // Of connections with equal sizes, the newest are kept, because the older ones are more likely to have stalled.
     for (const holder of holders.toReversed().toSorted((a, b) => a.bytes - b.bytes)) {
-      if (this.#checkedBytes + holder.bytes > maxBytes || this.#checkedBytes > this.#shareBytes) holder.close();
-      else this.#checkedBytes += holder.bytes;
+      if (this.#checkedBytes + holder.bytes > maxBytes || this.#checkedBytes > this.#shareBytes) {
+        holder.close();
+        this.#onEvicted?.();
+      } else {
+        this.#checkedBytes += holder.bytes;
+      }
     }
   }
 }

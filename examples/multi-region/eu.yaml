@@ -7,6 +7,9 @@ metadata: { name: links }
 spec:
   replicas: 3
   storage: { size: 50Gi }
+  resources:
+    requests: { cpu: 1, memory: 2Gi }
+    limits: { memory: 2Gi }
   objectStore:
     url: s3://example-links/links
     region: eu-central-1

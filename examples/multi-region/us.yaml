@@ -7,6 +7,9 @@ spec:
   # Two nodes keep the region serving during restarts.
   replicas: 2
   storage: { size: 50Gi }
+  resources:
+    requests: { cpu: 1, memory: 2Gi }
+    limits: { memory: 2Gi }
   objectStore:
     url: s3://example-links/links
     region: eu-central-1

@@ -176,7 +176,7 @@ const ofNode: readonly Target[] = [
   textTarget(
     'stream-messages',
     ['[1, {"a": [2, "]"]}, "b,\\"[", []]', ' {"a": 1.0} '],
-    (text) => messagesOf('application/json', utf8(text)),
+    (text) => messagesOf('application/json', utf8(text)).build(),
     ['Rejection'],
   ),
 ];

@@ -21,8 +21,9 @@ import { callWithin } from './ports/deadline.ts';
 import { loadConsoleBundle } from './servers/console/console-bundle.ts';
 import { ConsoleSite, shortUrlBase } from './servers/console/console-site.ts';
 import { defaultGrpcLimits } from './servers/grpc/grpc-limits.ts';
+import type { ApiServerOptions } from './servers/http/api-server.ts';
+import { copiesOfRequest } from './servers/memory/body-cost.ts';
 import type { ServedHosts } from './servers/served-hosts.ts';
-import { copiesOfRequest } from './servers/shared/body-cost.ts';
 import { checkFree } from './servers/shared/listen.ts';
 import type { SharedReadiness } from './servers/shared/ready-route.ts';
 import { RemovalWatch } from './servers/shared/removal-watch.ts';
@@ -46,7 +47,7 @@ import { LiveWorker } from './threads/live/live-worker.ts';
 import { groupMetrics } from './threads/main/group-metrics.ts';
 import { openRooms } from './threads/main/node-rooms.ts';
 import type { NodeRooms } from './threads/main/node-rooms.ts';
-import { http2Connections, newRequestMemory } from './threads/memory/request-limiter.ts';
+import { http2Connections } from './threads/memory/request-limiter.ts';
 import { RedirectWorker } from './threads/redirect/redirect-worker.ts';
 import { SearchWorker } from './threads/search/search-worker.ts';
 import { newConnectionPool } from './threads/shared/connection-budget.ts';
@@ -63,6 +64,7 @@ export interface ListenerDependencies {
   readonly chunks: ChunkThreads | undefined;
   readonly metrics: LocalMetrics;
   readonly hub: MetricsHub;
+  readonly requests: Pick<ApiServerOptions, 'memory' | 'requestLog' | 'onDropped'>;
   /** The process's open file limit. */
   readonly openFiles: number;
   readonly readiness: SharedReadiness;
@@ -130,7 +132,8 @@ export class ClientListeners {
     this.#startJobs = () => startJobs(services, dependencies);
     this.#apis = newApiServers(config, access, {
       ...services,
-      ...apiMemory(config),
+      ...dependencies.requests,
+      limits: grpcLimits(config),
       rooms: rooms.rooms,
       caches: new CacheService({
         ...services,
@@ -299,11 +302,10 @@ function startRedirects(
   });
 }
 
-function apiMemory(config: Config) {
+function grpcLimits(config: Config) {
   const { requestBytes, outputBytes } = memorySizes(config);
   const maxConnections = Math.min(defaultGrpcLimits.maxConnections, http2Connections(config));
-  const limits = { maxConnections, pipelinesMaxBytes: requestBytes / copiesOfRequest, outputMaxBytes: outputBytes };
-  return { memory: newRequestMemory(config), limits };
+  return { maxConnections, pipelinesMaxBytes: requestBytes / copiesOfRequest, outputMaxBytes: outputBytes };
 }
 
 function newConsoleSite({ links, redirect }: Config): ConsoleSite {

@@ -5,6 +5,8 @@ import { checkedHostPort } from '@shortlink/common/host-port.ts';
 import type { Logger } from 'pino';
 import { dataDirPaths, prepareDataDir, removePidFile, writePidFile } from './adapters/system/data-dir.ts';
 import { newLogger } from './adapters/system/logger.ts';
+import { anonymousBytes } from './adapters/system/process-memory.ts';
+import { systemClock } from './adapters/system/system-clock.ts';
 import { apiAddresses } from './api-servers.ts';
 import { ClientListeners } from './client-listeners.ts';
 import { apiConnections, fitToComponents, opsConnections } from './config/component-limits.ts';
@@ -18,6 +20,7 @@ import type { Authenticator } from './servers/auth/authenticator.ts';
 import { OpsServer } from './servers/ops-server.ts';
 import { ServedHosts } from './servers/served-hosts.ts';
 import { exposureProblem } from './servers/shared/listen.ts';
+import { RequestLog } from './servers/shared/request-log.ts';
 import { shutDown, stopSignal } from './shutdown.ts';
 import type { RunningNode, StopReasons } from './shutdown.ts';
 import { watchEventLoop } from './telemetry/event-loop.ts';
@@ -31,7 +34,7 @@ import { logUnusableOidcFiles } from './threads/gateway/single-sign-on.ts';
 import { startCollector } from './threads/memory/collector.ts';
 import { newRequestMemory } from './threads/memory/request-limiter.ts';
 import { tuneHeaps } from './threads/memory/v8-flags.ts';
-import { limitConnections } from './threads/shared/connection-budget.ts';
+import { limitConnections, reportDrops } from './threads/shared/connection-budget.ts';
 import { measureLimits } from './threads/shared/measure-limits.ts';
 import type { EngineStart } from './threads/shared/messages.ts';
 import { startFailure } from './threads/shared/start-failure.ts';
@@ -47,8 +50,9 @@ export async function runNode(given: Config, awaitPeers: RunningNode['awaitPeers
   for (const warning of [...runtimeWarnings(process.versions.node), ...warnings, ...budgetWarnings(config)])
     logger.warn({}, warning);
   logger.info(budgetReport(config), 'memory budget in MiB');
-  startCollector({ thread: 'main', limitBytes: config.node.memoryBytes });
   const metrics = new LocalMetrics();
+  startCollector({ thread: 'main', limitBytes: config.node.memoryBytes }, metrics);
+  metrics.set('shortlink_node_memory_limit_bytes', config.node.memoryBytes);
   try {
     const hub = new MetricsHub(metrics);
     await runBehindFence(config, { logger, metrics, hub, openFiles: limits.openFiles, awaitPeers });
@@ -109,6 +113,7 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
   });
   parts.defer(async () => engine.stop());
 
+  const requests = requestServices(config, shared);
   let notice: string | undefined;
   const hosts = new ServedHosts(config.links);
   const ops = new OpsServer({
@@ -118,12 +123,13 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
     isLive: () => engine.isLive(),
     servesHost: (host) => hosts.has(host),
     metrics: hub,
+    onDropped: requests.onDropped,
     onError,
   });
   engine.onHealth(() => ops.publish());
-  const { port: opsPort } = await ops.listen(checkedHostPort(config.ops.address));
+  const { port: exemptPort } = await ops.listen(checkedHostPort(config.ops.address));
   parts.defer(async () => ops.close());
-  parts.defer(limitApiConnections(config, apiConnections(openFiles), opsPort, { logger, metrics }));
+  parts.defer(limitConnections({ max: apiConnections(openFiles), exemptPort, ...requests }));
 
   const started = await Promise.race([engine.started(), stop]);
   if (started === undefined) {
@@ -132,9 +138,7 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
     process.exit(0);
   }
   const { nodeId, shares } = started;
-  const paths = dataDirPaths(config.data.dir);
-  writePidFile(paths, process.pid);
-  parts.defer(() => removePidFile(paths, process.pid));
+  parts.defer(holdPidFile(config));
 
   const onNotice = (message: string): void => void (notice = message);
   const chunks = await startChunks(config, { engine, started, metrics, hub, onNotice, onFatal });
@@ -144,7 +148,7 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
 
   const given = { nodeId, access, engine, shares, chunks, metrics, hub, openFiles, onFatal, onError };
   const onAudit = (event: object): void => logger.info({ event }, 'audit event');
-  const listeners = new ClientListeners(config, { ...given, onAudit, hosts, readiness: ops.shared });
+  const listeners = new ClientListeners(config, { ...given, requests, onAudit, hosts, readiness: ops.shared });
   await listeners.listen();
   parts.defer(async () => listeners.close());
 
@@ -159,21 +163,17 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
   await shutDown(config, reasons, { ...shared, ops, engine, listeners, counts: listeners.counts, parts, onFatal });
 }
 
-/**
- * Limits API connections but exempts the ops port, so that probes and metrics still work at the limit.
- * @returns a function that removes the limit
- */
-function limitApiConnections(
-  config: Config,
-  max: number,
-  opsPort: number,
-  { logger, metrics }: Pick<ProcessParts, 'logger' | 'metrics'>,
-): () => void {
-  const onRejected = (rejected: number): void => {
-    metrics.add('shortlink_node_api_connections_dropped_total', 1);
-    if (rejected === 1) logger.warn({ max }, 'API connection limit reached; dropping new connections');
-  };
-  return limitConnections({ max, exemptPort: opsPort, memory: newRequestMemory(config), onRejected });
+/** @returns a function that removes the file */
+function holdPidFile(config: Config): () => void {
+  const paths = dataDirPaths(config.data.dir);
+  writePidFile(paths, process.pid);
+  return () => removePidFile(paths, process.pid);
+}
+
+function requestServices(config: Config, { logger, metrics }: ProcessParts) {
+  const onDropped = reportDrops('main', { logger, metrics });
+  const requestLog = new RequestLog({ logger, metrics, clock: systemClock, slowMs: config.log.slowRequestMs });
+  return { onDropped, requestLog, memory: newRequestMemory(config, metrics, onDropped) };
 }
 
 interface ChunkDependencies {
@@ -221,6 +221,7 @@ function monitorThreads(metrics: LocalMetrics, engine: EngineWorker): () => void
   const timer = setInterval(() => {
     engine.countSecond();
     loop.publish();
+    metrics.set('shortlink_node_memory_used_bytes', anonymousBytes());
     metrics.set('shortlink_node_heap_bytes', getHeapStatistics().total_physical_size, { thread: 'main' });
   }, secondMs);
   return () => {

@@ -23,6 +23,9 @@ export interface FrameObserver {
 }
 
 export interface ObservedStream {
+  /** Stops reading an incomplete message. */
+  pause(): void;
+  resume(): void;
   /** Discards all further input. */
   discardInput(): void;
   /** Resets the stream. Unlike a status, this does not wait for the client to read the earlier responses. */
@@ -55,7 +58,12 @@ export function observeFrames(call: ServerInterceptingCallInterface, observer: F
   });
   stream.off('data', deliver as (piece: Buffer) => void);
   stream.once('finish', () => closeIfRejected(stream as ServerHttp2Stream));
-  return { discardInput: discard, abort: () => void stream.destroy(new Error('the node is short of memory')) };
+  return {
+    pause: () => void stream.pause(),
+    resume: () => void stream.resume(),
+    discardInput: discard,
+    abort: () => void stream.destroy(new Error('the node is short of memory')),
+  };
 }
 
 /**

@@ -14,6 +14,11 @@ export class InputError extends Error {
 
 /** Describes a failed request to the user. */
 export function errorText(error: unknown): string {
+  const requestId = error instanceof ShortlinkError && error.status >= 500 ? error.requestId : undefined;
+  return requestId === undefined ? causeOf(error) : `${causeOf(error)} Request ID: ${requestId}`;
+}
+
+function causeOf(error: unknown): string {
   // The outcome of an import or a bulk action is still shown after the next sign-in.
   if (error instanceof ShortlinkError && error.status === 401) return 'Your session had ended. Try again.';
   // Without a kind, the response is the error page of a proxy.

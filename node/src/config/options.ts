@@ -286,6 +286,13 @@ export const options = {
     default: 'info',
     help: 'Minimum log level.',
   },
+  'log.slowRequestMs': {
+    kind: 'durationMs',
+    default: 1000,
+    min: 0,
+    max: 10 * minuteMs,
+    help: 'API requests that take at least this long are logged. With 0, only server errors are.',
+  },
   'rocksdb.cacheBytes': {
     kind: 'bytes',
     derived: describeShare('rocksdb.cacheBytes'),

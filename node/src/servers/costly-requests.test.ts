@@ -10,7 +10,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { startGrpc } from './grpc/testing/grpc-fixture.ts';
 import { compatibleApis } from './http/compatibility/compatible-apis.ts';
 import type { SingleSignOn } from './http/sign-in-handlers.ts';
-import { RequestMemory } from './shared/request-memory.ts';
+import { RequestMemory } from './memory/request-memory.ts';
 import { adminToken, startApi } from './testing/api-fixture.ts';
 import { apiRoutes, costlyForms, costlyJson, filledArrays, sendBody } from './testing/costly-json.ts';
 import {

@@ -3,6 +3,7 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { HostPort } from '@shortlink/common/host-port.ts';
+import type { OnDropped } from '../telemetry/overload-metrics.ts';
 import { endResponse } from './shared/end-response.ts';
 import { boundAddress, listen } from './shared/listen.ts';
 import { createServer } from './shared/node-http.ts';
@@ -23,6 +24,7 @@ export interface Readiness {
 export interface OpsServerOptions {
   /** Connections beyond this limit are closed immediately. */
   readonly maxConnections: number;
+  readonly onDropped?: OnDropped;
   readonly readiness: () => Readiness;
   /** Whether RocksDB is open and other nodes can connect. Until then, `isLive` is not meaningful. */
   readonly isStarted: () => boolean;
@@ -65,6 +67,7 @@ export class OpsServer {
     const settings = { maxHeaderSize: 16 * 1024, headersTimeout: 5000, requestTimeout: 10_000 };
     this.#server = createServer(settings, (message, response) => void this.#serve(message, response));
     this.#server.maxConnections = options.maxConnections;
+    this.#server.on('drop', () => options.onDropped?.('limit'));
   }
 
   /** Resolves with the bound address, or rejects if binding fails. */
@@ -110,7 +113,10 @@ export class OpsServer {
   async #serve(message: IncomingMessage, response: ServerResponse): Promise<void> {
     const { socket } = message;
     response.once('finish', () => this.#countPending(socket, -1));
-    if (this.#countPending(socket, 1) > maxPipelined) return void socket.destroy();
+    if (this.#countPending(socket, 1) > maxPipelined) {
+      if (!socket.destroyed) this.#options.onDropped?.('pipelining');
+      return void socket.destroy();
+    }
     let page: Page;
     try {
       page = await this.#page(message);

@@ -8,6 +8,7 @@ import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { FollowRequestSchema, StreamService } from '@shortlink/proto/streams.ts';
 import { AddWatchSchema, WatchRequestSchema, WatchService } from '@shortlink/proto/watch.ts';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { systemClock } from '../adapters/system/system-clock.ts';
 import { SystemRandom } from '../adapters/system/system-random.ts';
 import { systemTimers } from '../adapters/system/system-timers.ts';
 import { formed, mapOf, run } from '../core/cluster/testing/maps.ts';
@@ -82,6 +83,8 @@ it('revoking a token disconnects the idle HTTP consumer that uses it, and does n
   const { grpc, authenticator, append, deny, denied, other } = await start();
   const tools = { clock: grpc.signed.clock, timers: systemTimers, random: new SystemRandom(), timeoutMs: 5000 };
   const server = new LiveServer({
+    clock: systemClock,
+    timeoutMs: 5000,
     routes: [newStreamRoute({ ...grpc, ...tools, tails: grpc.streamTails, onLostAppend: () => {} })],
     authenticator,
     origins: ['*'],

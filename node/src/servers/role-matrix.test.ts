@@ -8,6 +8,7 @@ import { connect, ShortlinkError } from '@shortlink/client';
 import { roles } from '@shortlink/common/roles.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { systemClock } from '../adapters/system/system-clock.ts';
 import { SystemRandom } from '../adapters/system/system-random.ts';
 import { systemTimers } from '../adapters/system/system-timers.ts';
 import { noRoomsObserver } from '../services/rooms/testing/local-rooms.ts';
@@ -153,6 +154,8 @@ describe.each(roles)('a caller with the %s role', { tags: ['slow'] }, (role) => 
       timeoutMs: 5000,
     };
     const server = new LiveServer({
+      clock: systemClock,
+      timeoutMs: 5000,
       routes: [
         newStreamRoute({ ...tools, tails: services.streamTails, onLostAppend: () => undefined }),
         ...roomRoutes({ ...tools, maxSubscribers: 1, stuckAfterMs: 60_000, observer: noRoomsObserver }),

@@ -6,6 +6,7 @@ import { cacheMetrics } from './cache-metrics.ts';
 import { clickMetrics } from './click-metrics.ts';
 import { countMetrics } from './count-metrics.ts';
 import { healthMetrics } from './health-metrics.ts';
+import { overloadMetrics } from './overload-metrics.ts';
 import { requestMetrics } from './request-metrics.ts';
 import { ringMetrics } from './ring-metrics.ts';
 import { roomMetrics } from './room-metrics.ts';
@@ -364,6 +365,7 @@ export const nodeMetrics = {
   ...backupMetrics,
   ...healthMetrics,
   ...requestMetrics,
+  ...overloadMetrics,
   ...searchMetrics,
   ...countMetrics,
   ...cacheMetrics,

@@ -32,6 +32,7 @@ import { RecordingHandler, TextSource } from '../ports/testing/peers-contract.ts
 import { MissLimiter } from '../servers/redirect/miss-limiter.ts';
 import { RedirectServer } from '../servers/redirect/redirect-server.ts';
 import { startApi } from '../servers/testing/api-fixture.ts';
+import { recordedRequests } from '../servers/testing/recorded-requests.ts';
 import { newLinksService } from '../services/links/links.ts';
 import { StaleLinks } from '../services/links/visit/stale-links.ts';
 import { newLargeMessages } from '../services/streams/large/large-messages.ts';
@@ -148,7 +149,7 @@ const components: Readonly<Record<string, Component>> = {
   'the memory budget': {
     takes: ['node.memoryBytes'],
     use: async (config) => {
-      const reservation = newRequestMemory(config)?.reserve('write');
+      const reservation = newRequestMemory(config, noMetrics, () => {})?.reserve('write', { timeoutMs: 0 });
       expect(reservation).toBeDefined();
       const { youngMib } = heapSizesOf('engine', memorySizes(config));
       const worker = new Worker('', { eval: true, resourceLimits: { maxYoungGenerationSizeMb: youngMib } });
@@ -348,9 +349,10 @@ const components: Readonly<Record<string, Component>> = {
     },
   },
   'the HTTP API': {
-    takes: ['connections.idleTimeoutMs', 'request.timeoutMs'],
-    use: async ({ connections: { idleTimeoutMs }, request: { timeoutMs } }) => {
-      const api = await startApi({ idleTimeoutMs, timeoutMs });
+    takes: ['connections.idleTimeoutMs', 'request.timeoutMs', 'log.slowRequestMs'],
+    use: async ({ connections: { idleTimeoutMs }, request: { timeoutMs }, log }) => {
+      const { requestLog } = recordedRequests(log.slowRequestMs);
+      const api = await startApi({ idleTimeoutMs, timeoutMs, requestLog });
       closers.push(async () => api.server.close());
       for (const path of ['/openapi.json', '/api/v1/cluster'])
         expect((await api.request('GET', path)).status).toBe(200);

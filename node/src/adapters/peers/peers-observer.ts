@@ -5,7 +5,7 @@
  * The events that are counted: `frameDropped` for messages that were not sent or could not be decoded, and the other
  * two for rejected connections and streams.
  */
-export type PeersEvent = 'frameDropped' | 'connectionDropped' | 'streamRefused';
+export type PeersEvent = 'frameDropped' | 'streamRefused';
 
 /** Receives the transport's counts and log lines. The engine's observer implements it. */
 export interface PeersObserver {

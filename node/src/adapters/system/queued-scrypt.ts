@@ -5,29 +5,19 @@ import type { Scrypt } from '../../ports/scrypt.ts';
 
 /** The maximum number of queued key derivations, which take about two seconds in total. */
 const maxWaiting = 32;
-/** More queued derivations than this are a burst. */
-const burstWaiting = 4;
 const cost = { N: 2 ** 14, r: 8, p: 1 };
-const workingBytes = 128 * cost.N * cost.r;
 
 /**
  * Returns a scrypt function that runs one key derivation at a time, because derivations share Node.js's thread pool
  * with file and database calls.
- * @param hasRoom is asked before each derivation whether the process can allocate that much memory
  */
-export function newQueuedScrypt(hasRoom: (bytes: number, isBurst: boolean) => boolean = () => true): Scrypt {
+export function newQueuedScrypt(): Scrypt {
   let last: Promise<unknown> = Promise.resolve();
   let waiting = 0;
   return async (password, salt) => {
     if (waiting >= maxWaiting) throw new ServiceError('overloaded', 'too many passwords are waiting to be hashed');
-    const position = ++waiting;
-    const run = async (): Promise<Uint8Array> => {
-      const isBurst = Math.max(position, waiting) > burstWaiting;
-      if (!hasRoom(workingBytes, isBurst))
-        throw new ServiceError('overloaded', 'this node has no memory to hash a password');
-      return derive(password, salt);
-    };
-    const result = last.then(run).finally(() => waiting--);
+    waiting++;
+    const result = last.then(async () => derive(password, salt)).finally(() => waiting--);
     last = result.catch(() => undefined);
     return result;
   };

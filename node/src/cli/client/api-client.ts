@@ -17,6 +17,7 @@ import { printWarnings } from '../output/print-warnings.ts';
 import { callWithFailover } from './call-with-failover.ts';
 import type { Failure } from './call-with-failover.ts';
 import { networkFailure } from './network-failure.ts';
+import { withRequestId } from './request-id.ts';
 import { withRetryAdvice } from './retry-advice.ts';
 
 export interface Api {
@@ -168,16 +169,17 @@ function isRequestedImage({ ok, headers }: Response, sent: ApiRequest['headers']
 }
 
 /** @throws CliError unless another node may succeed */
-function replyOf(url: string, { ok, status }: Response, body: JsonRecord | undefined): Reply {
+function replyOf(url: string, { ok, status, headers }: Response, body: JsonRecord | undefined): Reply {
+  const traced = (text: string): string => withRequestId(text, status, headers.get('x-request-id'));
   // The write is committed, but did not reach its acknowledgement level in time. Do not fail over, because another node
   // would wait for the same replicas.
-  if (body?.['committed'] === true) throw new CliError('unavailable', textOf(body['detail']) ?? '');
+  if (body?.['committed'] === true) throw new CliError('unavailable', traced(textOf(body['detail']) ?? ''));
   if (ok && (body !== undefined || status === 202 || status === 204)) return { result: body };
   if (ok) throw new CliError('failed', `${url} did not return JSON; check that --api points to the HTTP API`);
   const problem = problemText(body);
-  const message = problem ?? `${url} responded with status ${status}`;
+  const message = traced(problem ?? `${url} responded with status ${status}`);
   const isFromNode = problem !== undefined;
-  if (hasType(body, 'rate-limited'))
+  if (hasType(body, 'rate-limited') || hasType(body, 'request-timeout'))
     return { failure: message, isConnectionRefused: false, isFromNode, isRejected: true };
   if (retriedStatuses.has(status))
     return { failure: message, isConnectionRefused: false, isFromNode, isRejected: isFromNode && status === 503 };

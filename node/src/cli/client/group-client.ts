@@ -14,6 +14,7 @@ import { apiOf, tokenOf } from './client-flags.ts';
 import type { GrpcTlsFlags } from './client-flags.ts';
 import { grpcAddresses, metadataOf } from './grpc-access.ts';
 import { tlsContextOf } from './grpc-tls.ts';
+import { withRequestId } from './request-id.ts';
 import { followMessages } from './stream-client.ts';
 
 interface ConsumeFlags extends GrpcTlsFlags {
@@ -68,6 +69,8 @@ export async function printTopic(flags: ConsumeFlags, io: Io, { signal, waits, o
   );
   await consumer.run(signal).catch((error: unknown) => {
     if (error === signal.reason) return;
-    throw error instanceof ShortlinkError ? new CliError(exitOf(error.status), error.message) : error;
+    throw error instanceof ShortlinkError
+      ? new CliError(exitOf(error.status), withRequestId(error.message, error.status, error.requestId))
+      : error;
   });
 }

@@ -7,6 +7,7 @@ import { Client, credentials, Metadata } from '@grpc/grpc-js';
 import type { ClientOptions } from '@grpc/grpc-js';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { textOf } from '@shortlink/common/cli/json.ts';
+import { errorKinds } from '@shortlink/common/errors.ts';
 import { checkedHostPort } from '@shortlink/common/host-port.ts';
 import { isForbidden } from './api-client.ts';
 import type { Api } from './api-client.ts';
@@ -14,6 +15,7 @@ import { tokenOf } from './client-flags.ts';
 import type { GrpcTlsFlags } from './client-flags.ts';
 import { explainConnectionError } from './grpc-tls.ts';
 import { readCluster } from './read-cluster.ts';
+import { withRequestId } from './request-id.ts';
 
 /** The default HTTP/2 window of 64 KiB would limit downloads to 64 KiB per round trip. */
 const windowBytes = 4 * 1024 * 1024;
@@ -77,10 +79,13 @@ export function grpcFailure(error: unknown): GrpcFailure {
   // Strip the boilerplate that grpc-js adds to connection errors.
   const reason = /^No connection established\. Last error: (?:Error: )?(.*)\. Resolution note: *$/s.exec(details)?.[1];
   const trailers = 'metadata' in error && error.metadata instanceof Metadata ? error.metadata : undefined;
+  const kind = textOf(trailers?.get('shortlink-error-kind')[0]);
+  const httpStatus = Object.entries(errorKinds).find(([name]) => name === kind)?.[1].http ?? 0;
+  const traced = withRequestId(details, httpStatus, textOf(trailers?.get('x-request-id')[0]));
   return {
     code: error.code,
-    reason: reason === undefined ? details : explainConnectionError(reason),
-    kind: textOf(trailers?.get('shortlink-error-kind')[0]),
+    reason: reason === undefined ? traced : explainConnectionError(reason),
+    kind,
     isCommitted: trailers?.get('shortlink-committed')[0] === 'true',
   };
 }

@@ -24,7 +24,6 @@ export type EngineEvent =
   | 'messageSent'
   | 'messageReceived'
   | 'frameDropped'
-  | 'connectionDropped'
   | 'streamRefused'
   | 'heartbeatSent'
   | 'writeCommitted'

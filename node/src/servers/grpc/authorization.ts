@@ -39,8 +39,8 @@ export function actorOf({ metadata }: { readonly metadata: Metadata }): Caller {
 export function authorization(
   authenticator: Authenticator,
   scopeOf: (service: string) => Scope | undefined,
-): ServerInterceptor {
-  return ({ path, requestStream, responseStream }, call) => {
+): (...args: [...Parameters<ServerInterceptor>, onRejected: (error: ServiceError) => void]) => ServerInterceptingCall {
+  return ({ path, requestStream, responseStream }, call, onRejected) => {
     const scope = scopeOf(path.slice(1, path.lastIndexOf('/')));
     if (scope === undefined || !authenticator.isConfigured) return new ServerInterceptingCall(call);
     const guard = new CallGuard(authenticator, { scope, path });
@@ -53,8 +53,10 @@ export function authorization(
       stopLoading?.();
     };
     const reject = (error: unknown): void => {
+      const failure = asPublicError(error);
+      if (!isStopped) onRejected(failure);
       stop();
-      call.sendStatus(statusOf(asPublicError(error)));
+      call.sendStatus(statusOf(failure));
     };
     const isRejected = (error: ServiceError | undefined): boolean => {
       if (error !== undefined) reject(error);

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The shared context of gRPC handlers, with helpers for call deadlines, metrics and errors.
+import type { Metadata } from '@grpc/grpc-js';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Acks } from '../../services/acks/acks.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
+import { requestIdHeader, requestIdOf } from '../shared/request-log.ts';
+import type { RequestLog } from '../shared/request-log.ts';
+import { actorOf } from './authorization.ts';
 import { asPublicError } from './grpc-errors.ts';
 import type { GrpcLimits } from './grpc-limits.ts';
 
@@ -13,6 +17,7 @@ export interface GrpcContext {
   readonly authenticator: Authenticator;
   readonly acks: Acks;
   readonly metrics: MetricsSink;
+  readonly requestLog?: RequestLog | undefined;
   readonly clock: Clock;
   readonly limits: GrpcLimits;
   /** The `links.publicUrl` option. */
@@ -30,30 +35,58 @@ export interface OpenStream {
   drain(): void;
 }
 
+/** How long calls waited for memory before their handler started. Most calls have no entry. */
+export const memoryWaitsMs = new WeakMap<Metadata, number>();
+
+interface Call {
+  readonly metadata: Metadata;
+  getPath(): string;
+}
+
 interface Deadline {
   getDeadline(): Date | number;
 }
 
 /** Returns the timeout of a request that arrives on this call now. @throws ServiceError timeout if its deadline has passed */
-export function timeoutOf({ clock, timeoutMs }: GrpcContext, call: Deadline): number {
+export function timeoutOf({ clock, timeoutMs }: GrpcContext, call: Deadline, waitedMs = 0): number {
   const deadline = call.getDeadline();
   // Skip reading the clock in the common case that the call has no deadline.
-  if (deadline === Number.POSITIVE_INFINITY) return timeoutMs;
+  if (deadline === Number.POSITIVE_INFINITY) return timeoutMs - waitedMs;
   const leftMs = Number(deadline) - clock.nowMs();
   if (leftMs <= 0) throw new ServiceError('timeout', 'deadline exceeded before the request started');
-  return Math.min(timeoutMs, leftMs);
+  return Math.min(timeoutMs - waitedMs, leftMs);
 }
 
-/** Records a response in the metrics. `error` is undefined on success. */
+interface Outcome {
+  readonly startedMs: number;
+  /** Undefined on success. */
+  readonly error?: ServiceError | undefined;
+  /** Set if the client determines how long the call takes. */
+  readonly isOpenEnded?: boolean;
+}
+
+/** Records a response in the metrics and the request log. */
 export function countResponse(
-  { metrics, clock }: GrpcContext,
-  startedMs: number,
-  error: ServiceError | undefined,
+  { metrics, clock, requestLog }: Pick<GrpcContext, 'metrics' | 'clock' | 'requestLog'>,
+  call: Call,
+  { startedMs, error, isOpenEnded = false }: Outcome,
 ): void {
   const outcome = error === undefined ? 'ok' : errorKinds[error.kind].http < 500 ? 'clientError' : 'serverError';
   metrics.add('shortlink_node_api_requests_total', 1, { transport: 'grpc', outcome });
-  const seconds = (clock.monotonicMs() - startedMs) / 1000;
-  metrics.observe('shortlink_node_api_request_seconds', seconds, { transport: 'grpc' });
+  const durationMs = clock.monotonicMs() - startedMs;
+  metrics.observe('shortlink_node_api_request_seconds', durationMs / 1000, { transport: 'grpc' });
+  if (error === undefined && requestLog?.isSlow(durationMs) !== true) return;
+  requestLog?.record({
+    requestId: requestIdOf(call.metadata.get(requestIdHeader)[0]),
+    transport: 'grpc',
+    operation: call.getPath(),
+    caller: actorOf(call).name,
+    durationMs,
+    memoryWaitMs: memoryWaitsMs.get(call.metadata) ?? 0,
+    isOpenEnded,
+    status: error === undefined ? 200 : errorKinds[error.kind].http,
+    error,
+  });
 }
 
 /** Returns the error for the client, and reports unexpected ones to `onError`. */

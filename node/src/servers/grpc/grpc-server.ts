@@ -47,19 +47,24 @@ import type { StreamService } from '../../services/streams/streams.ts';
 import type { ConsumerGroups } from '../../services/topics/consumer-groups.ts';
 import type { Topics } from '../../services/topics/topics.ts';
 import type { WatchService } from '../../services/watch/watches.ts';
+import type { OnDropped } from '../../telemetry/overload-metrics.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
+import { Http2Limits } from '../memory/http2-limits.ts';
+import type { RequestMemory } from '../memory/request-memory.ts';
+import { withinMemory } from '../memory/within-memory.ts';
 import { waitUntilQuiet } from '../shared/late-clients.ts';
 import { boundAddress, handshakeTimeoutMs, listen, openConnections } from '../shared/listen.ts';
 import type { RemovalWatch } from '../shared/removal-watch.ts';
-import type { RequestMemory } from '../shared/request-memory.ts';
-import { StreamPacer } from '../shared/stream-pacer.ts';
+import type { RequestLog } from '../shared/request-log.ts';
 import { adminHandlers } from './admin-handlers.ts';
 import { auditedCall } from './audited-calls.ts';
 import { authorization } from './authorization.ts';
 import { backupHandlers } from './backup-handlers.ts';
 import { cacheAdminHandlers, cacheHandlers } from './cache-handlers.ts';
+import { timeoutOf } from './call-context.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';
+import { CallTrace } from './call-trace.ts';
 import { changesHandlers } from './changes-handlers.ts';
 import { chunkHandlers } from './chunk-handlers.ts';
 import { defaultGrpcLimits } from './grpc-limits.ts';
@@ -77,7 +82,6 @@ import { seriesHandlers } from './series-handlers.ts';
 import { streamsHandlers } from './streams-handlers.ts';
 import { topicHandlers } from './topic-handlers.ts';
 import { watchHandlers } from './watch-handlers.ts';
-import { withinMemory } from './within-memory.ts';
 import { writeAhead } from './write-ahead.ts';
 
 export interface GrpcServerOptions {
@@ -115,6 +119,8 @@ export interface GrpcServerOptions {
   readonly tls?: TlsOptions | undefined;
   /** Undefined if the node has no memory limit. */
   readonly memory?: RequestMemory | undefined;
+  readonly requestLog?: RequestLog | undefined;
+  readonly onDropped?: OnDropped | undefined;
   readonly limits?: Partial<GrpcLimits> | undefined;
   /** Called with unexpected errors, for which the client receives INTERNAL. */
   readonly onError: (error: unknown) => void;
@@ -182,7 +188,7 @@ export class GrpcServer {
       'grpc.keepalive_time_ms': keepaliveTimeMs,
       'grpc.keepalive_timeout_ms': keepaliveTimeoutMs,
       'grpc.enable_channelz': 0,
-      interceptors: [guardedCalls(options, limits)],
+      interceptors: [guardedCalls(options, context)],
     });
     addRawService(this.#grpc, LinksContract, linksHandlers(context, links));
     addRawService(this.#grpc, LinkAdminService, linkAdminHandlers(context, links));
@@ -283,13 +289,12 @@ export class GrpcServer {
   }
 }
 
-function admitConnections(listener: NetServer, { memory, metrics }: GrpcServerOptions): void {
-  const countDropped = (): void => metrics.add('shortlink_node_api_connections_dropped_total', 1);
-  listener.on('drop', countDropped);
+function admitConnections(listener: NetServer, { memory, onDropped = () => {} }: GrpcServerOptions): void {
+  listener.on('drop', () => onDropped('limit'));
   if (memory === undefined) return;
-  const pacer = new StreamPacer(memory);
-  listener.on('connection', (socket) => (memory.admitHttp2(socket) ? pacer.add(socket) : countDropped()));
-  listener.once('close', () => pacer.stop());
+  const limits = new Http2Limits(memory, onDropped);
+  listener.on('connection', (socket) => limits.admit(socket));
+  listener.once('close', () => limits.stop());
 }
 
 function newTlsListener(tls: TlsOptions, onConnection: (socket: Socket) => void): TlsServer {
@@ -303,26 +308,29 @@ function newTlsListener(tls: TlsOptions, onConnection: (socket: Socket) => void)
 /**
  * Combines `withinMemory`, authorization and `writeAhead` in one interceptor, because each interceptor slows down every stream message.
  */
-function guardedCalls(options: GrpcServerOptions, { messageMaxBytes }: GrpcLimits): ServerInterceptor {
+function guardedCalls(options: GrpcServerOptions, context: GrpcContext): ServerInterceptor {
   const guard = authorization(options.authenticator, scopeOf);
   const anonymous = { maxBytes: sharedLimits.publicBodyMaxBytes, memory: undefined, waiting: new WaitingCalls() };
-  const authenticated = { maxBytes: messageMaxBytes, memory: options.memory, waiting: undefined };
+  const authenticated = { maxBytes: context.limits.messageMaxBytes, memory: options.memory, waiting: undefined };
   const streams = new Set<BufferHolder>();
   options.memory?.output.cover(() => [...streams]);
   return (method, call) => {
     const { path } = method;
     const descriptor = defined(methods.get(path), 'the descriptor of a method');
     const scope = scopeOf(descriptor.parent.typeName);
+    const trace = new CallTrace(context, path);
     const admitted = withinMemory(call, {
       ...(scope === undefined ? anonymous : authenticated),
       method,
       streams,
+      trace,
+      timeoutMs: () => timeoutOf(context, call),
       input: descriptor.input,
       isEssential: scope === 'admin',
       isSubscription: subscriptions.has(descriptor),
     });
     const inner = method.responseStream ? writeAhead(admitted) : admitted;
-    return guard(method, scope === 'admin' ? auditedCall(options, path, inner) : inner);
+    return guard(method, scope === 'admin' ? auditedCall(options, path, inner) : inner, trace.onRejected);
   };
 }
 

@@ -21,6 +21,7 @@ import { tooLarge } from '../../services/streams/large/write-parts.ts';
 import { written } from '../../services/streams/stream-errors.ts';
 import type { StreamService } from '../../services/streams/streams.ts';
 import type { TtlRefresher } from '../../services/streams/ttl-refresher.ts';
+import { releaseMessage } from '../memory/within-memory.ts';
 import { actorOf } from './authorization.ts';
 import { acceptAck } from './call-ack.ts';
 import { countResponse, publicError, timeoutOf } from './call-context.ts';
@@ -31,7 +32,6 @@ import { decodeMessage, encodeMessage } from './raw-service.ts';
 import { appendOf, notFoundStream } from './stream-messages.ts';
 import { serverStream } from './unary.ts';
 import { missingField, numberOf, textOf } from './values.ts';
-import { releaseMessage } from './within-memory.ts';
 
 export interface LargeTools {
   readonly streams: StreamService;
@@ -61,13 +61,13 @@ export function appendLarge(context: GrpcContext, tools: LargeTools): handleClie
     work()
       .then(
         ({ firstNumber, nextNumber, repeated }) => {
-          countResponse(context, startedMs, undefined);
+          countResponse(context, call, { startedMs, isOpenEnded: true });
           const response = create(AppendLargeResponseSchema, { firstNumber, nextNumber, repeated });
           done(null, encodeMessage(AppendLargeResponseSchema, response));
         },
         (error: unknown) => {
           const failure = publicError(context, error);
-          countResponse(context, startedMs, failure);
+          countResponse(context, call, { startedMs, error: failure, isOpenEnded: true });
           done(statusOf(failure));
         },
       )

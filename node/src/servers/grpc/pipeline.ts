@@ -7,12 +7,12 @@ import type { AckLevel } from '@shortlink/common/ack-level.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { deadlineExceeded } from '../../ports/deadline.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
+import { releaseMessage } from '../memory/within-memory.ts';
 import { actorOf, chargeMessage } from './authorization.ts';
 import { acceptAck } from './call-ack.ts';
 import { countResponse, publicError, timeoutOf } from './call-context.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';
 import { statusOf } from './grpc-errors.ts';
-import { releaseMessage } from './within-memory.ts';
 
 /** A gRPC method whose stream carries many requests. Each request gets its own response, in any order. */
 export interface PipelineMethod<Request extends { readonly requestId: bigint }, Outcome> {
@@ -48,7 +48,9 @@ export function pipelined<Request extends { readonly requestId: bigint }, Outcom
     try {
       context.openStreams.add(new PipelineStream(context, call, withAck(context, acceptAck(call), method)));
     } catch (error) {
-      call.emit('error', statusOf(publicError(context, error)));
+      const failure = publicError(context, error);
+      countResponse(context, call, { startedMs: context.clock.monotonicMs(), error: failure });
+      call.emit('error', statusOf(failure));
     }
   };
 }
@@ -172,7 +174,7 @@ class PipelineStream<Request extends { readonly requestId: bigint }, Outcome> im
     } else {
       bytes = this.#method.encode(exchange.requestId, outcome);
     }
-    countResponse(this.#context, exchange.startedMs, failure);
+    countResponse(this.#context, this.#call, { startedMs: exchange.startedMs, error: failure });
     this.#send(bytes);
     releaseMessage(exchange.held.message);
     if (this.#paused || this.#ended) this.#proceed();

@@ -56,12 +56,12 @@ async function subscribe(context: GrpcContext, rooms: Rooms, call: Call, queue: 
     const given = decodeMessage(SubscribeRequestSchema, call.request);
     const request = encodeRoomNames({ ...given, member: textOf(given.member) });
     unsubscribe = await rooms.subscribe(request, (event) => queue.push(event));
-    countResponse(context, startedMs, undefined);
+    countResponse(context, call, { startedMs });
     while (!call.cancelled && (await sendNext(queue, call)));
     if (!call.cancelled) throw new ServiceError('unavailable', 'the node is shutting down');
   } catch (error) {
     const failure = publicError(context, error);
-    if (unsubscribe === undefined) countResponse(context, startedMs, failure);
+    if (unsubscribe === undefined) countResponse(context, call, { startedMs, error: failure });
     call.emit('error', statusOf(failure));
   } finally {
     unsubscribe?.();

@@ -41,7 +41,7 @@ export function followStream(
       const from = await findStart(streams, request, readWithin(context.clock, context.timeoutMs));
       const subscription = await tails.open(request.stream);
       try {
-        countResponse(context, startedMs, undefined);
+        countResponse(context, call, { startedMs });
         await consumer.follow(subscription, {
           from,
           onPage: ({ head }) => ttlRefresher.note(request.stream, head, actorOf(call)),
@@ -53,7 +53,7 @@ export function followStream(
     run()
       .catch((error: unknown) => {
         const failure = publicError(context, error);
-        countResponse(context, startedMs, failure);
+        countResponse(context, call, { startedMs, error: failure, isOpenEnded: true });
         call.emit('error', statusOf(failure));
       })
       .finally(() => context.openStreams.delete(consumer));

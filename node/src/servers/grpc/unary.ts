@@ -7,7 +7,7 @@ import type { Caller } from '../../services/shared/dependencies.ts';
 import { withDeadline } from '../shared/deadline.ts';
 import { actorOf } from './authorization.ts';
 import { acceptAck } from './call-ack.ts';
-import { countResponse, publicError, timeoutOf } from './call-context.ts';
+import { countResponse, memoryWaitsMs, publicError, timeoutOf } from './call-context.ts';
 import type { GrpcContext } from './call-context.ts';
 import { statusOf } from './grpc-errors.ts';
 import { decodeMessage, encodeMessage } from './raw-service.ts';
@@ -37,10 +37,11 @@ export function encodedUnary<I extends DescMessage>(
 ): handleUnaryCall<Buffer, Buffer> {
   return (call, done) => {
     if (call.cancelled) return;
-    const startedMs = context.clock.monotonicMs();
+    const waitedMs = memoryWaitsMs.get(call.metadata) ?? 0;
+    const startedMs = context.clock.monotonicMs() - waitedMs;
     const work = async (): Promise<Buffer> => {
-      const timeoutMs = timeoutOf(context, call);
-      const deadlineMs = startedMs + timeoutMs;
+      const timeoutMs = timeoutOf(context, call, waitedMs);
+      const deadlineMs = startedMs + waitedMs + timeoutMs;
       const [request, actor, ack] = [decodeMessage(input, call.request), actorOf(call), acceptAck(call)];
       const reply =
         ack === undefined
@@ -50,12 +51,12 @@ export function encodedUnary<I extends DescMessage>(
     };
     work().then(
       (reply) => {
-        countResponse(context, startedMs, undefined);
+        countResponse(context, call, { startedMs });
         done(null, reply);
       },
       (error: unknown) => {
         const failure = publicError(context, error);
-        countResponse(context, startedMs, failure);
+        countResponse(context, call, { startedMs, error: failure });
         done(statusOf(failure));
       },
     );
@@ -78,10 +79,10 @@ export function serverStream<I extends DescMessage, O extends DescMessage>(
       call.end();
     };
     work().then(
-      () => countResponse(context, startedMs, undefined),
+      () => countResponse(context, call, { startedMs, isOpenEnded: true }),
       (error: unknown) => {
         const failure = publicError(context, error);
-        countResponse(context, startedMs, failure);
+        countResponse(context, call, { startedMs, error: failure, isOpenEnded: true });
         call.emit('error', statusOf(failure));
       },
     );

@@ -10,6 +10,7 @@ import type { Watch } from '../../services/watch/watch.ts';
 import type { WatchService } from '../../services/watch/watches.ts';
 import { errorOfRejection, recheckMs } from '../auth/authenticator.ts';
 import type { Credentials } from '../auth/credentials.ts';
+import { releaseMessage } from '../memory/within-memory.ts';
 import { credentialsOfCall } from './authorization.ts';
 import { countResponse, publicError } from './call-context.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';
@@ -20,7 +21,6 @@ import type { RawHandlers } from './raw-service.ts';
 import { TaskQueue } from './task-queue.ts';
 import { missingField } from './values.ts';
 import { eventMessages, interestOf } from './watch-message.ts';
-import { releaseMessage } from './within-memory.ts';
 
 /** The label of all metrics in this file. */
 const transport = 'grpc';
@@ -96,7 +96,7 @@ class WatchStream implements OpenStream {
       if (watchId === undefined || failure.kind === 'unauthenticated') this.#end(failure);
       else void this.#failWatch(watchId, failure);
     }
-    countResponse(this.#context, startedMs, failure);
+    countResponse(this.#context, this.#call, { startedMs, error: failure });
   }
 
   /** @throws ServiceError */

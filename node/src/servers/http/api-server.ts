@@ -5,17 +5,19 @@
 // problem details (RFC 9457).
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import type { SecureContextOptions, TlsOptions } from 'node:tls';
+import { bodyLimitsOf } from '@shortlink/api/operation.ts';
+import type { Operation } from '@shortlink/api/operation.ts';
 import { lenientOperations } from '@shortlink/api/released.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
-import { ServiceError } from '@shortlink/common/errors.ts';
 import type { HostPort } from '@shortlink/common/host-port.ts';
 import { callWithin } from '../../ports/deadline.ts';
 import type { Acks } from '../../services/acks/acks.ts';
+import type { OnDropped } from '../../telemetry/overload-metrics.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import { isConsolePath } from '../console/console-site.ts';
 import type { ConsoleResponse, ConsoleSite } from '../console/console-site.ts';
+import { UnsentResponses } from '../memory/unsent-responses.ts';
 import { apiCorsHeaders, preflightHeaders } from '../shared/cors.ts';
-import { withDeadline } from '../shared/deadline.ts';
 import { endResponse } from '../shared/end-response.ts';
 import { checkHost, checkOrigin } from '../shared/host-check.ts';
 import type { HostPolicy } from '../shared/host-check.ts';
@@ -23,11 +25,13 @@ import { HttpListener } from '../shared/http-listener.ts';
 import { serveReady } from '../shared/ready-route.ts';
 import type { SharedReadiness } from '../shared/ready-route.ts';
 import type { RemovalWatch } from '../shared/removal-watch.ts';
-import { copiesOfResponse } from '../shared/request-memory.ts';
-import type { RequestMemory, Reservation } from '../shared/request-memory.ts';
+import { RequestBody } from '../shared/request-body.ts';
 import { requestTarget } from '../shared/request-target.ts';
-import { UnsentResponses } from '../shared/unsent-responses.ts';
+import { ServedRequest } from '../shared/served-request.ts';
+import type { RequestServices } from '../shared/served-request.ts';
 import { audited, isAudited } from './audited-requests.ts';
+import { readJsonBody } from './body.ts';
+import type { JsonBody } from './body.ts';
 import { HttpError, problemResponse } from './error-body.ts';
 import type { DescribeChange, Handlers } from './handler.ts';
 import { apiHandlers } from './handlers.ts';
@@ -42,13 +46,9 @@ import { isScimPath, serveScim } from './serve-scim.ts';
 import { sessionTokenOf } from './session-cookie.ts';
 
 /** Returns undefined if the path is not its own. */
-type ServeOtherApi = (
-  path: string,
-  message: IncomingMessage,
-  response: ServerResponse,
-) => Promise<ApiResponse> | undefined;
+type ServeOtherApi = (path: string, served: ServedRequest) => Promise<ApiResponse> | undefined;
 
-export interface ApiServerOptions extends ApiServices, HostPolicy {
+export interface ApiServerOptions extends ApiServices, HostPolicy, RequestServices {
   /** The `live.origins` option. Pages from these origins may call the API if authentication is configured. */
   readonly origins?: readonly string[] | undefined;
   /** Creates the APIs of other shorteners, on top of this server's handlers. */
@@ -57,17 +57,10 @@ export interface ApiServerOptions extends ApiServices, HostPolicy {
   readonly consoleSite?: ConsoleSite;
   readonly readiness?: SharedReadiness;
   readonly metrics: MetricsSink;
-  /** Deadline for a request, counted from the arrival of its headers. */
-  readonly timeoutMs: number;
-  /** How long a connection may be open without a request. */
-  readonly idleTimeoutMs: number;
   /** Enables TLS. With `requestCert` and `ca`, clients may authenticate with a certificate. */
   readonly tls?: TlsOptions | undefined;
   readonly removal?: RemovalWatch | undefined;
-  /** Undefined if the node has no memory limit. */
-  readonly memory?: RequestMemory | undefined;
-  /** Called with unexpected errors; the client receives a 500. */
-  readonly onError: (error: unknown) => void;
+  readonly onDropped?: OnDropped | undefined;
 }
 
 /** The same limit as on the live listener, because watch requests pass through this server too. */
@@ -88,10 +81,10 @@ export class ApiServer {
     this.#options = options;
     this.#handlers = apiHandlers(options);
     this.#serveOtherApi = options.compatibility?.(options, this.#handlers);
-    const { idleTimeoutMs, tls, removal, memory } = options;
+    const { idleTimeoutMs, tls, removal, memory, onDropped } = options;
     this.#unsent = memory && new UnsentResponses(memory.output);
     this.#listener = new HttpListener(
-      { headMaxBytes, maxConnections, idleTimeoutMs, tls, removal, memory },
+      { headMaxBytes, maxConnections, idleTimeoutMs, tls, removal, memory, onDropped },
       (message, response) => void this.#serve(message, response),
     );
   }
@@ -123,34 +116,38 @@ export class ApiServer {
   async #serve(message: IncomingMessage, response: ServerResponse): Promise<void> {
     if (serveReady(this.#options.readiness, message, response)) return;
     const startMs = performance.now();
-    const { metrics, onError, authenticator, origins = [] } = this.#options;
+    const served = new ServedRequest(this.#options, message, response);
+    const { metrics, authenticator, origins = [] } = this.#options;
     // Without authentication, CORS stays off, because a web page could otherwise do anything, including removing nodes.
     const cors = authenticator.isConfigured ? apiCorsHeaders(origins, message.headers) : undefined;
     if (cors !== undefined) for (const [name, value] of Object.entries(cors)) response.setHeader(name, value);
     let result: ApiResponse;
     try {
-      result = await this.#respond(message, response, cors !== undefined);
+      result = await this.#respond(served, cors !== undefined);
     } catch (error) {
-      if (!(error instanceof ServiceError) && !(error instanceof HttpError)) onError(error);
+      served.fail(error);
       const { body, ...head } = problemResponse(error);
       result = { ...head, text: JSON.stringify(body) };
     }
     const outcome = result.status < 400 ? 'ok' : result.status < 500 ? 'clientError' : 'serverError';
     metrics.add('shortlink_node_api_requests_total', 1, { transport: 'http', outcome });
     metrics.observe('shortlink_node_api_request_seconds', (performance.now() - startMs) / 1000, { transport: 'http' });
-    this.#send(message, response, result);
+    served.finish('http', result.status);
+    this.#send(served, result);
   }
 
   /** `isPage` is true if the request comes from an origin that CORS allows. */
-  async #respond(message: IncomingMessage, response: ServerResponse, isPage: boolean): Promise<ApiResponse> {
+  async #respond(served: ServedRequest, isPage: boolean): Promise<ApiResponse> {
+    const { message, response } = served;
     if (isPage && message.method === 'OPTIONS')
       return { status: 204, headers: preflightHeaders(methods, message.headers) };
     const { path, query } = requestTarget(message.url ?? '/');
-    if (isConsolePath(path)) return this.#serveConsole(message, path);
-    if (isScimPath(path)) return serveScim(this.#options, message, response);
-    const other = this.#serveOtherApi?.(path, message, response);
+    if (isConsolePath(path)) return this.#serveConsole(served, path);
+    if (isScimPath(path)) return serveScim(this.#options, served);
+    const other = this.#serveOtherApi?.(path, served);
     if (other !== undefined) return other;
     const { id, operation, pathValues } = this.#route(message.method ?? '', path);
+    served.operation = id;
     if (this.#options.strictHostCheck === true || !lenientOperations.has(id)) this.#checkHost(message);
     // Browsers send a cross-origin POST without a CORS preflight unless the request has a JSON body, so any web page
     // can call POST operations that take no body.
@@ -161,9 +158,10 @@ export class ApiServer {
       isPage || skipsPreflight,
     );
     const credentials = { authorization, hasClientCertificate, team, session: sessionTokenOf(message.headers) };
-    const { authenticator, singleSignOn, clock, timeoutMs, acks, links, memory } = this.#options;
+    const { authenticator, singleSignOn, clock, timeoutMs, acks, links } = this.#options;
     const authentication = new RequestAuthentication(authenticator, credentials, singleSignOn?.keyGraceDays);
-    let reservation: Reservation | undefined;
+    served.authentication = authentication;
+    const body = new RequestBody(served);
     const request = {
       id,
       operation,
@@ -174,17 +172,16 @@ export class ApiServer {
       newDeadline: () => callWithin(clock, timeoutMs),
       acks,
       routingHint: links.routingHint(),
-      reserveMemory: () => {
-        reservation = memory?.reserveHttp(id, message, response, operation.isEssential);
-        return reservation;
-      },
+      served,
+      receive: () => receive(served, body, operation),
+      reserveValues: (bytes: number) => body.reserveValues(bytes),
     };
     const run = (describeChange: DescribeChange): Promise<ApiResponse> => {
       const result = invoke(request, this.#handlers[id as keyof typeof operations], describeChange);
       // An anonymous caller must not be able to hold a reservation with a response that it never reads.
       if (operation.access === 'public') {
         const release = (responseBytes: number): void => {
-          reservation?.release(copiesOfResponse * responseBytes);
+          served.reservation.release(responseBytes);
           this.#unsent?.add(response, responseBytes);
         };
         result.then(
@@ -193,13 +190,15 @@ export class ApiServer {
         );
       }
       // The steps of a sign-in wait for the identity provider, and explain their own timeouts.
-      return operation.response.status === 303 ? result : withDeadline(result, timeoutMs);
+      return operation.response.status === 303 ? result : served.withDeadline(result);
     };
     if (!isAudited(id, operation)) return run(() => undefined);
     return audited(this.#options.events, { operation, path, principal: () => authentication.principal }, run);
   }
 
-  async #serveConsole(message: IncomingMessage, path: string): Promise<ConsoleResponse> {
+  async #serveConsole(served: ServedRequest, path: string): Promise<ConsoleResponse> {
+    const { message } = served;
+    served.operation = 'console';
     this.#checkHost(message);
     const file = await this.#options.consoleSite?.respond(path, message);
     if (file === undefined) throw new HttpError('noSuchResource', 'no such file; the console is at /console/');
@@ -213,7 +212,8 @@ export class ApiServer {
     checkOrigin(this.#options, headers);
   }
 
-  #send(message: IncomingMessage, response: ServerResponse, result: ApiResponse): void {
+  #send(served: ServedRequest, result: ApiResponse): void {
+    const { message, response } = served;
     const { status, headers, text, bytes, pieces } = result;
     if (response.destroyed) return;
     const all: OutgoingHttpHeaders = { 'cache-control': 'no-store', 'x-content-type-options': 'nosniff' };
@@ -223,9 +223,21 @@ export class ApiServer {
     // Close the connection when draining, or if part of the body is unread and would be parsed as the next request.
     if (this.#draining.signal.aborted || !message.complete) all['connection'] = 'close';
     response.writeHead(status, Object.assign(all, headers));
-    const { idleTimeoutMs, onError } = this.#options;
+    const onError = (error: unknown): void => {
+      served.fail(error);
+      served.finish('http', status);
+    };
     if (pieces === undefined || message.method === 'HEAD')
       void endResponse(message, response, bytes ?? text, this.#draining.signal);
-    else sendPieces(response, pieces, idleTimeoutMs, this.#draining.signal).catch(onError);
+    else sendPieces(response, pieces, this.#options.idleTimeoutMs, this.#draining.signal).catch(onError);
   }
+}
+
+async function receive(served: ServedRequest, body: RequestBody, operation: Operation): Promise<JsonBody | undefined> {
+  const isPublic = operation.access === 'public';
+  if (!isPublic) await served.admit(operation.isEssential);
+  const json = operation.body && (await readJsonBody(body, bodyLimitsOf(operation)));
+  // An anonymous caller must not be able to hold memory with a body that it never completes.
+  if (isPublic) await served.admit(operation.isEssential);
+  return json;
 }

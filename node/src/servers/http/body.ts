@@ -2,7 +2,7 @@
 // Reads JSON request bodies. A body is measured first, and parsed only if the node has memory for its values.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { measureJson } from '../shared/body-cost.ts';
+import { measureJson } from '../memory/body-cost.ts';
 import { contentEncodingProblem, decodeBody } from '../shared/body-encoding.ts';
 import type { RequestBody } from '../shared/request-body.ts';
 import { HttpError } from './error-body.ts';
@@ -41,7 +41,7 @@ export async function readJsonBody(body: RequestBody, rules: JsonRules = {}): Pr
       'malformed',
       `the request body is nested ${depth} levels deep, but the limit is ${maxDepth}`,
     );
-  body.reserveValues(valueBytes);
+  await body.reserveValues(valueBytes);
   try {
     return { value: JSON.parse(text), text, valueCount };
   } catch (error) {

@@ -8,7 +8,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { isJson } from '@shortlink/common/json-type.ts';
 import type { Change, ChangeResult, ChangeService } from '../../services/changes/changes.ts';
 import type { Append } from '../../services/streams/streams.ts';
-import { valueCosts } from '../shared/body-cost.ts';
+import { valueCosts } from '../memory/body-cost.ts';
 import { contentTypeOf } from '../shared/content-type.ts';
 import type { Handlers } from './handler.ts';
 import { compactJson, fieldOf, itemsOf } from './json-source.ts';
@@ -21,7 +21,7 @@ export function changeHandlers(changes: ChangeService, linksUrl: string): Handle
   return {
     change: async ({ body }, { options, bodyText, reserveValues }) => {
       for (const { type, fields } of body)
-        if (type === 'appendStream') reserveValues(valueCosts.message * (fields.messages?.length ?? 0));
+        if (type === 'appendStream') await reserveValues(valueCosts.message * (fields.messages?.length ?? 0));
       const sources = body.some(({ type }) => type === 'appendStream') ? itemsOf(compactJson(bodyText)) : [];
       const parts = body.map((part, i) => changeOf(part, `parts[${i}].${part.type}`, sources[i] ?? ''));
       const { revision, results } = await changes.change(parts, options);

@@ -26,17 +26,20 @@ export interface RequestOptions extends MutationOptions, QueryOptions, FilterOpt
  */
 export type DescribeChange = (target: string, details?: EventDetails) => void;
 
+/** The parts of a request that a handler may read. */
+export type RequestMessage = Pick<IncomingMessage, 'headers' | 'socket' | 'url'>;
+
 export interface Context {
   readonly options: RequestOptions;
   /** Starts a new deadline, for a later page of a download or for the work that follows a wait for a third party. */
   readonly newDeadline: () => CallOptions;
   /** Undefined for public operations. */
   readonly principal: Principal | undefined;
-  readonly message: IncomingMessage;
+  readonly message: RequestMessage;
   /** The body before parsing. */
   readonly bodyText: string;
   /** Reserves memory for objects that the handler builds from the body. @throws ServiceError overloaded or tooLarge */
-  readonly reserveValues: (bytes: number) => void;
+  readonly reserveValues: (bytes: number) => Promise<void> | undefined;
   /** Adds a header to a successful response. */
   readonly setHeader: (name: string, value: string) => void;
   readonly describeChange: DescribeChange;

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs one operation: checks the caller's scope, validates the input, checks the grants that the input requires, calls
 // the handler and builds the response. A caller who cannot use the operation is rejected before the body is read.
-import type { IncomingMessage } from 'node:http';
-import { bodyLimitsOf, isPathParameter } from '@shortlink/api/operation.ts';
+import { isPathParameter } from '@shortlink/api/operation.ts';
 import type { InputOf, Operation } from '@shortlink/api/operation.ts';
 import { lenientOperations } from '@shortlink/api/released.ts';
 import { compiled, dropAfterFirstError, validate, validateParameter } from '@shortlink/api/validate.ts';
@@ -13,13 +12,10 @@ import type { Caller } from '../../services/shared/dependencies.ts';
 import { callerOf, hasScope, missingScope, notMember, requirePermissions } from '../auth/authorization.ts';
 import type { Principal } from '../auth/principals.ts';
 import { ReadAge } from '../shared/read-age.ts';
-import { RequestBody } from '../shared/request-body.ts';
-import type { Reservation } from '../shared/request-memory.ts';
-import { readJsonBody } from './body.ts';
 import type { JsonBody } from './body.ts';
 import { ageHeader, problemOfError } from './error-body.ts';
 import { JsonText, RawResponse, StreamedText } from './handler.ts';
-import type { Context, DescribeChange } from './handler.ts';
+import type { Context, DescribeChange, RequestMessage } from './handler.ts';
 import type { RequestAuthentication } from './request-authentication.ts';
 import { headerOptionsOf, isNotModified, nearHeader } from './request-headers.ts';
 import { checkQueryEncoding } from './router.ts';
@@ -29,14 +25,17 @@ import type { RouteMatch } from './router.ts';
 const manyValues = 10_000;
 
 export interface ApiRequest extends RouteMatch {
-  readonly message: IncomingMessage;
+  readonly message: RequestMessage;
   readonly query: string;
   readonly authentication: RequestAuthentication;
   readonly newDeadline: Context['newDeadline'];
   readonly acks: Acks;
   readonly routingHint: string | undefined;
-  /** @throws ServiceError overloaded */
-  readonly reserveMemory: () => Reservation | undefined;
+  /** Its deadline is final once the body has arrived. */
+  readonly served: { readonly deadlineMs: number };
+  /** Reserves the request's memory, and returns its body if the operation has one. @throws ServiceError, HttpError */
+  readonly receive: () => Promise<JsonBody | undefined>;
+  readonly reserveValues: Context['reserveValues'];
 }
 
 export interface ApiResponse {
@@ -57,14 +56,11 @@ export async function invoke(
   describeChange: DescribeChange,
 ): Promise<ApiResponse> {
   const { operation, message, newDeadline, authentication, routingHint } = request;
-  const { deadlineMs } = newDeadline();
   const isPublic = operation.access === 'public';
   if (!isPublic) await authentication.load();
   const admitted = admit(request);
-  const source = new RequestBody(message, isPublic ? undefined : request.reserveMemory());
-  const body = operation.body && (await readJsonBody(source, bodyLimitsOf(operation)));
-  // An anonymous caller must not be able to hold memory with a body that it never completes.
-  if (isPublic) request.reserveMemory();
+  const body = await request.receive();
+  const { deadlineMs } = request.served;
   // Authenticate again, because the token may have been revoked while the body was arriving.
   if (body !== undefined && !isPublic) await authentication.load();
   const { principal, limited } = body === undefined ? admitted : admit(request);
@@ -89,7 +85,7 @@ export async function invoke(
       principal,
       message,
       bodyText: body?.text ?? '',
-      reserveValues: (bytes) => source.reserveValues(bytes),
+      reserveValues: request.reserveValues,
       setHeader,
       describeChange,
     });

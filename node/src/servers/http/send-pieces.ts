@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import { ServiceError } from '@shortlink/common/errors.ts';
 
 /**
  * Sends a response body as fast as the client reads it. If a piece fails, the client stops reading for `idleTimeoutMs`
  * or the server drains, the connection is closed before the last chunk, so that the client sees an incomplete response.
- * Rejects only with unexpected errors of `pieces`.
+ * Rejects only with the errors of `pieces`.
  */
 export async function sendPieces(
   response: ServerResponse,
@@ -30,5 +29,5 @@ export async function sendPieces(
   }
   await pipeline(watched(), response, { signal: draining }).catch(() => response.destroy());
   clearTimeout(idle);
-  if (failure instanceof Error && !(failure instanceof ServiceError)) throw failure;
+  if (failure instanceof Error) throw failure;
 }

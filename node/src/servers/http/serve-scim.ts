@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Serves SCIM 2.0, with which an identity provider deactivates people. SCIM has its own media type, errors and rules for
 // unknown input, so it is not part of the operation table. It shares authentication and auditing with the other requests.
-import type { IncomingMessage, ServerResponse } from 'node:http';
 import { write } from '@shortlink/api/permissions.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { callWithin } from '../../ports/deadline.ts';
 import { callerOf, missingGrant } from '../auth/authorization.ts';
 import type { Principal } from '../auth/principals.ts';
-import { withDeadline } from '../shared/deadline.ts';
 import { RequestBody } from '../shared/request-body.ts';
-import type { RequestMemory } from '../shared/request-memory.ts';
 import { requestTarget } from '../shared/request-target.ts';
+import type { ServedRequest } from '../shared/served-request.ts';
 import { audited } from './audited-requests.ts';
 import { readJsonBody } from './body.ts';
 import { HttpError, problemResponse } from './error-body.ts';
@@ -22,14 +19,7 @@ import { credentialsOf } from './request-credentials.ts';
 import { endpoints } from './scim/endpoints.ts';
 import type { ScimResponse } from './scim/messages.ts';
 
-interface ScimServices extends Pick<
-  ApiServices,
-  'authenticator' | 'singleSignOn' | 'scimUsers' | 'scimGroups' | 'events' | 'clock'
-> {
-  readonly timeoutMs: number;
-  readonly memory?: RequestMemory | undefined;
-  readonly onError: (error: unknown) => void;
-}
+type ScimServices = Pick<ApiServices, 'authenticator' | 'singleSignOn' | 'scimUsers' | 'scimGroups' | 'events'>;
 
 const basePath = '/scim/v2';
 const mediaType = 'application/scim+json';
@@ -40,26 +30,18 @@ export function isScimPath(path: string): boolean {
   return path === basePath || path.startsWith(`${basePath}/`);
 }
 
-export async function serveScim(
-  services: ScimServices,
-  message: IncomingMessage,
-  response: ServerResponse,
-): Promise<ApiResponse> {
-  const { status, headers, body } = await respond(services, message, response).catch((error: unknown) => {
-    if (!(error instanceof ServiceError) && !(error instanceof HttpError)) services.onError(error);
+export async function serveScim(services: ScimServices, served: ServedRequest): Promise<ApiResponse> {
+  const { status, headers, body } = await respond(services, served).catch((error: unknown) => {
+    served.fail(error);
     return errorResponse(error);
   });
   if (body === undefined) return { status };
   return { status, headers: { ...headers, 'content-type': mediaType }, text: JSON.stringify(body) };
 }
 
-async function respond(
-  services: ScimServices,
-  message: IncomingMessage,
-  response: ServerResponse,
-): Promise<ScimResponse> {
-  const { authenticator, singleSignOn, scimUsers, scimGroups, events, clock, memory, timeoutMs } = services;
-  const { deadlineMs } = callWithin(clock, timeoutMs);
+async function respond(services: ScimServices, served: ServedRequest): Promise<ScimResponse> {
+  const { authenticator, singleSignOn, scimUsers, scimGroups, events } = services;
+  const { message } = served;
   if (singleSignOn === undefined)
     throw new ServiceError('preconditionFailed', 'SCIM requires single sign-on; set oidc.issuer on every node');
   const { method = '', url = '', headers } = message;
@@ -70,6 +52,8 @@ async function respond(
     credentialsOf(message, headers.authorization),
     undefined,
   );
+  served.operation = `SCIM ${method} ${template}`;
+  served.authentication = authentication;
   const admit = async (): Promise<Principal> => {
     await authentication.load();
     const principal = authentication.authenticate();
@@ -78,17 +62,17 @@ async function respond(
   };
   const run = async (describeChange: DescribeChange): Promise<ScimResponse> => {
     await admit();
-    const source = new RequestBody(message, memory?.reserveHttp(`SCIM ${method} ${template}`, message, response));
+    await served.admit();
     const hasBody = method !== 'GET' && method !== 'DELETE';
-    const body = hasBody ? (await readJsonBody(source, { mediaTypes })).value : undefined;
+    const body = hasBody ? (await readJsonBody(new RequestBody(served), { mediaTypes })).value : undefined;
     // Authenticate again, because the token may have been revoked while the body was arriving.
-    const options = { deadlineMs, actor: callerOf(await admit()) };
+    const options = { deadlineMs: served.deadlineMs, actor: callerOf(await admit()) };
     await scimUsers.requireLevel(options);
     const parameters = Object.fromEntries(new URLSearchParams(query));
     const baseUrl = `${singleSignOn.publicUrl}${basePath}`;
     return handle({ scimUsers, scimGroups, baseUrl, id, parameters, body, options, describeChange });
   };
-  const timed = async (describeChange: DescribeChange) => withDeadline(run(describeChange), timeoutMs);
+  const timed = async (describeChange: DescribeChange) => served.withDeadline(run(describeChange));
   if (method === 'GET' || template.endsWith('.search')) return timed(() => undefined);
   const operation = { method, path: `${basePath}${template}` };
   return audited(events, { operation, path, principal: () => authentication.principal }, timed);

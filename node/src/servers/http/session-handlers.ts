@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements browser sign-in and sign-out, and returns the caller's identity.
-import type { IncomingMessage } from 'node:http';
 import type { Json } from '@shortlink/api/operation.ts';
 import type { session, sessionOperations } from '@shortlink/api/resources/access.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
@@ -13,7 +12,7 @@ import { authenticationDisabled, callerOf } from '../auth/authorization.ts';
 import type { StoredCredentials } from '../auth/principal-resolver.ts';
 import type { Principal } from '../auth/principals.ts';
 import { roleOf } from '../auth/roles.ts';
-import type { Handlers } from './handler.ts';
+import type { Handlers, RequestMessage } from './handler.ts';
 import { mayUseSession, sessionCookie, sessionTokenOf } from './session-cookie.ts';
 
 export function sessionHandlers(
@@ -58,7 +57,7 @@ export function sessionHandlers(
   };
 }
 
-function requireSameOrigin({ headers }: IncomingMessage): void {
+function requireSameOrigin({ headers }: RequestMessage): void {
   if (mayUseSession(headers)) return;
   throw new ServiceError(
     'forbidden',

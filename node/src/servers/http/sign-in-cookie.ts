@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The cookie that holds a browser's unfinished sign-ins, newest first, so that several tabs can sign in at once. Each
 // has four fields, and all fields are separated by dots. A node of release 0.4 reads only the first four.
-import type { IncomingMessage } from 'node:http';
 import type { SignInSecrets } from '../../ports/identity-provider.ts';
 import { readCookie } from '../shared/token-cookie.ts';
+import type { RequestMessage } from './handler.ts';
 
 export interface Attempt extends SignInSecrets {
   /** The console route to open afterwards. */
@@ -15,7 +15,7 @@ const attemptSeconds = 600;
 /** Browsers discard cookies above 4 KiB. */
 const valueMaxLength = 3600;
 
-export function attemptsOf({ headers }: IncomingMessage): readonly Attempt[] {
+export function attemptsOf({ headers }: RequestMessage): readonly Attempt[] {
   const matches = (readCookie(headers, cookieName) ?? '').matchAll(/([\w-]{43})\.([\w-]{43})\.([\w-]{43})\.([\w-]*)/g);
   return Array.from(matches, ([, state = '', nonce = '', verifier = '', next = '']) => ({
     state,

@@ -4,7 +4,6 @@
 // an ordinary session. Nodes keep no state between the two steps, so any node can finish a sign-in. Both paths are
 // directly below /api/v1, because the cookies have no Path attribute and are scoped to the directory that sets them.
 import { randomBytes } from 'node:crypto';
-import type { IncomingMessage } from 'node:http';
 import type { signInOperations } from '@shortlink/api/resources/people.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { SignInError } from '../../ports/identity-provider.ts';
@@ -17,7 +16,7 @@ import type { FailedSignIns } from '../../services/events/failed-sign-ins.ts';
 import type { StoredCredentials } from '../auth/principal-resolver.ts';
 import { requestTarget } from '../shared/request-target.ts';
 import { RawResponse } from './handler.ts';
-import type { Context, Handlers } from './handler.ts';
+import type { Context, Handlers, RequestMessage } from './handler.ts';
 import { sessionCookie } from './session-cookie.ts';
 import { attemptsCookie, attemptsOf, consoleRoute } from './sign-in-cookie.ts';
 import type { Attempt } from './sign-in-cookie.ts';
@@ -65,7 +64,7 @@ export function signInHandlers(
   };
 }
 
-async function start(sso: SingleSignOn, next: string, message: IncomingMessage): Promise<RawResponse> {
+async function start(sso: SingleSignOn, next: string, message: RequestMessage): Promise<RawResponse> {
   const random = (): string => randomBytes(32).toString('base64url');
   const secrets = { state: random(), nonce: random(), verifier: random() };
   const isFresh = parameterOf(message, 'prompt') === 'login';
@@ -122,10 +121,10 @@ function isHttps({ publicUrl }: SingleSignOn): boolean {
   return publicUrl.startsWith('https:');
 }
 
-function queryOf({ url = '' }: IncomingMessage): string {
+function queryOf({ url = '' }: RequestMessage): string {
   return requestTarget(url).query;
 }
 
-function parameterOf(message: IncomingMessage, name: string): string | null {
+function parameterOf(message: RequestMessage, name: string): string | null {
   return new URLSearchParams(queryOf(message)).get(name);
 }

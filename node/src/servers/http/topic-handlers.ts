@@ -3,7 +3,7 @@
 import type { topicOperations } from '@shortlink/api/resources/topics.ts';
 import type { ConsumerGroups } from '../../services/topics/consumer-groups.ts';
 import type { Topics } from '../../services/topics/topics.ts';
-import { valueCosts } from '../shared/body-cost.ts';
+import { valueCosts } from '../memory/body-cost.ts';
 import { contentTypeOf } from '../shared/content-type.ts';
 import { appendOf } from './change-handlers.ts';
 import type { Handlers } from './handler.ts';
@@ -20,7 +20,7 @@ export function topicHandlers(topics: Topics, groups: ConsumerGroups): Handlers<
     getTopic: async ({ topic }, { options }) => topics.get(topic, options),
     deleteTopic: async ({ topic }, { options }) => topics.delete(topic, options),
     appendToTopic: async ({ topic, body }, { options, bodyText, reserveValues }) => {
-      reserveValues(valueCosts.message * body.messages.length);
+      await reserveValues(valueCosts.message * body.messages.length);
       const { messages, contentType } = appendOf(body, '', compactJson(bodyText));
       return topics.append(topic, { key: body.key, messages, contentType }, options);
     },

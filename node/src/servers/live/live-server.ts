@@ -9,6 +9,7 @@ import type { Permission } from '@shortlink/api/permissions.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { HostPort } from '@shortlink/common/host-port.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
+import type { OnDropped } from '../../telemetry/overload-metrics.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import { HttpError, problemResponse } from '../http/error-body.ts';
 import { contentEncodingProblem } from '../shared/body-encoding.ts';
@@ -21,33 +22,27 @@ import { serveReady } from '../shared/ready-route.ts';
 import type { SharedReadiness } from '../shared/ready-route.ts';
 import type { RemovalWatch } from '../shared/removal-watch.ts';
 import { RequestBody } from '../shared/request-body.ts';
-import type { RequestMemory } from '../shared/request-memory.ts';
 import { requestTarget } from '../shared/request-target.ts';
+import { ServedRequest } from '../shared/served-request.ts';
+import type { RequestServices } from '../shared/served-request.ts';
 import { browserCredentials, chargeAll, checkAny, loadWhileOpen, TemporaryAuthError } from './browser-credentials.ts';
 import { respondWithRetry, isEventSource } from './event-source.ts';
 import type { LiveRoute } from './live-route.ts';
 
-export interface LiveServerOptions extends HostPolicy {
+export interface LiveServerOptions extends HostPolicy, RequestServices {
   readonly routes: readonly LiveRoute[];
   readonly readiness?: SharedReadiness;
   readonly authenticator: Authenticator;
   /** Origins allowed by CORS; `*` allows all. */
   readonly origins: readonly string[];
   readonly maxConnections: number;
-  /** How long a connection may be open without a request. */
-  readonly idleTimeoutMs: number;
   readonly tls?: TlsOptions | undefined;
   readonly removal?: RemovalWatch | undefined;
-  /** Undefined if the node has no memory limit. */
-  readonly memory?: RequestMemory | undefined;
-  /** Called with unexpected errors. */
-  readonly onError: (error: unknown) => void;
+  readonly onDropped?: OnDropped | undefined;
 }
 
 /** The maximum size of a request head. The limit is high because a watch lists up to 1,000 items in its URL. */
 const headMaxBytes = 64 * 1024;
-/** Allows for a large message on a slow connection. */
-const requestTimeoutMs = 60 * 60_000;
 
 const endedRetryMs = 3000;
 
@@ -60,7 +55,7 @@ export class LiveServer {
   constructor(options: LiveServerOptions) {
     this.#options = options;
     this.#listener = new HttpListener(
-      { ...options, headMaxBytes, requestTimeoutMs },
+      { ...options, headMaxBytes },
       (message, response) => void this.#serve(message, response),
     );
   }
@@ -92,7 +87,7 @@ export class LiveServer {
   }
 
   async #serve(message: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { authenticator, origins, onError } = this.#options;
+    const { authenticator, origins } = this.#options;
     const cors = corsHeaders(
       authenticator.isConfigured ? origins : originsWithoutTokens(origins, message),
       message.headers,
@@ -101,6 +96,7 @@ export class LiveServer {
     for (const [name, value] of Object.entries(common)) response.setHeader(name, value);
     if (this.#draining.signal.aborted) response.setHeader('connection', 'close');
     if (serveReady(this.#options.readiness, message, response)) return;
+    const served = new ServedRequest(this.#options, message, response);
     try {
       const { origin, 'sec-fetch-site': site } = message.headers;
       // Use Sec-Fetch-Site to recognize same-origin requests, because comparing Origin with Host is vulnerable to DNS
@@ -115,17 +111,19 @@ export class LiveServer {
           'forbidden',
           `origin ${origin} is not allowed; add it to live.origins or enable authentication`,
         );
-      await this.#dispatch(message, response);
+      await this.#dispatch(served);
     } catch (error) {
-      if (!(error instanceof ServiceError) && !(error instanceof HttpError)) onError(error);
+      served.fail(error);
       if (response.headersSent) response.destroy();
       else if (isTemporary(error) && isEventSource(message))
         respondWithRetry(response, { reason: error.message, retryMs: endedRetryMs });
       else await this.#sendProblem(message, response, error);
     }
+    served.finish('live', response.statusCode);
   }
 
-  async #dispatch(message: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #dispatch(served: ServedRequest): Promise<void> {
+    const { message, response } = served;
     const { path, query } = requestTarget(message.url ?? '/');
     const { routes, memory } = this.#options;
     const route = routes.find(({ owns }) => owns(path));
@@ -146,6 +144,8 @@ export class LiveServer {
       const allow = route.methods.join(', ');
       throw new HttpError('methodNotAllowed', `method ${method} is not allowed here; use ${allow}`, { allow });
     }
+    served.operation = `${method} ${route.name}`;
+    served.isOpenEnded = method === 'GET' && route.isFiniteRead?.(query) !== true;
     const credentials = browserCredentials(message, query, origins);
     await loadWhileOpen(authenticator, credentials, response);
     if (response.destroyed) return;
@@ -155,17 +155,18 @@ export class LiveServer {
       wanted.push(...permissions);
       return check();
     };
-    check();
+    served.authentication = { principal: check() };
     chargeAll(authenticator, credentials);
     const problem = ['POST', 'PUT'].includes(method)
       ? contentEncodingProblem(message.headers['content-encoding'])
       : undefined;
     if (problem !== undefined) throw new HttpError('unsupportedMediaType', problem, { 'accept-encoding': 'identity' });
-    const isSubscription = method === 'GET' && route.isFiniteRead?.(query) !== true;
-    const kind = `${method} ${routes.indexOf(route)}`;
-    const reservation = isSubscription ? memory?.reserveStream() : memory?.reserveHttp(kind, message, response);
-    const body = new RequestBody(message, reservation);
-    await route.handle({ message, body, response, path, query, demand, isAllowed: () => succeeds(check) });
+    memory?.http.protect(message.socket);
+    if (served.isOpenEnded) memory?.reserveStream();
+    else await served.admit();
+    const body = new RequestBody(served);
+    const onFailure = (error: ServiceError): void => served.fail(error);
+    await route.handle({ message, body, response, path, query, demand, onFailure, isAllowed: () => succeeds(check) });
   }
 
   async #sendProblem(message: IncomingMessage, response: ServerResponse, error: unknown): Promise<void> {

@@ -31,6 +31,7 @@ const tokensPath = '/api/v1/tokens';
 
 export function tokenRoute(options: TokenRouteOptions): LiveRoute {
   return {
+    name: tokensPath,
     owns: (path) => path === tokensPath,
     predatesHostCheck: true,
     methods: ['POST'],
@@ -66,6 +67,7 @@ export function signOutRoute(
   const prefix = `${tokensPath}/`;
   const operation = { method: 'DELETE', path: `${prefix}{id}` } as const;
   return {
+    name: prefix,
     owns: (path) => path.startsWith(prefix),
     predatesHostCheck: true,
     methods: ['DELETE'],

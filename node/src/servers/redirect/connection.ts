@@ -2,6 +2,7 @@
 // Serves the requests of one connection to the redirect port, and closes it if the client is idle or too slow.
 import type { Socket } from 'node:net';
 import type { BufferBudget } from '@shortlink/common/buffer-budget.ts';
+import type { OnDropped } from '../../telemetry/overload-metrics.ts';
 import { firstRequestGraceMs } from '../shared/late-clients.ts';
 import type { DomainTable } from './domain-table.ts';
 import { RequestReader } from './request-reader.ts';
@@ -25,6 +26,7 @@ export interface ConnectionContext extends ResponderContext {
   readonly limits: ConnectionLimits;
   readonly monotonicMs: () => number;
   readonly isDraining: () => boolean;
+  readonly onDropped?: OnDropped | undefined;
   readonly inputBudget?: BufferBudget | undefined;
   /** Called when the connection has responses to flush at the end of this event loop iteration. */
   readonly dirty: (connection: Connection) => void;
@@ -88,7 +90,10 @@ export class Connection {
     const { headTimeoutMs, idleTimeoutMs, writeTimeoutMs } = this.#context.limits;
     const elapsedMs = nowMs - this.#sinceMs;
     if (this.#blocked || this.#closing) {
-      if (elapsedMs >= writeTimeoutMs && (this.#blocked || this.#slots.length === 0)) this.#socket.destroy();
+      if (elapsedMs >= writeTimeoutMs && (this.#blocked || this.#slots.length === 0)) {
+        this.#socket.destroy();
+        this.#context.onDropped?.('timeout');
+      }
       return;
     }
     if (this.#slots.length > 0) return;

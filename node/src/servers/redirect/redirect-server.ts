@@ -26,7 +26,7 @@ import type { PageSettings } from './visitor-pages.ts';
 
 export interface RedirectServerOptions extends Pick<
   ConnectionContext,
-  'gate' | 'misses' | 'readiness' | 'goLinks' | 'inputBudget'
+  'gate' | 'misses' | 'readiness' | 'goLinks' | 'inputBudget' | 'onDropped'
 > {
   readonly branding?: PageSettings | undefined;
   readonly resolver: Resolver;
@@ -110,6 +110,7 @@ export class RedirectServer {
       gate: options.gate,
       misses: options.misses,
       readiness: options.readiness,
+      onDropped: options.onDropped,
       inputBudget: options.inputBudget,
       onError,
       dirty: (connection: Connection) => this.#markDirty(connection),
@@ -127,7 +128,7 @@ export class RedirectServer {
       [...this.#connections].map((one) => ({ bytes: one.bufferedBytes, close: () => one.destroy() })),
     );
     this.#server.maxConnections = options.maxConnections;
-    this.#server.on('drop', () => options.metrics.add('shortlink_node_redirect_connections_dropped_total', 1));
+    this.#server.on('drop', () => options.onDropped?.('limit'));
   }
 
   /** Resolves with the bound address, or rejects if binding fails. */

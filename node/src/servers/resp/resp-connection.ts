@@ -36,6 +36,8 @@ const flushBytes = 64 * 1024;
 const lingerMs = 2000;
 
 export interface ConnectionOptions {
+  /** Called when a subscriber is disconnected because it reads too slowly. */
+  readonly onOverflow: () => void;
   readonly table: CommandTable;
   readonly caches: RespCaches;
   readonly authenticator: Authenticator;
@@ -154,7 +156,10 @@ export class RespConnection implements RespSession {
   }
 
   push(reply: Reply): void {
-    if (this.#socket.writableLength > outputMaxBytes) return void this.#socket.destroy();
+    if (this.#socket.writableLength > outputMaxBytes) {
+      if (!this.#socket.destroyed) this.#options.onOverflow();
+      return void this.#socket.destroy();
+    }
     if (this.#output === '') queueMicrotask(() => this.#flush());
     this.#write(reply);
   }

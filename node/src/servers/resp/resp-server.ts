@@ -7,6 +7,7 @@ import { createServer as createTlsServer, Server as TlsServer } from 'node:tls';
 import type { SecureContextOptions, TlsOptions } from 'node:tls';
 import type { BufferBudget } from '@shortlink/common/buffer-budget.ts';
 import type { HostPort } from '@shortlink/common/host-port.ts';
+import type { OnDropped } from '../../telemetry/overload-metrics.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import { recheckMs } from '../auth/authenticator.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
@@ -29,6 +30,7 @@ export interface RespServerOptions {
   readonly outputBudget: BufferBudget;
   /** Likewise, for commands that have not been executed. Undefined if the node has no memory limit. */
   readonly inputBudget?: BufferBudget | undefined;
+  readonly onDropped?: OnDropped;
   readonly tls?: TlsOptions | undefined;
   readonly onError: (error: unknown) => void;
 }
@@ -51,6 +53,7 @@ export class RespServer {
       ...options,
       table: new CommandTable(commands),
       onReply,
+      onOverflow: () => options.onDropped?.('buffers'),
       onOutput: (bytes) => options.outputBudget.charge(bytes),
       onInput: (bytes) => options.inputBudget?.charge(bytes),
       countClients: () => this.connectionCount,

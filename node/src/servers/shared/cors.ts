@@ -26,7 +26,7 @@ export function apiCorsHeaders(
   { origin }: IncomingHttpHeaders,
 ): Readonly<Record<string, string>> | undefined {
   if (origin === undefined || !isListedOrigin(origins, origin)) return undefined;
-  const exposed = 'age, etag, location, retry-after, x-shortlink-ack, x-shortlink-near';
+  const exposed = 'age, etag, location, retry-after, x-request-id, x-shortlink-ack, x-shortlink-near';
   return { vary: 'Origin', 'access-control-allow-origin': origin, 'access-control-expose-headers': exposed };
 }
 

@@ -7,12 +7,12 @@ import type { Server as TlsServer } from 'node:https';
 import type { Server as TcpServer, Socket } from 'node:net';
 import type { SecureContextOptions, TlsOptions } from 'node:tls';
 import type { HostPort } from '@shortlink/common/host-port.ts';
+import type { OnDropped } from '../../telemetry/overload-metrics.ts';
+import type { RequestMemory } from '../memory/request-memory.ts';
 import { firstRequestGraceMs, waitUntilQuiet } from './late-clients.ts';
 import { backlog, boundAddress, handshakeTimeoutMs, listen, openConnections } from './listen.ts';
-import { createServer, STATUS_CODES } from './node-http.ts';
-import { limitPendingInput } from './pending-input.ts';
+import { createServer, setMaxIdleHTTPParsers, STATUS_CODES } from './node-http.ts';
 import type { RemovalWatch } from './removal-watch.ts';
-import type { RequestMemory } from './request-memory.ts';
 
 export interface HttpListenerOptions {
   /** The maximum size of a request head. */
@@ -20,13 +20,17 @@ export interface HttpListenerOptions {
   readonly maxConnections: number;
   /** How long a connection may be open without a request, or without reading a complete response. */
   readonly idleTimeoutMs: number;
-  /** How long a client may take to send a request; 60 s by default. */
-  readonly requestTimeoutMs?: number;
   /** Enables TLS. With `requestCert` and `ca`, clients may authenticate with a certificate. */
   readonly tls?: TlsOptions | undefined;
   readonly removal?: RemovalWatch | undefined;
   readonly memory?: RequestMemory | undefined;
+  readonly onDropped?: OnDropped | undefined;
 }
+
+/** Allows for a large body on a slow connection. The reader of a body ends an upload that has stalled. */
+const uploadMaxMs = 60 * 60_000;
+/** A pooled parser keeps the last headers of its closed connection, so the default pool of 1,000 can hold 64 MiB. */
+const idleParsersWithinLimit = 64;
 
 /** Serves HTTP/1.1 on one port. */
 export class HttpListener {
@@ -41,19 +45,26 @@ export class HttpListener {
   readonly #activeResponses = new WeakMap<Socket, ServerResponse>();
 
   constructor(options: HttpListenerOptions, handle: RequestListener) {
+    const { memory, onDropped } = options;
+    if (memory !== undefined) setMaxIdleHTTPParsers(idleParsersWithinLimit);
+    const serve: RequestListener = (message, response) => {
+      if (memory?.http.addRequest(message.socket, response) !== false) handle(message, response);
+    };
     const settings: ServerOptions = {
       maxHeaderSize: options.headMaxBytes,
       headersTimeout: 10_000,
-      requestTimeout: options.requestTimeoutMs ?? 60_000,
+      requestTimeout: uploadMaxMs,
       keepAliveTimeout: options.idleTimeoutMs,
     };
     this.#server =
       options.tls === undefined
-        ? createServer(settings, handle)
-        : createTlsServer({ ...settings, handshakeTimeout: handshakeTimeoutMs, ...options.tls }, handle);
+        ? createServer(settings, serve)
+        : createTlsServer({ ...settings, handshakeTimeout: handshakeTimeoutMs, ...options.tls }, serve);
     this.#server.maxConnections = options.maxConnections;
+    this.#server.on('drop', () => onDropped?.('limit'));
     this.#connections = openConnections(this.#server);
     this.#server.on(options.tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) => {
+      memory?.http.addConnection(socket);
       this.#unused.add(socket);
       socket.once('close', () => this.#unused.delete(socket));
     });
@@ -62,6 +73,8 @@ export class HttpListener {
       this.#server.emit('request', message, response);
     });
     this.#server.on('clientError', (error: NodeJS.ErrnoException, socket: Socket) => {
+      if (error.code === 'ERR_HTTP_REQUEST_TIMEOUT') onDropped?.('timeout');
+      else if (error.code?.startsWith('HPE_') === true) onDropped?.('malformed');
       if (socket.writable && this.#activeResponses.get(socket)?.headersSent !== true)
         socket.write(clientErrorResponse(error, options.headMaxBytes));
       socket.destroy();
@@ -74,7 +87,7 @@ export class HttpListener {
       });
     });
     this.#server.prependListener('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
-      response.on('prefinish', () => closeIfUnread(socket, response, options.idleTimeoutMs));
+      response.on('prefinish', () => closeIfUnread(socket, response, options));
     });
     // Registering this listener stops Node.js from closing connections on a timeout. If a response is in progress, the
     // request handler that set the timeout is responsible for handling it.
@@ -84,7 +97,6 @@ export class HttpListener {
       const { bytesRead } = socket;
       destroyAfterReading(socket, () => socket.bytesRead === bytesRead);
     });
-    if (options.memory !== undefined) limitPendingInput(this.#server, options.memory.input);
     if (options.removal !== undefined) this.#closeWhileLeaving(options.removal);
   }
 
@@ -151,17 +163,21 @@ export class HttpListener {
  * Destroys a timed-out socket, but only after pending input has been read. After this thread stalls, timers run before
  * that input, so an active connection could look idle.
  */
-function destroyAfterReading(socket: Socket, isStillDue: () => boolean): void {
+function destroyAfterReading(socket: Socket, isStillDue: () => boolean, onDropped?: OnDropped): void {
   setImmediate(() => {
-    if (isStillDue()) socket.destroy();
+    if (!isStillDue()) return;
+    socket.destroy();
+    onDropped?.('timeout');
   });
 }
 
 /** A response keeps its memory until it has been sent, so a client that stops reading it is disconnected. */
-function closeIfUnread(socket: Socket, response: ServerResponse, timeoutMs: number): void {
+function closeIfUnread(socket: Socket, response: ServerResponse, options: HttpListenerOptions): void {
   if (socket.writableLength === 0) return;
   // Node.js restarts this timeout whenever the write has made progress.
-  response.setTimeout(timeoutMs, () => destroyAfterReading(socket, () => !response.writableFinished));
+  response.setTimeout(options.idleTimeoutMs, () =>
+    destroyAfterReading(socket, () => !response.writableFinished, options.onDropped),
+  );
 }
 
 /** Defers "100 Continue" until the handler reads the body, so that a rejected upload is never sent. */

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { hasOpenssl, makePair } from '@shortlink/common/testing/certificates.ts';
 import { expect, it, onTestFinished } from 'vitest';
+import { systemClock } from '../../adapters/system/system-clock.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
 import { newAuthenticator } from '../auth/authenticator.ts';
 import { ApiServer } from '../http/api-server.ts';
@@ -28,11 +29,13 @@ it.skipIf(!hasOpenssl()).each(['api', 'live'])(
       idleTimeoutMs: 60_000,
       onError: () => {},
     };
-    const route = { owns: () => true, methods: ['GET'], drain: () => {} };
+    const route = { name: '/', owns: () => true, methods: ['GET'], drain: () => {} };
     const server =
       listener === 'api'
         ? new ApiServer({ ...fakeServices(), ...shared, timeoutMs: 5000, metrics: noMetrics })
         : new LiveServer({
+            clock: systemClock,
+            timeoutMs: 5000,
             ...shared,
             maxConnections: 10,
             routes: [{ ...route, handle: async ({ response }) => void response.end() }],

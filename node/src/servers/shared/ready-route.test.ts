@@ -28,7 +28,14 @@ async function start(port: string) {
       ? new RedirectServer({ ...common, resolver, misses, clock: systemClock, status: 302, maxAgeSeconds: 0 })
       : port === 'API'
         ? new ApiServer({ ...services, ...common, timeoutMs: 5000 })
-        : new LiveServer({ ...common, authenticator: services.authenticator, routes: [], origins: [] });
+        : new LiveServer({
+            clock: systemClock,
+            timeoutMs: 5000,
+            ...common,
+            authenticator: services.authenticator,
+            routes: [],
+            origins: [],
+          });
   const bound = await server.listen({ host: '127.0.0.1', port: 0 });
   onTestFinished(async () => server.close());
   const request = async (path: string, method = 'GET'): Promise<string> => {

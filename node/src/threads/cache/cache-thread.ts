@@ -23,7 +23,7 @@ import { openClientAccess } from '../gateway/client-access.ts';
 import { RemoteRooms } from '../gateway/rooms-bridge.ts';
 import { newServices } from '../gateway/services.ts';
 import { newRequestMemory } from '../memory/request-limiter.ts';
-import { limitConnections } from '../shared/connection-budget.ts';
+import { limitConnections, reportDrops } from '../shared/connection-budget.ts';
 import { measureLimits } from '../shared/measure-limits.ts';
 import { openNodeChannel } from '../shared/open-node-channel.ts';
 import { atOnce, portChannel } from '../shared/port-channel.ts';
@@ -78,14 +78,11 @@ async function startResp(node: CacheNode): Promise<readonly RespServer[]> {
   };
   const commands = { ...connectionCommands(caches), ...pubsubCommands(new RemoteRooms(portChannel(root.data.rooms))) };
   const max = Math.min(maxConnections, Math.ceil((pool?.max ?? Infinity) / 2));
-  const onRejected = (rejected: number): void => {
-    metrics.add('shortlink_node_resp_connections_dropped_total', 1);
-    if (rejected === 1) logger.warn({ max }, 'RESP connection limit reached; dropping new connections');
-  };
-  const memory = newRequestMemory(config);
-  parts.defer(limitConnections({ max, pool, memory, onRejected }));
+  const onDropped = reportDrops('cache', root);
+  const memory = newRequestMemory(config, metrics, onDropped);
+  parts.defer(limitConnections({ max, pool, memory, onDropped }));
   const servers: RespServer[] = [];
-  const outputBudget = new BufferBudget(memorySizes(config).outputBytes);
+  const outputBudget = new BufferBudget(memorySizes(config).outputBytes, { onEvicted: () => onDropped('buffers') });
   for (const { isTls, address } of respAddresses(config.resp)) {
     const certificate = isTls ? access.tlsCertificate : access.certificate;
     assert(!isTls || certificate !== undefined, 'option validation guarantees that a TLS port has a certificate');
@@ -93,6 +90,7 @@ async function startResp(node: CacheNode): Promise<readonly RespServer[]> {
       caches,
       commands,
       outputBudget,
+      onDropped,
       inputBudget: memory?.input,
       authenticator: access.authenticator,
       authenticationTimeoutMs: config.connections.idleTimeoutMs,

@@ -24,7 +24,6 @@ const recorders: { readonly [E in EngineEvent]: (metrics: MetricsSink, times: nu
   messageSent: (m, n) => m.add('shortlink_node_raft_messages_total', n, { direction: 'sent' }),
   messageReceived: (m, n) => m.add('shortlink_node_raft_messages_total', n, { direction: 'received' }),
   frameDropped: (m, n) => m.add('shortlink_node_raft_messages_total', n, { direction: 'dropped' }),
-  connectionDropped: (m, n) => m.add('shortlink_node_peer_connections_dropped_total', n),
   streamRefused: (m, n) => m.add('shortlink_node_peer_streams_refused_total', n),
   heartbeatSent: (m, n) => m.add('shortlink_node_heartbeats_total', n),
   writeCommitted: (m, n) => m.add('shortlink_node_proposals_total', n, { result: 'committed' }),

@@ -38,7 +38,7 @@ import { publicKeyText } from '../../servers/auth/signed-token.ts';
 import { problemPublisher, problemsToPublish } from '../health/problem-publisher.ts';
 import { http2Connections, newRequestMemory } from '../memory/request-limiter.ts';
 import { connectSearch } from '../search/connect-search.ts';
-import { limitPeerConnections, limitPeerMemory } from '../shared/connection-budget.ts';
+import { limitPeerConnections, limitPeerMemory, reportDrops } from '../shared/connection-budget.ts';
 import { shortageOf } from '../shared/disk-shortage.ts';
 import type { EngineThreadCommand, EngineReport, EngineThreadData } from '../shared/messages.ts';
 import { atOnce, callTime, portChannel, soon } from '../shared/port-channel.ts';
@@ -59,7 +59,8 @@ const root = new ThreadRoot<EngineThreadData, EngineThreadCommand, EngineReport>
 });
 const { config, keeper, openFiles } = root.data;
 const { parts, metrics, logger, fatal } = root;
-const memory = newRequestMemory(config);
+const onDropped = reportDrops('engine', root);
+const memory = newRequestMemory(config, metrics, onDropped);
 const reportIntervalMs = 1000;
 const healthIntervalMs = 500;
 /**
@@ -239,8 +240,8 @@ async function start(): Promise<(command: EngineThreadCommand) => void> {
   zone?.onZone((name) => engine.self.useZone(name));
   parts.defer(() => zone?.stop());
   const maxConnections = Math.min(peerConnections(openFiles), http2Connections(config));
-  parts.defer(limitPeerConnections(maxConnections, observer, systemClock));
-  if (memory !== undefined) parts.defer(limitPeerMemory(memory, observer));
+  parts.defer(limitPeerConnections(maxConnections, observer, systemClock, onDropped));
+  if (memory !== undefined) parts.defer(limitPeerMemory(memory, onDropped));
   await transport.start();
   open.ticker = new Ticker(engine, new IdleMode(engine, config.raft), config.raft.tickMs);
   parts.defer(() => open.ticker?.stop());

@@ -5,6 +5,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { LevelRequirement } from '@shortlink/common/features.ts';
 import { GuardedHttpSender } from '../../adapters/outbound/guarded-http-sender.ts';
 import { attachReader } from '../../adapters/rocksdb/rocks-kv-engine.ts';
+import { newQueuedScrypt } from '../../adapters/system/queued-scrypt.ts';
 import { sha256 } from '../../adapters/system/sha256.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { SystemRandom } from '../../adapters/system/system-random.ts';
@@ -86,7 +87,6 @@ import type { WatchService } from '../../services/watch/watches.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import { version } from '../../telemetry/version.ts';
 import { connectBackups, connectMaintenance } from '../chunk/chunk-clients.ts';
-import { newScryptWithinMemory } from '../memory/request-limiter.ts';
 import { connectShards } from '../shared/connect-shards.ts';
 import type { ShardPorts } from '../shared/connect-shards.ts';
 import type { EngineShares } from '../shared/messages.ts';
@@ -177,7 +177,7 @@ function systemDependencies(config: Config, shards: Services['shards']) {
     clock: systemClock,
     random: new SystemRandom(),
     sha256,
-    scrypt: newScryptWithinMemory(config),
+    scrypt: newQueuedScrypt(),
     streamMaxBytes: config.streams.maxBytes,
     region: config.node.region === '' ? undefined : config.node.region,
   };

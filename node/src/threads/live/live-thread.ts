@@ -15,13 +15,14 @@ import { watchRoute } from '../../servers/live/watch/watch-route.ts';
 import { countLostAppends } from '../../servers/shared/lost-appends.ts';
 import { SharedReadiness } from '../../servers/shared/ready-route.ts';
 import { RemovalWatch } from '../../servers/shared/removal-watch.ts';
+import { RequestLog } from '../../servers/shared/request-log.ts';
 import { roomsObserver } from '../../servers/shared/rooms-observer.ts';
 import { stuckAfterMs } from '../../services/watch/watch.ts';
 import { openClientAccess } from '../gateway/client-access.ts';
 import { RemoteRooms } from '../gateway/rooms-bridge.ts';
 import { newServices } from '../gateway/services.ts';
 import { newRequestMemory } from '../memory/request-limiter.ts';
-import { countConnection, limitConnections } from '../shared/connection-budget.ts';
+import { countConnection, limitConnections, reportDrops } from '../shared/connection-budget.ts';
 import { measureLimits } from '../shared/measure-limits.ts';
 import type { DrainReport, LiveThreadCommand, LivePort, LiveThreadData } from '../shared/messages.ts';
 import { portChannel } from '../shared/port-channel.ts';
@@ -39,18 +40,16 @@ const maxConnections = Math.ceil(pool.max * 0.95);
 /** Leaves spare connections, so that a client over the watch limit still gets a response that says when to retry. */
 const watchShareOfConnections = 0.95;
 const { watchesBytes, outputBytes } = memorySizes(config);
-const memory = newRequestMemory(config);
+const onDropped = reportDrops('live', root);
+const memory = newRequestMemory(config, metrics, onDropped);
 const maxWatches = Math.min(
   watchesMax,
   Math.floor(Math.min(measureLimits().heapBytes / 2, watchesBytes) / watchBytes),
   Math.ceil(maxConnections * watchShareOfConnections),
 );
 
-function onRejected(rejected: number): void {
-  metrics.add('shortlink_node_live_connections_dropped_total', 1);
-  if (rejected === 1)
-    logger.warn({ max: maxConnections }, 'live port connection limit reached; dropping new connections');
-}
+const requestLog = new RequestLog({ logger, metrics, clock: systemClock, slowMs: config.log.slowRequestMs });
+const requestServices = { memory, requestLog, onDropped, clock: systemClock, timeoutMs: config.request.timeoutMs };
 
 root.run(async () => {
   const access = openClientAccess(config, logger);
@@ -81,7 +80,7 @@ root.run(async () => {
     meterStreamRoute(newStreamRoute({ ...tools, ...services, ...streamOptions }), metrics),
   ];
   root.reportMetrics(reportIntervalMs);
-  parts.defer(limitConnections({ max: maxConnections, pool, memory, onRejected }));
+  parts.defer(limitConnections({ max: maxConnections, pool, memory, onDropped }));
   const drainRoutes = (): void => routes.forEach((route) => route.drain());
   const removal = new RemovalWatch(root.data.nodeId, services.onMap);
   removal.onRemoved(drainRoutes);
@@ -100,7 +99,7 @@ root.run(async () => {
       idleTimeoutMs: config.connections.idleTimeoutMs,
       tls: certificate?.tls,
       removal,
-      memory,
+      ...requestServices,
       onError,
     });
     certificate?.onChange((next) => server.useCertificate(next));

@@ -31,9 +31,7 @@ function threadOf(thread: ThreadName, limitMib = 0, liveMib = 20) {
       clock.pollMs = decision.nextPollMs;
       if (decision.reason === undefined) continue;
       reasons.push(decision.reason);
-      const freeMib = ['idle', 'at-limit', 'after-peak'].includes(decision.reason)
-        ? 0
-        : state.freeMib + state.garbageMib;
+      const freeMib = ['idle', 'at-limit'].includes(decision.reason) ? 0 : state.freeMib + state.garbageMib;
       Object.assign(state, { garbageMib: 0, releasedMib: 0, freeMib });
       history = restart(sample(), history, decision.reason);
     }
@@ -54,14 +52,6 @@ describe('under a memory limit', () => {
     const { run } = threadOf('engine', 512);
     expect(run({ liveMib: 200, processMib: 500 })).toEqual(['at-limit']);
     expect(run({ garbageMib: 1 })).toEqual([]);
-  });
-
-  test('an idle thread repeats a collection near the limit, but only while memory stays high, and not forever', () => {
-    const { run } = threadOf('redirect', 512);
-    run({ utilization: 0 }, 6);
-    expect(run({ liveMib: 100, processMib: 500, utilization: 0.5 })).toEqual(['at-limit']);
-    expect(run({ processMib: 300, utilization: 0 }, 10)).toEqual([]);
-    expect(run({ processMib: 400 }, 120)).toEqual(Array.from({ length: 4 }, () => 'after-peak'));
   });
 
   test('a thread is polled more often while its size changes', () => {

@@ -18,11 +18,6 @@ const releasedMaxBytes = 8 * mib;
 const idle = { utilization: 0.05, growthBytes: 8 * mib, liveMaxBytes: 64 * mib };
 /** Shrinking discards optimized code, so a pause between two bursts must not cause it. Little is optimized at first. */
 const idleMs = { first: 5000, later: 30_000 };
-/**
- * What survives a collection near the limit often becomes garbage soon, without any further growth. While the process is
- * above `share`, an idle thread therefore repeats the collection a few times, at doubling intervals.
- */
-const afterPeak = { share: 0.75, firstMs: 1000, lastMs: 8000 };
 /** Utilization and released memory are evaluated once per window. */
 const windowMs = 1000;
 export const pollMs = { growing: 25, steady: 250 } as const;
@@ -51,13 +46,11 @@ export interface History {
   readonly lowest: { readonly residentBytes: number; readonly usedBytes: number };
   readonly windowStart: Sample;
   readonly idleSinceMs: number;
-  /** The next repetition of a collection near the limit. */
-  readonly repeat?: { readonly atMs: number; readonly delayMs: number } | undefined;
   /** The smallest heap since an idle heap was last shrunk, and the bytes in use right after that. */
   readonly shrunk?: { readonly heapBytes: number; readonly liveBytes: number };
 }
 
-export type Reason = 'at-limit' | 'idle' | 'near-limit' | 'after-peak' | 'burst' | 'shared-memory';
+export type Reason = 'at-limit' | 'idle' | 'near-limit' | 'waiting' | 'burst' | 'shared-memory';
 
 export interface Decision {
   /** Undefined if no collection is needed. */
@@ -73,10 +66,6 @@ const usedOf = (sample: Sample): number => sample.usedHeapBytes + sample.bufferB
 export function restart(sample: Sample, before?: History, reason?: Reason): History {
   const lowest = { residentBytes: residentOf(sample), usedBytes: usedOf(sample) };
   const history = { windowStart: sample, idleSinceMs: sample.atMs, ...before, last: sample, lowest };
-  if (reason === 'at-limit' || reason === 'near-limit' || reason === 'after-peak') {
-    const delayMs = reason === 'after-peak' ? 2 * (before?.repeat?.delayMs ?? Infinity) : afterPeak.firstMs;
-    return { ...history, repeat: delayMs > afterPeak.lastMs ? undefined : { atMs: sample.atMs + delayMs, delayMs } };
-  }
   if (reason !== 'idle') return history;
   return { ...history, shrunk: { heapBytes: sample.heapBytes, liveBytes: sample.usedHeapBytes } };
 }
@@ -94,12 +83,10 @@ export function decide(policy: Policy, before: History, sample: Sample, processB
   const worksInBursts = thread === 'chunk' || thread === 'clicks';
   const isWindowOver = sample.atMs - before.windowStart.atMs >= windowMs;
   const window = isWindowOver ? closeWindow(thread, before, sample) : { history: before, shouldShrink: false };
-  const mayRepeat = isWindowOver && sample.atMs >= (before.repeat?.atMs ?? Infinity) && isIdleSince(before, sample);
   const conditions: readonly (readonly [Reason, boolean])[] = [
     ['idle', window.shouldShrink],
     ['at-limit', usedShare > usableShare],
     ['near-limit', usedShare > collectShare],
-    ['after-peak', mayRepeat && processBytes() > limitBytes * afterPeak.share],
     ['burst', worksInBursts && usedOf(sample) - lowest.usedBytes > Math.max(burstMinBytes, lowest.usedBytes / 2)],
     ['shared-memory', isWindowOver && sample.releasedBytes >= releasedMaxBytes],
   ];

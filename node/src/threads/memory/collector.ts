@@ -1,32 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 // Polls the calling thread's heap, and collects it when `decide` says so. Each thread has its own copy of this module.
 import { getHeapStatistics } from 'node:v8';
-import { trimAllocator } from '../../adapters/system/trim-allocator.ts';
+import { anonymousBytes } from '../../adapters/system/process-memory.ts';
+import type { MetricsSink } from '../../telemetry/sink.ts';
 import { decide, restart } from './collection-policy.ts';
-import type { Decision, History, Policy, Reason, Sample } from './collection-policy.ts';
-import { processCounter } from './process-counter.ts';
-import { usedBytes } from './process-usage.ts';
+import type { Policy, Reason, Sample } from './collection-policy.ts';
 import { collectGarbage } from './v8-flags.ts';
 
-const shrinkingReasons = new Set<Reason | undefined>(['idle', 'at-limit', 'after-peak']);
+const shrinkingReasons = new Set<Reason>(['idle', 'at-limit', 'waiting']);
+/** Shrinking a heap discards its optimized code. */
+const reclaimIntervalMs = 10_000;
 let releasedBytes = 0;
-let nativeGarbageBytes = 0;
-let check: (() => number) | undefined;
-const shrinkRequests = processCounter('shrinkRequests');
+let reclaimedAtMs = Number.NEGATIVE_INFINITY;
+let check: ((forced?: Reason) => number) | undefined;
 
-/** Makes the threads return their free pages at their next poll. Redirect threads do not, because it would slow them. */
-export function shrinkHeaps(): void {
-  Atomics.add(shrinkRequests, 0, 1n);
+/** Returns the calling thread's garbage and free pages to the system, for requests that are waiting for memory. */
+export function reclaim(): void {
+  if (performance.now() - reclaimedAtMs < reclaimIntervalMs) return;
+  reclaimedAtMs = performance.now();
+  check?.('waiting');
 }
 
 /** Reports that the calling thread has dropped its references to this much shared memory. */
 export function noteSharedGarbage(bytes: number): void {
   releasedBytes += bytes;
-}
-
-/** Reports memory that V8 does not count, but that only a full collection of the calling thread frees. */
-export function noteNativeGarbage(bytes: number): void {
-  nativeGarbageBytes += bytes;
 }
 
 /** Polls at once. A thread can read hundreds of MiB from its sockets before its timers run again. */
@@ -35,36 +32,23 @@ export function collectIfDue(): void {
 }
 
 /** Call it once per thread. The poll does not keep the thread alive. */
-export function startCollector(policy: Policy): void {
+export function startCollector(policy: Policy, metrics: MetricsSink): void {
   let history = restart(measure());
-  let handledRequests = Atomics.load(shrinkRequests, 0);
-  const collect = (): number => {
-    const { reason, history: next, nextPollMs } = decideCheaply(policy, history);
-    history = next;
-    const requests = Atomics.load(shrinkRequests, 0);
-    const isRequested = requests !== handledRequests && policy.thread !== 'redirect';
-    handledRequests = requests;
-    if (reason !== undefined || isRequested) {
-      const shouldShrink = isRequested || shrinkingReasons.has(reason);
-      collectGarbage(shouldShrink ? 'last-resort' : 'regular');
-      if (shouldShrink) trimAllocator();
+  const collect = (forced?: Reason): number => {
+    const decision = decide(policy, history, measure(), anonymousBytes);
+    const reason = forced ?? decision.reason;
+    history = decision.history;
+    if (reason !== undefined) {
+      collectGarbage(shrinkingReasons.has(reason) ? 'last-resort' : 'regular');
+      metrics.add('shortlink_node_forced_collections_total', 1, { thread: policy.thread, reason });
       releasedBytes = 0;
-      nativeGarbageBytes = 0;
       history = restart(measure(), history, reason);
     }
-    return nextPollMs;
+    return decision.nextPollMs;
   };
   const poll = (): void => void setTimeout(poll, collect()).unref();
   check = collect;
   poll();
-}
-
-/** Growth often consists of input buffers that are already dead, which a young collection frees much faster. */
-function decideCheaply(policy: Policy, history: History): Decision {
-  const decision = decide(policy, history, measure(), usedBytes);
-  if (decision.reason !== 'near-limit' && decision.reason !== 'at-limit') return decision;
-  collectGarbage('young');
-  return { ...decide(policy, history, measure(), usedBytes), nextPollMs: decision.nextPollMs };
 }
 
 function measure(): Sample {
@@ -74,7 +58,7 @@ function measure(): Sample {
     activeMs: performance.eventLoopUtilization().active,
     heapBytes: heap.total_physical_size,
     usedHeapBytes: heap.used_heap_size,
-    bufferBytes: heap.external_memory + nativeGarbageBytes,
+    bufferBytes: heap.external_memory,
     releasedBytes,
   };
 }

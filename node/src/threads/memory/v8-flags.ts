@@ -68,17 +68,16 @@ export function startWithHeapHeadroom(headroomMib: number, start: () => Worker):
 let gc: unknown;
 
 /**
- * Runs a garbage collection, which is a full one unless `flavor` is `young`. Only `last-resort` returns all free pages to
- * the operating system, but it discards optimized code.
+ * Runs a full garbage collection. Only `last-resort` returns all free pages to the operating system, but it discards
+ * optimized code.
  *
  * V8 exposes `gc` to contexts that are created while `--expose-gc` is set. The flag is never cleared, because all threads
  * share it and another thread may be creating a context at the same time.
  */
-export function collectGarbage(flavor: 'young' | 'regular' | 'last-resort'): void {
+export function collectGarbage(flavor: 'regular' | 'last-resort'): void {
   if (gc === undefined) {
     setFlagsFromString('--expose-gc');
     gc = runInNewContext('globalThis.gc');
   }
-  if (typeof gc === 'function')
-    gc({ execution: 'sync', ...(flavor === 'young' ? { type: 'minor' } : { type: 'major', flavor }) });
+  if (typeof gc === 'function') gc({ execution: 'sync', type: 'major', flavor });
 }

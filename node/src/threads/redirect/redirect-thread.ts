@@ -2,6 +2,7 @@
 // Runs a thread that serves redirects and does nothing else.
 import { checkedHostPort } from '@shortlink/common/host-port.ts';
 import { attachReader } from '../../adapters/rocksdb/rocks-kv-engine.ts';
+import { newQueuedScrypt } from '../../adapters/system/queued-scrypt.ts';
 import { sha256 } from '../../adapters/system/sha256.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { SystemRandom } from '../../adapters/system/system-random.ts';
@@ -34,8 +35,8 @@ import { StaleLinks } from '../../services/links/visit/stale-links.ts';
 import { VisitorClassifier } from '../../services/visitors/visitors.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import { staleMaxMsOf } from '../engine/engine-settings.ts';
-import { newRequestMemory, newScryptWithinMemory } from '../memory/request-limiter.ts';
-import { limitConnections } from '../shared/connection-budget.ts';
+import { newRequestMemory } from '../memory/request-limiter.ts';
+import { limitConnections, reportDrops } from '../shared/connection-budget.ts';
 import type { DrainThreadCommand, DrainReport, RedirectThreadData } from '../shared/messages.ts';
 import { atOnce, callTime, portChannel } from '../shared/port-channel.ts';
 import { ThreadRoot } from '../shared/thread-root.ts';
@@ -71,7 +72,7 @@ function newGate(shards: ShardsClient): LinkGate {
     clock: systemClock,
     random,
     sha256,
-    scrypt: newScryptWithinMemory(config),
+    scrypt: newQueuedScrypt(),
     visitors,
     clientAddress,
     timeoutMs,
@@ -143,8 +144,10 @@ root.run(async () => {
   engine.onMap((map) => (isCounting = queuesVisits(config.clicks.enabled, map)));
   const domains = new DomainTable();
   engine.onMap((map) => domains.update(servedDomains(map)));
-  const memory = newRequestMemory(config);
+  const onDropped = reportDrops('redirect', root);
+  const memory = newRequestMemory(config, metrics, onDropped);
   const server = new RedirectServer({
+    onDropped,
     inputBudget: memory?.input,
     domains,
     resolver: newRedirectService(
@@ -182,8 +185,7 @@ root.run(async () => {
     }),
     onError: (error) => root.logger.error({ err: error }, 'failed to resolve a redirect'),
   });
-  const onRejected = (): void => metrics.add('shortlink_node_redirect_connections_dropped_total', 1);
-  parts.defer(limitConnections({ max: pool?.max ?? Infinity, pool, memory, onRejected }));
+  parts.defer(limitConnections({ max: pool?.max ?? Infinity, pool, memory, onDropped }));
   await server.listen(checkedHostPort(config.redirect.address));
   parts.defer(async () => server.close());
   return () => void server.drain(config.shutdown.lameDuckMs).then(() => root.report({ type: 'drained' }));

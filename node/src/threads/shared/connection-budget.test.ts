@@ -35,17 +35,15 @@ async function visit(port: number): Promise<{ readonly socket: Socket; readonly 
 
 it('all servers of a thread share one connection limit, except for the server on the exempt port', async () => {
   const [redirects, api, probes] = [await listen(), await listen(), await listen()];
-  const rejections: number[] = [];
-  closers.push(
-    limitConnections({ max: 2, exemptPort: probes, onRejected: (rejected) => void rejections.push(rejected) }),
-  );
+  const rejections: string[] = [];
+  closers.push(limitConnections({ max: 2, exemptPort: probes, onDropped: (reason) => void rejections.push(reason) }));
   const first = await visit(redirects);
   expect(first.outcome).toBe('served');
   expect((await visit(api)).outcome).toBe('served');
   expect((await visit(api)).outcome).toBe('closed');
   expect((await visit(redirects)).outcome).toBe('closed');
   expect((await visit(probes)).outcome).toBe('served');
-  expect(rejections).toEqual([1, 2]);
+  expect(rejections).toEqual(['limit', 'limit']);
 
   first.socket.destroy();
   await expect.poll(async () => (await visit(redirects)).outcome).toBe('served');
@@ -54,7 +52,7 @@ it('all servers of a thread share one connection limit, except for the server on
 it('closes new connections while the pool shared between threads is full', async () => {
   const port = await listen();
   const pool = newConnectionPool(2);
-  closers.push(limitConnections({ max: 10, pool, onRejected: () => {} }));
+  closers.push(limitConnections({ max: 10, pool, onDropped: () => {} }));
   Atomics.add(pool.open, 0, 1);
   expect((await visit(port)).outcome).toBe('served');
   expect((await visit(port)).outcome).toBe('closed');
@@ -67,12 +65,13 @@ it('counts every rejected peer connection, but logs each address at most once an
   const port = await listen();
   const observer = new RecordingObserver();
   let nowMs = 0;
-  closers.push(limitPeerConnections(1, observer, { nowMs: () => 0, monotonicMs: () => nowMs }));
+  let rejected = 0;
+  closers.push(limitPeerConnections(1, observer, { nowMs: () => 0, monotonicMs: () => nowMs }, () => rejected++));
   expect((await visit(port)).outcome).toBe('served');
   for (let i = 0; i < 3; i++) expect((await visit(port)).outcome).toBe('closed');
   const line = 'warn peer connection limit reached; dropping new connections {"peer":"127.0.0.1","max":1}';
-  expect(observer).toMatchObject({ rejected: 3, lines: [line] });
+  expect({ rejected, lines: observer.lines }).toEqual({ rejected: 3, lines: [line] });
   nowMs = 3_600_000;
   expect((await visit(port)).outcome).toBe('closed');
-  expect(observer).toMatchObject({ rejected: 4, lines: [line, line] });
+  expect({ rejected, lines: observer.lines }).toEqual({ rejected: 4, lines: [line, line] });
 });

@@ -5,9 +5,10 @@ import { defined } from '@shortlink/common/assert.ts';
 import type { PeersObserver } from '../../adapters/peers/peers-observer.ts';
 import { RejectionLog } from '../../adapters/peers/rejection-log.ts';
 import type { Clock } from '../../ports/clock.ts';
-import type { RequestMemory } from '../../servers/shared/request-memory.ts';
-import { StreamPacer } from '../../servers/shared/stream-pacer.ts';
-import { noteConnection } from '../memory/process-usage.ts';
+import { Http2Limits } from '../../servers/memory/http2-limits.ts';
+import type { RequestMemory } from '../../servers/memory/request-memory.ts';
+import type { DropReason, OnDropped } from '../../telemetry/overload-metrics.ts';
+import type { MetricsSink } from '../../telemetry/sink.ts';
 
 /** A connection limit shared by several threads. */
 export interface ConnectionPool {
@@ -20,6 +21,40 @@ export function newConnectionPool(max: number): ConnectionPool {
   return { max, open: new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT)) };
 }
 
+/** Each of these counts the connections that a port has no capacity for, without their reason. */
+const portCounters = {
+  main: 'shortlink_node_api_connections_dropped_total',
+  redirect: 'shortlink_node_redirect_connections_dropped_total',
+  live: 'shortlink_node_live_connections_dropped_total',
+  cache: 'shortlink_node_resp_connections_dropped_total',
+  engine: 'shortlink_node_peer_connections_dropped_total',
+} as const;
+const dropLogIntervalMs = 60_000;
+
+/** Counts a thread's dropped connections, and logs each reason that concerns the node's capacity once a minute. */
+export function reportDrops(
+  thread: keyof typeof portCounters,
+  {
+    metrics,
+    logger,
+  }: { readonly metrics: MetricsSink; readonly logger: { warn(fields: object, message: string): void } },
+): OnDropped {
+  const loggedAtMs = new Map<DropReason, number>();
+  return (reason) => {
+    metrics.add('shortlink_node_connections_dropped_total', 1, { thread, reason });
+    if (reason === 'limit' || reason === 'memory') metrics.add(portCounters[thread], 1);
+    if (reason === 'timeout' || reason === 'malformed') return;
+    if (performance.now() - (loggedAtMs.get(reason) ?? -Infinity) < dropLogIntervalMs) return;
+    loggedAtMs.set(reason, performance.now());
+    logger.warn(
+      { reason },
+      reason === 'limit'
+        ? 'connection limit reached; dropping new connections'
+        : 'dropping connections to limit their memory',
+    );
+  };
+}
+
 const shortOfMemoryMax = 1000;
 
 export interface ConnectionLimit {
@@ -29,8 +64,8 @@ export interface ConnectionLimit {
   readonly exemptPort?: number | undefined;
   /** While the process is short of memory, the limit falls to `shortOfMemoryMax`. */
   readonly memory?: { readonly isShort: boolean } | undefined;
-  /** Called for each rejected connection, with the total number rejected so far and the client's address. */
-  readonly onRejected: (rejected: number, caller: string) => void;
+  /** Called for each rejected connection, with the reason and the client's address. */
+  readonly onDropped: (reason: DropReason, caller: string) => void;
 }
 
 /**
@@ -38,9 +73,8 @@ export interface ConnectionLimit {
  * because the node must exit if RocksDB cannot open a file.
  * @returns a function that removes the limit
  */
-export function limitConnections({ max, pool, exemptPort, memory, onRejected }: ConnectionLimit): () => void {
+export function limitConnections({ max, pool, exemptPort, memory, onDropped }: ConnectionLimit): () => void {
   let open = 0;
-  let rejected = 0;
   const onConnection = (message: unknown): void => {
     const socket = socketOf(message);
     // Reading `localPort` costs a system call, so it is read only if a port is exempt.
@@ -49,15 +83,13 @@ export function limitConnections({ max, pool, exemptPort, memory, onRejected }: 
     if (open >= max || lacksMemory || (pool !== undefined && Atomics.load(pool.open, 0) >= pool.max)) {
       const caller = socket.remoteAddress ?? 'unknown';
       socket.destroy();
-      onRejected(++rejected, caller);
+      onDropped(lacksMemory ? 'memory' : 'limit', caller);
       return;
     }
     open++;
-    noteConnection(1n);
     if (pool !== undefined) Atomics.add(pool.open, 0, 1);
     socket.once('close', () => {
       open--;
-      noteConnection(-1n);
       if (pool !== undefined) Atomics.sub(pool.open, 0, 1);
     });
   };
@@ -71,29 +103,32 @@ export function countConnection(socket: Socket): void {
 }
 
 /** Limits the connections on the peer port. Only a few connections are needed per node in the cluster. */
-export function limitPeerConnections(max: number, observer: PeersObserver, clock: Clock): () => void {
+export function limitPeerConnections(
+  max: number,
+  observer: PeersObserver,
+  clock: Clock,
+  onDropped: OnDropped,
+): () => void {
   const rejections = new RejectionLog(clock);
   const message = 'peer connection limit reached; dropping new connections';
-  const onRejected = (_: number, peer: string): void => {
-    observer.count('connectionDropped');
+  const onRejected = (reason: DropReason, peer: string): void => {
+    onDropped(reason);
     if (rejections.isDue(peer, message)) observer.log('warn', message, { peer, max });
   };
-  return limitConnections({ max, onRejected });
+  return limitConnections({ max, onDropped: onRejected });
 }
 
-/** Counts the peer port's connections against the memory, and paces their streams. @returns a function that stops it */
-export function limitPeerMemory(memory: RequestMemory, observer: PeersObserver): () => void {
-  const pacer = new StreamPacer(memory);
+/** Limits the peer port's connections and streams by the spare memory. @returns a function that stops it */
+export function limitPeerMemory(memory: RequestMemory, onDropped: OnDropped): () => void {
+  const limits = new Http2Limits(memory, onDropped);
   const onConnection = (message: unknown): void => {
     const socket = defined(socketOf(message), 'a socket');
-    if (socket.destroyed) return;
-    if (memory.admitHttp2(socket)) pacer.add(socket);
-    else observer.count('connectionDropped');
+    if (!socket.destroyed) limits.admit(socket);
   };
   subscribe(channel, onConnection);
   return () => {
     unsubscribe(channel, onConnection);
-    pacer.stop();
+    limits.stop();
   };
 }
 

@@ -37,7 +37,7 @@ export class ThreadRoot<Data extends { readonly config: Config }, Order, Report 
   constructor(name: ThreadName, { needsNoStack = () => false }: ThreadRootOptions = {}) {
     this.data = workerData as Data;
     const { log, node } = this.data.config;
-    startCollector({ thread: name, limitBytes: node.memoryBytes });
+    startCollector({ thread: name, limitBytes: node.memoryBytes }, this.metrics);
     this.#name = name;
     this.#needsNoStack = needsNoStack;
     this.logger = newLogger({ level: log.level, node: node.name, thread: name });

@@ -2,7 +2,7 @@
 import { connect } from 'node:net';
 import { expect, test, vi } from 'vitest';
 import { newAuthenticator } from '../../auth/authenticator.ts';
-import { RequestMemory } from '../../shared/request-memory.ts';
+import { RequestMemory } from '../../memory/request-memory.ts';
 import { apiToken } from '../../testing/api-fixture.ts';
 import { startCompatibleApi } from '../../testing/compatible-api-fixture.ts';
 import { signedIn } from '../../testing/signed-in.ts';
@@ -122,8 +122,8 @@ test('the subrequests of a request share its deadline, and count once towards th
 
 test('stalled anonymous forms are disconnected, and keep no other request out', async () => {
   const { api, yourls } = await startCompatibleApi({ memory: new RequestMemory(2 ** 20, () => 2 ** 20) });
-  const form = `POST /yourls-api.php HTTP/1.1\r\nHost: a\r\nContent-Length: 65000\r\n\r\n${'a'.repeat(64_000)}`;
-  const sockets = Array.from({ length: 48 }, () => connect(Number(new URL(api.origin).port), '127.0.0.1'));
+  const form = `POST /yourls-api.php HTTP/1.1\r\nHost: a\r\nContent-Length: 65000\r\n\r\n${'a'.repeat(1000)}`;
+  const sockets = Array.from({ length: 170 }, () => connect(Number(new URL(api.origin).port), '127.0.0.1'));
   for (const socket of sockets)
     socket
       .on('error', () => {})

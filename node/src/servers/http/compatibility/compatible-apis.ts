@@ -9,7 +9,6 @@ import { checkHost, checkOrigin } from '../../shared/host-check.ts';
 import type { ApiServerOptions } from '../api-server.ts';
 import { HttpError } from '../error-body.ts';
 import { Exchange } from './exchange.ts';
-import { FormReader } from './form-reader.ts';
 import { serveShlink } from './serve-shlink.ts';
 import { serveYourls } from './serve-yourls.ts';
 
@@ -18,18 +17,16 @@ const paths = /^\/+(?:(?<yourls>yourls-api\.php$)|rest\/(?:health$|v[23]\/))/;
 
 /** @param enabled the `api.compatibility` option */
 export function compatibleApis(enabled: readonly string[]): NonNullable<ApiServerOptions['compatibility']> {
-  return (services, handlers) => {
-    const forms = new FormReader(services.memory);
-    return (path, message, response) => {
-      const match = paths.exec(path);
-      if (match === null) return undefined;
-      const name = match.groups?.['yourls'] === undefined ? 'shlink' : 'yourls';
-      if (!enabled.includes(name))
-        throw new HttpError('noSuchResource', `this API is disabled; add ${name} to the option api.compatibility`);
-      if (!services.authenticator.isConfigured) rejectOtherSites(services, message);
-      const exchange = new Exchange(services, handlers, message, response);
-      return name === 'yourls' ? serveYourls(exchange, forms) : serveShlink(exchange);
-    };
+  return (services, handlers) => (path, served) => {
+    const match = paths.exec(path);
+    if (match === null) return undefined;
+    const name = match.groups?.['yourls'] === undefined ? 'shlink' : 'yourls';
+    served.operation = name === 'yourls' ? 'YOURLS' : 'Shlink';
+    if (!enabled.includes(name))
+      throw new HttpError('noSuchResource', `this API is disabled; add ${name} to the option api.compatibility`);
+    if (!services.authenticator.isConfigured) rejectOtherSites(services, served.message);
+    const exchange = new Exchange(services, handlers, served);
+    return name === 'yourls' ? serveYourls(exchange) : serveShlink(exchange);
   };
 }
 

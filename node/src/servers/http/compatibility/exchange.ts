@@ -1,21 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // One request to a compatible API. Its subrequests share its key, its deadline and its memory reservation, and count as
 // one request towards the key's rate limit.
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { isPathParameter } from '@shortlink/api/operation.ts';
 import type { Operation, OutputOf } from '@shortlink/api/operation.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
 import { assert, defined } from '@shortlink/common/assert.ts';
-import { ServiceError } from '@shortlink/common/errors.ts';
-import { callWithin } from '../../../ports/deadline.ts';
-import type { CallOptions } from '../../../ports/shards.ts';
-import { withDeadline } from '../../shared/deadline.ts';
-import { newIncomingMessage } from '../../shared/node-http.ts';
+import { measureJson } from '../../memory/body-cost.ts';
 import { RequestBody } from '../../shared/request-body.ts';
-import { copiesOfResponse } from '../../shared/request-memory.ts';
+import type { ServedRequest } from '../../shared/served-request.ts';
 import type { ApiServerOptions } from '../api-server.ts';
 import { isAudited } from '../audited-requests.ts';
-import { HttpError } from '../error-body.ts';
+import type { JsonBody } from '../body.ts';
 import type { Handlers } from '../handler.ts';
 import { invoke } from '../invoke.ts';
 import type { ApiResponse } from '../invoke.ts';
@@ -32,33 +28,25 @@ export const bodyMaxBytes = 64 * 1024;
 export class Exchange {
   readonly services: ApiServerOptions;
   readonly message: IncomingMessage;
+  readonly body: RequestBody;
   readonly #handlers: ApiHandlers;
-  readonly #response: ServerResponse;
-  readonly #deadline: CallOptions;
+  readonly #served: ServedRequest;
   #authentication: RequestAuthentication | undefined;
-  #body: RequestBody | undefined;
-  #largestResponseBytes = 0;
 
-  constructor(services: ApiServerOptions, handlers: ApiHandlers, message: IncomingMessage, response: ServerResponse) {
+  constructor(services: ApiServerOptions, handlers: ApiHandlers, served: ServedRequest) {
     this.services = services;
-    this.message = message;
+    this.message = served.message;
+    this.body = new RequestBody(served);
     this.#handlers = handlers;
-    this.#response = response;
-    this.#deadline = callWithin(services.clock, services.timeoutMs);
-  }
-
-  /** The request's body and reservation, once it is admitted. */
-  get body(): RequestBody {
-    return defined(this.#body, 'the body of an admitted request');
+    this.#served = served;
   }
 
   /** Returns the result of `work`, or the response that `errorResponse` makes of its failure. */
   async respond(work: Promise<ApiResponse>, errorResponse: (error: unknown) => ApiResponse): Promise<ApiResponse> {
-    const response = await withDeadline(work, this.services.timeoutMs).catch((error: unknown) => {
-      if (!(error instanceof ServiceError) && !(error instanceof HttpError)) this.services.onError(error);
+    return this.#served.withDeadline(work).catch((error: unknown) => {
+      this.#served.fail(error);
       return errorResponse(error);
     });
-    return this.#measured(response);
   }
 
   /**
@@ -69,16 +57,15 @@ export class Exchange {
     const { authenticator, singleSignOn } = this.services;
     const credentials = { ...credentialsOf(this.message, key && `Bearer ${key.trim()}`), hasClientCertificate: false };
     this.#authentication = new RequestAuthentication(authenticator, credentials, singleSignOn?.keyGraceDays);
+    this.#served.authentication = this.#authentication;
     await this.#authentication.load();
     this.#authentication.authenticate();
   }
 
-  /** Reserves memory for an authenticated request. `kind` is from a fixed set. @throws ServiceError overloaded */
-  admit(kind: string): void {
-    const reservation = this.services.memory?.reserveHttp(kind, this.message, this.#response);
-    // The estimate for the next request must also cover subrequests, whose responses can be far larger than this one's.
-    this.#response.prependListener('close', () => reservation?.release(copiesOfResponse * this.#largestResponseBytes));
-    this.#body = new RequestBody(this.message, reservation);
+  /** Reserves memory for an authenticated request. `operation` is from a fixed set. @throws ServiceError overloaded */
+  async admit(operation: string): Promise<void> {
+    this.#served.operation = operation;
+    await this.#served.admit();
   }
 
   /** Makes a subrequest. @throws the errors of the operation */
@@ -100,30 +87,25 @@ export class Exchange {
       operation,
       pathValues,
       query: query.toString(),
-      message: this.#messageWith(body),
+      // The client's headers, such as Accept and If-Match, do not refer to the subrequest.
+      message: { headers: {}, socket: this.message.socket },
       authentication: defined(this.#authentication, 'the authentication of the request'),
-      newDeadline: () => this.#deadline,
+      newDeadline: () => ({ deadlineMs: this.#served.deadlineMs }),
       acks: this.services.acks,
       routingHint: undefined,
-      reserveMemory: () => undefined,
+      served: this.#served,
+      receive: async () => body && jsonBodyOf(body),
+      reserveValues: (bytes: number) => this.body.reserveValues(bytes),
     };
-    const { status, text } = this.#measured(await invoke(request, this.#handlers[id], () => undefined));
+    const { status, text } = await invoke(request, this.#handlers[id], () => undefined);
+    // The response of a subrequest can be far larger than the one that the client receives.
+    this.#served.responseBytes = Math.max(this.#served.responseBytes, text?.length ?? 0);
     return { status, value: (text === undefined ? undefined : JSON.parse(text)) as Output<Id> };
   }
+}
 
-  /** Omits the client's headers, because those such as Accept and If-Match do not refer to the subrequest. */
-  #messageWith(body: object | undefined): IncomingMessage {
-    const bytes = Buffer.from(body === undefined ? '' : JSON.stringify(body));
-    const message = newIncomingMessage(this.message.socket);
-    message.headers = { 'content-type': 'application/json', 'content-length': String(bytes.length) };
-    message.complete = true;
-    message.push(bytes);
-    message.push(null);
-    return message;
-  }
-
-  #measured(response: ApiResponse): ApiResponse {
-    this.#largestResponseBytes = Math.max(this.#largestResponseBytes, response.text?.length ?? 0);
-    return response;
-  }
+/** Serializing the value drops its undefined fields. */
+function jsonBodyOf(value: object): JsonBody {
+  const text = JSON.stringify(value);
+  return { value: JSON.parse(text), text, valueCount: measureJson(text).valueCount };
 }

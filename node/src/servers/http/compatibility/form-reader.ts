@@ -1,59 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads URL-encoded and multipart forms. A form can carry its own credential, so its sender is anonymous while it
-// arrives. Its bytes therefore count as buffered input, whose largest holders are disconnected under pressure, and not
-// as a reservation, with which stalled forms could keep other requests out.
-import type { IncomingMessage } from 'node:http';
+// arrives. The limit on anonymous connections therefore covers its bytes, and not a reservation, with which stalled
+// forms could keep other requests out.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { bodyCost, copiesOfRequest } from '../../shared/body-cost.ts';
+import { bodyCost } from '../../memory/body-cost.ts';
+import { noReservation } from '../../memory/request-memory.ts';
 import { contentEncodingProblem, decodeBody } from '../../shared/body-encoding.ts';
-import { anonymousBodyBytes } from '../../shared/pending-input.ts';
-import { RequestBody } from '../../shared/request-body.ts';
-import { noReservation } from '../../shared/request-memory.ts';
-import type { RequestMemory } from '../../shared/request-memory.ts';
 import { HttpError } from '../error-body.ts';
 import { checkQueryEncoding } from '../router.ts';
 import { bodyMaxBytes } from './exchange.ts';
+import type { Exchange } from './exchange.ts';
 
 const maxFields = 100;
-/** The socket and the HTTP parser each make a copy, and the body's buffer doubles as it grows. */
-const copiesWhileArriving = 4;
 
-export class FormReader {
-  readonly #memory: RequestMemory | undefined;
-
-  constructor(memory: RequestMemory | undefined) {
-    this.#memory = memory;
-  }
-
-  /**
-   * Passes the form to `use` as URL-encoded text, and reserves its memory until that has finished.
-   * @throws ServiceError malformed, overloaded or tooLarge, HttpError unsupportedMediaType
-   */
-  async read<T>(message: IncomingMessage, use: (form: string) => Promise<T>): Promise<T> {
-    const problem = contentEncodingProblem(message.headers['content-encoding']);
-    if (problem !== undefined) throw new HttpError('unsupportedMediaType', problem, { 'accept-encoding': 'identity' });
-    const bytes = await this.#receive(message);
-    const reservation = this.#memory?.reserve('form', { hasBody: true }) ?? noReservation;
-    try {
-      reservation.resize(bodyCost(bytes.length));
-      return await use(await formText(bytes, message.headers['content-type']));
-    } finally {
-      reservation.release();
-    }
-  }
-
-  async #receive(message: IncomingMessage): Promise<Uint8Array> {
-    const resize = (costBytes: number): void => {
-      const bytes = (costBytes / copiesOfRequest) * copiesWhileArriving;
-      const addedBytes = bytes - (anonymousBodyBytes.get(message) ?? 0);
-      anonymousBodyBytes.set(message, bytes);
-      this.#memory?.input.charge(addedBytes);
-    };
-    try {
-      return await new RequestBody(message, { ...noReservation, resize }).read(bodyMaxBytes);
-    } finally {
-      anonymousBodyBytes.delete(message);
-    }
+/**
+ * Passes the form to `use` as URL-encoded text, and reserves its memory until that has finished.
+ * @throws ServiceError malformed, overloaded or tooLarge, HttpError requestTimeout or unsupportedMediaType
+ */
+export async function readForm<T>(
+  { message, body, services }: Exchange,
+  use: (form: string) => Promise<T>,
+): Promise<T> {
+  const problem = contentEncodingProblem(message.headers['content-encoding']);
+  if (problem !== undefined) throw new HttpError('unsupportedMediaType', problem, { 'accept-encoding': 'identity' });
+  const bytes = await body.read(bodyMaxBytes);
+  const { memory, timeoutMs } = services;
+  const reservation = memory?.reserve('form', { hasBody: true, timeoutMs }) ?? noReservation;
+  try {
+    reservation.checkSize(bodyCost(bytes.length));
+    await reservation.acquire(bodyCost(bytes.length));
+    return await use(await formText(bytes, message.headers['content-type']));
+  } finally {
+    reservation.release();
   }
 }
 

@@ -5,7 +5,7 @@ import type { ErrorKind } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { publicAttributes } from '@shortlink/common/link-attributes.ts';
 import { shorten } from '@shortlink/common/shorten.ts';
-import { copiesOfResponse } from '../../shared/request-memory.ts';
+import { copiesOfResponse } from '../../memory/request-memory.ts';
 import { shortUrlFor } from '../../shared/short-url.ts';
 import type { CallParameters, Exchange, Output } from './exchange.ts';
 
@@ -84,7 +84,7 @@ export async function listLinks(
         `this page, order or filter requires reading more than ${scanMaxLinks} links; narrow the search, request an early page of the newest or most visited links, or use shortlink export`,
       );
     if (!isSkipping) {
-      exchange.body.reserveValues(copiesOfResponse * JSON.stringify(value.links).length);
+      await exchange.body.reserveValues(copiesOfResponse * JSON.stringify(value.links).length);
       links.push(...value.links.map((link) => ({ ...link, clicks: link.clicks ?? 0 })));
     }
     position += value.links.length;

@@ -63,7 +63,7 @@ async function run(exchange: Exchange, path: string, queryText: string, subject:
     const key = (id === 'shorten' ? query.get('apiKey') : null) ?? headers['x-api-key']?.toString();
     subject.hasKey = key !== undefined && key !== '';
     await exchange.authenticate(key);
-    exchange.admit(`Shlink ${id}`);
+    await exchange.admit(`Shlink ${id}`);
   }
   if ('unsupported' in operation)
     return problem(id === 'mercure' ? 'mercure-not-configured' : 'not-implemented', subject, {

@@ -6,8 +6,7 @@ import { requestTarget } from '../../shared/request-target.ts';
 import { HttpError, problemResponse } from '../error-body.ts';
 import type { ApiResponse } from '../invoke.ts';
 import type { Exchange } from './exchange.ts';
-import { parseFields } from './form-reader.ts';
-import type { FormReader } from './form-reader.ts';
+import { parseFields, readForm } from './form-reader.ts';
 import { hasKind } from './link-calls.ts';
 import { yourlsActions } from './yourls-actions.ts';
 import type { Fields, YourlsResult } from './yourls-actions.ts';
@@ -17,7 +16,7 @@ const formats = ['json', 'xml', 'simple'];
 /** An error can quote the input of an anonymous caller, and its response has no reservation. */
 const messageMaxBytes = 1024;
 
-export async function serveYourls(exchange: Exchange, forms: FormReader): Promise<ApiResponse> {
+export async function serveYourls(exchange: Exchange): Promise<ApiResponse> {
   const { message } = exchange;
   const fields = new Map<string, string>();
   const add = (encoded: string): void => {
@@ -35,7 +34,7 @@ export async function serveYourls(exchange: Exchange, forms: FormReader): Promis
     const isKeyInBody = message.method === 'POST' && key() === undefined;
     if (!isKeyInBody) await exchange.authenticate(key());
     if (message.method === 'GET') return runAction(exchange, fields);
-    return forms.read(message, async (form) => {
+    return readForm(exchange, async (form) => {
       add(form);
       if (isKeyInBody) await exchange.authenticate(key());
       return runAction(exchange, fields);
@@ -63,7 +62,7 @@ async function runAction(exchange: Exchange, fields: Fields): Promise<ApiRespons
       'invalid',
       `unknown or missing "action" parameter; use one of ${[...yourlsActions.keys()].join(', ')}`,
     );
-  exchange.admit(`YOURLS ${name}`);
+  await exchange.admit(`YOURLS ${name}`);
   return responseOf(await action(exchange, fields), fields);
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { request as httpRequest } from 'node:http';
 import { expect, it, onTestFinished } from 'vitest';
+import { systemClock } from '../../../adapters/system/system-clock.ts';
 import { SystemRandom } from '../../../adapters/system/system-random.ts';
 import { systemTimers } from '../../../adapters/system/system-timers.ts';
 import { roomLimits } from '../../../services/rooms/room-limits.ts';
@@ -26,6 +27,8 @@ async function start(more: Partial<LiveServerOptions> = {}) {
   });
   const errors: unknown[] = [];
   const server = new LiveServer({
+    clock: systemClock,
+    timeoutMs: 5000,
     routes,
     authenticator: newAuthenticator(() => tokens),
     origins: [],

@@ -43,7 +43,7 @@ export function roomRoutes(options: RoomRoutesOptions): readonly LiveRoute[] {
 
 function routeOf(method: string, name: string, handle: LiveRoute['handle']): LiveRoute {
   const own = `/api/v1/rooms/${name}`;
-  return { owns: (path) => path === own, methods: [method], handle, drain: () => undefined };
+  return { name: own, owns: (path) => path === own, methods: [method], handle, drain: () => undefined };
 }
 
 async function readMessage(body: RequestBody, timers: Timers): Promise<Uint8Array> {

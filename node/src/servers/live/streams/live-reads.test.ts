@@ -7,7 +7,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { systemClock } from '../../../adapters/system/system-clock.ts';
 import { systemTimers } from '../../../adapters/system/system-timers.ts';
-import { RequestBody } from '../../shared/request-body.ts';
+import { bodyOf } from '../../testing/body-of.ts';
 import { serveStreams } from './testing/stream-server.ts';
 import type { StreamFixture } from './testing/stream-server.ts';
 
@@ -110,7 +110,8 @@ it('a client that stops reading causes no further shard reads', async () => {
   const query = 'offset=-1&live=sse';
   const served = fixture.route.handle({
     message,
-    body: new RequestBody(message),
+    body: bodyOf(message, response),
+    onFailure: () => {},
     response,
     path: '/streams/big',
     query,

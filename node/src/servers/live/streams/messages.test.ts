@@ -5,12 +5,12 @@ import { expect, it } from 'vitest';
 import { joinMessages, messagesOf } from './messages.ts';
 
 const json = 'application/json';
-const split = (text: string): string[] => messagesOf(json, utf8(text)).map(fromUtf8);
+const split = (text: string): string[] => messagesOf(json, utf8(text)).build().map(fromUtf8);
 
 it('each element of a JSON array becomes a message, and joining the messages restores the array', () => {
   fc.assert(
     fc.property(fc.array(fc.jsonValue()), fc.constantFrom(0, 2, '\t'), (values, indent) => {
-      const messages = messagesOf(json, utf8(JSON.stringify(values, undefined, indent)));
+      const messages = messagesOf(json, utf8(JSON.stringify(values, undefined, indent))).build();
       expect(messages.map((value) => JSON.parse(fromUtf8(value)))).toEqual(JSON.parse(JSON.stringify(values)));
       const joined = joinMessages(
         json,
@@ -45,9 +45,9 @@ it('rejects a body that is not valid UTF-8 or not valid JSON', () => {
 
 it('strips a byte order mark only at the start of a JSON body, as the HTTP API does', () => {
   expect(split('\u{feff}[1,\r\n"\u{feff}"]\r\n')).toEqual(['1', '"\u{feff}"']);
-  expect(messagesOf('text/plain', utf8('\u{feff}1'))).toEqual([utf8('\u{feff}1')]);
+  expect(messagesOf('text/plain', utf8('\u{feff}1')).build()).toEqual([utf8('\u{feff}1')]);
 });
 
 it('a body becomes a single message if its content type is not JSON', () => {
-  expect(messagesOf('text/plain', utf8('[1,2]'))).toEqual([utf8('[1,2]')]);
+  expect(messagesOf('text/plain', utf8('[1,2]')).build()).toEqual([utf8('[1,2]')]);
 });

@@ -5,7 +5,6 @@ import { checkJson } from '@shortlink/common/json-syntax.ts';
 import { isJson } from '@shortlink/common/json-type.ts';
 import type { Pieces } from '../../../services/streams/large/split-parts.ts';
 import type { StreamPage } from '../../../services/streams/stream-page.ts';
-import { valueCosts } from '../../shared/body-cost.ts';
 import { decodeBody } from '../../shared/body-encoding.ts';
 import { Rejection } from './response.ts';
 import type { StreamTools } from './tools.ts';
@@ -13,14 +12,16 @@ import type { StreamTools } from './tools.ts';
 /** Matches a string, a bracket, a brace or a comma. */
 const jsonToken = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{},]/g;
 
-/** Each element of a JSON array is a message. Any other body is a single message. `reserve` receives the memory that the messages need, before they are built. */
-export function messagesOf(
-  contentType: string,
-  body: Uint8Array,
-  reserve: (bytes: number) => void = () => {},
-): readonly Uint8Array[] {
-  if (body.length === 0) return [];
-  return isJson(contentType) ? jsonValues(body, reserve).map(utf8) : [body];
+/** Counts messages without building them, so that their memory can be reserved first. */
+interface Messages {
+  readonly count: number;
+  readonly build: () => readonly Uint8Array[];
+}
+
+/** Each element of a JSON array is a message. Any other body is a single message. */
+export function messagesOf(contentType: string, body: Uint8Array): Messages {
+  if (body.length === 0) return { count: 0, build: () => [] };
+  return isJson(contentType) ? jsonValues(body) : { count: 1, build: () => [body] };
 }
 
 /** Concatenates the messages, or for a JSON stream wraps them in an array. */
@@ -30,7 +31,7 @@ export function joinMessages(contentType: string, messages: readonly { readonly 
 }
 
 /** Preserves the source text of each value, because parsing would round large numbers. */
-function jsonValues(body: Uint8Array, reserve: (bytes: number) => void): readonly string[] {
+function jsonValues(body: Uint8Array): Messages {
   let text: string;
   try {
     text = decodeBody(body);
@@ -39,12 +40,11 @@ function jsonValues(body: Uint8Array, reserve: (bytes: number) => void): readonl
     throw new Rejection(400, `the body is not JSON: ${(error as Error).message}`);
   }
   const value = text.trim();
-  if (!value.startsWith('[')) return [value];
+  if (!value.startsWith('[')) return { count: 1, build: () => [utf8(value)] };
   const list = value.slice(1, -1);
   let count = 0;
   for (const _ of elementsOf(list)) count++;
-  reserve(valueCosts.message * count);
-  return [...elementsOf(list)];
+  return { count, build: () => [...elementsOf(list)].map(utf8) };
 }
 
 function* elementsOf(list: string): Generator<string> {

@@ -29,7 +29,7 @@ const defaults = { pollMs: 15_000, eventsMs: 60_000 } as const;
 const commonHeaders = {
   // Cross-origin pages need to read these headers.
   'access-control-expose-headers':
-    'etag, location, producer-epoch, producer-expected-seq, producer-received-seq, producer-seq, retry-after, stream-closed, stream-cursor, stream-expires-at, stream-next-offset, stream-sse-data-encoding, stream-ttl, stream-up-to-date, x-shortlink-ack',
+    'etag, location, producer-epoch, producer-expected-seq, producer-received-seq, producer-seq, retry-after, stream-closed, stream-cursor, stream-expires-at, stream-next-offset, stream-sse-data-encoding, stream-ttl, stream-up-to-date, x-request-id, x-shortlink-ack',
   // Stream content is untrusted, so a browser must not run it with this server's origin.
   'content-security-policy': 'sandbox',
   'cross-origin-resource-policy': 'cross-origin',
@@ -41,6 +41,7 @@ export function newStreamRoute(options: StreamRouteOptions): LiveRoute {
   const liveReads = new Set<() => void>();
   const tools = { ...defaults, ...options, ttlRefresher, liveReads, stopping: stopping.signal };
   return {
+    name: root,
     owns: (path) => path.startsWith(root),
     predatesHostCheck: true,
     isFiniteRead: (query) => !new URLSearchParams(query).has('live'),
@@ -63,6 +64,7 @@ async function serve(tools: StreamTools, request: LiveRequest): Promise<void> {
     reply = await dispatch(tools, { ...parsed, actor }, response);
   } catch (error) {
     if (!(error instanceof ServiceError) && !(error instanceof Rejection)) throw error;
+    if (error instanceof ServiceError) request.onFailure(error);
     // If the response headers have already been sent, just end the event stream. The client gets the error when it
     // reconnects.
     if (response.headersSent) response.end();

@@ -12,6 +12,7 @@ import { callWithin } from '../../../ports/deadline.ts';
 import type { Pieces } from '../../../services/streams/large/split-parts.ts';
 import { rejectionOf } from '../../../services/streams/stream-errors.ts';
 import type { Append } from '../../../services/streams/streams.ts';
+import { valueCosts } from '../../memory/body-cost.ts';
 import { contentTypeOf } from '../../shared/content-type.ts';
 import { publicOrigin, publicPrefix, requestHead } from '../../shared/public-url.ts';
 import type { RequestBody } from '../../shared/request-body.ts';
@@ -141,10 +142,9 @@ async function readContent(
     : { wholeBytes: limits.streamMessageMaxBytes, maxBytes: largeMessages.maxBytes };
   const body = await readBody(source, { timers, largeMessages }, bodyLimits);
   if (!(body instanceof Uint8Array)) return { isEmpty: false, pieces: body };
-  const messages = messagesOf(contentType, body, (bytes) => source.reserveValues(bytes)).map((value) => ({
-    headers: [],
-    value,
-  }));
+  const { count, build } = messagesOf(contentType, body);
+  await source.reserveValues(valueCosts.message * count);
+  const messages = build().map((value) => ({ headers: [], value }));
   return { isEmpty: body.length === 0, messages, isJson: isJson(contentType) };
 }
 

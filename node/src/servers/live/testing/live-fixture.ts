@@ -43,6 +43,8 @@ export async function startLive(options: LiveFixtureOptions = {}) {
     authenticator,
     origins,
     maxConnections: 1000,
+    clock: services.clock,
+    timeoutMs: 5000,
     idleTimeoutMs: 60_000,
     onError,
   });

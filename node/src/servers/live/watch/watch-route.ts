@@ -41,6 +41,7 @@ const retrySpreadMs = 2000;
 export function watchRoute(options: WatchRouteOptions): LiveRoute {
   const streams = new WatchStreams(options);
   return {
+    name: watchPath,
     owns: (path) => path === watchPath,
     predatesHostCheck: true,
     methods: ['GET'],

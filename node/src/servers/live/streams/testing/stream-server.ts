@@ -13,7 +13,7 @@ import type { StreamService } from '../../../../services/streams/streams.ts';
 import { newStreamService } from '../../../../services/streams/streams.ts';
 import { fakeDependencies, FakeShards } from '../../../../services/testing/fake-shards.ts';
 import { ShardFeeds } from '../../../../services/watch/shard-feeds.ts';
-import { RequestBody } from '../../../shared/request-body.ts';
+import { bodyOf } from '../../../testing/body-of.ts';
 import type { LiveRoute } from '../../live-route.ts';
 import { newStreamRoute } from '../stream-route.ts';
 
@@ -61,7 +61,8 @@ export async function serveStreams(
     const [path = '', query = ''] = (message.url ?? '').split('?');
     void route.handle({
       message,
-      body: new RequestBody(message),
+      body: bodyOf(message, response),
+      onFailure: () => {},
       response,
       path,
       query,

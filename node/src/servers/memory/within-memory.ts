@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Admits the messages of a gRPC call. A message is counted while it arrives, and measured before anything decodes it.
 // A unary call keeps that memory until it ends. A request stream keeps it until the handler calls `releaseMessage`, and
-// reads no further messages meanwhile if the node is busy.
+// reads no further messages meanwhile if the node is busy. A call is not read while it waits for memory.
 import { unzipSync } from 'node:zlib';
 import type { DescMessage } from '@bufbuild/protobuf';
 import type { ServerInterceptingCallInterface, ServerMethodDefinition } from '@grpc/grpc-js';
@@ -11,11 +11,12 @@ import { limits } from '@shortlink/common/limits.ts';
 import { observeFrames } from '@shortlink/proto/message-frames.ts';
 import type { ObservedStream } from '@shortlink/proto/message-frames.ts';
 import type { WaitingCalls } from '@shortlink/proto/waiting-calls.ts';
-import { bodyCost } from '../shared/body-cost.ts';
-import { copiesOfResponse, noReservation, overheadBytes, overloaded } from '../shared/request-memory.ts';
-import type { RequestMemory, Reservation } from '../shared/request-memory.ts';
-import { asPublicError, statusOf } from './grpc-errors.ts';
+import type { CallTrace } from '../grpc/call-trace.ts';
+import { asPublicError, statusOf } from '../grpc/grpc-errors.ts';
+import { bodyCost } from './body-cost.ts';
 import { messageCost } from './message-cost.ts';
+import { copiesOfResponse, noReservation, overheadBytes } from './request-memory.ts';
+import type { RequestMemory } from './request-memory.ts';
 
 type Call = ServerInterceptingCallInterface;
 type Listener = Parameters<Call['start']>[0];
@@ -23,6 +24,9 @@ type Listener = Parameters<Call['start']>[0];
 export interface CallRules {
   readonly method: ServerMethodDefinition<unknown, unknown>;
   readonly input: DescMessage;
+  readonly trace: CallTrace;
+  /** Returns the time that a request may take from now. */
+  readonly timeoutMs: () => number;
   readonly maxBytes: number;
   readonly isEssential: boolean;
   /** Set if the method's responses continue until the client cancels the call. */
@@ -42,8 +46,6 @@ const stepFactor = 5;
 const firstStepBytes = 36 * 1024;
 /** The largest HTTP/2 frame. */
 const pieceMaxBytes = 16 * 1024;
-/** Open streams leave as much memory spare as they hold, up to this, because rejecting and closing streams also needs it. */
-const streamMarginMaxBytes = 24 * 2 ** 20;
 const releases = new WeakMap<Uint8Array, () => void>();
 
 /** The handler of a request stream must call this for each message, once it no longer needs the message. */
@@ -58,8 +60,9 @@ export function withinMemory(call: Call, rules: CallRules): Call {
     start: (listener) => admission.start(listener),
     startRead: () => admission.startRead(),
     sendMessage: (message: Buffer, taken) => admission.sendMessage(message, taken),
-    sendMetadata: (metadata) => call.sendMetadata(metadata),
-    sendStatus: (status) => call.sendStatus(status),
+    sendMetadata: (metadata) =>
+      call.sendMetadata(rules.method.responseStream ? rules.trace.withId(metadata) : metadata),
+    sendStatus: (status) => call.sendStatus({ ...status, metadata: rules.trace.withId(status.metadata ?? undefined) }),
     getPeer: () => call.getPeer(),
     getDeadline: () => call.getDeadline(),
     getHost: () => call.getHost(),
@@ -86,6 +89,9 @@ class Admission implements BufferHolder {
   #uploadBytes = 0;
   #sentBytes = 0;
   #unsentBytes = 0;
+  /** The memory of the message that is being decompressed. */
+  #messageBytes = 0;
+  #hasStartedReading = false;
   #isReadDelayed = false;
   #isEnded = false;
 
@@ -95,16 +101,24 @@ class Admission implements BufferHolder {
     this.#stream = observeFrames(call, {
       onStart: (length, isCompressed) => {
         if (length > rules.maxBytes) throw tooLarge(rules.maxBytes);
-        if (!rules.method.requestStream) this.#reservation.expect(bodyCost(length));
+        this.#reservation.checkSize(bodyCost(length));
         this.#compressed.push(isCompressed);
         this.#firstPieceBytes = Math.min(length, pieceMaxBytes);
         if (this.#isLongLived) rules.memory?.output.charge(this.#firstPieceBytes);
       },
       onBuffered: (bytes) => {
         // The size of a public message is small, but a client could send each byte in a frame of its own.
-        if (rules.waiting !== undefined && bytes > bodyCost(rules.maxBytes)) throw overloaded();
+        if (rules.waiting !== undefined && bytes > bodyCost(rules.maxBytes))
+          throw new ServiceError('overloaded', 'the message is sent in too many pieces');
         this.#arrivingBytes = bytes;
-        this.#resize();
+        if (bytes === 0) return;
+        const waiting = this.#acquire();
+        if (waiting === undefined) return;
+        this.#stream.pause();
+        this.#after(
+          () => waiting,
+          () => this.#stream.resume(),
+        );
       },
       onError: (error) => this.#reject(error),
     });
@@ -134,24 +148,15 @@ class Admission implements BufferHolder {
     const { method } = this.#rules;
     this.#call.start({
       onReceiveMetadata: (metadata) => {
-        try {
-          this.#admit();
-        } catch (error) {
-          return this.#reject(error);
-        }
+        this.#rules.trace.start(metadata);
         listener.onReceiveMetadata(metadata);
       },
       onReceiveMessage: (received: Buffer) => {
         if (this.#isEnded) return;
-        let message: Buffer;
-        try {
-          const isCompressed = this.#compressed.shift() === true;
-          message = isCompressed ? decompress(received, this.#rules.maxBytes, this.#reservation) : received;
-          this.#hold(message);
-        } catch (error) {
-          return this.#reject(error);
-        }
-        listener.onReceiveMessage(message);
+        const deliver = (message: Buffer): void => this.#hold(message, () => listener.onReceiveMessage(message));
+        if (this.#compressed.shift() === true)
+          this.#decompress(received).then(deliver, (error: unknown) => this.#reject(error));
+        else deliver(received);
       },
       onReceiveHalfClose: () => {
         if (this.#isEnded) return;
@@ -171,6 +176,14 @@ class Admission implements BufferHolder {
   }
 
   startRead(): void {
+    // The first read follows the authentication.
+    if (!this.#hasStartedReading) {
+      this.#hasStartedReading = true;
+      return this.#after(
+        () => this.#admit(),
+        () => this.#call.startRead(),
+      );
+    }
     const { method, memory } = this.#rules;
     this.#isReadDelayed = method.requestStream && this.#pendingBytes > 0 && memory?.isBusy === true;
     if (!this.#isReadDelayed) this.#call.startRead();
@@ -180,67 +193,104 @@ class Admission implements BufferHolder {
     return this.#rules.method.requestStream || this.#rules.isSubscription;
   }
 
-  #admit(): void {
-    const { method, memory, waiting, isEssential } = this.#rules;
-    this.#stopWaiting = waiting?.add(() => (this.#sentBytes > 0 ? this.close() : this.#reject(overloaded())));
-    if (memory === undefined) return;
-    const marginBytes = Math.min(streamMarginMaxBytes, this.#rules.streams.size * overheadBytes);
-    if (this.#isLongLived && memory.spareBytes < marginBytes) throw overloaded();
-    this.#reservation = this.#isLongLived ? memory.reserveStream() : memory.reserve(method.path, { isEssential });
-    if (this.#isLongLived) this.#rules.streams.add(this);
-  }
-
-  #hold(message: Buffer): void {
-    const { method, input, memory } = this.#rules;
-    if (memory === undefined) return;
-    const bytes = messageCost(input, message);
-    // A stream's own limits cover its small messages.
-    if (method.requestStream && method.responseStream && bytes <= overheadBytes) return;
-    this.#resize(bytes);
-    this.#pendingBytes += bytes;
-    if (!method.requestStream) return;
-    releases.set(message, () => {
-      releases.delete(message);
-      this.#pendingBytes -= bytes;
-      if (!method.responseStream) this.#uploadBytes = Math.min(uploadMaxBytes, this.#uploadBytes + bytes);
-      if (this.#isEnded) return;
-      this.#resize();
-      if (this.#isReadDelayed) this.startRead();
+  #admit(): Promise<void> | undefined {
+    const { method, memory, waiting, isEssential, trace, timeoutMs } = this.#rules;
+    this.#stopWaiting = waiting?.add(() => {
+      if (this.#sentBytes > 0) this.close();
+      else this.#reject(new ServiceError('overloaded', 'too many anonymous calls are waiting for their request'));
     });
+    if (memory === undefined) return undefined;
+    this.#reservation = this.#isLongLived
+      ? memory.reserveStream(timeoutMs())
+      : memory.reserve(`${method.path} ${trace.caller}`, { isEssential, timeoutMs: timeoutMs() });
+    if (this.#isLongLived) this.#rules.streams.add(this);
+    return this.#acquire();
   }
 
-  #resize(messageBytes = 0): void {
-    this.#reservation.resize(this.#arrivingBytes + messageBytes, this.#pendingBytes + this.#uploadBytes);
+  /** Calls `proceed` once the message has its memory. */
+  #hold(message: Buffer, proceed: () => void): void {
+    const { method, input, memory } = this.#rules;
+    if (memory === undefined) return proceed();
+    const acquire = (): Promise<void> | undefined => {
+      const bytes = messageCost(input, message);
+      this.#messageBytes = 0;
+      // A stream's own limits cover its small messages.
+      if (method.requestStream && method.responseStream && bytes <= overheadBytes) return undefined;
+      this.#reservation.checkSize(bytes);
+      this.#pendingBytes += bytes;
+      if (method.requestStream) releases.set(message, () => this.#releaseMessage(message, bytes));
+      return this.#acquire();
+    };
+    this.#after(acquire, proceed);
+  }
+
+  #releaseMessage(message: Buffer, bytes: number): void {
+    releases.delete(message);
+    this.#pendingBytes -= bytes;
+    if (!this.#rules.method.responseStream) this.#uploadBytes = Math.min(uploadMaxBytes, this.#uploadBytes + bytes);
+    this.#after(
+      () => this.#acquire(),
+      () => {
+        if (this.#isReadDelayed) this.startRead();
+      },
+    );
+  }
+
+  /**
+   * Accepts gzip and deflate. The size is unknown beforehand, so the output limit is raised in steps.
+   * @throws ServiceError malformed, overloaded or tooLarge
+   */
+  async #decompress(message: Buffer): Promise<Buffer> {
+    const { maxBytes } = this.#rules;
+    for (let stepBytes = firstStepBytes; ; stepBytes *= stepFactor) {
+      try {
+        return unzipSync(message, { maxOutputLength: Math.min(stepBytes, maxBytes) });
+      } catch (error) {
+        if (!(error instanceof RangeError))
+          throw new ServiceError('malformed', 'cannot decompress the message; use gzip or deflate', { cause: error });
+      }
+      if (stepBytes >= maxBytes) throw tooLarge(maxBytes);
+      this.#messageBytes = message.length + bodyCost(stepBytes);
+      await this.#acquire();
+    }
+  }
+
+  #acquire(): Promise<void> | undefined {
+    const waiting = this.#reservation.acquire(
+      this.#arrivingBytes + this.#messageBytes + this.#pendingBytes + this.#uploadBytes,
+    );
+    if (waiting === undefined || this.#isLongLived) return waiting;
+    const startMs = performance.now();
+    return waiting.finally(() => this.#rules.trace.addMemoryWait(performance.now() - startMs));
+  }
+
+  /** Calls `proceed` when `step` has succeeded, synchronously if it did not wait. Otherwise the call is rejected. */
+  #after(step: () => Promise<void> | undefined, proceed: () => void): void {
+    if (this.#isEnded) return;
+    let waiting: Promise<void> | undefined;
+    try {
+      waiting = step();
+    } catch (error) {
+      return this.#reject(error);
+    }
+    if (waiting === undefined) proceed();
+    else waiting.then(proceed, (error: unknown) => this.#reject(error));
   }
 
   #reject(error: unknown): void {
+    if (this.#isEnded) return;
     this.#end();
-    this.#call.sendStatus(statusOf(asPublicError(error)));
+    const failure = asPublicError(error);
+    const status = statusOf(failure);
+    this.#rules.trace.onRejected(failure);
+    this.#call.sendStatus({ ...status, metadata: this.#rules.trace.withId(status.metadata) });
   }
 
   #end(): void {
     this.#isEnded = true;
     this.#stream.discardInput();
     this.#stopWaiting?.();
-    this.#reservation.release(copiesOfResponse * Math.min(this.#sentBytes, limits.httpBodyMaxBytes));
-  }
-}
-
-/**
- * Accepts gzip and deflate. The size is unknown beforehand, so the output limit is raised in steps, each of which
- * `reservation` must allow.
- * @throws ServiceError malformed, overloaded or tooLarge
- */
-function decompress(message: Buffer, maxBytes: number, reservation: Reservation): Buffer {
-  for (let stepBytes = firstStepBytes; ; stepBytes *= stepFactor) {
-    try {
-      return unzipSync(message, { maxOutputLength: Math.min(stepBytes, maxBytes) });
-    } catch (error) {
-      if (!(error instanceof RangeError))
-        throw new ServiceError('malformed', 'cannot decompress the message; use gzip or deflate', { cause: error });
-    }
-    if (stepBytes >= maxBytes) throw tooLarge(maxBytes);
-    reservation.expect(bodyCost(stepBytes));
+    this.#reservation.release(this.#sentBytes);
   }
 }
 

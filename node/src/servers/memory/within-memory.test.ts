@@ -14,12 +14,11 @@ import {
 import { BatchCreateLinksRequestSchema } from '@shortlink/proto/links.ts';
 import { AppendLargeRequestSchema, StreamService } from '@shortlink/proto/streams.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { noMetrics } from '../../telemetry/sink.ts';
-import { RequestMemory } from '../shared/request-memory.ts';
+import { asApp, collectResponses, startGrpc } from '../grpc/testing/grpc-fixture.ts';
 import { apiToken } from '../testing/api-fixture.ts';
 import { callHeaders, framed, sendFrames } from '../testing/costly-protobuf.ts';
 import { messageCost } from './message-cost.ts';
-import { asApp, collectResponses, startGrpc } from './testing/grpc-fixture.ts';
+import { RequestMemory } from './request-memory.ts';
 
 const mib = 2 ** 20;
 const put = (bytes: number) => create(PutRequestSchema, { key: Buffer.from('a'), value: Buffer.alloc(bytes) });
@@ -138,18 +137,19 @@ test('streams that stall at the start of a message are reset when they exceed th
 });
 
 test('a connection beyond the limit is dropped and counted', async () => {
-  const add = vi.fn<() => void>();
-  const grpc = await startGrpc({ limits: { maxConnections: 1 }, metrics: { ...noMetrics, add } });
+  const onDropped = vi.fn<() => void>();
+  const grpc = await startGrpc({ limits: { maxConnections: 1 }, onDropped });
   onTestFinished(async () => grpc.close());
   for (let i = 0; i < 2; i++) connect(`http://127.0.0.1:${grpc.port}`).on('error', () => {});
-  await expect.poll(() => add.mock.calls).toEqual([['shortlink_node_api_connections_dropped_total', 1]]);
+  await expect.poll(() => onDropped.mock.calls).toEqual([['limit']]);
 });
 
-test('open streams leave memory for other calls', async () => {
-  const { session } = await start(new RequestMemory(4 * mib, () => mib));
-  const headers = callHeaders(KvService.method.mutate, apiToken);
-  for (let i = 0; i < 65; i++) session.request(headers).on('error', () => {});
-  expect(await sendFrames(session, headers, Buffer.alloc(0))).toBe('overloaded');
-  const message = framed(toBinary(PutRequestSchema, put(1)));
-  expect(await sendFrames(session, callHeaders(KvService.method.put, apiToken), message)).toBe('response');
+test.for([false, true])('large calls take turns if only one fits (compressed: %s)', async (isCompressed) => {
+  const { session, memory } = await start(new RequestMemory(4 * mib, () => 8 * mib));
+  const message = framed(toBinary(PutRequestSchema, put(300_000)), isCompressed);
+  const calls = Array.from({ length: 16 }, async () =>
+    sendFrames(session, callHeaders(KvService.method.put, apiToken), message),
+  );
+  expect(new Set(await Promise.all(calls))).toEqual(new Set(['response']));
+  await expect.poll(() => memory.isBusy).toBe(false);
 });

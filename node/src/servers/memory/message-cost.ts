@@ -4,7 +4,7 @@
 import { ScalarType } from '@bufbuild/protobuf';
 import type { DescField, DescMessage } from '@bufbuild/protobuf';
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
-import { bodyCost, valueCosts } from '../shared/body-cost.ts';
+import { bodyCost, valueCosts } from './body-cost.ts';
 
 const fieldsByNumber = new WeakMap<DescMessage, ReadonlyMap<number, DescField>>();
 /** The other types are varints. */

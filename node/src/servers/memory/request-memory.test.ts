@@ -10,25 +10,22 @@ import { CreateLinkRequestSchema, LinksService } from '@shortlink/proto/links.ts
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { asApp, startGrpc } from '../grpc/testing/grpc-fixture.ts';
 import { adminToken, apiToken, startApi } from '../testing/api-fixture.ts';
+import { recordedRequests } from '../testing/recorded-requests.ts';
 import { bodyCost } from './body-cost.ts';
 import { RequestMemory } from './request-memory.ts';
 import type { Reservation } from './request-memory.ts';
 
 const mib = 2 ** 20;
-const plenty = (): number => Infinity;
+const plenty = (): number => 24 * mib;
 
 function admit(memory: RequestMemory, kind: string, bodyBytes: number): Reservation {
-  const reservation = memory.reserve(kind, { hasBody: bodyBytes > 0 });
-  try {
-    reservation.resize(bodyCost(bodyBytes));
-    return reservation;
-  } catch (error) {
-    reservation.release();
-    throw error;
-  }
+  const reservation = memory.reserve(kind, { timeoutMs: 0, hasBody: bodyBytes > 0 });
+  reservation.checkSize(bodyCost(bodyBytes));
+  reservation.resize(bodyCost(bodyBytes));
+  return reservation;
 }
 
-/** Reserves memory until a request is rejected. */
+/** Reserves memory until a request would have to wait. */
 function fill(memory: RequestMemory, kind: string, bodyBytes = 0): Reservation[] {
   const admitted: Reservation[] = [];
   expect(() => {
@@ -39,7 +36,7 @@ function fill(memory: RequestMemory, kind: string, bodyBytes = 0): Reservation[]
 
 function knowing(kinds: Readonly<Record<string, number>>, spareBytes = plenty): RequestMemory {
   const memory = new RequestMemory(16 * mib, spareBytes);
-  for (const [kind, bytes] of Object.entries(kinds)) memory.reserve(kind).release(bytes);
+  for (const [kind, bytes] of Object.entries(kinds)) admit(memory, kind, 0).release(bytes);
   return memory;
 }
 
@@ -49,7 +46,7 @@ test('large requests leave memory for small ones, and a release makes room', () 
   // Two fit their share, and one more may exceed it.
   expect(large).toHaveLength(3);
   const small = fill(memory, 'write');
-  expect(small.length).toBeGreaterThanOrEqual(256);
+  expect(small).toHaveLength(1024);
   for (const one of [...large, ...small]) one.release();
   expect(fill(memory, 'write')).toHaveLength(1024);
 });
@@ -65,9 +62,9 @@ test('a request that exceeds the whole limit is admitted alone, unless the proce
   expect(fill(memory, 'write', 3 * mib)).toHaveLength(1);
 });
 
-test('the oversized requests of all threads share the spare memory of the process', () => {
-  const oversizedBytes = new BigInt64Array(1);
-  const newThread = (): RequestMemory => new RequestMemory(16 * mib, () => 50 * mib, { oversizedBytes });
+test('the large requests of all threads share the spare memory of the process', () => {
+  const largeBytes = new BigInt64Array(1);
+  const newThread = (): RequestMemory => new RequestMemory(16 * mib, () => 50 * mib, { largeBytes });
   const first = admit(newThread(), 'write', 3 * mib);
   expect(fill(newThread(), 'write', 3 * mib)).toHaveLength(0);
   first.release();
@@ -79,16 +76,64 @@ test('a request that can never fit is too large, even under overload', () => {
   expect(() => admit(memory, 'write', 5 * mib)).toThrow(expect.objectContaining({ kind: 'tooLarge' }));
 });
 
-test('a lasting shortage makes an oversized request too large, but only if it is alone', () => {
-  const memory = new RequestMemory(16 * mib, () => 20 * mib, { isShortageLasting: () => true });
-  expect(() => admit(memory, 'write', 3 * mib)).toThrow(expect.objectContaining({ kind: 'tooLarge' }));
-  admit(memory, 'write', mib);
-  expect(fill(memory, 'write', 3 * mib)).toHaveLength(0);
+test('a request waits for a release, or for garbage to be collected', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  let spareBytes = 12 * mib;
+  const memory = new RequestMemory(16 * mib, () => spareBytes, { reclaim: () => (spareBytes = 100 * mib) });
+  const first = admit(memory, 'write', mib);
+  const admitted: number[] = [];
+  for (const size of [30, 10])
+    void memory
+      .reserve('write', { timeoutMs: 5000 })
+      .acquire(size * mib)
+      ?.then(() => admitted.push(size));
+  await vi.advanceTimersByTimeAsync(500);
+  expect(admitted).toEqual([]);
+  first.release();
+  await vi.advanceTimersByTimeAsync(1);
+  expect(admitted).toEqual([10]);
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(admitted).toEqual([10, 30]);
 });
 
-test('a lasting shortage also ends the retries of a large request that is within the share', () => {
-  const memory = new RequestMemory(16 * mib, () => 7 * mib, { isShortageLasting: () => true });
-  expect(() => admit(memory, 'write', mib)).toThrow(expect.objectContaining({ kind: 'tooLarge' }));
+test('the queue is bounded, and a lasting shortage is reported as overloaded before the deadline', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const { metrics, counts } = recordedRequests();
+  const memory = new RequestMemory(16 * mib, () => 0, { metrics });
+  const results = Promise.allSettled(
+    Array.from({ length: 65 }, async () => memory.reserve('write', { timeoutMs: 30_000 }).acquire(10 * mib)),
+  );
+  expect(counts).toEqual(['memory_rejections_total queueFull']);
+  await vi.advanceTimersByTimeAsync(25_000);
+  for (const result of await results) expect(result).toMatchObject({ reason: { kind: 'overloaded' } });
+  expect(counts.filter((one) => one.endsWith('deadline'))).toHaveLength(64);
+  expect(vi.getTimerCount()).toBe(0);
+});
+
+test("one caller's large responses do not keep out another caller's requests of the same kind", async () => {
+  const memory = knowing({ 'listLinks app': mib });
+  const api = await startApi({ memory });
+  onTestFinished(async () => api.server.close());
+  const held = fill(memory, 'listLinks app');
+  const list = async (token: string) =>
+    (await api.request('GET', '/api/v1/links?creatorId=a&limit=1', { token })).status;
+  const own = list(apiToken);
+  const others = Promise.all(Array.from({ length: 20 }, async () => list(adminToken)));
+  expect(await Promise.race([own, others])).toEqual(Array.from({ length: 20 }, () => 200));
+  for (const one of held) one.release();
+  expect(await own).toBe(200);
+});
+
+test('large bodies take turns if only one fits', async () => {
+  const api = await startApi({ memory: knowing({}, () => 8 * mib) });
+  onTestFinished(async () => api.server.close());
+  const body = JSON.stringify({ url: 'https://example.org/' }).padEnd(300_000);
+  const responses = await Promise.all(
+    Array.from({ length: 16 }, async () => api.request('POST', '/api/v1/links', { body })),
+  );
+  expect(new Set(responses.map((response) => response.status))).toEqual(new Set([201]));
 });
 
 test('without spare memory, only some small requests are admitted', () => {
@@ -107,11 +152,11 @@ test('one large response does not permanently block its kind of request', () => 
 });
 
 test('a kind of request reserves what recent ones needed', () => {
-  const memory = knowing({ read: 2 * mib });
+  const memory = knowing({ read: mib / 2 });
   const reads = fill(memory, 'read');
   expect(reads).toHaveLength(6);
   for (const one of reads) one.release();
-  for (let i = 0; i < 200; i++) memory.reserve('read').release();
+  for (let i = 0; i < 200; i++) admit(memory, 'read', 0).release();
   expect(fill(memory, 'read')).toHaveLength(1024);
 });
 
@@ -129,7 +174,7 @@ test('subscriptions are rejected only while the process is short of memory', () 
 
 test('the HTTP API returns overloaded, and releases the memory of completed and abandoned requests', async () => {
   const memory = knowing({ other: 0 });
-  const api = await startApi({ memory });
+  const api = await startApi({ memory, timeoutMs: 200 });
   onTestFinished(async () => api.server.close());
   const post = async () => api.request('POST', '/api/v1/links', { body: { url: 'https://example.org/' } });
   const isUnused = (): boolean => {
@@ -145,7 +190,7 @@ test('the HTTP API returns overloaded, and releases the memory of completed and 
 
   // The second request is pipelined behind a response that never comes.
   vi.spyOn(api.links, 'get').mockReturnValue(new Promise(() => {}));
-  const reserve = vi.spyOn(memory, 'reserveHttp');
+  const reserve = vi.spyOn(memory, 'reserve');
   const socket = connect(Number(new URL(api.origin).port), '127.0.0.1');
   socket.write(`GET /api/v1/links/a HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer ${apiToken}\r\n\r\n`.repeat(2));
   await expect.poll(() => reserve.mock.calls).toHaveLength(2);
@@ -156,7 +201,7 @@ test('the HTTP API returns overloaded, and releases the memory of completed and 
 
 test('the gRPC API returns RESOURCE_EXHAUSTED, and releases the memory of completed calls', async () => {
   const memory = knowing({ other: 0 });
-  const grpc = await startGrpc({ memory });
+  const grpc = await startGrpc({ memory, timeoutMs: 200 });
   onTestFinished(async () => grpc.close());
   const request = create(CreateLinkRequestSchema, { link: { url: 'https://example.org/' } });
   const call = async () => serviceClient(LinksService, grpc.client).createLink(request, asApp);
@@ -178,7 +223,7 @@ test('an anonymous request holds no memory while its body is incomplete', async 
   onTestFinished(async () => api.server.close());
   const socket = connect(Number(new URL(api.origin).port), '127.0.0.1');
   onTestFinished(() => void socket.destroy());
-  const reserve = vi.spyOn(memory, 'reserveHttp');
+  const reserve = vi.spyOn(memory, 'reserve');
   const headers = 'Host: a\r\nContent-Type: application/json\r\nContent-Length: 2\r\nExpect: 100-continue';
   socket.write(`POST /api/v1/session HTTP/1.1\r\n${headers}\r\n\r\n`);
   await once(socket, 'data');
@@ -189,7 +234,7 @@ test('an anonymous request holds no memory while its body is incomplete', async 
 
 test('an anonymous client that does not read holds no reservation, and is disconnected if memory is short', async () => {
   let spareBytes = Infinity;
-  const memory = knowing({ other: 0, getDescription: 0 }, () => spareBytes);
+  const memory = knowing({ other: 0 }, () => spareBytes);
   const api = await startApi({ memory });
   onTestFinished(async () => api.server.close());
   const socket = connect(Number(new URL(api.origin).port), '127.0.0.1').on('error', () => {});
@@ -212,39 +257,43 @@ test.for(['Content-Length: 2000000', 'Transfer-Encoding: chunked'])(
     socket.write(`POST /api/v1/links HTTP/1.1\r\n${headers}\r\nExpect: 100-continue\r\n\r\n`);
     await once(socket, 'data');
     expect(memory.isBusy).toBe(false);
-    socket.write(`fffff\r\n${' '.repeat(mib / 2)}`);
+    socket.write(`1fffff\r\n${' '.repeat(1.5 * mib)}`);
     await expect.poll(() => memory.isBusy).toBe(true);
     socket.destroy();
     await expect.poll(() => memory.isBusy).toBe(false);
   },
 );
 
-test('incomplete headers may use the spare memory, and their connections are closed beyond it', async () => {
-  let spareBytes = 16 * mib;
-  const api = await startApi({ memory: knowing({}, () => spareBytes) });
+test('the oldest anonymous connections are closed beyond the spare memory, but no admitted upload is', async () => {
+  const dropped: string[] = [];
+  const api = await startApi({
+    memory: new RequestMemory(16 * mib, () => 0, { onDropped: (reason) => dropped.push(reason) }),
+  });
   onTestFinished(async () => api.server.close());
-  const sockets = Array.from({ length: 120 }, () => connect(Number(new URL(api.origin).port), '127.0.0.1'));
-  const send = async (text: string) =>
-    Promise.all(sockets.map(async (one) => new Promise((resolve) => one.on('error', () => {}).write(text, resolve))));
-  const open = (): number => sockets.filter(({ closed }) => !closed).length;
-  await send(`GET / HTTP/1.1\r\nA: ${'a'.repeat(50_000)}`);
-  expect((await api.request('GET', '/api/v1/links/a')).status).toBe(404);
-  expect(open()).toBe(120);
-  spareBytes = 0;
-  await send('a'.repeat(10_000));
-  await expect.poll(open).toBeLessThanOrEqual((4 * mib) / 50_000);
-  expect((await api.request('GET', '/api/v1/links/a')).status).toBe(404);
+  const open = () =>
+    connect(Number(new URL(api.origin).port), '127.0.0.1')
+      .on('error', () => {})
+      .resume();
+  const upload = open();
+  const headers = `Host: a\r\nAuthorization: Bearer ${apiToken}\r\nContent-Type: application/json\r\nContent-Length: 2`;
+  upload.write(`POST /api/v1/links HTTP/1.1\r\n${headers}\r\nExpect: 100-continue\r\n\r\n`);
+  await once(upload, 'data');
+  const sockets = Array.from({ length: 162 }, open);
+  await expect.poll(() => sockets.findIndex(({ closed }) => !closed)).toBe(2);
+  expect(dropped).toEqual(['memory', 'memory']);
+  upload.write('{}');
+  expect(String(await once(upload, 'data'))).toContain('HTTP/1.1 422');
 });
 
 test('the admin operations are essential, and work under overload unless their body is large', async () => {
   const all = Object.values(operations as Operations);
   expect(all.filter(({ path, isEssential = false }) => isEssential !== path.startsWith('/api/v1/admin/'))).toEqual([]);
   const memory = knowing({ other: 0 }, () => 0);
-  const api = await startApi({ memory });
+  const api = await startApi({ memory, timeoutMs: 200 });
   onTestFinished(async () => api.server.close());
   fill(memory, 'other');
   const hold = async (body: string) => api.request('POST', '/api/v1/admin/nodes/a:hold', { token: adminToken, body });
   expect((await hold('[]')).status).toBe(422);
-  expect((await hold(`[]${' '.repeat(100_000)}`)).status).toBe(503);
+  expect((await hold(`[]${' '.repeat(300_000)}`)).status).toBe(503);
   expect((await api.request('GET', '/api/v1/links/a', { token: adminToken })).status).toBe(503);
 });

@@ -8,6 +8,9 @@ export const copiesOfRequest = 10;
 /** The copies that exist besides the values, for a body whose values are much larger than their text. */
 const copiesBesideValues = 3;
 
+/** A body that is still arriving is held in the socket's buffers, and in one that doubles as it grows. */
+export const copiesWhileArriving = 3;
+
 export const valueCosts = {
   scalar: 16,
   string: 48,
