@@ -123,7 +123,7 @@ export interface Methods {
   readonly blockMatchingLinks: (input: {
     readonly body: Loose<MatchingLinks>;
   }, options?: CallOptions) => Promise<BlockedLinks>;
-  /** Import up to 1,000 links. Keeps creation times and click totals, and never changes an existing link. The request is safe to repeat. */
+  /** Import up to 1,000 links. Keeps creation times and click totals, and changes existing links only if onConflict is update. The request is safe to repeat. */
   readonly importLinks: (input: {
     readonly ack?: HeaderOptions['ack'];
     readonly body: Loose<LinkImport>;
@@ -2017,10 +2017,12 @@ export interface HotKey {
 }
 
 export interface ImportResult {
-  /** created: the link was created. exists: a link with this code and destination exists, and was left unchanged. renamed: the code was in use, and the link was created with another. conflict: the code is in use. skipped: the link has expired. invalid: a field was rejected. */
-  readonly status: "created" | "exists" | "renamed" | "conflict" | "skipped" | "invalid";
+  /** created: the link was created. exists: visitors already get what the row describes. renamed: the code was in use, and the link was created with another. updated: with onConflict update, the link was changed. restored: with onConflict update, the deleted link was restored with the fields of the row. conflict: visitors of the code get something else. skipped: the link has expired. invalid: a field was rejected. */
+  readonly status: "created" | "exists" | "renamed" | "updated" | "restored" | "conflict" | "skipped" | "invalid";
   readonly code?: string;
   readonly message?: string;
+  /** For a conflict, the fields in which visitors do not get what the row describes. */
+  readonly differences?: ReadonlyArray<string>;
 }
 
 export interface ImportResults {
@@ -2075,6 +2077,7 @@ export interface ImportedLink {
   readonly removedAt?: string;
   /** The recorded versions, newest first. */
   readonly history?: ReadonlyArray<ImportedVersion>;
+  readonly source?: RowSource;
 }
 
 export interface ImportedVersion {
@@ -2315,12 +2318,16 @@ export interface LinkHistory {
 
 export interface LinkImport {
   readonly links: ReadonlyArray<ImportedLink>;
-  /** skip: report the link and continue (default). fail: report the link and ignore all later ones. rename: append a suffix to the code. */
-  readonly onConflict?: "skip" | "fail" | "rename";
+  /** skip: report the link and continue (default). fail: report the link and ignore all later ones. rename: append a suffix to the code. update: change or restore the link, unless it is blocked or purged. */
+  readonly onConflict?: "skip" | "fail" | "rename" | "update";
   /** A row that would get a generated or renamed code uses an existing link, as in createLink. */
   readonly reuse?: boolean;
-  /** Returns the results without creating links. */
+  /** Returns the results without changing links. */
   readonly dryRun?: boolean;
+  /** The owner of rows that name none, instead of the caller. */
+  readonly defaultCreatorId?: string;
+  /** Domains that a dry run treats as configured. */
+  readonly plannedDomains?: ReadonlyArray<string>;
 }
 
 export interface LinkPage {
@@ -2828,6 +2835,19 @@ export interface RingNode {
   readonly chunkProblem: string | null;
   /** Why its uploads to the object store fail. */
   readonly storeProblem: string | null;
+}
+
+export interface RowSource {
+  /** Rows without a code that have a password or visit limit get separate links if their keys differ. */
+  readonly key?: string;
+  /** A different, earlier row of the file would get the same link, and takes precedence. */
+  readonly isRepeat?: boolean;
+  /** Other owners with which an earlier import may have derived the code. */
+  readonly formerCreatorIds?: ReadonlyArray<string>;
+  /** An update removes these fields if the row omits them. It keeps other omitted fields. */
+  readonly emptyFields?: ReadonlyArray<"title" | "tags" | "notes" | "validFrom" | "expiredUrl" | "urlTemplate" | "maxVisits" | "forwardQuery" | "forwardPath" | "confirmVisit" | "rules" | "redirectStatus" | "expiresAt" | "disabled">;
+  /** An update ignores clicks and usedVisits. Set it for rows that were exported from this cluster. */
+  readonly keepsCounts?: boolean;
 }
 
 export interface RuleShare {

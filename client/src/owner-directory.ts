@@ -83,6 +83,11 @@ export class OwnerDirectory {
     return this.#ids.has(text) || this.#byName.has(folded(text));
   }
 
+  /** Returns the creator IDs of the owners that have this name. */
+  idsNamed(text: string): readonly string[] {
+    return this.#byName.get(folded(text))?.map(({ id }) => id) ?? [];
+  }
+
   hasKeyNamed(name: string): boolean {
     return this.#byName.get(folded(name))?.some(({ keyName }) => keyName === name) === true;
   }

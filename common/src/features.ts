@@ -30,6 +30,7 @@ import {
   releaseFor,
   reshardingLevel,
   roomLevel,
+  importUpdateLevel,
   reuseLevel,
   creationOrderLevel,
   rulePercentLevel,
@@ -167,6 +168,16 @@ export const features = {
     page: 'link-options.md#redirect-status',
   },
   reuse: { level: reuseLevel, feature: 'requests with reuse', page: 'links.md#reuse-an-existing-link' },
+  importUpdates: {
+    level: importUpdateLevel,
+    feature: 'imports that update links',
+    page: 'import.md#correct-an-import',
+  },
+  secretImportCodes: {
+    level: importUpdateLevel,
+    feature: 'separate codes for imported rows with a password or visit limit',
+    page: 'import.md#restricted-links',
+  },
   attribution: {
     level: attributionLevel,
     feature: 'clicks by former destination',

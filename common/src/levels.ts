@@ -159,6 +159,9 @@ export const reuseLevel = 7;
 /** From this level on, search indexes order imported links by their original creation time, in either direction. */
 export const creationOrderLevel = 8;
 
+/** From this level on, an import can change links, and derives the codes of restricted rows with the cluster's key. */
+export const importUpdateLevel = 8;
+
 /** From this level on, clicks are stored as combinations, in segments and rows (docs/spec/clicks.md). */
 export const clickLevel = 6;
 

@@ -200,7 +200,7 @@ export type PublicAttributeName = keyof typeof publicAttributes;
 export const publicAttributeNames = Object.keys(publicAttributes) as readonly PublicAttributeName[];
 
 export type OptionName = keyof typeof optionAttributes;
-const optionNames = Object.keys(optionAttributes) as readonly OptionName[];
+export const optionNames = Object.keys(optionAttributes) as readonly OptionName[];
 
 export type BooleanOptionName = keyof typeof booleanOptions;
 export const booleanOptionNames = Object.keys(booleanOptions) as readonly BooleanOptionName[];

@@ -18,7 +18,7 @@ test('the form offers the existing link of the same owner and options, and can s
   await expect.poll(async () => page.evaluate('navigator.clipboard.readText()')).toBe('https://go.example.com/pricing');
   await press(page, 'Options');
   await press(page, 'Expire in 7 days');
-  await offer.waitFor({ state: 'detached' });
+  await offer.getByText('with other options').waitFor();
   await page.reload();
   expect(await shorten(page, url)).toMatch(/\/\w{8}$/);
 });

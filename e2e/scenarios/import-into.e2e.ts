@@ -64,6 +64,23 @@ async function interrupt(store: TestStore, signal: NodeJS.Signals): Promise<read
   return [exitCode, readdirSync(TMPDIR).filter((name) => name.startsWith('shortlink-')).length];
 }
 
+it('a later import finds the secret codes of a load, and corrects its cold links', { timeout: 300_000 }, async () => {
+  await using store = directoryStore();
+  const file = join(directory, 'tickets.csv');
+  const rows = (path: string) => codes.slice(0, 1000).map((code) => `${code},${url}${path},\n`);
+  const write = (path: string) => writeFileSync(file, `code,url,max_visits\n,${url},1\n${rows(path).join('')}`);
+  write('wrong');
+  expect((await cli(offline, 'import', file, '--into', store.url)).out).toContain('1001 created');
+  await using cluster = await TestCluster.open((await rebuild(store, 3)).place);
+  const destinations = async () =>
+    Promise.all(cluster.nodes.map(async (node) => (await visitWithRetry(node, '0000')).location));
+  expect(await destinations()).toEqual(cluster.nodes.map(() => `${url}wrong`));
+  write('right');
+  const { out } = await cli(cluster, 'import', file, '--on-conflict', 'update', '--token', token);
+  expect(out).toContain('\n0 created, 1000 updated, 1 exists');
+  expect(await destinations()).toEqual(cluster.nodes.map(() => `${url}right`));
+});
+
 it('a cluster that is rebuilt from an import serves its links', { timeout: 300_000 }, async () => {
   await using store = directoryStore();
   await using backups = directoryStore();

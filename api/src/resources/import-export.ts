@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations that import and export links in bulk. Clients parse and write the files.
+import { domainLimits } from '@shortlink/common/domains.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { publicAttributeNames, settableOptionNames } from '@shortlink/common/link-attributes.ts';
 import { z } from 'zod';
 import { attributeFields } from '../link-attributes.ts';
 import { optionTransferFields } from '../link-options.ts';
@@ -34,6 +36,33 @@ export const importedVersion = z
   .strictObject({ at: timestampMs, action, actor: z.string().optional(), ...importedState })
   .meta({ id: 'ImportedVersion' });
 
+const rowSource = z
+  .strictObject({
+    key: z
+      .string()
+      .max(256)
+      .optional()
+      .describe('Rows without a code that have a password or visit limit get separate links if their keys differ.'),
+    isRepeat: z
+      .boolean()
+      .optional()
+      .describe('A different, earlier row of the file would get the same link, and takes precedence.'),
+    formerCreatorIds: boundedArray(creatorId, 2)
+      .optional()
+      .describe('Other owners with which an earlier import may have derived the code.'),
+    emptyFields: boundedArray(
+      z.enum([...publicAttributeNames, ...settableOptionNames, 'expiresAt', 'disabled']).exclude(['password']),
+      32,
+    )
+      .optional()
+      .describe('An update removes these fields if the row omits them. It keeps other omitted fields.'),
+    keepsCounts: z
+      .boolean()
+      .optional()
+      .describe('An update ignores clicks and usedVisits. Set it for rows that were exported from this cluster.'),
+  })
+  .meta({ id: 'RowSource' });
+
 export const importedLink = z
   .strictObject({
     code: linkCode
@@ -49,6 +78,7 @@ export const importedLink = z
     removalReason,
     removedAt: timestampMs.optional(),
     history: history(importedVersion),
+    source: rowSource.optional(),
   })
   .meta({ id: 'ImportedLink' });
 
@@ -56,14 +86,20 @@ const importResult = z
   .object({
     status: describedEnum({
       created: 'the link was created',
-      exists: 'a link with this code and destination exists, and was left unchanged',
+      exists: 'visitors already get what the row describes',
       renamed: 'the code was in use, and the link was created with another',
-      conflict: 'the code is in use',
+      updated: 'with onConflict update, the link was changed',
+      restored: 'with onConflict update, the deleted link was restored with the fields of the row',
+      conflict: 'visitors of the code get something else',
       skipped: 'the link has expired',
       invalid: 'a field was rejected',
     }),
     code: linkCode.optional(),
     message: z.string().optional(),
+    differences: z
+      .array(z.string())
+      .optional()
+      .describe('For a conflict, the fields in which visitors do not get what the row describes.'),
   })
   .meta({ id: 'ImportResult' });
 
@@ -102,7 +138,7 @@ export const importExportOperations = {
     tag: 'links',
     summary: 'Import up to 1,000 links',
     description:
-      'Keeps creation times and click totals, and never changes an existing link. The request is safe to repeat.',
+      'Keeps creation times and click totals, and changes existing links only if onConflict is update. The request is safe to repeat.',
     isIdempotent: true,
     headers: ['ack'],
     body: z
@@ -112,12 +148,17 @@ export const importExportOperations = {
           skip: 'report the link and continue (default)',
           fail: 'report the link and ignore all later ones',
           rename: 'append a suffix to the code',
+          update: 'change or restore the link, unless it is blocked or purged',
         }).optional(),
         reuse: z
           .boolean()
           .optional()
           .describe('A row that would get a generated or renamed code uses an existing link, as in createLink.'),
-        dryRun: z.boolean().optional().describe('Returns the results without creating links.'),
+        dryRun: z.boolean().optional().describe('Returns the results without changing links.'),
+        defaultCreatorId: creatorId.optional().describe('The owner of rows that name none, instead of the caller.'),
+        plannedDomains: boundedArray(z.string(), domainLimits.count)
+          .optional()
+          .describe('Domains that a dry run treats as configured.'),
       })
       .meta({ id: 'LinkImport' }),
     response: {
@@ -129,7 +170,8 @@ export const importExportOperations = {
     access: 'api',
     permissions: ({ body }) => [
       write('links', 'all'),
-      ...(body.reuse === true ? [read('links', 'all')] : []),
+      ...(body.reuse === true || body.onConflict === 'update' ? [read('links', 'all')] : []),
+      ...(body.defaultCreatorId === undefined ? [] : [write('creatorId', body.defaultCreatorId)]),
       ...body.links.flatMap((one) => (one.creatorId === undefined ? [] : [write('creatorId', one.creatorId)])),
     ],
   }),

@@ -73,9 +73,11 @@ export class Aliases {
     return joinCode(code, host === undefined ? domain : configured);
   }
 
-  record(link: ImportedLink, { status, code }: ImportResult): void {
-    const codes =
-      (status === 'created' || status === 'exists') && code === codeOf(link) ? this.#imported : this.#contested;
+  record(link: ImportedLink, { status, code, differences }: ImportResult): void {
+    // An import below feature level 5 stored the row's link without its path options.
+    const lacksPaths = differences?.every((name) => name === 'forwardPath' || name === 'urlTemplate') === true;
+    const isStored = lacksPaths || ['created', 'exists', 'updated', 'restored'].includes(status);
+    const codes = isStored && code === codeOf(link) ? this.#imported : this.#contested;
     if (codes.size < waitingMax) codes.add(codeOf(link) ?? '');
   }
 

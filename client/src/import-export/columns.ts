@@ -158,6 +158,7 @@ export function rowOf(line: number, cells: readonly string[], columns: Columns, 
   return {
     line,
     fields: values,
+    raw: { cells, mapping: columns.mapping },
     isExact: isOwnExport,
     impliedUtm: columns.implied,
     hasOwnerId: /^\W*creator[\W_]*id/i.test(cellAt(headings, columns.mapping.creatorId)),

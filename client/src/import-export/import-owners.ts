@@ -52,7 +52,12 @@ export class ImportOwners {
   #withOwner(row: LinkRow): LinkRow {
     if (row.link === undefined) return row;
     const { creatorId } = row.link;
-    const match = creatorId === undefined ? undefined : this.#matches.get(creatorId);
-    return match?.label === undefined ? row : { ...row, link: { ...row.link, creatorId: match.id } };
+    if (creatorId === undefined) return row;
+    const match = this.#matches.get(creatorId);
+    const id = match?.label === undefined ? creatorId : match.id;
+    // Release 0.5 derived codes from the owner as written, and release 0.6 from the one that it matched.
+    const named = this.#directory?.idsNamed(creatorId).slice(0, 1) ?? [];
+    const formerCreatorIds = [creatorId, ...named].filter((one) => one !== id);
+    return formerCreatorIds.length === 0 ? row : { ...row, formerCreatorIds, link: { ...row.link, creatorId: id } };
   }
 }

@@ -32,6 +32,10 @@ export type LinkRow =
       /** Whether the code is the whole path of a short URL. */
       readonly isRequestPath?: boolean;
       readonly warnings: readonly string[];
+      readonly raw?: SourceRow['raw'];
+      readonly isOwnExport?: boolean | undefined;
+      /** Other creator IDs that an earlier import may have chosen for the owner in the file. */
+      readonly formerCreatorIds?: readonly string[];
       readonly fallback?: SourceRow['fallback'];
     }
   | {
@@ -100,6 +104,8 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
       hasOwnerId: row.hasOwnerId,
       isRequestPath: path.startsWith('/') && pathCode(path) === code,
       warnings,
+      raw: row.raw,
+      isOwnExport: context.isOwnExport,
       link: withoutUndefined({ ...link, code, clicks }),
     };
   });

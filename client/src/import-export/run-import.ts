@@ -9,6 +9,8 @@ import { sendAll } from './batches.ts';
 import { DomainChoice } from './link-domains.ts';
 import type { LinkRow } from './link-rows.ts';
 import { sendWithFallback } from './path-fallback.ts';
+import { behaviorOf, isExclusive, RowSources } from './row-sources.ts';
+import type { ReadOptions } from './source.ts';
 
 export type RowStatus = ImportResult['status'];
 
@@ -21,17 +23,22 @@ export interface RowReport {
 }
 
 export interface ImportOptions {
-  readonly onConflict: 'skip' | 'fail' | 'rename';
+  readonly onConflict: 'skip' | 'fail' | 'rename' | 'update';
   readonly dryRun: boolean;
   /** Rows without a code use an existing link with the same destination and options. */
   readonly reuse?: boolean | undefined;
   /** Takes the links whose host is not a configured domain, instead of the default domain. */
   readonly domain?: string | undefined;
+  /** The creator ID for rows that name none, instead of the caller's. */
+  readonly owner?: string | undefined;
+  /** The host names that a dry run treats as configured domains. */
+  readonly plannedDomains?: readonly string[] | undefined;
+  readonly readOptions?: ReadOptions | undefined;
   /** The host of the default domain, in case the node does not know it. */
   readonly defaultHost?: string | undefined;
   /** Called after each batch with its rows that need attention. */
   readonly onBatch: (reports: readonly RowReport[], summary: ImportSummary) => Promise<void> | void;
-  /** Called for each link that was created, or that already existed. */
+  /** Called for each link that was created or changed, or that already existed. */
   readonly onLink?: ((code: string, link: ImportedLink) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -40,8 +47,26 @@ export interface ImportSummary {
   readonly counts: Record<RowStatus, number>;
   /** The number of links for each host of the source that is not a configured domain. */
   readonly hosts: Map<string, number>;
+  /** The number of created links whose rows name no owner. */
+  unowned: number;
   /** Whether `onConflict: 'fail'` stopped the import. */
   isStopped: boolean;
+}
+
+export const noCounts: Readonly<ImportSummary['counts']> = {
+  created: 0,
+  updated: 0,
+  restored: 0,
+  exists: 0,
+  renamed: 0,
+  conflict: 0,
+  skipped: 0,
+  invalid: 0,
+};
+
+/** A link that a dry run would have written. */
+interface PlannedLink extends Target {
+  readonly behavior: string;
 }
 
 const hostsMax = 100;
@@ -52,21 +77,28 @@ const dryRunCodesMax = 200_000;
 export async function runImport(
   api: Pick<Methods, 'importLinks' | 'listDomains' | 'getLink'>,
   rows: AsyncIterable<readonly LinkRow[]>,
-  { onConflict, dryRun, reuse, domain: fallback, defaultHost, onBatch, onLink, signal }: ImportOptions,
+  options: ImportOptions,
 ): Promise<ImportSummary> {
-  const counts = { created: 0, exists: 0, renamed: 0, conflict: 0, skipped: 0, invalid: 0 };
-  const summary: ImportSummary = { counts, hosts: new Map(), isStopped: false };
-  const planned = new Map<string, Target>();
-  const domains = new DomainChoice(
-    { ...(defaultHost && { defaultHost }), ...(await api.listDomains({}, { signal })) },
-    fallback,
-  );
+  const { onConflict, dryRun, reuse, owner, plannedDomains = [], onBatch, onLink, signal } = options;
+  const counts = { ...noCounts };
+  const summary: ImportSummary = { counts, hosts: new Map(), unowned: 0, isStopped: false };
+  const planned = new Map<string, PlannedLink>();
+  const domains = await domainsOf(api, options);
   const aliases = new Aliases(domains);
-  // Nodes of earlier releases reject `reuse` even if it is false.
-  const settings = { onConflict, dryRun, ...(reuse === true && { reuse }) };
+  const sources = new RowSources({ ...options.readOptions, onConflict, reuse });
+  // Nodes of earlier releases reject the optional fields even if they are false or empty.
+  const settings = {
+    onConflict,
+    dryRun,
+    ...(reuse === true && { reuse }),
+    ...(owner !== undefined && { defaultCreatorId: owner }),
+    ...(plannedDomains.length > 0 && { plannedDomains }),
+  };
   const send = async (batch: readonly LinkRow[], mayHold: boolean): Promise<void> => {
-    const sent = await sendWithFallback(batch, async (links) =>
-      resultsOf(links, async (some) => api.importLinks({ body: { links: some, ...settings } }, { signal })),
+    const sent = await sendWithFallback(
+      batch.map((row) => sources.add(row)),
+      async (links) =>
+        resultsOf(links, async (some) => api.importLinks({ body: { links: some, ...settings } }, { signal })),
     );
     const reports: RowReport[] = [];
     for (const { row, result: received } of sent) {
@@ -79,6 +111,7 @@ export async function runImport(
       if (row.link !== undefined && result.code !== undefined && isImported(result.status))
         onLink?.(result.code, row.link);
       counts[result.status]++;
+      if (row.link?.creatorId === undefined && ['created', 'renamed'].includes(result.status)) summary.unowned++;
       summary.isStopped = result.status === 'conflict' && onConflict === 'fail';
       reports.push(...reportOf(row, result, summary));
     }
@@ -107,22 +140,32 @@ async function resultsOf(
       const results = (links.length === 0 ? [] : (await send(links)).results).values();
       return all.map((link) => rejected.get(link) ?? results.next().value);
     } catch (error) {
-      const { culprits, message } = causeOf(error instanceof Error ? error.message : '', links);
+      const { culprits, message, unknown } = causeOf(error instanceof Error ? error.message : '', links);
       if (culprits.length === 0) throw error;
+      if (unknown === 'source') return resultsWithoutSources(all, send);
       for (const link of culprits) rejected.set(link, { status: 'invalid', message });
     }
   }
+}
+
+/** Nodes of release 0.6 and earlier lack `source`, and would give one restricted link to several rows. */
+async function resultsWithoutSources(...[all, send]: Parameters<typeof resultsOf>): ReturnType<typeof resultsOf> {
+  const wouldShare = (link: ImportedLink): boolean => link.source?.isRepeat === true && isExclusive(link);
+  const links = all.filter((link) => !wouldShare(link)).map(({ source: _source, ...link }) => link);
+  const results = (await resultsOf(links, send)).values();
+  const message = 'the row would share the restricted link of an earlier row; give it a code, or upgrade the nodes';
+  return all.map((link) => (wouldShare(link) ? { status: 'invalid', message } : results.next().value));
 }
 
 /** The errors of the client and of the CLI share only their message. The CLI's repeats the field at the end. */
 function causeOf(
   error: string,
   links: readonly ImportedLink[],
-): { readonly culprits: readonly ImportedLink[]; readonly message: string } {
+): { readonly culprits: readonly ImportedLink[]; readonly message: string; readonly unknown?: string } {
   const [, place, message = ''] = /^(?:[\w ]+: )?links\[(\d+)\]\.(.*?)(?: \(links\[.*\))?$/s.exec(error) ?? [];
   // A node of an earlier release names only the first link with a field that it lacks.
   const unknown = /^(\w+) is not a known field/.exec(message)?.[1];
-  if (unknown !== undefined) return { culprits: links.filter((link) => unknown in link), message };
+  if (unknown !== undefined) return { culprits: links.filter((link) => unknown in link), message, unknown };
   if (place !== undefined) return { culprits: links.slice(Number(place), Number(place) + 1), message };
   const creator = /lacks the grant "write creatorId=(\S*)"/.exec(error)?.[1];
   if (creator === undefined) return { culprits: [], message };
@@ -132,6 +175,15 @@ function causeOf(
     culprits: links.filter(({ creatorId }) => creatorId === owner),
     message: `you may not create links for ${JSON.stringify(owner)}; ${advice}pass --columns creatorId= to ignore the column`,
   };
+}
+
+async function domainsOf(
+  api: Pick<Methods, 'listDomains'>,
+  { domain, defaultHost, plannedDomains = [], signal }: ImportOptions,
+): Promise<DomainChoice> {
+  const list = await api.listDomains({}, { signal });
+  const domains = [...list.domains, ...plannedDomains.map((name) => ({ name, aliases: [] }))];
+  return new DomainChoice({ ...(defaultHost && { defaultHost }), ...list, domains }, domain);
 }
 
 /** Leaves `host` only if it is not configured. */
@@ -168,25 +220,26 @@ export function hostNotices({ hosts }: ImportSummary, fallback = defaultDomain):
 }
 
 function asIfWritten(
-  planned: Map<string, Target>,
+  planned: Map<string, PlannedLink>,
   link: ImportedLink,
   result: ImportResult,
   policy: ImportOptions['onConflict'],
 ): ImportResult {
-  if (result.status !== 'created' || result.code === undefined) return result;
+  if (!['created', 'updated', 'restored'].includes(result.status) || result.code === undefined) return result;
+  const behavior = behaviorOf(link);
   const earlier = planned.get(result.code);
-  if (earlier === undefined && planned.size < dryRunCodesMax) planned.set(result.code, targetOf(link));
+  if (earlier === undefined && planned.size < dryRunCodesMax) planned.set(result.code, { ...targetOf(link), behavior });
   if (earlier === undefined) return result;
-  if (earlier.url === (link.url ?? '')) return { ...result, status: 'exists' };
+  if (earlier.behavior === behavior) return { ...result, status: 'exists' };
   return {
     ...result,
-    status: policy === 'rename' ? 'renamed' : 'conflict',
+    status: policy === 'rename' && earlier.url !== link.url ? 'renamed' : 'conflict',
     message: 'an earlier row has the same code',
   };
 }
 
 function isImported(status: RowStatus): boolean {
-  return status === 'created' || status === 'exists' || status === 'renamed';
+  return status !== 'conflict' && status !== 'skipped' && status !== 'invalid';
 }
 
 function reportOf(

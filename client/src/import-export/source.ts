@@ -69,10 +69,17 @@ export type Answer = Pick<ReadOptions, 'columns' | 'ignore'>;
 
 export type Fields = Readonly<Partial<Record<Field, string>>>;
 
+/** The cells of a table row or JSON object, and the index of each field's cell. */
+export interface RawRow {
+  readonly cells: readonly string[];
+  readonly mapping: Readonly<Partial<Record<Field, number>>>;
+}
+
 /** One row of any format, before its values are interpreted. */
 export interface SourceRow {
   readonly line: number;
   readonly fields?: Fields;
+  readonly raw?: RawRow;
   /** Why the row cannot be read. */
   readonly problem?: string;
   /** Why the row is not a link. */

@@ -16,6 +16,7 @@ import type { SwitchChanges } from './domain-switches.tsx';
 interface DomainDialogProps {
   /** Without it, the dialog adds a domain. */
   readonly domain?: Api.Domain;
+  readonly suggestedName?: string;
   readonly onSaved?: (domain: Api.Domain) => void;
   readonly onClose: () => void;
 }
@@ -33,8 +34,8 @@ export function ManagedDomainNotice(): VNode {
   );
 }
 
-export function DomainDialog({ domain, onSaved, onClose }: DomainDialogProps): VNode {
-  const [name, setName] = useState(domain?.name ?? '');
+export function DomainDialog({ domain, suggestedName = '', onSaved, onClose }: DomainDialogProps): VNode {
+  const [name, setName] = useState(domain?.name ?? suggestedName);
   const [aliases, setAliases] = useState(domain?.aliases.join(', ') ?? '');
   const [rootUrl, setRootUrl] = useState(domain?.rootUrl ?? '');
   const [notFoundUrl, setNotFoundUrl] = useState(domain?.notFoundUrl ?? '');

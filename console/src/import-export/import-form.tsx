@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows how a file is read and what importing it does, then the progress and the report.
+import { isRejected } from '@shortlink/client/import-export/rejected-rows.ts';
 import type { RowReport } from '@shortlink/client/import-export/run-import.ts';
 import { ImportError } from '@shortlink/client/import-export/source.ts';
 import type { VNode } from 'preact';
@@ -10,8 +11,9 @@ import { ErrorNotice, Notice } from '../ui/states.tsx';
 import { forConsole } from './console-wording.ts';
 import { downloadRejected, downloadShortUrls } from './files.ts';
 import { ImportAnswers } from './import-answers.tsx';
+import { DomainOffer, ImportPlacement } from './import-placement.tsx';
 import { ImportPreview } from './import-preview.tsx';
-import { added, changeImport, keptMax, processed, rejected, startImport, stopImport } from './import-session.ts';
+import { written, changeImport, keptMax, processed, rejected, startImport, stopImport } from './import-session.ts';
 import type { ImportSession } from './import-session.ts';
 import { ImportSettings, SheetSelect } from './import-settings.tsx';
 import { ImportedLinks } from './imported-links.tsx';
@@ -33,16 +35,20 @@ export function ImportForm({ session }: Props): VNode {
         <div class="import-fields stack">
           <SheetSelect session={session} />
           <ImportPreview session={session} />
+          <ImportPlacement session={session} />
           <ImportSettings session={session} />
         </div>
       )}
       {notices.size > 0 && (
         <Notice tone="warn">
-          {Array.from(notices, (notice) => (
-            <p key={notice}>{forConsole(notice)}</p>
-          ))}
+          <ul class="import-notices">
+            {Array.from(notices, (notice) => (
+              <li key={notice}>{forConsole(notice).replace(/\.?$/, '.')}</li>
+            ))}
+          </ul>
         </Notice>
       )}
+      {run.isDryRun && run.hosts.length > 0 && <DomainOffer hosts={run.hosts} />}
       <ErrorNotice error={run.error} />
       {answers.length > 0 && <ImportAnswers answers={answers} session={session} />}
       {setting && answers.length === 0 && (
@@ -64,7 +70,7 @@ export function ImportForm({ session }: Props): VNode {
 
 function Outcome({ session: { run, rows = 0 } }: Props): VNode {
   const { state, isDryRun, counts, progress } = run;
-  const links = plural(added(counts), 'link');
+  const links = plural(written(counts), 'link');
   if (state === 'running')
     return (
       <>
@@ -82,8 +88,9 @@ function Outcome({ session: { run, rows = 0 } }: Props): VNode {
     problems > 0 &&
       run.reports.length > 1 &&
       `${plural(problems, 'row')} ${problems === 1 ? 'needs' : 'need'} attention.`,
-    Math.max(problems, isDryRun ? 0 : added(counts) + counts.exists) > keptMax &&
+    Math.max(problems, isDryRun ? 0 : written(counts) + counts.exists) > keptMax &&
       `A download has only the first ${plural(keptMax, 'row')}.`,
+    ...changesOf(run),
     counts.exists > 0 && `Already present: ${plural(counts.exists, 'link')}.`,
     counts.renamed > 0 && `With a new suffix: ${plural(counts.renamed, 'code')}.`,
     state === 'conflict' && 'The import stops at the first code that is in use.',
@@ -96,6 +103,16 @@ function Outcome({ session: { run, rows = 0 } }: Props): VNode {
       {details.some(Boolean) && <small>{details.filter(Boolean).join(' ')}</small>}
     </>
   );
+}
+
+function changesOf({ counts: { created, updated, restored }, isDryRun }: ImportSession['run']): readonly string[] {
+  if (updated + restored === 0) return [];
+  const parts = [
+    ['New', created],
+    [isDryRun ? 'To update' : 'Updated', updated],
+    [isDryRun ? 'To restore' : 'Restored', restored],
+  ] as const;
+  return parts.filter(([, count]) => count > 0).map(([label, count]) => `${label}: ${plural(count, 'link')}.`);
 }
 
 function Downloads({ session: { file, opened, run } }: Props): VNode {
@@ -131,8 +148,8 @@ function Actions({ session }: Props): VNode | null {
         <Button onClick={() => changeImport({})}>Check again</Button>
       )}
       {isDryRun && state !== 'failed' && (
-        <Button variant="primary" icon="upload" disabled={added(counts) === 0} onClick={startImport}>
-          Import {plural(added(counts), 'link')}
+        <Button variant="primary" icon="upload" disabled={written(counts) === 0} onClick={startImport}>
+          Import {plural(written(counts), 'link')}
         </Button>
       )}
       {!isDryRun && (state === 'stopped' || state === 'failed') && (
@@ -150,10 +167,13 @@ function Actions({ session }: Props): VNode | null {
 }
 
 function Report({ reports }: { readonly reports: readonly RowReport[] }): VNode {
+  // The changes of a large update must not hide the rows that need attention.
+  const rejectedFirst =
+    reports.length > shownReports ? reports.toSorted((a, b) => Number(isRejected(b)) - Number(isRejected(a))) : reports;
   return (
     <section class="import-report" aria-label="Report">
       <Table
-        rows={reports.slice(0, shownReports).map((report, id) => ({ id, ...report }))}
+        rows={rejectedFirst.slice(0, shownReports).map((report, id) => ({ id, ...report }))}
         columns={{
           Row: ({ line, code }) => (
             <>

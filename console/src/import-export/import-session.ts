@@ -7,7 +7,7 @@ import { ImportOwners } from '@shortlink/client/import-export/import-owners.ts';
 import type { LinkRow } from '@shortlink/client/import-export/link-rows.ts';
 import type { OpenImport } from '@shortlink/client/import-export/open-import.ts';
 import { isRejected } from '@shortlink/client/import-export/rejected-rows.ts';
-import { hostNotices, runImport } from '@shortlink/client/import-export/run-import.ts';
+import { hostNotices, noCounts, runImport } from '@shortlink/client/import-export/run-import.ts';
 import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/client/import-export/run-import.ts';
 import type { ReadOptions } from '@shortlink/client/import-export/source.ts';
 import { defaultHost } from '../addresses/short-url.ts';
@@ -27,6 +27,8 @@ export interface ImportChoices {
   readonly onConflict: ImportOptions['onConflict'];
   readonly reuse?: boolean;
   readonly domain: string;
+  /** The creator ID for rows that name none, instead of the user's. */
+  readonly owner?: string | undefined;
 }
 
 type Counts = ImportSummary['counts'];
@@ -40,6 +42,8 @@ export interface ImportRun {
   readonly progress: number;
   readonly reports: readonly RowReport[];
   readonly notices: readonly string[];
+  /** The hosts of the file that are not configured. */
+  readonly hosts: readonly string[];
   /** The first `keptMax` imported links, including those that were already present. */
   readonly links: readonly ShortLink[];
   readonly error?: unknown;
@@ -62,16 +66,24 @@ const debounceMs = 300;
 export const keptMax = 100_000;
 const warningsMax = 200;
 const jobId = Symbol('import');
-const counts = { created: 0, exists: 0, renamed: 0, conflict: 0, skipped: 0, invalid: 0 };
-const started = { state: 'running', counts, progress: 0, reports: [], notices: [], links: [] } as const;
+const started = {
+  state: 'running',
+  counts: noCounts,
+  progress: 0,
+  reports: [],
+  hosts: [],
+  notices: [],
+  links: [],
+} as const;
 
 /** Aborted when a later run replaces this one. */
 let current = new AbortController();
 let isStopRequested = false;
 
-export const added = ({ created, renamed }: Counts): number => created + renamed;
+export const written = ({ created, renamed, updated, restored }: Counts): number =>
+  created + renamed + updated + restored;
 export const rejected = ({ invalid, conflict, skipped }: Counts): number => invalid + conflict + skipped;
-export const processed = (all: Counts): number => added(all) + rejected(all) + all.exists;
+export const processed = (all: Counts): number => written(all) + rejected(all) + all.exists;
 export const isImporting = (run: ImportRun | undefined): boolean => run?.state === 'running' && !run.isDryRun;
 
 export function chooseFile(file: File): void {
@@ -93,9 +105,10 @@ export function stopImport(): void {
   isStopRequested = true;
 }
 
-// The remaining links would get another owner.
+// The remaining links would get another owner than the preview has shown.
 team.subscribe(() => {
   if (isImporting(importSession.value?.run)) stopImport();
+  else if (importSession.value?.run.isDryRun === true) changeImport({ owner: undefined });
 });
 
 async function start(session: Omit<ImportSession, 'run'>, isDryRun: boolean): Promise<void> {
@@ -125,7 +138,7 @@ async function start(session: Omit<ImportSession, 'run'>, isDryRun: boolean): Pr
 type Update = (run: Partial<ImportRun>, more?: Partial<ImportSession>) => void;
 
 async function importFile(session: ImportSession, update: Update, signal: AbortSignal): Promise<void> {
-  const { file, settings, onConflict, reuse, domain, rows } = session;
+  const { file, settings, onConflict, reuse, domain, owner, rows } = session;
   const dryRun = session.run.isDryRun;
   const opened = await openFile(file, settings);
   update({ notices: opened.notices() }, { opened, ...(dryRun && { preview: undefined }) });
@@ -149,7 +162,14 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
         reports.push(report);
     summary.isStopped ||= isStopRequested;
     const progress = dryRun || rows === undefined ? bytes / file.size : processed(summary.counts) / rows;
-    update({ counts: { ...summary.counts }, progress, reports, notices: noticesOf(summary), links: imported });
+    update({
+      counts: { ...summary.counts },
+      progress,
+      reports,
+      notices: noticesOf(summary),
+      hosts: [...summary.hosts.keys()],
+      links: imported,
+    });
   };
   const links = owners.resolve(opened.links((read) => (bytes = read)));
   const summary = await runImport(api, links, {
@@ -157,6 +177,8 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
     dryRun,
     reuse,
     domain,
+    owner,
+    readOptions: settings,
     defaultHost,
     onBatch,
     onLink,
@@ -169,10 +191,7 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
 
 /** A generated or reused code is no cause for a warning here, because the result lists the short URLs. */
 function withoutGeneratedCode(report: RowReport): readonly RowReport[] {
-  const message = report.message.replace(
-    /^(?:the code for \S+ was generated(?:; |$)|the link to \S+ was reused.*)/,
-    '',
-  );
+  const message = report.message.replace(/^(?:the code for \S+ was generated|the link to \S+ was reused)(?:; |$)/, '');
   return message === '' ? [] : [{ ...report, message }];
 }
 
@@ -187,7 +206,7 @@ async function previewOf(batches: AsyncIterable<readonly LinkRow[]>): Promise<re
 }
 
 function showJob({ state, counts: all, progress }: ImportRun): void {
-  const links = plural(added(all), 'link');
+  const links = plural(written(all), 'link');
   const path = '/transfer';
   if (state === 'running')
     return setJob(jobId, { text: `Importing: ${links} so far`, progress, path, actions: [['Stop', stopImport]] });

@@ -12,7 +12,7 @@ import { capitalize } from '../text/format.ts';
 import { Field as TextField } from '../ui/field.tsx';
 import { Select } from '../ui/select.tsx';
 import { changeImport } from './import-session.ts';
-import type { ImportChoices, ImportSession } from './import-session.ts';
+import type { ImportSession } from './import-session.ts';
 
 export const fieldLabels: Readonly<Partial<Record<Field, string>>> = {
   url: 'Destination',
@@ -98,7 +98,7 @@ export function SheetSelect({ session: { opened, settings } }: { readonly sessio
 }
 
 export function ImportSettings({ session }: { readonly session: ImportSession }): VNode {
-  const { opened, settings, onConflict, reuse = false, domain } = session;
+  const { opened, settings, reuse = false, domain } = session;
   const domains = useDomains();
   const shown = previewFields(session);
   const others = (Object.keys(fieldLabels) as Field[]).filter((field) => !shown.includes(field));
@@ -106,16 +106,6 @@ export function ImportSettings({ session }: { readonly session: ImportSession })
     <details class="import-settings">
       <summary>More settings</summary>
       <div>
-        <Select<ImportChoices['onConflict']>
-          label="If a code is in use"
-          value={onConflict}
-          options={[
-            ['skip', 'Skip the link'],
-            ['rename', 'Add a suffix'],
-            ['fail', 'Stop'],
-          ]}
-          onChange={(choice) => changeImport({ onConflict: choice })}
-        />
         <Select<boolean>
           label="If a row has no code"
           value={reuse}

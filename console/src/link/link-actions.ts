@@ -14,7 +14,13 @@ import { warningsOf } from './variants.ts';
 
 export async function deleteLinks(links: readonly Api.Link[]): Promise<void> {
   const canUndo = await hasHistory();
-  if (!canUndo && !confirm(`Delete ${plural(links.length, 'link')} permanently? Link history is unavailable.`)) return;
+  if (
+    !canUndo &&
+    !confirm(
+      `Delete ${plural(links.length, 'link')} permanently? Link history is unavailable, and deleted codes stay reserved.`,
+    )
+  )
+    return;
   await runSteps(
     'Deleted',
     links.map((link) => ({

@@ -45,6 +45,8 @@ export function BulkActions({ selection }: { readonly selection: Selection }): V
       <Dialog title={`${action.label}?`} action={action} onClose={close}>
         <p class="muted">
           {verb === 'Enable' ? 'They will redirect again, unless they have expired.' : 'They will stop redirecting.'}
+          {verb === 'Delete' &&
+            ' Their codes stay reserved, and the links can return only while they are in the trash. To correct an import, repeat it and update the links instead.'}
         </p>
         <LinkExamples links={some} />
         <Omitted all={links} editable={editable} />

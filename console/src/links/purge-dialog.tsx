@@ -18,7 +18,10 @@ export function PurgeDialog({ code, onClose }: { readonly code: string; readonly
       action={{ label: 'Purge link', isDangerous: true, run }}
       onClose={onClose}
     >
-      <p class="muted">Its destination, history and clicks are erased. This cannot be undone.</p>
+      <p class="muted">
+        Its destination, history and clicks are erased. This cannot be undone. The code stays reserved: no restore or
+        import can bring the link back. To correct an import, repeat it and update the links instead.
+      </p>
     </Dialog>
   );
 }

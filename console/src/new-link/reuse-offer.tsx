@@ -33,10 +33,13 @@ export function ReuseOffer({ links, domain }: OfferProps): VNode | null {
   });
   if (wanted === undefined || isLoading || error !== undefined) return null;
   // The index may be behind the links that it returns.
-  const link = data?.links.findLast(
-    (one) =>
-      one.url === new URL(wanted.url).href && one.creatorId === creatorId && !one.disabled && isEquivalent(one, wanted),
+  const own = data?.links.filter(
+    (one) => one.url === new URL(wanted.url).href && one.creatorId === creatorId && !one.disabled,
   );
+  const equivalent = own?.findLast((one) => isEquivalent(one, wanted));
+  // The recipients of a link with a password or a visit limit do not share it.
+  const isShared = (wanted.password ?? wanted.maxVisits) === undefined;
+  const link = equivalent ?? own?.findLast((one) => isShared && !one.hasPassword && one.maxVisits === undefined);
   if (link === undefined) return null;
   return (
     <div class="created">
@@ -45,7 +48,8 @@ export function ReuseOffer({ links, domain }: OfferProps): VNode | null {
         <a class="breakable" href={`#/links/${link.code}`}>
           {withoutScheme(shortUrl(link.code))}
         </a>
-        , created <Time value={link.createdAt} />. Shorten creates another.
+        , created <Time value={link.createdAt} />
+        {link !== equivalent && ', with other options'}. Shorten creates another.
       </Notice>
     </div>
   );

@@ -17,14 +17,13 @@ import { claimTarget, discardLoad, publishLoad, releaseTarget } from '../engine/
 import { loadedMap, loadedShards } from '../engine/recovery/load/loaded-map.ts';
 import { writeLinkChunks } from '../engine/recovery/load/write-chunks.ts';
 import type { KeyRange } from '../ports/kv-engine.ts';
-import type { ImportOptions } from '../services/import-export/import-links.ts';
 import type { ImportResult } from '../services/import-export/import-plan.ts';
 import type { ImportedLink } from '../services/import-export/imported-link.ts';
 import { openRetryingStore } from '../threads/shared/open-retrying-store.ts';
 import { mergeRuns } from './sorter/run-file.ts';
 import { startStagingThread } from './staging-worker.ts';
 import { newStaging, openForChunks } from './staging.ts';
-import type { Staging, StagingSettings } from './staging.ts';
+import type { LoadOptions, Staging, StagingSettings } from './staging.ts';
 
 interface LoadRequest extends Pick<StagingSettings, 'config'> {
   /** Normalized host names. */
@@ -47,10 +46,7 @@ interface LoadReport {
 
 /** Calls must not overlap, and none may follow `commit`. */
 export interface BulkLoad extends Pick<Staging, 'getLink' | 'totals'> {
-  importLinks(
-    links: readonly ImportedLink[],
-    onConflict: ImportOptions['onConflict'],
-  ): Promise<readonly ImportResult[]>;
+  importLinks(links: readonly ImportedLink[], options: LoadOptions): Promise<readonly ImportResult[]>;
   /** Writes the links to the target. Returns undefined in a dry run, or if there are none. */
   commit(): Promise<LoadReport | undefined>;
 }
@@ -86,8 +82,8 @@ export async function withBulkLoad<T>(request: LoadRequest, use: (load: BulkLoad
   await staging.open({ config, map, directory });
   return await use({
     ...staging,
-    importLinks: async (links, onConflict) =>
-      JSON.parse(await staging.importLinks(JSON.stringify(links), onConflict)) as readonly ImportResult[],
+    importLinks: async (links, options) =>
+      JSON.parse(await staging.importLinks(JSON.stringify(links), options)) as readonly ImportResult[],
     commit: async () => (report = target && (await commit({ ...request, map, staging }))),
   });
 }

@@ -17,7 +17,7 @@ export function startStagingThread(): Staging {
   worker.on('message', (reply: Reply) => caller.onReply(reply));
   return {
     open: async (settings) => caller.call('open', settings),
-    importLinks: async (links, onConflict) => caller.call('importLinks', links, onConflict),
+    importLinks: async (links, options) => caller.call('importLinks', links, options),
     getLink: async (code) => caller.call('getLink', code),
     totals: async () => caller.call('totals'),
     finish: async () => caller.call('finish'),

@@ -24,11 +24,11 @@ import type { StagedTotals } from '../engine/recovery/load/staged-links.ts';
 import { verifyLoadedChunk, writeIndexChunks } from '../engine/recovery/load/write-chunks.ts';
 import { readWithin } from '../ports/deadline.ts';
 import { StoreCorruptError } from '../ports/kv-engine.ts';
-import type { KeyRange } from '../ports/kv-engine.ts';
+import type { KeyRange, Row } from '../ports/kv-engine.ts';
 import { ObjectStoreError } from '../ports/object-store.ts';
 import type { ObjectStore } from '../ports/object-store.ts';
 import { newImportExportService } from '../services/import-export/import-export.ts';
-import type { ImportOptions } from '../services/import-export/import-links.ts';
+import type { ImportOptions } from '../services/import-export/import-plan.ts';
 import type { ImportedLink } from '../services/import-export/imported-link.ts';
 import { knownCode } from '../services/links/fields/link-codes.ts';
 import { getLink } from '../services/links/links.ts';
@@ -46,11 +46,13 @@ export interface StagingSettings {
   readonly directory: string;
 }
 
+export type LoadOptions = Pick<ImportOptions, 'onConflict' | 'defaultCreatorId'>;
+
 /** Calls must not overlap until `finish` has returned. */
 export interface Staging {
   open(settings: StagingSettings): Promise<void>;
   /** Takes `ImportedLink[]` and returns `ImportResult[]` as JSON, which threads exchange faster than objects. */
-  importLinks(links: string, onConflict: ImportOptions['onConflict']): Promise<string>;
+  importLinks(links: string, options: LoadOptions): Promise<string>;
   getLink(code: string): Promise<Link>;
   totals(): Promise<StagedTotals>;
   /** Ends the import. The methods above cannot be called afterwards. */
@@ -64,6 +66,7 @@ export interface Staging {
 
 interface Finished extends StagingSettings {
   readonly links: SortedRuns;
+  readonly records: readonly Row[];
   readonly signal: AbortSignal;
 }
 
@@ -84,13 +87,13 @@ export function newStaging(): Staging {
   };
   return {
     open: async (settings) => void (opened = openParts(settings)),
-    importLinks: async (json, onConflict) => {
+    importLinks: async (json, options) => {
       const links = JSON.parse(json) as readonly ImportedLink[];
       // Write access to the object store implies every permission of an administrator.
       return JSON.stringify(
         await parts().service.import(links, {
           ...readWithin(parts().dependencies.clock, timeoutMs),
-          onConflict,
+          ...options,
           isAdmin: true,
         }),
       );
@@ -99,7 +102,8 @@ export function newStaging(): Staging {
       getLink(parts().dependencies, knownCode(code), readWithin(parts().dependencies.clock, timeoutMs)),
     totals: async () => parts().dependencies.shards.totals,
     finish: async () => {
-      finished = { ...parts().settings, links: parts().store.finish(), signal: cancelled.signal };
+      const { records } = parts().dependencies.shards;
+      finished = { ...parts().settings, records, links: parts().store.finish(), signal: cancelled.signal };
       close();
       return finished.links;
     },
@@ -137,7 +141,7 @@ async function withTarget<T>({ config, signal }: Finished, use: (target: Target)
 }
 
 async function writeIndexes(
-  { config, map, directory, links }: Finished,
+  { config, map, directory, links, records }: Finished,
   target: Target,
   shard: ShardInfo,
 ): Promise<readonly ChunkObject[]> {
@@ -153,10 +157,15 @@ async function writeIndexes(
     verify: async (chunk: ChunkObject) => verifyLoadedChunk(target, chunk),
     random,
   };
-  return await writeIndexChunks(context, shard, {
-    add: (key, value) => sorter.add(key, value),
-    sorted: (range) => mergeRuns(sorter.finish(), range),
-  });
+  return await writeIndexChunks(
+    context,
+    shard,
+    {
+      add: (key, value) => sorter.add(key, value),
+      sorted: (range) => mergeRuns(sorter.finish(), range),
+    },
+    records,
+  );
 }
 
 /** Describes any failure of a load in a form that can be sent to another thread. */

@@ -12,8 +12,10 @@ import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { jsonLine, visibleText } from '@shortlink/common/cli/visible-text.ts';
 import { withInputFile } from './input-file.ts';
+import type { InputOptions } from './input-file.ts';
 
-export interface ImportRequest extends ReadOptions, Pick<ImportOptions, 'onConflict' | 'dryRun' | 'reuse' | 'domain'> {
+export interface ImportRequest
+  extends ReadOptions, Pick<ImportOptions, 'onConflict' | 'dryRun' | 'reuse' | 'domain' | 'owner' | 'plannedDomains'> {
   readonly path: string;
   readonly isJson: boolean;
 }
@@ -47,11 +49,19 @@ function hintFor({ option = 'format', answers }: ImportError): string {
 
 /** @throws CliError */
 export async function importFile(io: Io, destination: Destination, importing: ImportRequest): Promise<void> {
+  return withImportFile(io, destination, importing, async (file) => importOnce(io, destination, file, importing));
+}
+
+/** Opens the input, and turns the outcome of `use` into an exit code. @throws CliError */
+export async function withImportFile(
+  io: Io,
+  destination: Destination,
+  importing: InputOptions,
+  use: (file: ImportFile) => Promise<ImportSummary>,
+): Promise<void> {
   const { path } = importing;
   try {
-    const summary = await withInputFile(importing, destination.signal, async (file) =>
-      run(io, destination, file, importing),
-    );
+    const summary = await withInputFile(importing, destination.signal, use);
     const earlierRows = destination.commit === undefined ? 'earlier rows were processed' : 'nothing was written';
     if (summary.isStopped) throw new CliError('conflict', `stopped at the first conflict; ${earlierRows}`);
     if (summary.counts.invalid > 0)
@@ -75,13 +85,13 @@ const loadToml: Parsers['loadToml'] = async () => import('smol-toml');
 
 const loadYaml: Parsers['loadYaml'] = async () => import('yaml');
 
-async function run(
+export async function importOnce(
   io: Io,
   destination: Destination,
   file: ImportFile,
   importing: ImportRequest,
 ): Promise<ImportSummary> {
-  const { onConflict, dryRun, reuse, domain, isJson } = importing;
+  const { onConflict, dryRun, reuse, domain, owner, plannedDomains, isJson } = importing;
   const { api, owners, commit, signal, onProgress = showProgress.bind(undefined, io) } = destination;
   const { format, notices, links } = await openImport(file, { ...importing, readWorkbook, loadToml, loadYaml });
   let [bytesRead, reported] = [0, 0];
@@ -104,15 +114,20 @@ async function run(
     dryRun,
     reuse,
     domain,
+    owner,
+    plannedDomains,
+    readOptions: importing,
     onBatch,
     signal,
   });
   const { notices: more = [], written } = (summary.isStopped ? undefined : await commit?.()) ?? {};
   clearProgress(io);
   const all = [...notices(), ...(owners?.notices() ?? []), ...hostNotices(summary, domain), ...more];
+  const { updated, restored, ...others } = summary.counts;
+  const totals = { ...others, ...(onConflict === 'update' && { updated, restored }) };
   if (isJson)
     io.out(
-      `${reported === 0 ? '{"rows": [' : ''}], ${jsonLine({ format, dryRun, ...summary.counts, ...written?.fields, notices: all }).slice(1)}`,
+      `${reported === 0 ? '{"rows": [' : ''}], ${jsonLine({ format, dryRun, ...totals, ...written?.fields, notices: all }).slice(1)}`,
     );
   else {
     for (const notice of all) io.out(visibleText(`note: ${notice}`));

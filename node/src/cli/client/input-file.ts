@@ -12,9 +12,14 @@ import { assert } from '@shortlink/common/assert.ts';
 /** More than the importer reads to find the columns, in any encoding. */
 const headMaxBytes = 16 * 1024 * 1024;
 
+export interface InputOptions extends ReadOptions {
+  readonly path: string;
+  readonly isReadTwice?: boolean;
+}
+
 /** A pipe is copied to a temporary file, unless the options make all passes but one unnecessary. */
 export async function withInputFile<T>(
-  { path, format, encoding, dateOrder }: ReadOptions & { readonly path: string },
+  { path, format, encoding, dateOrder, isReadTwice = false }: InputOptions,
   signal: AbortSignal | undefined,
   use: (file: ImportFile) => Promise<T>,
 ): Promise<T> {
@@ -27,7 +32,7 @@ export async function withInputFile<T>(
   if (path !== '-' && (await stat(path)).isFile()) return use(await fileAt(path));
   const pipe = path === '-' ? process.stdin : createReadStream(path);
   if (signal !== undefined) addAbortSignal(signal, pipe);
-  if ((format === 'csv' || format === 'ndjson') && encoding !== undefined && dateOrder !== undefined) {
+  if (!isReadTwice && (format === 'csv' || format === 'ndjson') && encoding !== undefined && dateOrder !== undefined) {
     try {
       return await use({ name, size: 0, read: withRepeatableHead(pipe) });
     } finally {

@@ -173,7 +173,7 @@ describe('compared with an import into a cluster', () => {
 
     const report = JSON.parse(imported.out) as { rows: RowReport[] };
     expect(report).toMatchObject({ created: 1020, skipped: 1, invalid: 6 });
-    expect(report).toMatchObject(policy === 'rename' ? { exists: 8, renamed: 5 } : { exists: 4, renamed: 0 });
+    expect(report).toMatchObject(policy === 'rename' ? { exists: 7, renamed: 4 } : { exists: 4, renamed: 0 });
     expect(report.rows.find(({ message }) => message.includes('displaced'))?.code).not.toBe(derived);
     const { map, rows } = await readTarget();
     expect(JSON.parse(loaded.out)).toEqual({
@@ -388,8 +388,8 @@ test.for([
   expect(existsSync(target)).toBe(false);
 });
 
-test.for(['--set=shards.initial=2', '--add-domain=a.example'])('%s requires --into', async (flag) => {
-  expect(await runCli(['import', input, flag])).toMatchObject({
+test('--set requires --into', async () => {
+  expect(await runCli(['import', input, '--set=shards.initial=2'])).toMatchObject({
     exitCode: 2,
     err: expect.stringContaining('requires --into'),
   });

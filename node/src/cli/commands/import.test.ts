@@ -1,34 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { RowReport } from '@shortlink/client/import-export/run-import.ts';
-import { expect, onTestFinished, test } from 'vitest';
-import { adminToken, apiToken, startApi } from '../../servers/testing/api-fixture.ts';
-import { runCli } from '../testing/fake-io.ts';
-
-async function start(token = apiToken) {
-  const api = await startApi();
-  const directory = mkdtempSync(join(tmpdir(), 'shortlink-import-'));
-  onTestFinished(async () => {
-    rmSync(directory, { recursive: true });
-    await api.server.close();
-    expect(api.errors).toEqual([]);
-  });
-  const cli = async (...args: string[]) => runCli(args, { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: token });
-  const importText = async (text: string, ...args: string[]) => {
-    writeFileSync(join(directory, 'input'), text);
-    return cli('import', join(directory, 'input'), ...args);
-  };
-  const report = async (text: string, ...args: string[]) =>
-    JSON.parse((await importText(text, '--output', 'json', ...args)).out) as Record<string, unknown>;
-  const exported = async (format: string) => {
-    await cli('export', '--format', format, '--out', join(directory, 'output'));
-    return readFileSync(join(directory, 'output'), 'utf8');
-  };
-  const get = async (code: string) => api.request('GET', `/api/v1/links/${code}`);
-  return { ...api, importText, report, exported, get };
-}
+import { expect, test } from 'vitest';
+import { adminToken } from '../../servers/testing/api-fixture.ts';
+import { start } from '../testing/import-fixture.ts';
 
 const noDatabase = { message: 'rules with countries never match until an administrator sets redirect.countryFile' };
 
@@ -133,7 +107,7 @@ test("a row is a conflict if the existing link lacks one of the row's access res
   await report(restricted);
   expect(await report(restricted, '--on-conflict', 'rename')).toMatchObject({
     exists: 1,
-    rows: [{ code: 'a', status: 'conflict', message: expect.stringContaining('lacks a restriction') as string }],
+    rows: [{ code: 'a', status: 'conflict', message: expect.stringContaining('differs in disabled') as string }],
   });
   expect(await report('code,url,confirm_visit\na,https://example.com/,true')).toMatchObject({
     rows: [{ status: 'conflict' }],

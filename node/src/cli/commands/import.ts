@@ -12,14 +12,14 @@ import { clientOf } from '../client/api-client.ts';
 import { ackFlags, apiOf, clientFlags, teamFlags } from '../client/client-flags.ts';
 import { settingsFlag } from '../dev/settings-flag.ts';
 
-const clusterOnlyFlags = ['api', 'token', 'team', 'ack', 'timeout', 'reuse', 'match-owners'];
-const intoOnlyFlags = ['add-domain', 'set'];
+const clusterOnlyFlags = ['api', 'token', 'team', 'ack', 'timeout', 'reuse', 'match-owners', 'yes'];
+const intoOnlyFlags = ['set'];
 
 export const importCommand = command({
   path: ['import'],
   summary: 'Import links from another shortener, a spreadsheet or the redirects of a web server',
   details: [
-    'Keeps codes, titles, tags, creation dates and click totals. Existing links are never changed, so the command is safe to run again.',
+    'Keeps codes, titles, tags, creation dates and click totals. The command is safe to run again, and changes existing links only with --on-conflict update.',
     'Rows that need attention are reported with their line numbers. The exit code is 2 if a row was invalid, and 4 if --on-conflict fail stopped the import.',
     'With --into, no cluster is needed: the links are written to an empty object store, from which shortlink cluster rebuild creates one. They are sorted in TMPDIR, and get no history or events.',
   ],
@@ -31,12 +31,18 @@ export const importCommand = command({
       default: 'auto',
       help: 'File format or source product.',
     },
-    'dry-run': { kind: 'bool', default: false, help: 'Report what would happen without creating links.' },
+    'dry-run': { kind: 'bool', default: false, help: 'Report what would happen without changing anything.' },
     'on-conflict': {
       kind: 'enum',
-      values: ['skip', 'fail', 'rename'],
+      values: ['skip', 'fail', 'rename', 'update'],
       default: 'skip',
-      help: 'What to do if a code already has another destination.',
+      help: 'What to do if a code is in use. With update, its link is changed or restored from the trash.',
+    },
+    yes: { kind: 'bool', default: false, help: 'In a terminal, skip the preview and confirmation of an update.' },
+    owner: {
+      kind: 'string',
+      unit: 'OWNER',
+      help: 'Owner of the rows that name none, instead of you: team:NAME, an email address or a creator ID.',
     },
     reuse: {
       kind: 'bool',
@@ -119,7 +125,7 @@ export const importCommand = command({
       default: [],
       maxItems: domainLimits.count,
       unit: 'HOST',
-      help: 'With --into, the domains of the new cluster, in addition to the one in --domain.',
+      help: 'Domains to add before the import, which requires the admin scope. With --into, --domain is added too.',
     },
     set: settingsFlag(
       'With --into, a node option that applies to the import, such as objectStore.endpoint, links.publicUrl or shards.initial. Can be repeated.',
@@ -145,6 +151,8 @@ export const importCommand = command({
         into === undefined ? 'requires --into' : 'needs a running cluster, and cannot be combined with --into';
       throw new CliError('usage', `--${misplaced} ${problem}`);
     }
+    if (into !== undefined && flags['on-conflict'] === 'update')
+      throw new CliError('usage', '--on-conflict update needs a running cluster, and cannot be combined with --into');
     const importing = {
       path: args.file,
       format: flags.format === 'auto' ? undefined : flags.format,
@@ -155,6 +163,7 @@ export const importCommand = command({
       forwardQuery: forwards || drops ? forwards : undefined,
       keepStatus: flags['keep-status'],
       domain: flags.domain,
+      owner: flags.owner,
       encoding: flags.encoding,
       timeZone: flags['time-zone'],
       sheet: flags.sheet,
@@ -165,14 +174,15 @@ export const importCommand = command({
       isJson: flags.output === 'json',
     };
     if (into === undefined) {
-      const { importFile } = await import('../client/import-client.ts');
+      const { importIntoCluster } = await import('../client/cluster-import.ts');
       (await import('../client/small-heap.ts')).keepHeapSmall();
       const api = clientOf(apiOf(flags));
       const requested = flags['match-owners'] ? 'verified' : 'none';
-      // A script looks its links up by the creator IDs in its file.
-      const matching = io.ask === undefined ? requested : 'verified';
+      // A script looks its links up by the creator IDs in its file. An update must not take links from the team that
+      // an earlier import has matched.
+      const matching = io.ask === undefined && importing.onConflict !== 'update' ? requested : 'verified';
       const owners = flags['exact-owners'] ? undefined : new ImportOwners(api, matching, requested);
-      return importFile(io, { api, owners }, importing);
+      return importIntoCluster(io, { api, owners, hosts: flags['add-domain'], isConfirmed: flags.yes }, importing);
     }
     const { loadFile } = await import('../object-store/load-file.ts');
     return loadFile(io, { into, domains: flags['add-domain'], settings: flags.set }, importing);

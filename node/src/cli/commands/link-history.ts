@@ -72,7 +72,10 @@ export const linkRestore = command({
 export const linkPurge = command({
   path: ['link', 'purge'],
   summary: 'Permanently erase a link with its history and clicks',
-  details: ['Works on live, deleted and expired links, and cannot be undone. Requires the admin scope.'],
+  details: [
+    'Works on live, deleted and expired links, and cannot be undone. Requires the admin scope.',
+    'The code stays reserved: no restore or import can bring the link back.',
+  ],
   args: [codeArgument],
   flags: { ...ackFlags, ...clientFlags },
   run: async ({ flags, args, io }) => {

@@ -81,8 +81,10 @@ function destinationOf(load: BulkLoad, domains: DomainList, { into, settings }: 
     api: {
       listDomains: async () => domains,
       // A dry run stages its links too, and therefore finds every duplicate.
-      importLinks: async ({ body: { links, onConflict } }) =>
-        ({ results: await load.importLinks(parse(links), onConflict).catch(rethrow) }) as ImportResults,
+      importLinks: async ({ body: { links, onConflict, defaultCreatorId } }) =>
+        ({
+          results: await load.importLinks(parse(links), { onConflict, defaultCreatorId }).catch(rethrow),
+        }) as ImportResults,
       getLink: async ({ code }) => linkJson(await load.getLink(code)) as Link,
     },
     commit: async () => {

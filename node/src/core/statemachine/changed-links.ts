@@ -30,6 +30,7 @@ function codesChangedBy(command: Command): readonly string[] {
     case 'transferLink':
     case 'blockLink':
     case 'restoreLink':
+    case 'replaceLink':
       return [command.code];
     case 'createLink':
       return command.reuseDeadCodes && command.code !== undefined ? [command.code] : [];

@@ -54,6 +54,21 @@ it('records one event for each kind of change (EV-I1)', () => {
   expect(audit(shard, ...shard.findExpired(2000))).toMatchObject([{ type: 'link.expired', actor: undefined }]);
 });
 
+it("an import's change is a transfer only if it changes nothing else", () => {
+  const shard = new TestShard();
+  let link = linkOf(shard.apply(createLink('a')));
+  const replace = (changes: Partial<typeof link>, restores = false): string[] => {
+    const conditions = { code: 'a', restores, ifCreator: link.creatorId };
+    const events = audit(shard, { type: 'replaceLink', dedup: dedup(), link: { ...link, ...changes }, ...conditions });
+    link = { ...link, ...changes, revision: events[0]?.revision ?? link.revision };
+    return summary(events);
+  };
+  expect(replace({ creatorId: 'bob' })).toEqual(['link.transferred a']);
+  expect(replace({ creatorId: 'cy', url: 'https://example.com/new' })).toEqual(['link.updated a']);
+  shard.apply(withHistory(deleteLink('a'), keepMs));
+  expect([replace({}), replace({}, true)]).toEqual([[], ['link.restored a']]);
+});
+
 it('records no event for a retry, a rejected command, a no-op change or a visit', () => {
   const shard = new TestShard();
   const create = createLink('a', { attributes: { maxVisits: 5 } });

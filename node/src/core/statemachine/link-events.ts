@@ -155,6 +155,7 @@ const typesOfCommands: Partial<Record<Command['type'], EventType>> = {
 
 function ownTypeOf(command: Command): EventType | undefined {
   if (command.type === 'blockLink') return command.blocked ? 'link.blocked' : 'link.unblocked';
+  if (command.type === 'replaceLink' && command.restores) return 'link.restored';
   return typesOfCommands[command.type];
 }
 
@@ -173,5 +174,7 @@ function describeChange(
     return { type: type ?? 'link.created', revision, fields: [], url };
   const fields = changedFields(link, old);
   if (link.creatorId === old.creatorId) return { type: type ?? 'link.updated', revision, fields, url };
-  return { type: 'link.transferred', revision, fields, url, creatorId: link.creatorId };
+  // A subscriber to updates must not miss a new destination because an import also changed the owner.
+  const isUpdate = command.type === 'replaceLink' && fields.length > 1;
+  return { type: isUpdate ? 'link.updated' : 'link.transferred', revision, fields, url, creatorId: link.creatorId };
 }

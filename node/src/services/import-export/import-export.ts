@@ -41,8 +41,8 @@ export function newImportExportService(dependencies: FinderDependencies, policy:
 }
 
 function withCountryWarning(result: ImportResult, link: ImportedLink | undefined): ImportResult {
-  const isCreated = result.status === 'created' || result.status === 'renamed';
-  if (!isCreated || link?.rules?.some(({ countries = [] }) => countries.length > 0) !== true) return result;
+  const isWritten = ['created', 'renamed', 'updated', 'restored'].includes(result.status);
+  if (!isWritten || link?.rules?.some(({ countries = [] }) => countries.length > 0) !== true) return result;
   const warning = 'rules with countries never match until an administrator sets redirect.countryFile';
   return { ...result, message: result.message === undefined ? warning : `${result.message}; ${warning}` };
 }

@@ -1,16 +1,46 @@
 // SPDX-License-Identifier: Apache-2.0
-// What an import does with one row.
+// The options of an import, and what it does with one row.
+import type { Link } from '../../core/statemachine/rows/link.ts';
+import type { OwnerRestriction } from '../links/fields/link-fields.ts';
+import type { Holder } from '../links/write/code-holders.ts';
+import type { WriteOptions } from '../shared/dependencies.ts';
 import type { Candidate } from './imported-link.ts';
 
+export interface ImportOptions extends WriteOptions, OwnerRestriction {
+  readonly onConflict?: 'skip' | 'fail' | 'rename' | 'update' | undefined;
+  /** Looks for an equivalent link before a row gets a generated or renamed code. */
+  readonly reuse?: boolean | undefined;
+  readonly dryRun?: boolean | undefined;
+  /** The owner of rows that name none, instead of the caller. */
+  readonly defaultCreatorId?: string | undefined;
+  /** The domains that a dry run treats as configured. */
+  readonly plannedDomains?: readonly string[] | undefined;
+  /** Only an administrator can import a blocked link, or a history that names people. */
+  readonly isAdmin?: boolean | undefined;
+}
+
 export interface ImportResult {
-  readonly status: 'created' | 'exists' | 'renamed' | 'conflict' | 'skipped' | 'invalid';
+  readonly status: 'created' | 'exists' | 'renamed' | 'updated' | 'restored' | 'conflict' | 'skipped' | 'invalid';
   readonly code?: string | undefined;
   readonly message?: string | undefined;
+  /** For a conflict, the fields in which visitors do not get what the row describes. */
+  readonly differences?: readonly string[];
 }
 
 export interface Plan extends ImportResult {
   readonly create?: Candidate;
+  readonly replace?: { readonly before: Holder & { readonly link: Link }; readonly after: Link };
 }
 
-/** The number of characters after the hyphen that a renamed code gets. */
-export const suffixLength = 6;
+/** A row that describes a link, and not a tombstone. */
+export interface LiveRow extends Candidate {
+  readonly link: Link;
+}
+
+export function isLive(row: Candidate): row is LiveRow {
+  return row.link !== undefined && row.removal === undefined;
+}
+
+export function withNotes(plan: Plan, ...notes: readonly (string | undefined)[]): Plan {
+  return { ...plan, message: notes.filter(Boolean).join('; ') || undefined };
+}

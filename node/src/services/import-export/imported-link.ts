@@ -44,6 +44,15 @@ export interface ImportedVersion extends ImportedState {
   readonly actor?: string | undefined;
 }
 
+/** What a client knows about a row from the rest of its file. The API's schema describes the fields. */
+interface RowSource {
+  readonly key?: string | undefined;
+  readonly isRepeat?: boolean | undefined;
+  readonly formerCreatorIds?: readonly string[] | undefined;
+  readonly emptyFields?: readonly string[] | undefined;
+  readonly keepsCounts?: boolean | undefined;
+}
+
 export interface ImportedLink extends ImportedState, LinkOrigin {
   readonly code?: string | undefined;
   readonly domain?: string | undefined;
@@ -51,6 +60,7 @@ export interface ImportedLink extends ImportedState, LinkOrigin {
   readonly blocked?: boolean | undefined;
   readonly removalReason?: DeadReason | undefined;
   readonly removedAtMs?: number | undefined;
+  readonly source?: RowSource | undefined;
   /** Newest first. */
   readonly history?: readonly ImportedVersion[] | undefined;
 }
@@ -61,11 +71,14 @@ export interface Candidate extends Pick<ImportLink, 'link' | 'removal' | 'versio
   readonly code: string | undefined;
   readonly domain: string | undefined;
   readonly warnings: readonly string[];
+  /** The row before validation, which shows the fields that it omits. */
+  readonly given: ImportedLink;
 }
 
 const lostPassword = 'the password is unknown, so the link is disabled; set a password and enable it';
 
-type Caller = Pick<WriteOptions, 'actor'> & OwnerRestriction & { readonly isAdmin?: boolean | undefined };
+type Caller = Pick<WriteOptions, 'actor'> &
+  OwnerRestriction & { readonly isAdmin?: boolean | undefined; readonly defaultCreatorId?: string | undefined };
 
 /**
  * Validates and converts a row. Returns undefined to skip an expired link that lacks a fallback URL or a code. @throws
@@ -77,7 +90,7 @@ export function candidateOf(context: CreateContext, row: ImportedLink, caller: C
   if (isExpired && (row.expiredUrl === undefined || row.code === undefined)) return undefined;
   if (Math.min(row.createdAtMs ?? 0, row.removedAtMs ?? 0) < 0) throw invalid('a time must not be before 1970');
   const { code, domain } = nameOf(row);
-  const creatorId = row.creatorId ?? caller.actor?.creatorId ?? anonymousCreatorId;
+  const creatorId = row.creatorId ?? caller.defaultCreatorId ?? caller.actor?.creatorId ?? anonymousCreatorId;
   checkCreatorId(creatorId);
   const warnings: string[] = [];
   const { title, notes, tags } = fitDescriptions(row, warnings);
@@ -94,7 +107,7 @@ export function candidateOf(context: CreateContext, row: ImportedLink, caller: C
   } catch (error) {
     warnings.push(`the history was ignored: ${asServiceError(error).message}`);
   }
-  return withRemoval(context, whole, { code, domain, link, removal, versions, warnings }, caller);
+  return withRemoval(context, whole, { code, domain, link, removal, versions, warnings, given: row }, caller);
 }
 
 /** Below `expiredLinkLevel`, an expired link becomes a tombstone, which has no owner even if it redirects. */
@@ -140,7 +153,7 @@ function nameOf(row: ImportedLink): Pick<Candidate, 'code' | 'domain'> {
   return { code, domain: splitCode(code ?? joinCode('', named)).domain };
 }
 
-function lacksHash({ hasPassword, passwordHash }: ImportedState): boolean {
+export function lacksHash({ hasPassword, passwordHash }: ImportedState): boolean {
   return hasPassword === true && passwordHash === undefined;
 }
 

@@ -3,22 +3,30 @@
 import { limits } from '@shortlink/common/limits.ts';
 import { actorsOf } from '../../core/statemachine/commands/base/actors.ts';
 import type { ImportLink } from '../../core/statemachine/commands/links/import-link.ts';
-import type { Shards } from '../../ports/shards.ts';
+import type { ReplaceLink } from '../../core/statemachine/commands/links/replace-link.ts';
 import { responseBytes } from '../links/response-size.ts';
+import type { CreateContext } from '../links/write/new-links.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../shared/find-shard.ts';
+import { ownDedup } from '../shared/idempotency-keys.ts';
 import { failureOf } from '../shared/result-errors.ts';
+import type { Plan } from './import-plan.ts';
 
 /** The maximum number of links per proposal. A larger log entry would delay all other work on the node. */
 const proposalMaxLinks = 256;
 const overheadBytes = 1024;
+const lostRaces = new Set(['taken', 'revisionMismatch', 'notFound', 'blocked']);
 
-/** Returns the codes that other clients took concurrently. @throws ServiceError */
+type ImportCommand = ImportLink | ReplaceLink;
+
+/** Returns the codes that other clients took or changed concurrently. @throws ServiceError */
 export async function writeImports(
-  shards: Shards,
-  commands: readonly ImportLink[],
+  context: CreateContext,
+  plans: readonly Plan[],
   { deadlineMs, actor }: WriteOptions,
 ): Promise<ReadonlySet<string>> {
+  const { shards } = context;
+  const commands = plans.map((plan) => commandOf(context, plan)).filter((command) => command !== undefined);
   const map = currentMap(shards);
   const actors = actorsOf([actor]);
   const taken = new Set<string>();
@@ -30,8 +38,8 @@ export async function writeImports(
         { deadlineMs },
       );
       for (const [i, result] of results.entries()) {
-        if (result.kind === 'taken') taken.add(proposal[i]?.code ?? '');
-        else if (result.kind !== 'nothing') throw failureOf(result);
+        if (lostRaces.has(result.kind)) taken.add(proposal[i]?.code ?? '');
+        else if (result.kind !== 'nothing' && result.kind !== 'link') throw failureOf(result);
       }
     }),
   );
@@ -39,13 +47,32 @@ export async function writeImports(
   return taken;
 }
 
-function proposalsOf(commands: readonly ImportLink[]): readonly (readonly ImportLink[])[] {
-  const proposals: ImportLink[][] = [];
+function commandOf(context: CreateContext, { code, create, replace }: Plan): ImportCommand | undefined {
+  if (code === undefined) return undefined;
+  if (replace !== undefined) {
+    const { before, after } = replace;
+    const conditions = { restores: before.removal === 'deleted', ifCreator: before.link.creatorId };
+    return { type: 'replaceLink', dedup: ownDedup(context), code, link: after, ...conditions };
+  }
+  if (create === undefined) return undefined;
+  const { link, removal, versions } = create;
+  const keepMs = context.policy.historyMs ?? 100 * 365 * 86_400_000;
+  return { type: 'importLink', code, link, removal: link === undefined ? removal : undefined, versions, keepMs };
+}
+
+function bytesOf(command: ImportCommand): number {
+  if (command.type === 'replaceLink') return overheadBytes + responseBytes(command.link);
+  const { link, removal, versions } = command;
+  let size = overheadBytes + (link === undefined ? (removal?.expiredUrl?.length ?? 0) : responseBytes(link));
+  for (const version of versions) size += overheadBytes + responseBytes(version.link);
+  return size;
+}
+
+function proposalsOf(commands: readonly ImportCommand[]): readonly (readonly ImportCommand[])[] {
+  const proposals: ImportCommand[][] = [];
   let bytes = 0;
   for (const command of commands) {
-    const { link, removal, versions } = command;
-    let size = overheadBytes + (link === undefined ? (removal?.expiredUrl?.length ?? 0) : responseBytes(link));
-    for (const version of versions) size += overheadBytes + responseBytes(version.link);
+    const size = bytesOf(command);
     const last = proposals.at(-1);
     if (last !== undefined && last.length < proposalMaxLinks && bytes + size <= limits.proposalMaxBytes / 2) {
       last.push(command);

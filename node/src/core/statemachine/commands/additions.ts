@@ -30,6 +30,7 @@ function additionOfOne(command: Command): Addition | undefined {
     case 'updateLink':
     case 'importLink':
     case 'restoreLink':
+    case 'replaceLink':
     case 'transferLink':
     case 'kvPut':
     case 'inherit':

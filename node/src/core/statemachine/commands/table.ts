@@ -38,6 +38,7 @@ import { expireLink } from './links/expire-link.ts';
 import { importLink } from './links/import-link.ts';
 import { noteOwners } from './links/note-owners.ts';
 import { purgeLink } from './links/purge-link.ts';
+import { replaceLink } from './links/replace-link.ts';
 import { restoreLink } from './links/restore-link.ts';
 import { retainExpired } from './links/retain-expired.ts';
 import { transferLink } from './links/transfer-link.ts';
@@ -102,6 +103,7 @@ const commands = {
   transferLink,
   blockLink,
   importLink,
+  replaceLink,
   purgeLink,
   countVisit,
   collectExpired,

@@ -15,6 +15,7 @@ const changeTypes = [
   'updateLink',
   'deleteLink',
   'restoreLink',
+  'replaceLink',
   'purgeLink',
   'transferLink',
   'blockLink',
@@ -62,7 +63,7 @@ export function ownersNamedBy(command: Command): readonly LinkOwner[] {
   if (command.type === 'atomicChange') return command.parts.flatMap(ownersNamedBy);
   if (command.type === 'createLink' && command.code !== undefined)
     return [{ code: command.code, creatorId: command.creatorId }];
-  if (command.type === 'importLink' && command.link !== undefined)
+  if ((command.type === 'importLink' || command.type === 'replaceLink') && command.link !== undefined)
     return [{ code: command.code, creatorId: command.link.creatorId }];
   if (command.type === 'restoreLink' && command.ifCreator !== undefined)
     return [{ code: command.code, creatorId: command.ifCreator }];

@@ -2,7 +2,7 @@
 // Holds the links of a bulk load in a temporary store, which sorts them. To the import service it is a cluster
 // with one shard, so duplicates, generated codes and links to other links are resolved as in an ordinary import
 // (docs/adr/0071-a-bulk-load-runs-the-importer-against-a-temporary-store.md).
-import { assert } from '@shortlink/common/assert.ts';
+import { assert, defined } from '@shortlink/common/assert.ts';
 import { concatBytes, copyBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
@@ -16,9 +16,12 @@ import { resolutionOf } from '../../../core/statemachine/reads/resolution.ts';
 import type { LinkResolution } from '../../../core/statemachine/reads/resolution.ts';
 import type { CommandResult } from '../../../core/statemachine/results/command-result.ts';
 import { linkSuffix, namespaces } from '../../../core/statemachine/rows/keys.ts';
-import { encodeLinkRow } from '../../../core/statemachine/rows/link-row.ts';
+import { versionsOf } from '../../../core/statemachine/rows/link-history.ts';
+import { decodeLinkRow, encodeLinkRow } from '../../../core/statemachine/rows/link-row.ts';
+import { encodeRecordRow } from '../../../core/statemachine/rows/record-row.ts';
 import type { AdminRequest, AdminResponse } from '../../../ports/admin.ts';
 import type { Clock } from '../../../ports/clock.ts';
+import type { Row } from '../../../ports/kv-engine.ts';
 import type { Random } from '../../../ports/random.ts';
 import type { Shards } from '../../../ports/shards.ts';
 
@@ -50,6 +53,8 @@ export function stagedKey(code: Uint8Array): Uint8Array {
 
 /** Supports only one import request at a time: `write` relies on the caller's lookup of each code. */
 export class StagedLinks implements Shards {
+  /** The key of derived codes, if a row needed it. A later import into the cluster finds its links with that key. */
+  readonly records: Row[] = [];
   readonly #store: StagingStore;
   readonly #map: ClusterMap;
   readonly #clock: Clock;
@@ -79,6 +84,12 @@ export class StagedLinks implements Shards {
 
   async write(_shard: ShardId, commands: readonly Command[]): Promise<readonly CommandResult[]> {
     const totals = this.#totals;
+    const [first] = commands;
+    if (first?.type === 'writeRecord') {
+      const record = { value: defined(first.value, 'value'), revision: 1, expiresAtMs: undefined };
+      this.records.push({ key: first.key, value: encodeRecordRow(record) });
+      return [{ kind: 'kv', revision: record.revision, existed: false }];
+    }
     const state = { level: levelOf(this.#map), timeMs: this.#advanceTime() };
     for (const command of commands) {
       assert(command.type === 'importLink', 'a bulk load only imports links');
@@ -99,8 +110,14 @@ export class StagedLinks implements Shards {
   async read(_shard: ShardId, operations: readonly ReadOp[]): Promise<readonly ReadResult[]> {
     const timeMs = this.#advanceTime();
     return operations.map((operation) => {
-      assert(operation.type === 'link', 'a bulk load only reads links');
-      return linkResultOf(operation.code, this.#store.get(stagedKey(linkSuffix(operation.code))), timeMs);
+      const { type } = operation;
+      // The import service reads its key only before it writes it.
+      if (type === 'record') return { kind: 'records', records: [], next: undefined };
+      assert(type === 'link' || type === 'linkHistory' || type === 'linkBlock', 'a bulk load only reads links');
+      const { code } = operation;
+      const value = this.#store.get(stagedKey(linkSuffix(code)));
+      const versions = value && type === 'linkHistory' ? versionsOf(decodeLinkRow(code, value), undefined, timeMs) : [];
+      return versions.length > 0 ? { kind: 'linkHistory', versions } : linkResultOf(code, value, timeMs);
     });
   }
 

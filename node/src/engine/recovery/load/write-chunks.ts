@@ -5,9 +5,11 @@ import type { ClusterId } from '@shortlink/common/ids.ts';
 import type { ShardInfo } from '../../../core/cluster/cluster-map.ts';
 import { defaultChunkFormat } from '../../../core/lifecycle/default-format.ts';
 import type { ChunkObject } from '../../../core/lifecycle/types.ts';
+import { inRange } from '../../../core/statemachine/codes/code-space.ts';
 import { linkIndexes } from '../../../core/statemachine/rows/indexes.ts';
 import { firstGeneration, namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { decodeLinkRow } from '../../../core/statemachine/rows/link-row.ts';
+import { recordRoutingKey } from '../../../core/statemachine/rows/record-row.ts';
 import type { KeyRange, Row } from '../../../ports/kv-engine.ts';
 import type { Random } from '../../../ports/random.ts';
 import { OutputWriter } from '../../cold/merge/output-writer.ts';
@@ -46,12 +48,18 @@ export async function writeLinkChunks(
   return writeChunks(context, shard, context.staged(rangeOf(shard)), onLinks);
 }
 
-/** Sorts the index rows in `sorter`, which must be empty. @throws ObjectStoreError, ChunkCorruptError */
+/**
+ * Sorts the index rows and the shard's share of `records` in `sorter`, which must be empty.
+ * @throws ObjectStoreError, ChunkCorruptError
+ */
 export async function writeIndexChunks(
   context: WriteContext,
   shard: ShardInfo,
   sorter: Sorter,
+  records: readonly Row[],
 ): Promise<readonly ChunkObject[]> {
+  for (const { key, value } of records)
+    if (inRange(shard, recordRoutingKey(key))) sorter.add(concatBytes(Uint8Array.of(namespaces.record), key), value);
   const indexes = linkIndexes({}).map((index) => ({ index, prefix: Uint8Array.of(index.namespace) }));
   for (const page of context.staged(rangeOf(shard))) {
     for (const { key, value } of page) {

@@ -67,7 +67,7 @@ export class LinkFinder {
   async find(all: readonly WantedLink[], options: CallOptions): Promise<readonly Finding[]> {
     let key: Uint8Array;
     try {
-      key = this.#key ?? (await this.#loadKey(options));
+      key = await this.key(options);
     } catch (error) {
       return all.map(() => ({ kind: 'failed', error: asServiceError(error) }));
     }
@@ -81,12 +81,13 @@ export class LinkFinder {
     const missing = all.filter(
       (wanted) => wanted.code === undefined && (findings.get(wanted)?.kind ?? 'unused') === 'unused',
     );
-    const older = await this.#search(missing, shortened(this.#dependencies.clock, options, { share: 0.5 }));
+    const older = await this.#search(missing, options);
     return all.map((wanted) => older.get(wanted) ?? findings.get(wanted) ?? { kind: 'exhausted' });
   }
 
   /** The first request in a cluster stores the key, which never changes. */
-  async #loadKey({ deadlineMs }: CallOptions): Promise<Uint8Array> {
+  async key({ deadlineMs }: CallOptions): Promise<Uint8Array> {
+    if (this.#key !== undefined) return this.#key;
     const dependencies = this.#dependencies;
     await requireLevel(dependencies, features.reuse, { deadlineMs });
     const { value } = await newRecordStore(dependencies, keyRecords).update(
@@ -98,22 +99,36 @@ export class LinkFinder {
     return value;
   }
 
-  /** Returns the links that were found before the deadline or the first failure. */
-  async #search(all: readonly WantedLink[], options: CallOptions): Promise<ReadonlyMap<WantedLink, Finding>> {
+  /**
+   * Returns the codes of links with the same owner, domain and destination, as far as the search index responds in time.
+   * The oldest link comes first, so that a later duplicate does not change the result.
+   */
+  async similarCodes(
+    all: readonly WantedLink[],
+    filter: Pick<LinkFilter, 'disabled'>,
+    call: CallOptions,
+  ): Promise<readonly (readonly string[])[]> {
     const { search, clock } = this.#dependencies;
-    const found = new Map<WantedLink, Finding>();
+    const options = shortened(clock, call, { share: 0.5 });
+    const found: (readonly string[])[] = [];
     for (const some of inMessages(all)) {
       if (remainingMs(clock, options) === 0) break;
+      const filters = some.map((wanted) => ({ ...filterOf(wanted), ...filter }));
       const lists = await search
-        ?.codesOfEach(some.map(filterOf), searchHitsMax, options)
+        ?.codesOfEach(filters, searchHitsMax, options)
         .catch((error: unknown) => void asServiceError(error));
       if (lists === undefined) break;
-      // The oldest link comes first, so that a later duplicate does not change the result.
-      const sequence: Sequence = (wanted, position) => lists[some.indexOf(wanted)]?.at(-1 - position);
-      for (const [wanted, finding] of await this.#probe(some, sequence, options))
-        if (finding.kind === 'found') found.set(wanted, finding);
+      found.push(...lists.map((codes) => codes.toReversed()));
     }
     return found;
+  }
+
+  /** Returns the links that were found before the deadline or the first failure. */
+  async #search(all: readonly WantedLink[], options: CallOptions): Promise<ReadonlyMap<WantedLink, Finding>> {
+    const lists = await this.similarCodes(all, { disabled: false }, options);
+    const sequence: Sequence = (wanted, position) => lists[all.indexOf(wanted)]?.[position];
+    const findings = await this.#probe(all, sequence, shortened(this.#dependencies.clock, options, { share: 0.5 }));
+    return new Map([...findings].filter(([, { kind }]) => kind === 'found'));
   }
 
   /** Follows all sequences in step. Links whose sequence is exhausted are not in the result. */
@@ -159,7 +174,7 @@ export class LinkFinder {
 }
 
 function filterOf({ link: { url, creatorId }, domain = defaultDomain }: WantedLink): LinkFilter {
-  return { url, creatorId, domain, disabled: false };
+  return { url, creatorId, domain };
 }
 
 function inMessages<T>(items: readonly T[]): (readonly T[])[] {

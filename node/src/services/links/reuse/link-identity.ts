@@ -3,7 +3,7 @@
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { concatBytes, equalBytes, toHex } from '@shortlink/common/bytes.ts';
 import { defaultDomain, joinCode, splitCode } from '@shortlink/common/domains.ts';
-import { optionsOf } from '@shortlink/common/link-attributes.ts';
+import { apiNameOf, optionNames, optionsOf } from '@shortlink/common/link-attributes.ts';
 import type { LinkOptions } from '@shortlink/common/link-attributes.ts';
 import { encodeAttributes } from '../../../core/statemachine/rows/attribute-block.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
@@ -28,16 +28,39 @@ export function exclusiveOption({ passwordHash, maxVisits }: LinkOptions): strin
   return maxVisits ? 'maxVisits' : undefined;
 }
 
-export function isReusable(link: Link, wanted: WantedLink): boolean {
-  const { path, domain } = splitCode(link.code);
-  const { prefix = '', codeLength } = wanted;
-  if (link.disabled || !path.startsWith(prefix)) return false;
-  if (codeLength !== undefined && path.length !== prefix.length + codeLength) return false;
-  return haveSameIdentity({ link, domain }, wanted);
+type Behavior = Pick<Link, 'url' | 'expiresAtMs'> & Partial<Pick<Link, 'disabled' | 'block'>> & LinkOptions;
+
+/** Returns the API names of the fields that make visitors of two links get different responses. */
+export function visibleDifferences(a: Behavior, b: Behavior): readonly string[] {
+  const first = optionsOf(a);
+  const second = optionsOf(b);
+  const options = optionNames.filter(
+    (name) =>
+      name !== 'importedVisits' &&
+      first?.[name] !== second?.[name] &&
+      // Equal rules can list their fields in different orders, but have one encoding.
+      !equalBytes(encodeAttributes({ [name]: first?.[name] }), encodeAttributes({ [name]: second?.[name] })),
+  );
+  return [
+    ...(a.url === b.url ? [] : ['url']),
+    ...(a.expiresAtMs === b.expiresAtMs ? [] : ['expiresAt']),
+    ...(Boolean(a.disabled) === Boolean(b.disabled) ? [] : ['disabled']),
+    ...(Boolean(a.block) === Boolean(b.block) ? [] : ['blocked']),
+    ...options.map(apiNameOf),
+  ];
 }
 
-export function haveSameIdentity(a: WantedLink, b: WantedLink): boolean {
-  return equalBytes(identityOf(a), identityOf(b));
+export function isReusable(link: Link, wanted: WantedLink): boolean {
+  return hasWantedPlace(link, wanted) && visibleDifferences(link, wanted.link).length === 0;
+}
+
+/** Whether the link has the wanted owner, domain and form of code. */
+export function hasWantedPlace(link: Link, wanted: WantedLink): boolean {
+  const { path, domain } = splitCode(link.code);
+  const { prefix = '', codeLength } = wanted;
+  if (!path.startsWith(prefix)) return false;
+  if (codeLength !== undefined && path.length !== prefix.length + codeLength) return false;
+  return link.creatorId === wanted.link.creatorId && (domain ?? defaultDomain) === (wanted.domain ?? defaultDomain);
 }
 
 /** Imported visits are a count, which has no effect without `maxVisits`. */

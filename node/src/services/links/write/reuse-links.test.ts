@@ -4,7 +4,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { booleanOptionNames } from '@shortlink/common/link-attributes.ts';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { newImportLinks } from '../../import-export/import-links.ts';
-import type { ImportOptions } from '../../import-export/import-links.ts';
+import type { ImportOptions } from '../../import-export/import-plan.ts';
 import type { ImportedLink } from '../../import-export/imported-link.ts';
 import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
@@ -184,7 +184,7 @@ describe('an import with reuse', () => {
       ({ status, code }) => ({ status, code }),
     );
 
-  test('gives edited and repeated rows the link of a create with reuse', async () => {
+  test('gives an edited row the link of a create with reuse, and different rows their own', async () => {
     const rows = [
       { url, title: 'A' },
       { url, title: 'A' },
@@ -195,7 +195,8 @@ describe('an import with reuse', () => {
     expect(await run(rows)).toEqual(planned);
     const { code, title } = await reuse();
     expect(title).toBe('A');
-    expect(planned).toEqual(['created', 'exists', 'exists', 'exists'].map((status) => ({ status, code })));
+    expect(planned.map(({ status }) => status)).toEqual(['created', 'exists', 'created', 'exists']);
+    expect(planned.map((one) => one.code === code)).toEqual([true, true, false, false]);
     expect(
       await run([
         { url, tags: ['new'] },

@@ -206,6 +206,23 @@ export async function checkRestore(
   await checkChange(context, { before, after, endsRemoval, writer: writerOf(options.actor) }, options);
 }
 
+/** Checks an import's change like the update, restore and transfer that it combines. @throws ServiceError */
+export async function checkReplacement(
+  context: CreateContext,
+  { before, after }: Pick<Change, 'before' | 'after'>,
+  options: WriteOptions,
+): Promise<void> {
+  const { actor } = options;
+  checkWriter(context, actor, after.creatorId);
+  if (after.creatorId !== before.link.creatorId) {
+    if (actor?.writeOwner !== undefined)
+      throw new ServiceError('forbidden', "only an editor's import can change the owner of a link");
+    checkTransfer(context, after, actor);
+  }
+  const endsRemoval = before.removal !== undefined;
+  await checkChange(context, { before, after, endsRemoval, writer: writerOf(actor) }, options);
+}
+
 /** Returns why a stored link must not redirect again: its owner is banned, or one of its destinations is rejected. */
 export function revivalError(context: CreateContext, link: Link): ServiceError | undefined {
   try {

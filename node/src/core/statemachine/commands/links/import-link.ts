@@ -92,7 +92,7 @@ function problem({ code, link, removal, versions, keepMs }: ImportLink): string 
   );
 }
 
-function linkProblem(link: Link, actor?: string): string | undefined {
+export function linkProblem(link: Link, actor?: string): string | undefined {
   return (
     textProblem('url', link.url, limits.urlMaxBytes) ??
     textProblem('creatorId', link.creatorId, limits.creatorIdMaxBytes) ??

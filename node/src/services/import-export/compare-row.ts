@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+// Compares a row with the link that has its code, and plans the update if the import may change that link.
+import { apiNameOf, optionNames, publicAttributeNames, statusConflictOf } from '@shortlink/common/link-attributes.ts';
+import { encodeOrigin, importedClicks, originalCreationMs } from '@shortlink/common/link-origin.ts';
+import { expiredUrlOf } from '../../core/statemachine/rows/link-row.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
+import { visibleDifferences } from '../links/reuse/link-identity.ts';
+import type { Holder } from '../links/write/code-holders.ts';
+import { statusConflict } from '../shared/result-errors.ts';
+import { isLive, withNotes } from './import-plan.ts';
+import type { ImportOptions, LiveRow, Plan } from './import-plan.ts';
+import { lacksHash } from './imported-link.ts';
+import type { Candidate, ImportedLink } from './imported-link.ts';
+
+export interface UsedCode extends Holder {
+  readonly code: string;
+}
+
+type KnownLink = UsedCode & { readonly link: Link };
+
+const updatedAttributes = [...publicAttributeNames, ...optionNames];
+
+export function isForeign({ link }: Holder, { ifCreator }: ImportOptions): boolean {
+  return ifCreator !== undefined && link !== undefined && link.creatorId !== ifCreator;
+}
+
+/** @param obstacle why this row must not change the link, even in an import that updates links */
+export function planExisting(row: Candidate, used: UsedCode, options: ImportOptions, obstacle?: string): Plan {
+  const { code, link, removal, isBlocked } = used;
+  const conflict = (message: string): Plan => ({ status: 'conflict', code, message });
+  if (isForeign(used, options)) return { status: 'conflict', message: 'the code belongs to a link of another owner' };
+  if (!isLive(row)) {
+    if (removal === undefined) return conflict('the row is deleted or expired, but an import never removes a link');
+    const fallback = link && removal === 'expired' ? expiredUrlOf(link) : undefined;
+    return link === undefined || fallback === (row.link ? expiredUrlOf(row.link) : row.removal?.expiredUrl)
+      ? { status: 'exists', code }
+      : conflict(unchanged(['expiredUrl']));
+  }
+  if (isBlocked && row.link.block === undefined) return conflict('the existing link is blocked, and was not changed');
+  if (link === undefined) return conflict('the link was purged or has left the trash, so its code stays reserved');
+  const known = { ...used, link };
+  const plan = compared(row, known, options);
+  if (options.onConflict !== 'update' || isBlocked || row.link.block !== undefined) return plan;
+  const update = planUpdate(row, known, options);
+  if (update === undefined) return plan.differences === undefined ? plan : withNotes(plan, kept(plan.differences));
+  return obstacle === undefined ? update : withNotes(plan, plan.message, obstacle);
+}
+
+function compared(row: LiveRow, { code, link, removal }: KnownLink, options: ImportOptions): Plan {
+  if (removal === 'deleted')
+    return { status: 'conflict', code, message: 'the link is in the trash; an import that updates links restores it' };
+  const visible = differencesOf(row, link);
+  // Even a row without an owner expects one, which is the caller.
+  const expected = { ...updatedLink(row, link, options), creatorId: row.link.creatorId };
+  const all = [...visible, ...otherDifferences(expected, link)];
+  if (visible.length > 0) return { status: 'conflict', code, message: unchanged(all), differences: visible };
+  return { status: 'exists', code, message: all.length > 0 ? unchanged(all) : undefined };
+}
+
+/** Returns undefined if the row changes nothing. */
+function planUpdate(row: LiveRow, before: KnownLink, options: ImportOptions): Plan | undefined {
+  const { code, link, removal } = before;
+  const after = updatedLink(row, link, options);
+  const changed = [...visibleDifferences(after, link), ...otherDifferences(after, link)];
+  if (changed.length === 0 && removal !== 'deleted') return undefined;
+  const option = statusConflictOf(after);
+  if (option !== undefined) return { status: 'invalid', code, message: statusConflict(option).message };
+  if ((after.validFromMs ?? 0) >= (after.expiresAtMs ?? Infinity))
+    return { status: 'invalid', code, message: 'validFrom must be before expiresAt' };
+  const remaining = differencesOf(row, after);
+  return withNotes(
+    { status: removal === 'deleted' ? 'restored' : 'updated', code, replace: { before, after } },
+    changed.length === 0 ? 'the link leaves the trash unchanged' : `the row changes ${changed.join(', ')}`,
+    after.url === link.url ? undefined : `${after.url} replaces ${link.url}`,
+    remaining.length === 0 ? undefined : kept(remaining),
+    after.creatorId === row.link.creatorId ? undefined : `the owner remains ${after.creatorId}`,
+    ...(after.disabled === row.link.disabled ? row.warnings : []),
+  );
+}
+
+function unchanged(fields: readonly string[]): string {
+  return `the existing link differs in ${fields.join(', ')}, and was not changed`;
+}
+
+function kept(fields: readonly string[]): string {
+  return `the link keeps fields that the row lacks: ${fields.join(', ')}`;
+}
+
+/** Returns the fields in which visitors of the link do not get what the row describes. */
+export function differencesOf(row: LiveRow, link: Link): readonly string[] {
+  return visibleDifferences(describedLink(row, link), link);
+}
+
+/** A row whose password is unknown is imported as disabled, but also describes a link that has since got a password. */
+function describedLink({ link, given }: LiveRow, { passwordHash }: Link): Link {
+  if (!lacksHash(given) || passwordHash === undefined) return link;
+  return { ...link, passwordHash, disabled: given.disabled === true || given.blocked === true };
+}
+
+function otherDifferences(a: Link, b: Link): readonly string[] {
+  return [
+    ...(a.creatorId === b.creatorId ? [] : ['owner']),
+    ...publicAttributeNames.filter((name) => a[name]?.toString() !== b[name]?.toString()),
+    ...(originalCreationMs(a) === originalCreationMs(b) ? [] : ['createdAt']),
+    ...(importedClicks(a) === importedClicks(b) ? [] : ['clicks']),
+    ...(a.importedVisits === b.importedVisits ? [] : ['usedVisits']),
+  ];
+}
+
+/** Returns the link with the fields that the row sets or declares as empty. A password is never removed. */
+function updatedLink(row: LiveRow, link: Link, { defaultCreatorId }: ImportOptions): Link {
+  const { given } = row;
+  const described = describedLink(row, link);
+  const states = (name: keyof ImportedLink, apiName: string = name): boolean =>
+    given[name] !== undefined || given.source?.emptyFields?.includes(apiName) === true;
+  // An export of this very link includes the visits that this cluster has counted.
+  const keepsCounts = given.source?.keepsCounts === true || given.createdAtMs === link.createdAtMs;
+  const createdAtMs = given.createdAtMs ?? originalCreationMs(link);
+  const stated = updatedAttributes.filter((name) => states(name, apiNameOf(name)));
+  return {
+    ...link,
+    ...Object.fromEntries(stated.map((name) => [name, described[name]])),
+    ...(keepsCounts && { importedVisits: link.importedVisits }),
+    url: described.url,
+    creatorId: given.creatorId ?? defaultCreatorId ?? link.creatorId,
+    expiresAtMs: states('expiresAtMs', 'expiresAt') ? described.expiresAtMs : link.expiresAtMs,
+    disabled: described.disabled || (link.disabled && !states('disabled')),
+    passwordHash: described.passwordHash ?? link.passwordHash,
+    origin: encodeOrigin({
+      createdAtMs: createdAtMs === link.createdAtMs ? undefined : createdAtMs,
+      clicks: states('clicks') && !keepsCounts ? given.clicks : importedClicks(link),
+    }),
+  };
+}

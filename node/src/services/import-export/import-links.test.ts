@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
+import { importedClicks } from '@shortlink/common/link-origin.ts';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
+import { newLinksService } from '../links/links.ts';
+import type { LinksService } from '../links/links.ts';
+import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
+import { memorySearch } from '../testing/memory-search.ts';
+import { newImportLinks } from './import-links.ts';
+import type { ImportLinks } from './import-links.ts';
+import type { ImportOptions } from './import-plan.ts';
+import type { ImportedLink } from './imported-link.ts';
+
+const url = 'https://example.org/';
+const other = `${url}other`;
+const passwordHash = `scrypt$14$8$1$${'ab'.repeat(16)}$${'cd'.repeat(32)}`;
+const options = { deadlineMs: Infinity, consistency: 'linearizable' } as const;
+const policy = { codeLength: 8, destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() } };
+const update = { onConflict: 'update' } as const;
+const asBob = { actor: { name: 'bob', creatorId: 'bob', owner: 'bob', writeOwner: 'bob' }, ifCreator: 'bob' };
+let shards: FakeShards;
+let links: LinksService;
+let importLinks: ImportLinks;
+
+beforeEach(() => {
+  shards = new FakeShards(['i']);
+  const dependencies = fakeDependencies(shards);
+  links = newLinksService(dependencies, policy);
+  importLinks = newImportLinks({ ...dependencies, search: memorySearch(dependencies), policy });
+});
+
+const all = async (rows: readonly ImportedLink[], more: Partial<ImportOptions> = {}) =>
+  importLinks(rows, { ...options, ...more });
+const one = async (row: ImportedLink, more?: Partial<ImportOptions>) => defined((await all([row], more))[0], 'result');
+const codeOf = async (row: ImportedLink, more?: Partial<ImportOptions>) => defined((await one(row, more)).code, 'code');
+const get = async (code: string) => links.get(code, options);
+const result = (status: string, text: string) => ({ status, message: expect.stringContaining(text) as string });
+
+const changes = {
+  blocked: async (code: string) => links.setBlocked(code, true, options),
+  disabled: async (code: string) => links.update(code, { disabled: true }, options),
+  protected: async (code: string) => links.update(code, { passwordHash }, options),
+  limited: async (code: string) => links.update(code, { maxVisits: 1 }, options),
+  redirected: async (code: string) => links.update(code, { url: other }, options),
+  deleted: async (code: string) => links.delete(code, options),
+  purged: async (code: string) => links.purge(code, options),
+};
+
+describe('a row whose code is in use', () => {
+  test.each([
+    ['rules', { rules: [{ percent: 100, url: other }] }],
+    ['maxVisits', { maxVisits: 1 }],
+    ['expiresAt', { expiresAtMs: 4e12 }],
+    ['password', { passwordHash }],
+    ['forwardQuery', { forwardQuery: true }],
+    ['redirectStatus', { redirectStatus: 301 }],
+  ])('is a conflict if only the row or only the link has %s', async (name, fields) => {
+    await all([
+      { code: 'a', url, ...fields },
+      { code: 'b', url },
+    ]);
+    const rows = [
+      { code: 'a', url },
+      { code: 'b', url, ...fields },
+      { code: 'a', url, ...fields },
+    ];
+    for (const onConflict of ['skip', 'rename'] as const)
+      expect(await all(rows, { onConflict })).toMatchObject([
+        result('conflict', name),
+        result('conflict', name),
+        { status: 'exists', message: undefined },
+      ]);
+  });
+
+  test('reports the differences that visitors do not see', async () => {
+    await one({ code: 'a', url }, asBob);
+    expect(await one({ code: 'a', url, title: 'T', clicks: 2 })).toMatchObject(
+      result('exists', 'owner, title, clicks'),
+    );
+  });
+
+  test('accepts the password that was set in place of an unknown one', async () => {
+    const row = { code: 'a', url, hasPassword: true };
+    await one(row);
+    await links.update('a', { passwordHash, disabled: false }, options);
+    expect(await one(row, update)).toMatchObject({ status: 'exists' });
+  });
+});
+
+describe.each([false, true])('a repeated row without a code (reuse: %s)', (reuse) => {
+  test.each(Object.entries(changes))('makes no copy of a %s link', async (_, change) => {
+    const code = await codeOf({ url }, { reuse });
+    await change(code);
+    expect(await one({ url }, { reuse })).toMatchObject({ status: 'conflict', code });
+  });
+
+  test('finds a transferred link, but does not show it to its former owner', async () => {
+    const code = await codeOf({ url }, { ...asBob, reuse });
+    await links.transfer(code, 'ann', options);
+    expect(await one({ url, creatorId: 'bob' }, { reuse })).toMatchObject({ code, ...result('exists', 'owner') });
+    expect(await one({ url }, { ...asBob, reuse })).toMatchObject({ status: 'conflict', code: undefined });
+  });
+
+  test('gives the links of a trial import to the chosen owner', async () => {
+    const code = await codeOf({ url }, { reuse });
+    const chosen = { ...update, reuse, defaultCreatorId: 'team:a' };
+    for (const status of ['updated', 'exists']) expect(await one({ url }, chosen)).toMatchObject({ status, code });
+    expect(await get(code)).toMatchObject({ creatorId: 'team:a' });
+  });
+});
+
+test('reuse makes no copy of a link that it found through search', async () => {
+  const { code } = await links.create({ url }, options);
+  expect(await codeOf({ url }, { reuse: true })).toBe(code);
+  await changes.disabled(code);
+  expect(await one({ url }, { reuse: true })).toMatchObject({ status: 'conflict', code });
+});
+
+test('with reuse, placements keep their links when rows are inserted and reordered', async () => {
+  const rows = (...titles: string[]) => titles.map((title) => ({ url, title }));
+  const [a, b] = await all(rows('A', 'B'), { reuse: true });
+  expect(await all(rows('C', 'B', 'A'), { reuse: true })).toMatchObject([
+    { status: 'created' },
+    { status: 'exists', code: b?.code },
+    { status: 'exists', code: a?.code },
+  ]);
+});
+
+describe('a row with a visit limit and no code', () => {
+  const row = { url, maxVisits: 1 };
+  const guests = [
+    { ...row, source: { key: 'ann' } },
+    { ...row, source: { key: 'bob', isRepeat: true } },
+  ];
+
+  test('does not get a link that someone created at its unkeyed code', async () => {
+    shards.level = 7;
+    const code = await codeOf(row, { dryRun: true });
+    shards.level = 8;
+    await one({ ...row, code }, asBob);
+    expect(await codeOf(row, { dryRun: true })).not.toBe(code);
+    await links.update(code, { title: 'Edited' }, options);
+    expect(await one(row, update)).toMatchObject({ status: 'conflict', code: undefined });
+  });
+
+  test('keeps the link of an earlier level, which further guests do not share', async () => {
+    shards.level = 7;
+    const [first, second] = await all(guests);
+    expect(second).toMatchObject(result('invalid', 'feature level 8'));
+    shards.level = 8;
+    for (const status of ['created', 'exists'])
+      expect(await all(guests)).toMatchObject([{ status: 'exists', code: first?.code }, { status }]);
+  });
+});
+
+describe('an update', () => {
+  const row = { code: 'a', url: other };
+
+  test('keeps omitted fields, and replaces the click total', async () => {
+    const kept = { passwordHash, maxVisits: 5, expiresAtMs: 4e12, disabled: true, title: 'T', creatorId: 'ann' };
+    await one({ code: 'a', url, clicks: 7, ...kept });
+    expect(await one({ ...row, clicks: 9 }, update)).toMatchObject(
+      result('updated', 'keeps fields that the row lacks'),
+    );
+    const link = await get('a');
+    expect([link, importedClicks(link)]).toMatchObject([{ ...row, ...kept }, 9]);
+    for (const again of [row, { ...row, clicks: 9 }]) await one(again, update);
+    expect(await get('a')).toEqual(link);
+  });
+
+  test('restores a deleted link in one version, which can be undone', async () => {
+    await one({ code: 'a', url, passwordHash });
+    const { createRevision, revision } = await get('a');
+    await changes.deleted('a');
+    const preview = await one(row, { ...update, dryRun: true });
+    expect(await one(row, update)).toEqual({ ...preview, status: 'restored' });
+    expect(await get('a')).toMatchObject({ ...row, passwordHash, createRevision });
+    expect((await links.history('a', options)).map(({ action }) => action)).toEqual(['restored', 'deleted', 'created']);
+    expect(await links.restore('a', { ...options, revision })).toMatchObject({ url });
+  });
+
+  test('revives an expired link only with a new expiry', async () => {
+    await one({ code: 'a', url, expiresAtMs: shards.nowMs + 1000 });
+    shards.nowMs += 2000;
+    expect(await one(row, update)).toMatchObject(result('updated', 'lacks: expiresAt'));
+    await expect(get('a')).rejects.toMatchObject({ kind: 'gone' });
+    await one({ ...row, expiresAtMs: 4e12 }, update);
+    expect(await get('a')).toMatchObject(row);
+  });
+
+  test.each([
+    ['blocked', 'conflict'],
+    ['purged', 'conflict'],
+    ['deleted', 'restored'],
+    ['protected', 'updated'],
+  ] as const)('plans again if the link is %s meanwhile', async (name, status) => {
+    await one({ code: 'a', url });
+    vi.spyOn(shards, 'write').mockImplementationOnce(async (...args) => {
+      await changes[name]('a');
+      return shards.write(...args);
+    });
+    expect(await one(row, update)).toMatchObject({ status });
+    if (name === 'protected') expect(await get('a')).toMatchObject({ ...row, passwordHash });
+  });
+
+  test("by a member cannot change, restore or divert another owner's link", async () => {
+    await one({ code: 'a.', url, disabled: true }, asBob);
+    await all([
+      { code: 'a', url },
+      { code: 'b', url },
+    ]);
+    await changes.deleted('b');
+    const rows = ['a', 'b', 'a.'].map((code) => ({ code, url: other, disabled: false }));
+    const foreign = result('conflict', 'another owner');
+    expect(await all(rows, { ...update, ...asBob })).toMatchObject([foreign, foreign, result('invalid', 'divert')]);
+  });
+
+  test('rejects a status that the kept password does not allow', async () => {
+    await one({ code: 'a', url, passwordHash });
+    expect(await one({ ...row, redirectStatus: 301 }, update)).toMatchObject(result('invalid', 'password'));
+  });
+
+  test('requires feature level 8', async () => {
+    shards.level = 7;
+    await expect(one(row, update)).rejects.toThrow('feature level 8');
+  });
+});

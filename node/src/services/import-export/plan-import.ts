@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads what the planner needs to know. Which codes it tries depends on what it finds, so it runs until it has tried no
+// code that was not read.
+import { defined } from '@shortlink/common/assert.ts';
+import { features } from '@shortlink/common/features.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
+import { readHolders } from '../links/write/code-holders.ts';
+import type { Holder } from '../links/write/code-holders.ts';
+import type { ReuseContext } from '../links/write/reuse-links.ts';
+import { linearizable } from '../shared/dependencies.ts';
+import { currentMap, shardOfCode } from '../shared/find-shard.ts';
+import { isLive } from './import-plan.ts';
+import type { ImportOptions, ImportResult, LiveRow, Plan } from './import-plan.ts';
+import type { Candidate } from './imported-link.ts';
+import { isExclusive, wantedOf } from './row-codes.ts';
+import { descriptionOf, RowPlanner } from './row-planner.ts';
+
+export type Row = Candidate | ImportResult;
+
+/** With `onConflict: 'fail'`, the plans end at the first conflict. @throws ServiceError */
+export async function planImport(
+  context: ReuseContext,
+  rows: readonly Row[],
+  options: ImportOptions,
+): Promise<readonly Plan[]> {
+  const { onConflict, reuse = false } = options;
+  const derived = rows.filter(
+    (row): row is LiveRow => !('status' in row) && isLive(row) && (row.code === undefined || onConflict === 'rename'),
+  );
+  const hasSecretCodes = levelOf(currentMap(context.shards)) >= features.secretImportCodes.level;
+  const needsKey = derived.some((row) => reuse || (hasSecretCodes && isExclusive(row)));
+  const known = {
+    holders: new Map<string, Holder | undefined>(),
+    key: needsKey ? await context.finder.key(options) : undefined,
+    similar: new Map<Candidate, readonly string[]>(),
+    descriptions: new Set(reuse ? derived.map(({ link }) => descriptionOf(link)) : []),
+  };
+  const planAll = async (): Promise<readonly Plan[]> => {
+    for (;;) {
+      const planner = new RowPlanner(context, options, known);
+      const plans = rows.map((row) => ('status' in row ? row : planner.plan(row)));
+      const used = await lookUp(context, [...planner.unread], options);
+      for (const code of planner.unread) known.holders.set(code, used.get(code));
+      if (used.size === 0) return plans;
+    }
+  };
+  let plans = await planAll();
+  if (reuse) {
+    const missing = plans.flatMap(({ create, code }) =>
+      create && isLive(create) && code !== create.code ? create : [],
+    );
+    const lists = await context.finder.similarCodes(missing.map(wantedOf), {}, options);
+    for (const [i, codes] of lists.entries())
+      if (codes.length > 0) known.similar.set(defined(missing[i], 'row'), codes);
+    if (known.similar.size > 0) plans = await planAll();
+  }
+  const stop = onConflict === 'fail' ? plans.findIndex(({ status }) => status === 'conflict') : -1;
+  return stop === -1 ? plans : plans.slice(0, stop + 1);
+}
+
+/** Like `readHolders`, but with one read per shard for the unused codes and live links, which are nearly all. */
+async function lookUp(
+  context: ReuseContext,
+  codes: readonly string[],
+  options: ImportOptions,
+): Promise<ReadonlyMap<string, Holder>> {
+  const { shards } = context;
+  const map = currentMap(shards);
+  const live = new Map<string, Holder>();
+  const removed: string[] = [];
+  const reads = [...Map.groupBy(codes, (code) => shardOfCode(map, code))].map(async ([shard, some]) => {
+    // A retried import writes nothing, but must still wait for its acknowledgement level.
+    options.actor?.writtenShards?.add(shard);
+    const operations = some.map((code) => ({ type: 'link', code }) as const);
+    const results = await shards.read(shard, operations, linearizable(options));
+    for (const [i, code] of some.entries()) {
+      const result = defined(results[i], 'result of a read');
+      if (result.kind === 'gone') removed.push(code);
+      if (result.kind === 'link')
+        live.set(code, { link: result.link, removal: undefined, isBlocked: result.link.block !== undefined });
+    }
+  });
+  await Promise.all(reads);
+  return new Map([...live, ...(await readHolders(context, removed, options))]);
+}

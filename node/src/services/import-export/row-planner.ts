@@ -1,0 +1,217 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the link of each row, or else the code under which to create it (docs/spec/links.md#imports).
+//
+// A row without a usable code has short sequences of derived codes. Used codes keep their tombstones forever, so the link
+// of an earlier import is always before the first unused code. It still belongs to the row after it was edited,
+// restricted or removed; otherwise, a repeated import would publish a copy without those changes.
+import { assert, defined } from '@shortlink/common/assert.ts';
+import { features, levelTooLow } from '@shortlink/common/features.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
+import { exclusiveOption, hasWantedPlace } from '../links/reuse/link-identity.ts';
+import type { Holder } from '../links/write/code-holders.ts';
+import type { CreateContext } from '../links/write/new-links.ts';
+import { differencesOf, isForeign, planExisting } from './compare-row.ts';
+import type { UsedCode } from './compare-row.ts';
+import { isLive, withNotes } from './import-plan.ts';
+import type { ImportOptions, LiveRow, Plan } from './import-plan.ts';
+import type { Candidate } from './imported-link.ts';
+import { contentCodes, isExclusive, ownersOf, reuseCodes, wantedOf } from './row-codes.ts';
+
+export interface Knowledge {
+  /** The codes that were read. The value is undefined if the code is unused. */
+  readonly holders: ReadonlyMap<string, Holder | undefined>;
+  /** The cluster's key, if a row needs it and the feature level allows it. */
+  readonly key: Uint8Array | undefined;
+  /** With `reuse`, the codes that the search index has for a row's destination. */
+  readonly similar: ReadonlyMap<Candidate, readonly string[]>;
+  /** With `reuse`, the `descriptionOf` every row in the request. */
+  readonly descriptions: ReadonlySet<string>;
+}
+
+interface Probed {
+  readonly used: readonly UsedCode[];
+  readonly unused: string | undefined;
+}
+
+const restrictions = new Set([
+  'disabled',
+  'blocked',
+  'password',
+  'maxVisits',
+  'expiresAt',
+  'validFrom',
+  'confirmVisit',
+]);
+
+export function descriptionOf({ url, title, tags, notes }: Link): string {
+  return JSON.stringify([url, title, tags, notes]);
+}
+
+/** Plans the rows of one request in order. Each row sees the effects of the rows before it. */
+export class RowPlanner {
+  /** The codes that the plans assume to be unused, because they have not been read. */
+  readonly unread = new Set<string>();
+  readonly #context: CreateContext;
+  readonly #options: ImportOptions;
+  readonly #known: Knowledge;
+  readonly #claims = new Map<string, { readonly row: Candidate; readonly holder: Holder }>();
+
+  constructor(context: CreateContext, options: ImportOptions, known: Knowledge) {
+    this.#context = context;
+    this.#options = options;
+    this.#known = known;
+  }
+
+  plan(row: Candidate): Plan {
+    if (row.code !== undefined) {
+      const used = this.#at(row.code);
+      if (used === undefined) return this.#create(row, row.code);
+      if (!isLive(row) || !this.#mayRename(row, used)) return this.#existing(row, used);
+    }
+    assert(isLive(row), 'a removed link has a code');
+    return this.#planDerived(row);
+  }
+
+  /** A link with the row's destination is the row's own, and a renamed copy would bypass its restrictions. */
+  #mayRename(row: LiveRow, used: UsedCode): boolean {
+    if (this.#options.onConflict !== 'rename') return false;
+    if (used.link?.url !== row.link.url || isForeign(used, this.#options)) return true;
+    const isRestricted = differencesOf(row, used.link).some((name) => restrictions.has(name));
+    return used.removal === 'deleted' && !isRestricted;
+  }
+
+  #planDerived(row: LiveRow): Plan {
+    const { reuse = false } = this.#options;
+    const note =
+      row.code === undefined ? `the code for ${row.link.url} was generated` : `the code "${row.code}" is in use`;
+    const sequences = this.#contentSequences(row);
+    if (sequences.length === 0)
+      return {
+        status: 'invalid',
+        message: levelTooLow(features.secretImportCodes, levelOf(this.#context.shards.map())),
+      };
+    const own = sequences.flatMap(({ used }) => used).filter((used) => this.#belongsTo(row, used));
+    const obstacle = exclusiveOption(row.link) ?? (row.link.disabled ? 'a disabled link' : undefined);
+    const reusable = reuse && obstacle === undefined ? this.#reusable(row, own.length > 0) : undefined;
+    const found = this.#best(row, [...own, ...(reusable?.used ?? [])]);
+    if (found !== undefined) {
+      const plan = this.#existing(row, found);
+      const how = own.includes(found) ? note : `the link to ${row.link.url} was reused`;
+      return plan.status === 'exists' ? withNotes(plan, how, plan.message) : plan;
+    }
+    if (reuse && obstacle !== undefined)
+      return { status: 'invalid', message: `reuse cannot be combined with ${obstacle}; give the row an unused code` };
+    const code = reusable?.unused ?? sequences[0]?.unused;
+    if (code === undefined) return { status: 'conflict', message: 'other links have all the codes for this row' };
+    return this.#create(row, code, note);
+  }
+
+  /** New links use the first sequence. */
+  #contentSequences(row: LiveRow): readonly Probed[] {
+    const probe = (key?: Uint8Array): readonly Probed[] =>
+      ownersOf(row, this.#options).map((owner) => this.#probe(contentCodes(this.#context, row, owner, key)));
+    if (!isExclusive(row)) return probe();
+    const { key } = this.#known;
+    // Releases up to 0.6 gave one link to rows that differ only in `source.key`. It stays with the first of them.
+    const unkeyed = row.code === undefined && row.given.source?.isRepeat === true ? [] : probe();
+    return key === undefined ? unkeyed : [...probe(key), ...unkeyed];
+  }
+
+  /** Only a link that was never changed can be recognized as a collision. */
+  #belongsTo(row: LiveRow, used: UsedCode): boolean {
+    const { code, link } = used;
+    const rival = this.#claims.get(code)?.row;
+    if (rival !== undefined && isExclusive(row) && rival.given.source?.key !== row.given.source?.key) return false;
+    if (link === undefined || wasChanged(link)) return true;
+    if (link.url !== row.link.url || this.#mayBeForged(row, used)) return false;
+    // Rows that differ only in an option outside the hash have the same sequence.
+    const hasRivals = this.#options.reuse === true || row.given.source?.isRepeat === true || rival !== undefined;
+    return !hasRivals || differencesOf(row, link).length === 0;
+  }
+
+  /** Returns the links that `reuse` adds, and the code that a create with `reuse` would take, unless another row has it. */
+  #reusable(row: LiveRow, hasOwnLink: boolean): Probed {
+    const key = defined(this.#known.key, 'key of derived codes');
+    const probe = (owner: string): Probed => this.#probe(reuseCodes(this.#context, row, owner, key));
+    const { used, unused } = probe(row.link.creatorId);
+    const similar = (this.#known.similar.get(row) ?? []).flatMap((code) => this.#at(code) ?? []);
+    const all = [...used.filter((one) => this.#belongsTo(row, one)), ...similar.filter((one) => wasReusable(row, one))];
+    const formerOwners = ownersOf(row, this.#options).filter((owner) => owner !== row.link.creatorId);
+    const description = descriptionOf(row.link);
+    const exact = [...all, ...formerOwners.flatMap((owner) => probe(owner).used)].filter(
+      ({ link }) => link !== undefined && descriptionOf(link) === description,
+    );
+    if (hasOwnLink || exact.length > 0 || row.given.source?.isRepeat === true)
+      return { used: exact, unused: undefined };
+    const unclaimed = all.filter(({ code, link }) => {
+      const rival = this.#claims.get(code)?.row.link;
+      if (rival !== undefined) return descriptionOf(rival) === description;
+      return link === undefined || !this.#known.descriptions.has(descriptionOf(link));
+    });
+    return { used: unclaimed, unused: all.length === 0 ? unused : undefined };
+  }
+
+  /** Earlier releases replaced a changed or removed link by another, so a row can have several. */
+  #best(row: LiveRow, all: readonly UsedCode[]): UsedCode | undefined {
+    const live = all.filter((used) => used.removal === undefined && !isForeign(used, this.#options));
+    return live.find(({ link }) => link && differencesOf(row, link).length === 0) ?? live.at(-1) ?? all.at(-1);
+  }
+
+  #existing(row: Candidate, used: UsedCode): Plan {
+    const { code, link } = used;
+    const isDerived = code !== row.code;
+    if (isDerived && isLive(row) && this.#mayBeForged(row, used))
+      return { status: 'conflict', message: 'another owner has the code that earlier releases gave this row' };
+    const isClaimed = this.#claims.has(code);
+    let obstacle: string | undefined;
+    if (isClaimed || (!isDerived && row.given.source?.isRepeat === true)) obstacle = 'an earlier row has the same code';
+    // An unrelated link could have the derived code by chance.
+    else if (isDerived && link?.url !== row.link?.url) obstacle = 'give the row this code to replace the destination';
+    const plan = planExisting(row, used, this.#options, obstacle);
+    const holder = plan.replace ? { link: plan.replace.after, removal: undefined, isBlocked: false } : used;
+    if (!isClaimed) this.#claims.set(code, { row, holder });
+    return plan;
+  }
+
+  /** Anyone can compute an unkeyed code and create its link first. A transferred link looks the same. */
+  #mayBeForged(row: LiveRow, { code, link }: UsedCode): boolean {
+    const owners = ownersOf(row, this.#options);
+    if (!isExclusive(row) || link === undefined || owners.includes(link.creatorId)) return false;
+    return owners.some((owner) => [...contentCodes(this.#context, row, owner)].includes(code));
+  }
+
+  #create(row: Candidate, code: string, note?: string): Plan {
+    const { link, removal } = row;
+    this.#claims.set(code, { row, holder: { link, removal: removal?.reason, isBlocked: link?.block !== undefined } });
+    const status = row.code === undefined || code === row.code ? 'created' : 'renamed';
+    return withNotes({ status, code, create: row }, note, ...row.warnings);
+  }
+
+  #probe(codes: Iterable<string>): Probed {
+    const used: UsedCode[] = [];
+    for (const code of codes) {
+      const one = this.#at(code);
+      if (one === undefined) return { used, unused: code };
+      used.push(one);
+    }
+    return { used, unused: undefined };
+  }
+
+  #at(code: string): UsedCode | undefined {
+    const { holders } = this.#known;
+    if (!holders.has(code)) this.unread.add(code);
+    const holder = this.#claims.get(code)?.holder ?? holders.get(code);
+    return holder && { ...holder, code };
+  }
+}
+
+function wasChanged({ revision, createRevision }: Link): boolean {
+  return revision !== createRevision;
+}
+
+/** Whether the link matches the row, or may have matched it before it was restricted. */
+function wasReusable(row: LiveRow, { code, link }: UsedCode): boolean {
+  if (link === undefined || !hasWantedPlace({ ...link, code }, wantedOf(row))) return false;
+  return differencesOf(row, link).every((name) => wasChanged(link) && restrictions.has(name));
+}
