@@ -159,15 +159,22 @@ export interface Facts {
    * yet.
    */
   readonly claimSize?: string | undefined;
-  /** The number of pods that still exist although their nodes have been drained. These pods never become ready. */
-  readonly drainedPods?: number | undefined;
-  /**
-   * Whether to block evictions. This is needed when an eviction could cost a shard its quorum, even though Kubernetes
-   * sees enough ready pods.
-   */
-  readonly blocksEvictions?: boolean | undefined;
+  /** Undefined until the cluster has formed. */
+  readonly evictions?: EvictionPolicy | undefined;
   /** Whether the API Service already exists without a plaintext live port. */
   readonly apiLacksLivePort?: boolean | undefined;
   /** Whether the Prometheus operator's PodMonitor CRD is installed. */
   readonly servesPodMonitors?: boolean | undefined;
+}
+
+/** What the PodDisruptionBudget needs to know besides the readiness of the pods. */
+export interface EvictionPolicy {
+  /** Set while evictions are blocked. It is worded to follow "Waiting for". */
+  readonly waitingFor?: string | undefined;
+  /** The pods whose nodes are out of service, so that evicting them costs nothing. */
+  readonly downPods?: readonly string[];
+  /** The number of `downPods` that do not use up the budget. */
+  readonly expectedDown?: number;
+  /** Whether a quorum depends on a pod that is not ready, such as one whose node is being removed. */
+  readonly needsUnreadyPod?: boolean;
 }

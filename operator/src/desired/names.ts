@@ -28,6 +28,8 @@ export const issuedAtAnnotation = 'shortlink.dev/issued-at';
  * An annotation with the cluster's UID. It is set on the node certificate's Secret if cert-manager creates that Secret.
  */
 export const clusterUidAnnotation = 'shortlink.dev/cluster-uid';
+/** A PodDisruptionBudget annotation that explains why evictions are blocked. */
+export const waitingForAnnotation = 'shortlink.dev/waiting-for';
 /** A ConfigMap annotation with the number of initial nodes. */
 export const initialReplicasAnnotation = 'shortlink.dev/initial-replicas';
 /** An annotation with the digest of the object as the operator last applied it. */

@@ -2,7 +2,7 @@
 import type { KubeObject } from '../ports/kube-api.ts';
 import type { ClusterInput, Facts, Fields } from './cluster-input.ts';
 import { head } from './metadata.ts';
-import { objectNames, selector } from './names.ts';
+import { objectNames, selector, waitingForAnnotation } from './names.ts';
 import { resources } from './resources.ts';
 
 export interface PodDisruptionBudget extends KubeObject {
@@ -10,20 +10,22 @@ export interface PodDisruptionBudget extends KubeObject {
 }
 
 /**
- * Builds a cluster's PodDisruptionBudget, which allows one eviction at a time. Unready pods can always be evicted,
- * because they serve no requests and must not block a machine drain.
+ * Builds a cluster's PodDisruptionBudget, which allows at most one eviction at a time.
+ *
+ * Pods that are down are left out of the selector, so they can always be evicted. Kubernetes still expects them, because
+ * it uses the StatefulSet's size, so they are added to `maxUnavailable`. It does not count them when they become ready,
+ * so a pod that returns cannot allow a second eviction.
  */
-export function disruptionBudget(
-  cluster: ClusterInput,
-  { drainedPods = 0, blocksEvictions = false }: Facts,
-): PodDisruptionBudget {
+export function disruptionBudget(cluster: ClusterInput, { evictions = {} }: Facts): PodDisruptionBudget {
+  const { waitingFor, downPods = [], expectedDown = 0, needsUnreadyPod = false } = evictions;
+  const annotations = waitingFor === undefined ? undefined : { [waitingForAnnotation]: waitingFor };
+  const matchExpressions = [{ key: 'statefulset.kubernetes.io/pod-name', operator: 'NotIn', values: downPods }];
   return {
-    ...head(cluster, resources.disruptionBudget, objectNames(cluster.name).disruptionBudget),
+    ...head(cluster, resources.disruptionBudget, objectNames(cluster.name).disruptionBudget, { annotations }),
     spec: {
-      // Add the drained pods, which are never ready and would otherwise use up the budget.
-      maxUnavailable: (blocksEvictions ? 0 : 1) + drainedPods,
-      unhealthyPodEvictionPolicy: 'AlwaysAllow',
-      selector: { matchLabels: selector(cluster.name) },
+      maxUnavailable: waitingFor === undefined ? 1 + expectedDown : 0,
+      unhealthyPodEvictionPolicy: needsUnreadyPod ? 'IfHealthyBudget' : 'AlwaysAllow',
+      selector: { matchLabels: selector(cluster.name), ...(downPods.length > 0 && { matchExpressions }) },
     },
   };
 }

@@ -4,10 +4,11 @@
 // A disruption is allowed only if everything else is healthy: all other pods are ready, their nodes are alive and
 // connected, every shard has a leader and caught-up voters, and no split or merge is running. Each check returns what
 // the operator is waiting for, worded to follow "Waiting for".
+import type { Members } from './nodes-of-pods.ts';
 import { podName } from '../desired/names.ts';
 import type { Intent } from './intent.ts';
 import { hasLeft, neverJoined, nodeOf, nodesNamed, podOf } from './nodes-of-pods.ts';
-import type { ClusterNode, ClusterShard, ClusterState, Observed, PodState } from './observed.ts';
+import type { ClusterNode, ClusterReplica, ClusterShard, ClusterState, Observed, PodState } from './observed.ts';
 
 /** The maximum lag at which a replica counts as caught up. Under load, some entries are always in flight. */
 const maxLagEntries = 1000;
@@ -61,22 +62,27 @@ function healthProblem(clusterState: ClusterState, node: ClusterNode | undefined
  * heartbeats may still reach a shard's leader, and so be part of the shard's quorum.
  */
 function quorumProblem({ nodes, shards }: ClusterState, down: ClusterNode): string | undefined {
-  const alive = new Set(nodes.filter(({ liveness }) => liveness === 'alive').map(({ id }) => id));
-  const dependent = shards.find(({ replicas }) => {
-    const voters = replicas.filter(({ isLearner }) => !isLearner);
-    const working = voters.filter(
-      ({ nodeId, lagEntries = Infinity }) => alive.has(nodeId) && lagEntries <= maxLagEntries,
-    );
+  const dependent = shards.find((shard) => {
+    const voters = shard.replicas.filter(({ isLearner }) => !isLearner);
+    const working = workingVoters(shard, nodes);
     return voters.some(({ nodeId }) => nodeId === down.id) && working.length * 2 <= voters.length;
   });
   return dependent && `${shardName(dependent.id)} to have a quorum without node ${down.name}`;
+}
+
+/** Returns the shard's caught-up voters on those of `nodes` that are alive. */
+export function workingVoters({ replicas }: ClusterShard, nodes: readonly ClusterNode[]): readonly ClusterReplica[] {
+  const alive = new Set(nodes.filter(({ liveness }) => liveness === 'alive').map(({ id }) => id));
+  return replicas.filter(
+    ({ nodeId, isLearner, lagEntries = Infinity }) => !isLearner && alive.has(nodeId) && lagEntries <= maxLagEntries,
+  );
 }
 
 /**
  * Blocks disruptions during a split or merge. A drain would abort the split or merge, and the other checks do not cover
  * the new shards' replicas.
  */
-function reshardingProblem({ isResharding = false }: ClusterState): string | undefined {
+export function reshardingProblem({ isResharding = false }: ClusterState): string | undefined {
   return isResharding ? 'the running split or merge to finish (kubectl shortlink shard cancel abandons it)' : undefined;
 }
 
@@ -85,7 +91,7 @@ function reshardingProblem({ isResharding = false }: ClusterState): string | und
  * unknown, a pod is out of service if its container is not running. Such a pod may be replaced despite other problems,
  * because the replacement may fix those problems.
  */
-export function isDispensable(observed: Observed, pod: PodState): boolean {
+export function isDispensable(observed: Members, pod: PodState): boolean {
   if (pod.isReady) return false;
   if (pod.isNewcomer === true) return true;
   if (observed.clusterState !== undefined)

@@ -212,7 +212,11 @@ function planObjects({ outdatedObjects, strayObjects, statefulSet }: Observed): 
     return 'it is missing or does not match the spec';
   };
   const steps = outdatedObjects.map((object): Step => {
-    return { action: { kind: 'applyObject', object }, reason: reasonOf(object) };
+    const action = { kind: 'applyObject', object } as const;
+    // The budget changes whenever a pod restarts.
+    if (statefulSet !== undefined && object.startsWith('PodDisruptionBudget '))
+      return { action, reason: 'it must allow only the evictions that the shards can tolerate', isRoutine: true };
+    return { action, reason: reasonOf(object) };
   });
   const removals = strayObjects.map(({ object, uid, resourceVersion }): Step => {
     return {

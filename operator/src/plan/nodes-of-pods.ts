@@ -4,7 +4,7 @@ import { podName } from '../desired/names.ts';
 import type { Intent } from './intent.ts';
 import type { ClaimState, Observed, PodState, ClusterNode } from './observed.ts';
 
-type Members = Pick<Observed, 'statefulSet' | 'pods' | 'claims' | 'clusterState'>;
+export type Members = Pick<Observed, 'statefulSet' | 'pods' | 'claims' | 'clusterState'>;
 
 /** Returns the ordinal in a pod's name, or undefined if the pod does not belong to this cluster. */
 export function ordinalOf(cluster: string, name: string): number | undefined {
@@ -12,7 +12,7 @@ export function ordinalOf(cluster: string, name: string): number | undefined {
   return /^(?:0|[1-9]\d{0,5})$/.test(digits) ? Number(digits) : undefined;
 }
 
-export function podOf({ pods }: Observed, ordinal: number): PodState | undefined {
+export function podOf({ pods }: Members, ordinal: number): PodState | undefined {
   return pods.find((pod) => pod.ordinal === ordinal);
 }
 
@@ -61,21 +61,6 @@ export function isNodeRemoved(observed: Members, name: string, ordinal: number):
 export function hasLeft(observed: Observed, { name, replicas, drainedPods }: Intent, ordinal: number): boolean {
   const isToLeave = ordinal >= replicas || drainedPods.includes(podName(name, ordinal));
   return isToLeave && isNodeRemoved(observed, name, ordinal);
-}
-
-/**
- * Counts the drained pods that are unready because their nodes have left the cluster. Pods beyond `replicas` are
- * excluded: once the StatefulSet shrinks, Kubernetes no longer expects them, however long they take to terminate.
- */
-export function countDrainedPods(observed: Members, intent: Pick<Intent, 'name' | 'replicas' | 'drainedPods'>): number {
-  const expected = Math.min(intent.replicas, observed.statefulSet?.replicas ?? 0);
-  return observed.pods.filter(
-    ({ name, ordinal, isReady }) =>
-      ordinal < expected &&
-      intent.drainedPods.includes(name) &&
-      !isReady &&
-      isNodeRemoved(observed, intent.name, ordinal),
-  ).length;
 }
 
 /**

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import { evictionPolicy } from '../plan/eviction-policy.ts';
 import type { Random } from '@shortlink/common/random.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
 import { makePlan } from '../plan/make-plan.ts';
-import { countDrainedPods } from '../plan/nodes-of-pods.ts';
 import type { CertificatesState, Observed } from '../plan/observed.ts';
 import type { Plan } from '../plan/step.ts';
 import type { Applier } from '../runtime/writes/applier.ts';
@@ -68,17 +68,12 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
     zoneLabel: spec.scheduling.zoneLabel,
     nowMs,
   });
-  const drainedPods = countDrainedPods(found, {
-    name: metadata.name,
-    replicas: spec.replicas,
-    drainedPods: spec.drainedNodes,
-  });
-  const health = { formed, drainedPods, blocksEvictions: blocksEvictions(found, drainedPods) };
+  const evictions = formed ? evictionPolicy(found, { name: metadata.name, replicas: spec.replicas }) : undefined;
   // The ports of new pods depend on the feature level. Use the level that the nodes report, because the stored status
   // is one reconciliation behind.
   const level = view.state?.level;
   const current = level === undefined ? cluster : { ...cluster, status: { ...status, level } };
-  const wanted = desiredState({ ...input, cluster: current, image, health });
+  const wanted = desiredState({ ...input, cluster: current, image, health: { formed, evictions } });
   const quorumLoss = findQuorumLoss(cluster, view, found.claims);
   const detachment = findDetachment(
     cluster,
@@ -96,13 +91,4 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
     tls: input.secrets.tls,
   };
   return { image, wanted, observed, due, plan: makePlan(observed, intentOf(cluster, settled)) };
-}
-
-/**
- * Returns whether the PodDisruptionBudget must block all evictions. The budget treats every ready pod as healthy. If
- * pods can be ready without a quorum, the operator must therefore count the healthy pods itself.
- */
-function blocksEvictions({ pods, statefulSet }: Pick<Observed, 'pods' | 'statefulSet'>, drainedPods: number): boolean {
-  const healthy = pods.filter(({ isReady }) => isReady).length;
-  return pods.some((pod) => pod.servesWithoutQuorum === true) && healthy + drainedPods < (statefulSet?.replicas ?? 0);
 }

@@ -36,7 +36,7 @@ export interface DesiredState {
 interface DesiredStateInput {
   readonly cluster: ShortLinkCluster;
   readonly image: string;
-  readonly health: Pick<Facts, 'formed' | 'drainedPods' | 'blocksEvictions'>;
+  readonly health: Pick<Facts, 'formed' | 'evictions'>;
   readonly caches: Caches;
   readonly secrets: SecretsRead;
   readonly applier: Pick<Applier, 'reasonToApply'>;

@@ -346,6 +346,8 @@ describe('a drain', () => {
       await scene.settle();
       await evict('links-0');
       await expect(evict('links-1')).rejects.toMatchObject({ status: 429 });
+      // Kubernetes counts an eviction for two minutes if the pod is re-created before the budget's controller runs.
+      await scene.double.run(120_000);
     }
   });
 
