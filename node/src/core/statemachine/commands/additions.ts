@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Classifies commands by the data that they add, so that a nearly full shard rejects them in priority order.
+import type { UpdateLink } from './links/update-link.ts';
 import { recordKinds } from '../rows/record-row.ts';
 import { countOfMessages } from '../rows/stream-batch.ts';
 import { flattenCommands } from './flatten-commands.ts';
@@ -7,6 +8,19 @@ import type { Command } from './table.ts';
 
 /** When disk space is low, stream messages and counts are rejected first. Links and keys (`rows`) are rejected last. */
 export type Addition = 'streams' | 'counts' | 'rows';
+
+/**
+ * The records that may use the disk's reserve. They are small, and people need them to sign in, to withdraw access and to
+ * make a backup. A submitted form belongs to a visit, which a full shard still serves.
+ */
+const essentialRecords: ReadonlySet<number | undefined> = new Set([
+  recordKinds.session,
+  recordKinds.user,
+  recordKinds.deactivation,
+  recordKinds.indexEntry,
+  recordKinds.backupState,
+  recordKinds.submittedForm,
+]);
 
 /** Returns the kind of data that the commands add, or undefined if they need almost no disk space, as deletions do. */
 export function additionOf(commands: readonly Command[]): Addition | undefined {
@@ -27,7 +41,6 @@ function additionOfOne(command: Command): Addition | undefined {
       return 'counts';
     case 'createLink':
     case 'createLinks':
-    case 'updateLink':
     case 'importLink':
     case 'restoreLink':
     case 'replaceLink':
@@ -35,9 +48,10 @@ function additionOfOne(command: Command): Addition | undefined {
     case 'kvPut':
     case 'inherit':
       return 'rows';
+    case 'updateLink':
+      return onlyDisables(command) ? undefined : 'rows';
     case 'writeRecord':
-      // A submitted form belongs to a visit, which a full shard still counts.
-      if (command.key[0] === recordKinds.submittedForm) return undefined;
+      if (essentialRecords.has(command.key[0])) return undefined;
       // Two other kinds of record write must succeed even on a full disk. One replaces a known revision of a record,
       // which is how an API key is revoked. The other writes an empty value, which is how a purge erases clicks.
       return (command.value?.length ?? 0) === 0 || (command.ifRevision ?? 0) > 0 ? undefined : 'rows';
@@ -47,4 +61,8 @@ function additionOfOne(command: Command): Addition | undefined {
     default:
       return undefined;
   }
+}
+
+function onlyDisables({ disabled, url, expiresAtMs, attributes = {} }: UpdateLink): boolean {
+  return disabled === true && [url, expiresAtMs, ...Object.values(attributes)].every((value) => value === undefined);
 }
