@@ -53,6 +53,14 @@ export function hadNoEffect(error: unknown): boolean {
   return cause instanceof Error && 'code' in cause && cause.code === 'ECONNREFUSED';
 }
 
+/** Converts the rejection of a write of which another attempt may have taken effect. */
+export function asUnknownOutcome(error: unknown): unknown {
+  if (!(error instanceof ShortlinkError && error.isRetryable && hadNoEffect(error))) return error;
+  const { message, field, retryAfterMs } = error;
+  const details = { status: 503, kind: 'timeout', field, isRetryable: true, retryAfterMs };
+  return new ShortlinkError(`${message}; another attempt may have succeeded`, details);
+}
+
 /** Whether a status, possibly from a proxy, indicates a temporary failure. */
 export function isTransient(status: number): boolean {
   return status >= 500 || status === 408 || status === 429;

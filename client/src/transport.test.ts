@@ -108,3 +108,16 @@ it('calls with the same signal share one abort listener, so Node.js 20 does not 
   expect(left.signal.aborted).toBe(false);
   for (const { signal } of others) expect(signal.reason).toBe('enough');
 });
+
+it.each([
+  ['PUT', 'timeout', 'timeout'],
+  ['PUT', 'overloaded', 'unavailable'],
+  ['GET', 'timeout', 'unavailable'],
+])('a %s that fails as %s and then as unavailable is reported as %s', async (method, first, kind) => {
+  const responses = [
+    Response.json({ type: first, detail: 'first' }, { status: 503 }),
+    Response.json({ type: 'unavailable', detail: 'second' }, { status: 503, headers: { 'retry-after': '3600' } }),
+  ];
+  vi.stubGlobal('fetch', async () => responses.shift());
+  await expect(new Transport({ nodes: [up] }).ask({ method, path: '/' })).rejects.toMatchObject({ kind });
+});

@@ -10,16 +10,7 @@ import { apiMethods } from './api-client.ts';
 import type { Methods } from './api.gen.ts';
 import { CallToken } from './call-token.ts';
 import type { TokenSource } from './call-token.ts';
-import {
-  errorOf,
-  hadNoEffect,
-  isRedirect,
-  isTransient,
-  redirectError,
-  ShortlinkError,
-  UsageError,
-  webPageError,
-} from './errors.ts';
+import { asUnknownOutcome, errorOf, hadNoEffect, isRedirect, isTransient, redirectError, ShortlinkError, UsageError, webPageError } from './errors.ts';
 import { followSafeRedirects } from './redirects.ts';
 import { RoutingHints } from './routing-hint.ts';
 import type { HintedAttempt } from './routing-hint.ts';
@@ -153,6 +144,7 @@ export class Transport {
     const token = this.newToken();
     const hinted = request.isLive === true ? undefined : this.#hints.forCall(request.takesHint);
     let failure: unknown;
+    let mayBeDone = false;
     for (let attempt = 0; ; attempt++) {
       request.signal?.throwIfAborted();
       const { turn } = this;
@@ -166,13 +158,14 @@ export class Transport {
         // Fail over even if this call gives up, so that the next call avoids the node.
         this.change(turn);
         if (request.isAtMostOnce === true && !hadNoEffect(error)) throw error;
+        mayBeDone ||= (request.method ?? 'GET') !== 'GET' && !hadNoEffect(error);
         const pause = pauseMs(attempt);
         // Give up immediately if Retry-After exceeds the deadline, for example when a disk is full.
         const leastMs = error instanceof ShortlinkError ? (error.retryAfterMs ?? 0) : 0;
         const leftMs = endMs - performance.now() - minAttemptMs;
         // Prefer the previous error to that of an attempt interrupted by the deadline.
         if (attempt === 0 || leftMs > 0) failure = error;
-        if (Math.max(pause, leastMs) >= leftMs) throw failure;
+        if (Math.max(pause, leastMs) >= leftMs) throw mayBeDone ? asUnknownOutcome(failure) : failure;
         this.reportRetry(error);
         await sleep(pause, request.signal);
       }

@@ -21,7 +21,10 @@ const intro = `Every error has a stable, machine-readable kind and a message tha
 gRPC trailers contain the kind (\`shortlink-error-kind\`), the invalid field (\`shortlink-error-field\`) and the maximum age of a stale read (\`shortlink-age-ms\`).
 
 After \`timeout\` or \`internal\`, a write may or may not have been applied, so retry it with the same idempotency key. All other kinds mean that it was not applied.
-The outcome is also unknown after a broken connection, which gRPC libraries report as \`UNAVAILABLE\`, and after a 502, 503 or 504 from a proxy.`;
+The outcome is also unknown after a broken connection, which gRPC libraries report as \`UNAVAILABLE\`, and after a 502, 503 or 504 from a proxy.
+The same holds for each message of a gRPC stream that has no response when the stream ends.
+
+A request with several writes, such as an import, a purge or a SCIM change, returns \`timeout\` if an outage or a full disk interrupts it after the first one. Repeat it to complete the rest.`;
 
 export function errorsPage(): string {
   const rows = Object.entries(errorKinds).map(([kind, info]) => [

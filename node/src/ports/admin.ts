@@ -175,5 +175,7 @@ export type AdminResponse =
   | { readonly type: 'accepted' }
   /** The request was rejected. `message` explains why and what to do. */
   | { readonly type: 'refused'; readonly message: string }
-  /** A retry may succeed shortly, for example after an election. */
-  | { readonly type: 'unavailable'; readonly message: string };
+  /** The request had no effect. A retry may succeed shortly, for example after an election. */
+  | { readonly type: 'unavailable'; readonly message: string }
+  /** The request was sent to a leader, and may still take effect. */
+  | { readonly type: 'timeout'; readonly message: string };

@@ -5,7 +5,7 @@ import { clientOf } from './api-client.ts';
 
 test("reports a node's error, such as a full disk, even if another node is unreachable", async () => {
   const stop = new AbortController();
-  const full = { status: 503, body: { title: 'Node overloaded', detail: 'the disk is full' } };
+  const full = { status: 503, body: { type: '/overloaded', title: 'Node overloaded', detail: 'the disk is full' } };
   // The test aborts the call when it sees the Age header. The header arrives in the second round of attempts, after
   // both nodes have failed once.
   const nodes = [await apiWith(full, { ...full, headers: { age: '1' } }), await apiWith('drop')];
@@ -19,7 +19,7 @@ test("reports a node's error, such as a full disk, even if another node is unrea
   });
   await expect(client.deleteLink({ code: 'a' })).rejects.toMatchObject({
     exit: 'unavailable',
-    message: 'Node overloaded: the disk is full',
+    message: 'Node overloaded: the disk is full; another attempt may have succeeded',
   });
 });
 
@@ -36,4 +36,11 @@ test.each([200, 404])('does not treat status %d as an API result if the server i
     exit: 'failed',
     message: expect.stringContaining('--api'),
   });
+});
+
+test('does not repeat an increment whose outcome is unknown on another node', async () => {
+  const unknown = { status: 503, body: { type: '/timeout', title: 'Deadline exceeded' } };
+  const nodes = [await apiWith(unknown), await apiWith({ status: 200, body: { value: 2 } })];
+  const client = clientOf({ endpoints: nodes.map(({ url }) => url), token: undefined, timeoutMs: 60_000 });
+  await expect(client.incrementCacheKey({ cache: 'c', body: { key: 'k' } })).rejects.toThrow('was not retried');
 });

@@ -97,18 +97,22 @@ export async function sendRequest(api: Api, request: ApiRequest): Promise<unknow
 
 async function sendWithFailover(api: Api, request: ApiRequest, hinted: HintedAttempt): Promise<unknown> {
   const isAdminCommand = request.method === 'POST' && request.headers['idempotency-key'] === undefined;
+  const unconfirmed = new Set<string>();
   const reply = await callWithFailover<unknown>({
     addresses: api.endpoints,
     timeoutMs: api.timeoutMs,
     signal: api.signal,
     ...(isAdminCommand ? { silenceMs: adminSilenceMs } : {}),
-    send: async (endpoint, signal) => attempt(api, endpoint, { ...request, signal }, hinted),
+    send: async (endpoint, signal) => {
+      const sent = await attempt(api, endpoint, { ...request, signal }, hinted);
+      if ('failure' in sent && request.method !== 'GET' && mayHaveExecuted(sent)) unconfirmed.add(sent.failure);
+      return sent;
+    },
   });
   if ('result' in reply) return reply.result;
-  throw new CliError(
-    'unavailable',
-    reply.isFromNode === true ? reply.failure : `cannot reach the cluster: ${reply.failure}`,
-  );
+  const failure = reply.isFromNode === true ? reply.failure : `cannot reach the cluster: ${reply.failure}`;
+  const hidesUnknownOutcome = reply.isFromNode === true && unconfirmed.size > 0 && !unconfirmed.has(reply.failure);
+  throw new CliError('unavailable', hidesUnknownOutcome ? `${failure}; another attempt may have succeeded` : failure);
 }
 
 /** Moves on to the next node only if the request was certainly not executed. @throws CliError */
@@ -119,7 +123,7 @@ async function sendAtMostOnce(api: Api, request: ApiRequest): Promise<unknown> {
     const reply = await attempt(api, endpoint, { ...request, signal }, async (send) => send({}));
     if ('result' in reply) return reply.result;
     ({ failure } = reply);
-    if (!reply.isConnectionRefused && reply.isRejected !== true)
+    if (mayHaveExecuted(reply))
       throw new CliError('unavailable', `${failure}; the request may have been executed, so it was not retried`);
   }
   throw new CliError('unavailable', failure);
@@ -131,6 +135,10 @@ export function isForbidden(error: unknown): error is CliError {
 }
 
 type Reply = { readonly result: unknown } | (Failure & { readonly isRejected?: boolean });
+
+function mayHaveExecuted({ isConnectionRefused, isRejected }: Extract<Reply, Failure>): boolean {
+  return !isConnectionRefused && isRejected !== true;
+}
 
 async function attempt(
   api: Api,
@@ -181,8 +189,9 @@ function replyOf(url: string, { ok, status, headers }: Response, body: JsonRecor
   const isFromNode = problem !== undefined;
   if (hasType(body, 'rate-limited') || hasType(body, 'request-timeout'))
     return { failure: message, isConnectionRefused: false, isFromNode, isRejected: true };
+  const isRejected = hasType(body, 'unavailable') || hasType(body, 'overloaded');
   if (retriedStatuses.has(status))
-    return { failure: message, isConnectionRefused: false, isFromNode, isRejected: isFromNode && status === 503 };
+    return { failure: message, isConnectionRefused: false, isFromNode, isRejected };
   // A 404 from a proxy, or for an unknown API path, does not mean that the link or node named in the command is
   // missing.
   if (status === 404 && (problem === undefined || hasType(body, 'no-such-resource')))

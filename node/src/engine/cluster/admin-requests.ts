@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Handles admin requests, such as reporting status, removing a node, transferring leadership and raising the feature
 // level. Most requests are validated here and then proposed to the meta group.
+import { noLeader, toAdminResponse } from '../wire/admin-response.ts';
+import type { NoResult } from '../wire/admin-response.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import {
   actorLevel,
@@ -65,10 +67,6 @@ export interface AdminDeps {
 
 const byAdministrator = { reason: 'requested by an administrator' } as const;
 
-const noLeader: AdminResponse = {
-  type: 'unavailable',
-  message: 'the meta group has no leader at the moment; try again',
-};
 const notRaised: AdminResponse = {
   type: 'unavailable',
   message: 'cannot raise the feature level during a membership or leader change; try again',
@@ -182,7 +180,7 @@ export class Admin {
     const { map, nodeId } = this.#deps.volume;
     const region = map?.nodes.find(({ id }) => id === nodeId)?.region;
     const result = await this.#send({ type: 'takeOperatorEpoch', actor, ...(region !== undefined && { region }) });
-    return result?.ok === true && result.operatorEpoch !== undefined
+    return typeof result === 'object' && result.ok && result.operatorEpoch !== undefined
       ? { type: 'operatorEpoch', operatorEpoch: result.operatorEpoch }
       : toAdminResponse(result);
   }
@@ -201,11 +199,11 @@ export class Admin {
    * Proposes a command. The `actor` field is omitted while the feature level is below `actorLevel`. For a `raiseLevel`
    * command, the target level is compared instead of the current level.
    */
-  async #send(command: MetaCommand): Promise<MetaResult | undefined> {
+  async #send(command: MetaCommand): Promise<MetaResult | NoResult> {
     const { volume, member, maps } = this.#deps;
     const level = command.type === 'raiseLevel' ? command.to : levelOf(volume.map);
-    const result = await member.driver.propose(level < actorLevel ? { ...command, actor: undefined } : command);
-    if (result?.ok !== true) return result;
+    const result = await member.driver.submit(level < actorLevel ? { ...command, actor: undefined } : command);
+    if (typeof result === 'string' || !result.ok) return result;
     // Fetch the new map before returning. The leader responds before the new map reaches this node, and the caller's
     // next request must see the change.
     const current = await this.#readMap();
@@ -270,7 +268,7 @@ export class Admin {
     // members.
     const members = report.nodes.filter(({ state }) => state !== 'OUT').map(({ id }) => id);
     const result = await this.#send({ ...byAdministrator, actor, type: 'raiseLevel', to, members });
-    return result === undefined ? notRaised : toAdminResponse(result);
+    return result === 'unavailable' ? notRaised : toAdminResponse(result);
   }
 
   async #transfer(shard: number, toNodeId: string): Promise<AdminResponse> {
@@ -280,12 +278,13 @@ export class Admin {
     const target = replicas.find((replica) => replica.nodeId === toNodeId);
     if (target?.role !== 'voter')
       return { type: 'refused', message: `node ${toNodeId} has no voting replica of shard ${shard}` };
-    const reply = await this.#deps.router.call({
+    const reply = await this.#deps.router.submit({
       kind: 'control',
       shard,
       payload: encodeGroupCommand({ type: 'transfer', to: target.id }),
     });
-    return reply === undefined
+    if (reply === 'timeout') return { type: 'timeout', message: `the leader of shard ${shard} did not respond; the transfer may still happen` };
+    return reply === 'unavailable'
       ? { type: 'unavailable', message: `shard ${shard} has no leader at the moment; try again` }
       : { type: 'accepted' };
   }
@@ -334,11 +333,6 @@ function whyNotRaised(to: number, { newest, behind }: LevelReport, map: ClusterM
     type: isOneTooOld ? 'refused' : 'unavailable',
     message: `level ${to} requires ${releaseFor(to)} on every node that is not OUT; waiting for: ${nodesBelow(to, behind, names)}`,
   };
-}
-
-function toAdminResponse(result: MetaResult | undefined): AdminResponse {
-  if (result === undefined) return noLeader;
-  return result.ok ? { type: 'accepted' } : { type: 'refused', message: result.message };
 }
 
 function replicaStatus(replica: Replica, hasLeftRaft: boolean): ReplicaStatus {

@@ -124,7 +124,7 @@ export class AutoResharder {
     const { balancing, clock, observer } = this.#options;
     const { shard, kind, reason } = candidate;
     const lastMs = this.#backoffs.get(nameOf(candidate))?.lengthMs ?? balancing.windowMs / 2;
-    const isTransient = response.type === 'unavailable';
+    const isTransient = response.type === 'unavailable' || response.type === 'timeout';
     const lengthMs = isTransient ? lastMs : Math.min(2 * lastMs, backoffMaxWindows * balancing.windowMs);
     const endMs = clock.monotonicMs() + (isTransient ? unavailableRetryMs : lengthMs);
     this.#backoffs.set(nameOf(candidate), { shard, lengthMs, endMs });

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { NoResult } from '../wire/admin-response.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { LoadHistory } from '../../core/balance/load-history.ts';
@@ -131,14 +132,17 @@ export class MembershipDriver {
     return isCurrent ? this.#loads?.history.trends(clock.monotonicMs()) : undefined;
   }
 
-  /** Proposes one entry to the meta group. Resolves with the first result, or undefined if the outcome is unknown. */
+  /** Proposes one entry to the meta group. Resolves with the first result, or undefined if there is none. */
   async propose(...commands: readonly MetaCommand[]): Promise<MetaResult | undefined> {
-    const response = await this.#options.router.call({
-      kind: 'write',
-      shard: metaShardId,
-      payload: encodeJson(commands),
-    });
-    return response === undefined ? undefined : readShape(response, isMetaResults)?.[0];
+    const result = await this.submit(...commands);
+    return typeof result === 'string' ? undefined : result;
+  }
+
+  /** Like `propose`, but reports whether an entry without a result may still be applied. */
+  async submit(...commands: readonly MetaCommand[]): Promise<MetaResult | NoResult> {
+    const { router } = this.#options;
+    const response = await router.submit({ kind: 'write', shard: metaShardId, payload: encodeJson(commands) });
+    return typeof response === 'string' ? response : (readShape(response, isMetaResults)?.[0] ?? 'timeout');
   }
 
   #recordLoads(map: ClusterMap, observations: readonly GroupObservation[], term: number): LoadHistory {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { NoResult } from '../wire/admin-response.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
@@ -149,9 +150,18 @@ export class Router {
   }
 
   /** Routes an internal request, and resolves with the result, or undefined if the status is not `ok`. */
-  async call({ timeoutMs = callTimeoutMs, ...request }: InternalRequest): Promise<Uint8Array | undefined> {
-    const { promise, resolve } = Promise.withResolvers<Uint8Array | undefined>();
-    this.route({ ...request, timeoutMs, hops: 0 }, (status, reply) => resolve(status === 'ok' ? reply : undefined));
+  async call(request: InternalRequest): Promise<Uint8Array | undefined> {
+    const reply = await this.submit(request);
+    return typeof reply === 'string' ? undefined : reply;
+  }
+
+  /** Like `call`, but reports whether a failed request may have taken effect. */
+  async submit({ timeoutMs = callTimeoutMs, ...request }: InternalRequest): Promise<Uint8Array | NoResult> {
+    const { promise, resolve } = Promise.withResolvers<Uint8Array | NoResult>();
+    this.route({ ...request, timeoutMs, hops: 0 }, (status, reply) => {
+      if (status === 'ok') resolve(reply);
+      else resolve(status === 'timeout' ? status : 'unavailable');
+    });
     return promise;
   }
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Starts and cancels splits and merges, and reports their progress. It works on any node.
+import { noLeader, toAdminResponse } from '../wire/admin-response.ts';
+import type { NoResult } from '../wire/admin-response.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { divisionLevel } from '@shortlink/common/levels.ts';
@@ -23,7 +25,7 @@ export interface ReshardingRequestOptions {
   readonly readNowMs: () => number;
   readonly map: () => ClusterMap | undefined;
   readonly ringReport: () => Promise<RingReport | undefined>;
-  readonly propose: (command: MetaCommand) => Promise<MetaResult | undefined>;
+  readonly propose: (command: MetaCommand) => Promise<MetaResult | NoResult>;
   readonly diskSpace: { of(shard: ShardId): Shortage | undefined };
   /** Undefined without an object store. */
   readonly maxHotBytes: number | undefined;
@@ -31,10 +33,6 @@ export interface ReshardingRequestOptions {
 
 type RequestOf<Type> = Extract<AdminRequest, { readonly type: Type }>;
 
-const noLeader: AdminResponse = {
-  type: 'unavailable',
-  message: 'the meta group has no leader at the moment; try again',
-};
 
 /** The approximate ratio of a link's size in RocksDB to its size in a chunk. */
 const expansion = 4;
@@ -66,8 +64,7 @@ export class ReshardingRequests {
         reason,
         actor,
       });
-      if (result === undefined) return noLeader;
-      if (!result.ok) return { type: 'refused', message: result.message };
+      if (typeof result === 'string' || !result.ok) return toAdminResponse(result);
       return { type: 'successionBegun', id: defined(result.successionId, 'ID of the resharding') };
     });
   }
@@ -81,8 +78,7 @@ export class ReshardingRequests {
       reason: 'cancelled by an administrator',
       actor,
     });
-    if (result === undefined) return noLeader;
-    return result.ok ? { type: 'accepted' } : { type: 'refused', message: result.message };
+    return toAdminResponse(result);
   }
 
   async progress(): Promise<AdminResponse> {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds handlers for unary and server-streaming gRPC calls, with deadlines, metrics and error conversion.
+import { trackingWrites } from '../../services/shared/request-writes.ts';
 import type { DescMessage, MessageShape } from '@bufbuild/protobuf';
 import type { handleServerStreamingCall, handleUnaryCall, ServerWritableStream } from '@grpc/grpc-js';
 import type { AckLevel } from '@shortlink/common/ack-level.ts';
@@ -42,11 +43,11 @@ export function encodedUnary<I extends DescMessage>(
     const work = async (): Promise<Buffer> => {
       const timeoutMs = timeoutOf(context, call, waitedMs);
       const deadlineMs = startedMs + waitedMs + timeoutMs;
-      const [request, actor, ack] = [decodeMessage(input, call.request), actorOf(call), acceptAck(call)];
-      const reply =
+      const [request, caller, ack] = [decodeMessage(input, call.request), actorOf(call), acceptAck(call)];
+      const reply = trackingWrites(caller, async (actor) =>
         ack === undefined
           ? run(request, deadlineMs, actor)
-          : context.acks.run(ack, { actor, deadlineMs }, async (writer) => run(request, deadlineMs, writer, ack));
+          : context.acks.run(ack, { actor, deadlineMs }, async (writer) => run(request, deadlineMs, writer, ack)));
       return withDeadline(reply, timeoutMs);
     };
     work().then(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs one operation: checks the caller's scope, validates the input, checks the grants that the input requires, calls
 // the handler and builds the response. A caller who cannot use the operation is rejected before the body is read.
+import { trackingWrites } from '../../services/shared/request-writes.ts';
 import { isPathParameter } from '@shortlink/api/operation.ts';
 import type { InputOf, Operation } from '@shortlink/api/operation.ts';
 import { lenientOperations } from '@shortlink/api/released.ts';
@@ -91,9 +92,7 @@ export async function invoke(
     });
   };
   try {
-    const value = await (ack === undefined || caller === undefined
-      ? run(caller)
-      : request.acks.run(ack, { actor: caller, deadlineMs }, run));
+    const value = await (caller === undefined || operation.method === 'GET' ? run(caller) : trackingWrites(caller, async (actor) => request.acks.run(ack, { actor, deadlineMs }, run)));
     if (ack !== undefined) setHeader(ackHeader, String(ack));
     if (age.ms !== undefined) Object.assign(headers, ageHeader(age.ms));
     return responseOf(request, value, headers);

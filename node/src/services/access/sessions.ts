@@ -63,7 +63,7 @@ export class Sessions {
     const value = { hash: hashOf(dependencies, token), parentId: parent.id, parentProof };
     const expiresAtMs = dependencies.clock.nowMs() + sessionTtlMs;
     await this.#store.put(id, value, { deadlineMs, actor, ifRevision: 0, expiresAtMs });
-    await this.#trim(parent.id, maxSessionsPerParent, deadlineMs);
+    await this.#trim(parent.id, maxSessionsPerParent, { deadlineMs });
     this.#events?.record({
       type: 'session.created',
       actor: actor?.name,
@@ -76,8 +76,8 @@ export class Sessions {
   }
 
   /** @throws ServiceError */
-  async deleteAll(parentId: string, { deadlineMs }: WriteOptions): Promise<void> {
-    await this.#trim(parentId, 0, deadlineMs);
+  async deleteAll(parentId: string, options: WriteOptions): Promise<void> {
+    await this.#trim(parentId, 0, options);
   }
 
   /** Does nothing unless the token belongs to a session. @throws ServiceError */
@@ -106,14 +106,14 @@ export class Sessions {
   }
 
   /** Keeps only the newest `count` sessions of a parent. */
-  async #trim(parentId: string, count: number, deadlineMs: number): Promise<void> {
+  async #trim(parentId: string, count: number, { deadlineMs, actor }: WriteOptions): Promise<void> {
     const query = { ...idRangeOf(this.#dependencies, parentId), limit: listLimit };
     const { records } = await this.#store.list(query, { deadlineMs, consistency: 'linearizable' });
     const excess = records
       .filter(({ value }) => value.parentId === parentId)
       .toSorted((a, b) => (b.expiresAtMs ?? 0) - (a.expiresAtMs ?? 0) || b.revision - a.revision)
       .slice(count);
-    await Promise.all(excess.map(async ({ id }) => this.#store.delete(id, { deadlineMs })));
+    await Promise.all(excess.map(async ({ id }) => this.#store.delete(id, { deadlineMs, actor })));
     for (const { id } of excess) this.#cache.set(id, undefined);
   }
 }

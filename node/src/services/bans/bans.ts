@@ -10,7 +10,7 @@ import { canonicalPattern } from '../links/fields/host-lists.ts';
 import { normalizeHost } from '../links/fields/link-codes.ts';
 import { checkCreatorId } from '../links/fields/link-fields.ts';
 import type { CreateContext } from '../links/write/new-links.ts';
-import { callAdmin } from '../shared/call-admin.ts';
+import { changeMap, readMap } from '../shared/call-admin.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
 import { requireLevel } from '../shared/require-level.ts';
@@ -33,14 +33,13 @@ export interface BanService {
 export function newBanService(context: CreateContext): BanService {
   const { shards } = context;
   const list = async (options: CallOptions): Promise<readonly Ban[]> => {
-    const response = await callAdmin(shards, { type: 'readMap' }, options);
-    assert(response.type === 'map', 'reading the map returns a map');
-    return response.map.bans ?? [];
+    const map = await readMap(shards, options);
+    return map.bans ?? [];
   };
   const set = async (ban: Ban, isBanned: boolean, options: WriteOptions): Promise<Ban> => {
     await requireLevel(context, features.bans, options);
     const command = { type: 'setBan', ban, isBanned } as const;
-    await callAdmin(shards, { type: 'changeBans', command, actor: options.actor?.name }, options);
+    await changeMap(shards, { type: 'changeBans', command }, options);
     return ban;
   };
   return {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The cache operations of the HTTP and gRPC APIs.
+import { changeMap, readMap } from '../shared/call-admin.ts';
 import { assert } from '@shortlink/common/assert.ts';
 import { cacheLimits, cacheNamePattern, cacheNameRule } from '@shortlink/common/cache-limits.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
@@ -7,7 +8,6 @@ import { features } from '@shortlink/common/features.ts';
 import { cacheNamed } from '../../core/cluster/caches.ts';
 import type { CacheCommand } from '../../core/cluster/caches.ts';
 import type { CacheDefinition, CacheInfo, ClusterMap } from '../../core/cluster/cluster-map.ts';
-import type { AdminRequest, AdminResponse } from '../../ports/admin.ts';
 import type { ByteString, CacheArgs, CacheReply } from '../../ports/cache-peers.ts';
 import type { Clock, Timers } from '../../ports/clock.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
@@ -65,7 +65,7 @@ export class CacheService {
   }
 
   async list(options: CallOptions): Promise<readonly CacheStatus[]> {
-    return cacheStatuses(await this.#readMap(options));
+    return cacheStatuses(await readMap(this.#dependencies.shards, options));
   }
 
   /** Creates a cache, or changes its size and database. */
@@ -74,7 +74,7 @@ export class CacheService {
     checkRange('sizeBytes', cache.sizeBytes, cacheLimits.minBytes, cacheLimits.maxBytes);
     checkRange('database', cache.database, 0, cacheLimits.maxDatabase);
     await this.#change({ type: 'putCache', cache }, options);
-    const map = await this.#readMap(options);
+    const map = await readMap(this.#dependencies.shards, options);
     const stored = cacheNamed(map, cache.name);
     if (stored === undefined) throw cacheNotFound(cache.name);
     return statusOf(map, stored);
@@ -154,25 +154,12 @@ export class CacheService {
   async #requireCache(name: string, options: CallOptions): Promise<void> {
     checkName(name);
     await requireLevel(this.#dependencies, features.caches, options);
-    if (cacheNamed(await this.#readMap(options), name) === undefined) throw cacheNotFound(name);
+    if (cacheNamed(await readMap(this.#dependencies.shards, options), name) === undefined) throw cacheNotFound(name);
   }
 
   async #change(command: CacheCommand, options: WriteOptions): Promise<void> {
     await requireLevel(this.#dependencies, features.caches, options);
-    await this.#admin({ type: 'changeCaches', command, actor: options.actor?.name }, options);
-  }
-
-  async #readMap(options: CallOptions): Promise<ClusterMap> {
-    const response = await this.#admin({ type: 'readMap' }, options);
-    assert(response.type === 'map', 'reading the map returns a map');
-    return response.map;
-  }
-
-  async #admin(request: AdminRequest, { deadlineMs }: CallOptions): Promise<AdminResponse> {
-    const response = await this.#dependencies.shards.admin(request, { deadlineMs });
-    if (response.type === 'refused') throw new ServiceError('conflict', response.message);
-    if (response.type === 'unavailable') throw new ServiceError('unavailable', response.message);
-    return response;
+    await changeMap(this.#dependencies.shards, { type: 'changeCaches', command }, options);
   }
 }
 

@@ -14,7 +14,7 @@ import { checkNewCode } from '../links/fields/link-codes.ts';
 import { checkHost, readDomains } from '../links/fields/link-domains.ts';
 import { checkCreatorId } from '../links/fields/link-fields.ts';
 import { reservedForm } from '../links/write/brand-rules.ts';
-import { callAdmin } from '../shared/call-admin.ts';
+import { changeMap } from '../shared/call-admin.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { asServiceError } from '../shared/result-errors.ts';
@@ -41,7 +41,7 @@ export function newDomainService(dependencies: ServiceDependencies, destinations
   const { shards } = dependencies;
   const change = async (command: DomainCommand, options: WriteOptions): Promise<void> => {
     await requireLevel(dependencies, features.domains, options);
-    await callAdmin(shards, { type: 'changeDomains', command, actor: options.actor?.name }, options);
+    await changeMap(shards, { type: 'changeDomains', command }, options);
   };
   return {
     list: async (options) => {

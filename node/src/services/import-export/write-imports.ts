@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sends the commands of an import to their shards, combined into a few proposals.
+import { trackedWrite } from '../shared/request-writes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { actorsOf } from '../../core/statemachine/commands/base/actors.ts';
 import type { ImportLink } from '../../core/statemachine/commands/links/import-link.ts';
@@ -32,11 +33,8 @@ export async function writeImports(
   const taken = new Set<string>();
   const writes = [...Map.groupBy(commands, ({ code }) => shardOfCode(map, code))].flatMap(([shard, own]) =>
     proposalsOf(own).map(async (proposal) => {
-      const results = await shards.write(
-        shard,
-        actors === undefined ? proposal : proposal.map((command) => ({ ...command, actors })),
-        { deadlineMs },
-      );
+      const sent = actors === undefined ? proposal : proposal.map((command) => ({ ...command, actors }));
+const results = await trackedWrite(actor, async () => shards.write(shard, sent, { deadlineMs }));
       for (const [i, result] of results.entries()) {
         if (lostRaces.has(result.kind)) taken.add(proposal[i]?.code ?? '');
         else if (result.kind !== 'nothing' && result.kind !== 'link') throw failureOf(result);

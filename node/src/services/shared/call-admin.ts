@@ -1,20 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sends a request to the leader of the meta group.
+import type { WriteOptions } from './dependencies.ts';
+import { trackedWrite } from './request-writes.ts';
 import { assert } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { AdminRequest, AdminResponse } from '../../ports/admin.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
 
-/** @throws ServiceError conflict or unavailable */
-export async function callAdmin(
+/** @throws ServiceError conflict, unavailable or timeout */
+async function callAdmin(
   shards: Shards,
   request: AdminRequest,
   { deadlineMs }: CallOptions,
 ): Promise<AdminResponse> {
   const response = await shards.admin(request, { deadlineMs });
   if (response.type === 'refused') throw new ServiceError('conflict', response.message);
-  if (response.type === 'unavailable') throw new ServiceError('unavailable', response.message);
+  if (response.type === 'unavailable' || response.type === 'timeout') throw new ServiceError(response.type, response.message);
   return response;
 }
 
@@ -23,4 +25,10 @@ export async function readMap(shards: Shards, options: CallOptions): Promise<Clu
   const response = await callAdmin(shards, { type: 'readMap' }, options);
   assert(response.type === 'map', 'reading the map returns a map');
   return response.map;
+}
+
+/** Changes the cluster map on behalf of a caller. @throws ServiceError conflict, unavailable or timeout */
+export async function changeMap(shards: Shards, request: AdminRequest, options: WriteOptions): Promise<void> {
+  const { actor } = options;
+  await trackedWrite(actor, async () => callAdmin(shards, { ...request, actor: actor?.name }, options));
 }

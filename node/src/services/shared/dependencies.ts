@@ -46,6 +46,15 @@ export interface Caller {
   readonly isAdmin?: boolean | undefined;
   /** Set if the request waits for more replicas than a quorum. Each write adds its shard to this set. */
   readonly writtenShards?: Set<ShardId> | undefined;
+  /** Set by `trackingWrites`. */
+  readonly writes?: RequestWrites | undefined;
+}
+
+export interface RequestWrites {
+  /** The number of writes that are in flight or may have been applied. */
+  count: number;
+  /** The request has been reported as not applied, so steps that are still running must not write. */
+  isRejected: boolean;
 }
 
 export interface WriteOptions extends CallOptions {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { trackedWrite } from './request-writes.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { actorsOf } from '../../core/statemachine/commands/base/actors.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
@@ -16,6 +17,6 @@ export async function proposeCommand(
   const sent = { ...command, actors: actorsOf([actor]) };
   const shard = shardOfCommand(currentMap(shards), command);
   actor?.writtenShards?.add(shard);
-  const results = await shards.write(shard, [sent], { deadlineMs });
+  const results = await trackedWrite(actor, async () => shards.write(shard, [sent], { deadlineMs }));
   return defined(results[0], 'result of a command');
 }

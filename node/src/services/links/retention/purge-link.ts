@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Erases a link with its history, visit count, clicks and shared reports, and reports how long copies of that data remain.
 import { emptyBytes, utf8 } from '@shortlink/common/bytes.ts';
-import { ServiceError } from '@shortlink/common/errors.ts';
+import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
 import { recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
 import { eraseClicks } from '../../click-storage/erase-clicks.ts';
@@ -56,7 +56,8 @@ export async function purgeLink(context: CreateContext, given: string, options: 
   } catch (cause) {
     if (!(cause instanceof ServiceError)) throw cause;
     const message = `the purge may be incomplete, so repeat it: ${cause.message}`;
-    throw new ServiceError(cause.kind, message, { retryAfterMs: cause.retryAfterMs, cause });
+    const kind = errorKinds[cause.kind].retryable ? 'timeout' : cause.kind;
+throw new ServiceError(kind, message, { retryAfterMs: cause.retryAfterMs, cause });
   }
   const { eraseWithinMs, backupKeepMs } = policy;
   if (eraseWithinMs === undefined) return { objectStoreUntilMs: undefined, backupsUntilMs: undefined };
