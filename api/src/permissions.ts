@@ -27,6 +27,8 @@ export interface Permission {
   readonly value: string;
   /** Undefined: the range has no upper bound. */
   readonly end?: string | undefined;
+  /** The request field that needs the permission, which the error then names. */
+  readonly field?: string;
 }
 
 export function read(item: Permission['item'], value: string): Permission {

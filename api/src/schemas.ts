@@ -68,6 +68,7 @@ export const problem = z
     status: errorStatus,
     detail: z.string(),
     field: z.string().optional().describe('The field, parameter or header that caused the error.'),
+    reason: z.string().optional().describe('Stable identifier of the cause, for errors that have one.'),
     retryable: z.boolean().describe('Whether the same request may succeed later.'),
     committed: z
       .literal(true)

@@ -23,7 +23,10 @@ export function validate<Schema extends z.ZodType>(schema: Schema, value: unknow
   const path = [...(issue?.path ?? []), ...(unknown?.keys.slice(0, 1) ?? [])];
   const steps = path.map((step) => (typeof step === 'number' ? `[${step}]` : `.${String(step)}`));
   const field = `${name}${steps.join('')}`.replace(/^\./, '') || undefined;
-  throw new ServiceError('invalid', `${field ?? 'the request body'} ${issue?.message}`, { field });
+  throw new ServiceError('invalid', `${field ?? 'the request body'} ${issue?.message}`, {
+    field,
+    reason: unknown && 'unknownField',
+  });
 }
 
 const compiledSchemas = new WeakMap<z.ZodType, z.ZodType>();

@@ -1530,6 +1530,12 @@ export interface Cluster {
     /** Development builds include the commit. */
     readonly version: string;
     readonly waitingFor: string | null;
+    /** Present if the node will not become ready without an administrator’s action. */
+    readonly obstacle?: {
+      /** `salvaged`, `removed`, `wrongRegion` or `storeInUse`. */
+      readonly reason: string;
+      readonly message: string;
+    };
   };
   readonly metaLeaderNodeId: string | null;
   /** Null in a cluster without regions. */
@@ -2023,6 +2029,10 @@ export interface ImportResult {
   readonly message?: string;
   /** For a conflict, the fields in which visitors do not get what the row describes. */
   readonly differences?: ReadonlyArray<string>;
+  /** The field for which the link is invalid, if it is known. */
+  readonly field?: string;
+  /** Stable identifier of the cause, for errors that have one. */
+  readonly reason?: string;
 }
 
 export interface ImportResults {
@@ -2653,6 +2663,8 @@ export interface Problem {
   readonly detail: string;
   /** The field, parameter or header that caused the error. */
   readonly field?: string;
+  /** Stable identifier of the cause, for errors that have one. */
+  readonly reason?: string;
   /** Whether the same request may succeed later. */
   readonly retryable: boolean;
   /** Present if the write is committed, but did not reach its acknowledgement level in time. */

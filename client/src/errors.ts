@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { reasonOf } from './older-nodes.gen.ts';
 
 /** An error response from the API or from a proxy. */
 export class ShortlinkError extends Error {
@@ -7,6 +8,8 @@ export class ShortlinkError extends Error {
   readonly status: number;
   /** Stable error identifier, such as `not-found`. Empty if the response did not come from a node. */
   readonly kind: string;
+  /** Stable identifier of the cause, such as `noQuorum`, for errors that have one. */
+  readonly reason: string | undefined;
   /** The invalid request field, if any. */
   readonly field: string | undefined;
   /** Whether the same request may succeed later. */
@@ -21,6 +24,7 @@ export class ShortlinkError extends Error {
   constructor(
     message: string,
     details: Pick<ShortlinkError, 'status' | 'kind' | 'field' | 'isRetryable'> & {
+      readonly reason?: string | undefined;
       readonly retryAfterMs?: number | undefined;
       readonly requestId?: string | undefined;
       readonly isCommitted?: boolean | undefined;
@@ -29,6 +33,7 @@ export class ShortlinkError extends Error {
     super(message);
     this.status = details.status;
     this.kind = details.kind;
+    this.reason = reasonOf({ reason: details.reason, message });
     this.field = details.field;
     this.isRetryable = details.isRetryable;
     this.requestId = details.requestId;
@@ -39,6 +44,20 @@ export class ShortlinkError extends Error {
 
 /** A mistake by the caller. A separate class, because `fetch` throws a plain TypeError for network failures. */
 export class UsageError extends TypeError {}
+
+export type ResponseError = Pick<ShortlinkError, 'message' | 'field' | 'reason'>;
+
+/** Returns a node's error. The CLI's errors have it as their cause, and an offline import throws the node's own class. */
+export function responseErrorOf(error: unknown): ResponseError | undefined {
+  const cause = error instanceof Error ? error.cause : undefined;
+  return [error, cause].find((one): one is ResponseError => one instanceof Error && 'field' in one && 'reason' in one);
+}
+
+/** Whether a node rejected this field or parameter because it runs a release that lacks it. */
+export function isUnknownField(error: unknown, field: string): boolean {
+  const response = responseErrorOf(error);
+  return response?.reason === 'unknownField' && response.field === field;
+}
 
 /** Whether retrying cannot help. */
 export function isFinal(error: unknown): boolean {
@@ -56,8 +75,8 @@ export function hadNoEffect(error: unknown): boolean {
 /** Converts the rejection of a write of which another attempt may have taken effect. */
 export function asUnknownOutcome(error: unknown): unknown {
   if (!(error instanceof ShortlinkError && error.isRetryable && hadNoEffect(error))) return error;
-  const { message, field, retryAfterMs } = error;
-  const details = { status: 503, kind: 'timeout', field, isRetryable: true, retryAfterMs };
+  const { message, reason, field, retryAfterMs, requestId } = error;
+  const details = { status: 503, kind: 'timeout', reason, field, isRetryable: true, retryAfterMs, requestId };
   return new ShortlinkError(`${message}; another attempt may have succeeded`, details);
 }
 
@@ -83,6 +102,7 @@ export async function errorOf(response: Response): Promise<ShortlinkError> {
   return new ShortlinkError(message, {
     status: response.status,
     kind,
+    reason: problem.reason,
     field,
     isRetryable: retryable,
     retryAfterMs,
@@ -128,6 +148,7 @@ function urlOf({ url }: Response): string {
 interface Problem {
   readonly type?: string;
   readonly detail?: string;
+  readonly reason?: string;
   readonly field?: string;
   readonly retryable?: boolean;
   readonly committed?: boolean;

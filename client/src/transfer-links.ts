@@ -2,6 +2,7 @@
 // Transfers all live and expired links of one owner, and reports the others.
 // Each link moves atomically, so an interrupted run can simply be repeated.
 import type { Link, MatchingLink, Methods, TrashPage } from './api.gen.ts';
+import { isUnknownField } from './errors.ts';
 import { examplesMax } from './link-examples.ts';
 
 export interface TransferProgress {
@@ -93,7 +94,7 @@ async function* pagesOf(api: Methods, creatorId: string): AsyncGenerator<readonl
 /** A node of release 0.4 rejects `includeRetained`. */
 async function wholeTrash(api: Methods, query: Parameters<Methods['listTrash']>[0]): Promise<TrashPage> {
   return api.listTrash({ ...query, includeRetained: true }).catch(async (error: unknown) => {
-    if (error instanceof Error && error.message.includes('includeRetained')) return api.listTrash(query);
+    if (isUnknownField(error, 'includeRetained')) return api.listTrash(query);
     throw error;
   });
 }

@@ -10,7 +10,17 @@ import { apiMethods } from './api-client.ts';
 import type { Methods } from './api.gen.ts';
 import { CallToken } from './call-token.ts';
 import type { TokenSource } from './call-token.ts';
-import { asUnknownOutcome, errorOf, hadNoEffect, isRedirect, isTransient, redirectError, ShortlinkError, UsageError, webPageError } from './errors.ts';
+import {
+  asUnknownOutcome,
+  errorOf,
+  hadNoEffect,
+  isRedirect,
+  isTransient,
+  redirectError,
+  ShortlinkError,
+  UsageError,
+  webPageError,
+} from './errors.ts';
 import { followSafeRedirects } from './redirects.ts';
 import { RoutingHints } from './routing-hint.ts';
 import type { HintedAttempt } from './routing-hint.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { ErrorReason } from './error-reasons.ts';
 
 /**
  * The error kinds that clients see, with their HTTP status, gRPC code and retryability. Each kind exists because
@@ -46,8 +47,7 @@ export class ServiceError extends Error {
   readonly field: string | undefined;
   /** Replaces the title of the kind where that title would mislead. */
   readonly title: string | undefined;
-  /** The shard has no quorum, so an immediate retry is pointless. */
-  readonly lacksQuorum: boolean;
+  readonly reason: ErrorReason | undefined;
   /** The maximum age of the data that was read. Set only if the error came from a stale read. */
   readonly ageMs: number | undefined;
   /** The minimum time to wait before retrying. */
@@ -67,7 +67,7 @@ export class ServiceError extends Error {
       field?: string | undefined;
       title?: string | undefined;
       cause?: unknown;
-      lacksQuorum?: boolean;
+      reason?: ErrorReason | undefined;
       ageMs?: number;
       isMoved?: boolean;
       retryAfterMs?: number | undefined;
@@ -78,7 +78,7 @@ export class ServiceError extends Error {
     this.kind = kind;
     this.field = options.field;
     this.title = options.title;
-    this.lacksQuorum = options.lacksQuorum ?? false;
+    this.reason = options.reason;
     this.ageMs = options.ageMs;
     this.isMoved = options.isMoved ?? false;
     this.retryAfterMs = options.retryAfterMs;
@@ -87,7 +87,7 @@ export class ServiceError extends Error {
 
   /** Returns a copy of this error with the age of the stale read that produced it. */
   withAge(ageMs: number): ServiceError {
-    const { kind, message, field, title, lacksQuorum, retryAfterMs } = this;
-    return new ServiceError(kind, message, { field, title, lacksQuorum, ageMs, retryAfterMs, cause: this });
+    const { kind, message, field, title, reason, retryAfterMs } = this;
+    return new ServiceError(kind, message, { field, title, reason, ageMs, retryAfterMs, cause: this });
   }
 }

@@ -51,6 +51,8 @@ export interface LevelRequirement {
   readonly level: number;
   /** A plural noun for messages, such as "streams". */
   readonly feature: string;
+  /** The link field that needs the level, if any. */
+  readonly field?: string;
 }
 
 interface Feature extends LevelRequirement {

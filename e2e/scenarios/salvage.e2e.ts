@@ -118,7 +118,10 @@ describe('shortlink cluster salvage', { timeout: 300_000 }, () => {
         'the node to reject redirect requests',
         async () => (await follow(node, 'last').catch(() => {}))?.status === 503,
       );
-      expect(await (await createLink(node, { url: urlOf(-3) })).text()).toContain('salvaged without this node');
+      expect(await (await createLink(node, { url: urlOf(-3) })).json()).toMatchObject({
+        reason: 'salvaged',
+        detail: expect.stringContaining('salvaged without this node'),
+      });
     }
   });
 

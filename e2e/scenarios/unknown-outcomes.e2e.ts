@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from 'vitest';
 import { connect } from '../../client/src/index.ts';
+import { createLink } from '../harness/links-api.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
+import { eventually } from '../harness/wait.ts';
 
 it('a ban, domain or cache that is reported as unavailable does not take effect', { timeout: 180_000 }, async () => {
   await using cluster = await TestCluster.start({ nodes: 3, shards: 1 });
@@ -30,6 +32,14 @@ it('a ban, domain or cache that is reported as unavailable does not take effect'
   }
   const stored = JSON.stringify([await api.listBans(), await api.listDomains(), await api.listCaches()]);
   expect([...kinds.values()]).toContain('timeout');
-  const untruthful = [...kinds].filter(([name, kind]) => kind !== 'timeout' && (kind !== 'unavailable' || stored.includes(name)));
+  const untruthful = [...kinds].filter(
+    ([name, kind]) => kind !== 'timeout' && (kind !== 'unavailable' || stored.includes(name)),
+  );
   expect(untruthful).toEqual([]);
+
+  await Promise.all([cluster.node(1).kill(), cluster.node(2).kill()]);
+  await eventually('a rejection that names the lost quorum', async () => {
+    const response = await createLink(cluster.node(0), { url: 'https://example.com/' });
+    return ((await response.json()) as { reason?: string }).reason === 'noQuorum';
+  });
 });

@@ -52,7 +52,7 @@ const files: readonly Generated[] = [
   { path: 'docs/reference/http-api.md', text: httpApiPage() },
   ...apiClientFiles(),
   booleanOptionsFile(),
-  ...['ab-tests', 'control-characters', 'csv-cell', 'url-template', 'yaml-bounds'].map((name) =>
+  ...['ab-tests', 'control-characters', 'csv-cell', 'older-nodes', 'url-template', 'yaml-bounds'].map((name) =>
     clientCopy(root, name),
   ),
   crdSchemaFile(crd),

@@ -211,6 +211,13 @@ export const cluster = z
       name: z.string(),
       version: z.string().describe('Development builds include the commit.'),
       waitingFor: textOrNull,
+      obstacle: z
+        .object({
+          reason: z.string().describe('`salvaged`, `removed`, `wrongRegion` or `storeInUse`.'),
+          message: z.string(),
+        })
+        .optional()
+        .describe('Present if the node will not become ready without an administrator’s action.'),
     }),
     metaLeaderNodeId: textOrNull,
     regions: regions.nullable().describe('Null in a cluster without regions.'),

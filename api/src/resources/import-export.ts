@@ -8,7 +8,16 @@ import { attributeFields } from '../link-attributes.ts';
 import { optionTransferFields } from '../link-options.ts';
 import { operation } from '../operation.ts';
 import { read, write } from '../permissions.ts';
-import { boundedArray, cursor, describedEnum, filterWarnings, natural, timestamp, timestampMs } from '../schemas.ts';
+import {
+  boundedArray,
+  cursor,
+  describedEnum,
+  filterWarnings,
+  natural,
+  problem,
+  timestamp,
+  timestampMs,
+} from '../schemas.ts';
 import { creatorId, link, linkCode } from './links.ts';
 import { linkFilters } from './search.ts';
 
@@ -100,6 +109,8 @@ const importResult = z
       .array(z.string())
       .optional()
       .describe('For a conflict, the fields in which visitors do not get what the row describes.'),
+    field: z.string().optional().describe('The field for which the link is invalid, if it is known.'),
+    reason: problem.shape.reason,
   })
   .meta({ id: 'ImportResult' });
 
@@ -172,7 +183,9 @@ export const importExportOperations = {
       write('links', 'all'),
       ...(body.reuse === true || body.onConflict === 'update' ? [read('links', 'all')] : []),
       ...(body.defaultCreatorId === undefined ? [] : [write('creatorId', body.defaultCreatorId)]),
-      ...body.links.flatMap((one) => (one.creatorId === undefined ? [] : [write('creatorId', one.creatorId)])),
+      ...body.links.flatMap((one, i) =>
+        one.creatorId === undefined ? [] : [{ ...write('creatorId', one.creatorId), field: `links[${i}].creatorId` }],
+      ),
     ],
   }),
   exportLinks: operation({

@@ -397,27 +397,31 @@ groups:
           severity: warning
         annotations:
           summary: Recent writes to shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are not backed up.
-          description: The latest checkpoint in the object store is {{ $value | humanizeDuration }} old. Later writes would be lost if all volumes were lost.
+          description: The latest checkpoint in the object store is {{ if gt $value 1e12 }}missing or unreadable{{ else }}{{ $value | humanizeDuration }} old{{ end }}. Later writes would be lost if all volumes were lost.
           runbook_url: RUNBOOKS/ShortLinkCheckpointOld.md
       - alert: ShortLinkBackupsNotCurrent
-        expr: max by (namespace, shortlink_cluster, reason) (shortlink_node_backup_problem) > 0
+        expr: |-
+          max by (namespace, shortlink_cluster, reason) (
+            shortlink_node_backup_problem or shortlink_node_health_problem{severity="warning", reason=~"Backup.*|VerificationOverdue"}
+          ) > 0
         for: 15m
         labels:
           severity: warning
         annotations:
           summary: The backups of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are not current ({{ $labels.reason }}).
-          description: A backup is damaged, or a scheduled backup or verification is overdue. shortlink backup status shows the cause.
+          description: A backup has failed, is damaged or is overdue, or its store is unsafe. shortlink info shows the cause.
           runbook_url: RUNBOOKS/ShortLinkBackupsNotCurrent.md
       - alert: ShortLinkObjectStoreFailing
         expr: |-
           sum by (namespace, shortlink_cluster) (increase(shortlink_node_chunk_failures_total[15m])) > 5
           and sum by (namespace, shortlink_cluster) (increase(shortlink_node_chunk_failures_total[5m])) > 0
+          or max by (namespace, shortlink_cluster) (shortlink_node_health_problem{reason="ObjectStoreFailing"}) > 0
         for: 10m
         labels:
           severity: warning
         annotations:
           summary: Chunk operations in {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are failing.
-          description: '{{ $value | humanize }} operations failed in 15 minutes and will be retried. The usual cause is an object store that is unreachable or rejects requests.'
+          description: Failed operations are retried. The usual cause is an object store that is unreachable or rejects requests.
           runbook_url: RUNBOOKS/ShortLinkObjectStoreFailing.md
       - alert: ShortLinkChunksUnderReplicated
         expr: max by (namespace, shortlink_cluster) (shortlink_node_chunks_under_replicated) > 0
@@ -503,3 +507,34 @@ groups:
           summary: Another cluster was restored from the objects of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }}.
           description: This cluster still serves requests but no longer uploads data. Two clusters are now serving the same links.
           runbook_url: RUNBOOKS/ShortLinkSuperseded.md
+  - name: shortlink-health
+    rules:
+      - alert: ShortLinkHistoryDiverged
+        expr: max by (namespace, shortlink_cluster) (shortlink_node_health_problem{reason="HistoryDiverged"}) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: The object store contains another history of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }}.
+          description: The cluster still serves requests, but uploads and backups have stopped. Its volumes were probably rolled back.
+          runbook_url: RUNBOOKS/ShortLinkHistoryDiverged.md
+      - alert: ShortLinkWorkStopped
+        expr: |-
+          max by (namespace, shortlink_cluster, reason) (max_over_time(
+            shortlink_node_health_problem{severity="warning", reason!~"Backup.*|VerificationOverdue|ObjectStoreFailing|CountsDropped"}[2m]
+          )) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Background work in {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} has stopped ({{ $labels.reason }}).
+          description: shortlink info shows the affected nodes and the cause.
+          runbook_url: RUNBOOKS/ShortLinkWorkStopped.md
+      - alert: ShortLinkHealthUnknown
+        expr: max by (namespace, shortlink_cluster, reason) (max_over_time(shortlink_node_health_problem{severity="unknown"}[2m])) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: The health of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is unknown ({{ $labels.reason }}).
+          description: shortlink info shows the affected nodes and the cause.
+          runbook_url: RUNBOOKS/ShortLinkHealthUnknown.md

@@ -2,6 +2,7 @@
 // The importers add `forwardPath` and `urlTemplate` to rows that do not state them. If such an option cannot be stored,
 // for example below feature level 5, it must not fail the import: the row's `fallback` applies instead.
 import type { ImportedLink, ImportResult } from '../api.gen.ts';
+import { rejectedFieldOf } from '../older-nodes.gen.ts';
 import { linksOf } from './link-rows.ts';
 import type { LinkRow, RowContext } from './link-rows.ts';
 import { withWarning } from './source.ts';
@@ -53,9 +54,9 @@ function linksIn(rows: readonly (LinkRow | undefined)[]): readonly ImportedLink[
 
 function withoutPaths({ row, result }: Sent): LinkRow | undefined {
   if (row.link === undefined || row.fallback !== 'withoutPaths' || result?.status !== 'invalid') return undefined;
-  const { message = '' } = result;
-  if (!/^(?:links with the field ")?(?:forwardPath|urlTemplate)\b/.test(message)) return undefined;
+  const field = rejectedFieldOf(result);
+  if (field !== 'forwardPath' && field !== 'urlTemplate') return undefined;
   const { forwardPath: _forwardPath, urlTemplate: _urlTemplate, ...link } = row.link;
-  const cause = message.replace(/ is not a known field.*/s, ' requires a newer release on the nodes');
+  const cause = result.reason === 'unknownField' ? `${field} requires a newer release on the nodes` : result.message;
   return { ...row, link, warnings: [...row.warnings, `${pathsLost}, because ${cause}`] };
 }

@@ -3,6 +3,9 @@
 // so the first row with a code wins, while the next batch is being parsed.
 import type { ImportedLink, ImportResult, Methods } from '../api.gen.ts';
 import { defaultDomain, percentDecoded } from '../codes.ts';
+import type { ResponseError } from '../errors.ts';
+import { responseErrorOf } from '../errors.ts';
+import { forbiddenCreatorOf, reasonOf, rejectedFieldOf } from '../older-nodes.gen.ts';
 import { Aliases, linkFinder, targetOf } from './aliases.ts';
 import type { Target } from './aliases.ts';
 import { sendAll } from './batches.ts';
@@ -105,7 +108,8 @@ export async function runImport(
       let result = received;
       if (result === undefined || summary.isStopped) break;
       // Only the cluster knows the hosts of its default domain.
-      if (mayHold && /^the URL .*this service itself/.test(result.message ?? '') && aliases.hold(row, true)) continue;
+      const isAlias = reasonOf(result) === 'ownHost' && rejectedFieldOf(result) === 'url';
+      if (mayHold && isAlias && aliases.hold(row, true)) continue;
       if (dryRun && row.link !== undefined) result = asIfWritten(planned, row.link, result, onConflict);
       if (row.link !== undefined) aliases.record(row.link, result);
       if (row.link !== undefined && result.code !== undefined && isImported(result.status))
@@ -140,10 +144,12 @@ async function resultsOf(
       const results = (links.length === 0 ? [] : (await send(links)).results).values();
       return all.map((link) => rejected.get(link) ?? results.next().value);
     } catch (error) {
-      const { culprits, message, unknown } = causeOf(error instanceof Error ? error.message : '', links);
+      const response = responseErrorOf(error);
+      if (response === undefined) throw error;
+      const { culprits, ...cause } = causeOf(response, links);
       if (culprits.length === 0) throw error;
-      if (unknown === 'source') return resultsWithoutSources(all, send);
-      for (const link of culprits) rejected.set(link, { status: 'invalid', message });
+      if (cause.reason === 'unknownField' && cause.field === 'source') return resultsWithoutSources(all, send);
+      for (const link of culprits) rejected.set(link, { status: 'invalid', ...cause });
     }
   }
 }
@@ -157,19 +163,27 @@ async function resultsWithoutSources(...[all, send]: Parameters<typeof resultsOf
   return all.map((link) => (wouldShare(link) ? { status: 'invalid', message } : results.next().value));
 }
 
-/** The errors of the client and of the CLI share only their message. The CLI's repeats the field at the end. */
-function causeOf(
-  error: string,
-  links: readonly ImportedLink[],
-): { readonly culprits: readonly ImportedLink[]; readonly message: string; readonly unknown?: string } {
-  const [, place, message = ''] = /^(?:[\w ]+: )?links\[(\d+)\]\.(.*?)(?: \(links\[.*\))?$/s.exec(error) ?? [];
+interface Cause extends Omit<ImportResult, 'status'> {
+  readonly culprits: readonly ImportedLink[];
+}
+
+function causeOf(error: ResponseError, links: readonly ImportedLink[]): Cause {
+  const [, index, field] = /^links\[(\d+)\]\.(.*)/s.exec(error.field ?? '') ?? [];
+  const link = links[Number(index)];
+  if (error.reason === 'missingGrant') {
+    const encoded = forbiddenCreatorOf(error);
+    return foreignOwner(link?.creatorId ?? (encoded && percentDecoded(encoded)), links);
+  }
+  if (link === undefined || field === undefined) return { culprits: [] };
+  const message = error.message.replace(`links[${index}].`, '');
   // A node of an earlier release names only the first link with a field that it lacks.
-  const unknown = /^(\w+) is not a known field/.exec(message)?.[1];
-  if (unknown !== undefined) return { culprits: links.filter((link) => unknown in link), message, unknown };
-  if (place !== undefined) return { culprits: links.slice(Number(place), Number(place) + 1), message };
-  const creator = /lacks the grant "write creatorId=(\S*)"/.exec(error)?.[1];
-  if (creator === undefined) return { culprits: [], message };
-  const owner = percentDecoded(creator);
+  if (error.reason === 'unknownField' && field in link)
+    return { culprits: links.filter((one) => field in one), message, field, reason: error.reason };
+  return { culprits: [link], message, field };
+}
+
+function foreignOwner(owner: string | undefined, links: readonly ImportedLink[]): Cause {
+  if (owner === undefined) return { culprits: [] };
   const advice = owner.startsWith('team:') ? `pass --team ${owner.slice('team:'.length)} if you are a member, or ` : '';
   return {
     culprits: links.filter(({ creatorId }) => creatorId === owner),

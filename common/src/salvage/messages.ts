@@ -3,12 +3,6 @@
 import type { NodeId, ShardId } from '../ids.ts';
 
 /**
- * Part of the status message of a node that has left its Raft groups for a salvage. The operator matches this text, so
- * it must not change.
- */
-export const salvagedNotice = 'this cluster was salvaged';
-
-/**
  * The destination bucket for a cluster without an object store. Empty values have the same meaning as in the
  * `objectStore.*` options.
  */

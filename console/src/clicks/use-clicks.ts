@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { ShortlinkError } from '@shortlink/client';
+import { responseErrorOf } from '@shortlink/client/errors.ts';
 import { route } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
 import { useQuery } from '../state/use-query.ts';
@@ -28,7 +28,7 @@ export function useClicks<T>(
         const period = { ...periodOf(params, Date.now()), includePrevious: presetOf(params) !== 'all' };
         return load({ ...period, previousBy: previousByOf(params, period) }, options).catch(async (error: unknown) => {
           // During an upgrade, a node of release 0.5 may respond.
-          if (error instanceof ShortlinkError && error.message.includes('previousBy')) return load(period, options);
+          if (responseErrorOf(error)?.field === 'previousBy') return load(period, options);
           throw error;
         });
       }),

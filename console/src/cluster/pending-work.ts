@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
+import { obstacleOf } from '@shortlink/client/older-nodes.gen.ts';
 import { capitalize, plural } from '../text/format.ts';
 
 const uploadSteps: Readonly<Record<string, string>> = {
@@ -39,7 +40,7 @@ export function pendingWork(
   const unreachable = nodes.filter(({ isReachable }) => isReachable === false).map(({ name }) => name);
   return [
     unreachable.length > 0 && `${self.name} cannot reach ${new Intl.ListFormat('en').format(unreachable)}`,
-    self.waitingFor !== null && ownWork(self.name, self.waitingFor),
+    self.waitingFor !== null && ownWork(self),
     leaderless > 0 && `Waiting for a leader in ${plural(leaderless, 'shard')}`,
     ...ringWork(cluster),
     ...regionWork(cluster),
@@ -53,9 +54,9 @@ export function pendingWork(
   ].filter((text) => text !== false);
 }
 
-/** A node that has nothing to wait for, for example because it is being removed, reports `nothing: ` and the cause. */
-function ownWork(name: string, waitingFor: string): string {
-  const cause = /^nothing: (.*)/s.exec(waitingFor)?.[1];
+function ownWork(self: Api.Cluster['self']): string {
+  const { name, waitingFor } = self;
+  const cause = obstacleOf(self)?.message;
   return cause === undefined ? `${name} is waiting for ${waitingFor}` : `${name} is not ready: ${cause}`;
 }
 

@@ -25,7 +25,7 @@ function causeOf(error: unknown): string {
   if (error instanceof ShortlinkError && error.kind === '') return `The server responded with status ${error.status}.`;
   if (error instanceof ShortlinkError && error.status === 412 && error.field === 'ifRevision')
     return 'Someone else has changed this link. Review it and try again.';
-  if (error instanceof ShortlinkError && error.kind === 'unavailable' && error.message.includes('reach a quorum'))
+  if (error instanceof ShortlinkError && error.kind === 'unavailable' && error.reason === 'noQuorum')
     return 'This is unavailable while too few nodes are reachable. Try again later.';
   if (!(error instanceof Error) || error.name === 'TypeError' || error.name === 'TimeoutError')
     return 'The server is not responding. Check your connection and try again.';

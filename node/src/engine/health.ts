@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Obstacle } from '@shortlink/common/error-reasons.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { firstLevel, leaseLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../core/cluster/cluster-map.ts';
@@ -35,10 +36,10 @@ export function healthCheck(deps: HealthDeps): () => EngineHealth {
     if (departure !== undefined) {
       const shards = deps.volume.map?.shards ?? [];
       const servesStale = departure === 'survivor' && shards.every((shard) => canReadStale(deps, shard));
-      return { ready: false, servesStale, waitingFor: `nothing: ${departureTexts[departure]}` };
+      return { ...blockedBy({ reason: 'salvaged', message: departureTexts[departure] }), servesStale };
     }
-    const waitingFor = waitsFor(deps);
-    if (waitingFor !== undefined) return { ready: false, waitingFor };
+    const outside = withoutMembership(deps);
+    if (outside !== undefined) return outside;
     const unreachable = requiredShards(deps).filter((shard) => !isReachable(deps, shard.id));
     const [first] = unreachable;
     const behind = wasReady || first !== undefined ? undefined : shardAtFirstLevel(deps);
@@ -91,17 +92,24 @@ function canReadStale({ replicas, peers, volume, quorumLoss, config }: HealthDep
   return shard.replicas.some(({ nodeId }) => peers.isConnected(nodeId));
 }
 
-function waitsFor({ formation, volume, self }: HealthDeps): string | undefined {
-  if (formation.waitingFor !== undefined) return formation.waitingFor;
-  if (volume.map === undefined) return 'the first cluster map';
+/** Returns the health of a node that is not, or no longer, an active member. */
+function withoutMembership({ formation, volume, self }: HealthDeps): EngineHealth | undefined {
+  const { waitingFor, obstacle } = formation;
+  if (waitingFor !== undefined) return { ready: false, waitingFor, obstacle };
+  if (volume.map === undefined) return { ready: false, waitingFor: 'the first cluster map' };
   const { regionProblem } = self;
-  if (regionProblem !== undefined) return `nothing: ${regionProblem.message}`;
+  if (regionProblem !== undefined) return blockedBy({ reason: 'wrongRegion', message: regionProblem.message });
   const own = volume.map.nodes.find((node) => node.id === volume.nodeId);
-  if (own?.state === 'draining') return 'nothing: this node is being removed from the cluster; use another node';
-  if (own === undefined) {
-    return 'nothing: this node was removed from the cluster; stop it, empty its data.dir and start it again to join as a new node';
-  }
-  return undefined;
+  if (own !== undefined && own.state !== 'draining') return undefined;
+  const message =
+    own === undefined
+      ? 'this node was removed from the cluster; stop it, empty its data.dir and start it again to join as a new node'
+      : 'this node is being removed from the cluster; use another node';
+  return blockedBy({ reason: 'removed', message });
+}
+
+function blockedBy(obstacle: Obstacle): EngineHealth {
+  return { ready: false, waitingFor: `nothing: ${obstacle.message}`, obstacle };
 }
 
 function isReachable({ replicas, router, peers, volume }: HealthDeps, shard: ShardId): boolean {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the admin requests that administrators and the operator send to a node, and their responses.
+import type { Obstacle } from '@shortlink/common/error-reasons.ts';
 import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import type { ShardCopy } from '@shortlink/common/salvage/messages.ts';
@@ -111,6 +112,7 @@ export interface NodeStatus {
   readonly name: string;
   /** A human-readable description of what the node is waiting for, or undefined if it is serving. */
   readonly waitingFor: string | undefined;
+  readonly obstacle?: Obstacle | undefined;
   /** True if the node is not serving, but can return at least stale redirects for every shard. */
   readonly servesStale?: boolean | undefined;
   readonly region?: string | undefined;

@@ -41,6 +41,8 @@ export interface ResponseMetadata {
   readonly ageMs?: number | undefined;
   /** The shard has no quorum. The request had no effect, and an immediate retry would also fail. */
   readonly lacksQuorum?: boolean | undefined;
+  /** This node has left its Raft groups for a salvage. The flag is not sent to other nodes. */
+  readonly isSalvaged?: boolean | undefined;
   /** The request had no effect, and should not be retried before this delay has passed. */
   readonly retryAfterMs?: number | undefined;
 }

@@ -4,9 +4,9 @@
 // A disruption is allowed only if everything else is healthy: all other pods are ready, their nodes are alive and
 // connected, every shard has a leader and caught-up voters, and no split or merge is running. Each check returns what
 // the operator is waiting for, worded to follow "Waiting for".
-import type { Members } from './nodes-of-pods.ts';
 import { podName } from '../desired/names.ts';
 import type { Intent } from './intent.ts';
+import type { Members } from './nodes-of-pods.ts';
 import { hasLeft, neverJoined, nodeOf, nodesNamed, podOf } from './nodes-of-pods.ts';
 import type { ClusterNode, ClusterReplica, ClusterShard, ClusterState, Observed, PodState } from './observed.ts';
 
@@ -185,21 +185,10 @@ export function shardName(id: number): string {
 }
 
 /** Describes the wait for an unready pod, including any reason from the kubelet or the node. */
-export function readinessOf({ name, problem, waitsFor }: PodState): string {
+export function readinessOf({ name, problem, waitsFor, obstacle }: PodState): string {
   if (problem !== undefined) return `pod ${name} to be ready (${problem})`;
   if (waitsFor === undefined) return `pod ${name} to be ready`;
-  const rejection = rejectionIn(waitsFor);
-  return rejection === undefined
+  return obstacle === undefined
     ? `pod ${name} to be ready (it is waiting for ${waitsFor})`
-    : `pod ${name} to be ready, but ${rejection}`;
-}
-
-/**
- * Returns the explanation in a node's `waitsFor` text if the node reports a problem that waiting will not solve, for
- * example that it cannot form a cluster or is being removed. The explanation is a full sentence, so it cannot be
- * appended to the words "waiting for".
- */
-export function rejectionIn(waitsFor: string): string | undefined {
-  if (waitsFor.startsWith('formation is refused')) return waitsFor;
-  return /^nothing: (.*)/s.exec(waitsFor)?.[1];
+    : `pod ${name} to be ready, but ${obstacle}`;
 }

@@ -66,7 +66,7 @@ it('the waitingFor message names every pod on an unreachable machine', () => {
 });
 
 it('the waitingFor message says that a node was removed, not that it is "waiting for nothing"', () => {
-  const removed = pod(4, { isReady: false, waitsFor: 'nothing: this node was removed' });
+  const removed = pod(4, { isReady: false, waitsFor: 'nothing', obstacle: 'this node was removed' });
   const { waitingFor } = plan(observe(5, { pods: [pod(0), pod(1), pod(2), pod(3), removed] }));
   expect(waitingFor).toBe('pod links-4 to be ready, but this node was removed');
 });

@@ -28,7 +28,7 @@ describe('a plan', () => {
 
   it('reports that a cluster cannot form if its bucket belongs to another cluster', () => {
     const rejected = 'formation is refused: the object store s3://b holds cluster c';
-    const pods = [pod(0, { isReady: false, waitsFor: rejected }), pod(1), pod(2)];
+    const pods = [pod(0, { isReady: false, waitsFor: rejected, obstacle: rejected }), pod(1), pod(2)];
     const { waitingFor } = plan(observe(3, { pods, clusterState: undefined }));
     expect(waitingFor).toBe(`pod links-0 to be ready, but ${rejected}`);
   });

@@ -65,6 +65,8 @@ export interface PodState extends ObjectVersion {
   readonly problem: string | undefined;
   /** What the node reports that it is waiting for; undefined if it is serving or reports nothing. */
   readonly waitsFor: string | undefined;
+  /** A sentence that replaces `waitsFor` if waiting will not help, for example because the node was removed. */
+  readonly obstacle?: string | undefined;
   /** The time at which the pod became unready; undefined if it is ready or has not run yet. */
   readonly unreadySinceMs?: number | undefined;
   /**

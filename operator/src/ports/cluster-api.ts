@@ -12,6 +12,8 @@ export interface NodeReport {
   readonly version: string;
   /** What the node is waiting for; empty if it is serving. */
   readonly waitingFor: string;
+  /** Read it with `obstacleOf`, because older nodes do not report it. */
+  readonly obstacle?: { readonly reason: string; readonly message: string } | undefined;
   /** Undefined before the cluster has formed. */
   readonly map: ClusterMapReport | undefined;
   /** The replicas on this node. */

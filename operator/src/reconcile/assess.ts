@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { evictionPolicy } from '../plan/eviction-policy.ts';
 import type { Random } from '@shortlink/common/random.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
+import { evictionPolicy } from '../plan/eviction-policy.ts';
 import { makePlan } from '../plan/make-plan.ts';
 import type { CertificatesState, Observed } from '../plan/observed.ts';
 import type { Plan } from '../plan/step.ts';

@@ -51,7 +51,9 @@ it('lets a drain evict a partitioned pod that stays ready for stale redirects, b
   const { idOf, evict, reportWith } = await running({ redirect: { serveWithoutQuorum: true } });
   await reportWith(({ ring, ...rest }) => {
     if (rest.name === 'links-1' || ring === undefined) return { ...rest, waitingFor: 'a leader', ring: undefined };
-    const nodes = ring.nodes.map((node) => (node.id === idOf('links-1') ? { ...node, liveness: 'down' as const } : node));
+    const nodes = ring.nodes.map((node) =>
+      node.id === idOf('links-1') ? { ...node, liveness: 'down' as const } : node,
+    );
     return { ...rest, ring: { ...ring, nodes } };
   });
   await expect(evict('links-2')).rejects.toMatchObject(blocked);

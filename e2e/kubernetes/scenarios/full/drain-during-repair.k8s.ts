@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import { asTarget } from '../../contract/provider.ts';
-import { Load } from '../../world/load.ts';
 import { randomBytes } from 'node:crypto';
-import { connect } from '../../../../client/src/index.ts';
 import { expect } from 'vitest';
+import { connect } from '../../../../client/src/index.ts';
 import { waitingForAnnotation } from '../../../../operator/src/desired/names.ts';
 import { eventually } from '../../../harness/wait.ts';
+import { asTarget } from '../../contract/provider.ts';
 import { cordon, tryEvict } from '../../world/drains.ts';
+import { Load } from '../../world/load.ts';
 import { kinds } from '../../world/objects.ts';
 import { scenario } from '../../world/scenario.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { cordon, tryEvict } from '../../world/drains.ts';
 import { expect } from 'vitest';
 import { eventually } from '../../../harness/wait.ts';
+import { cordon, tryEvict } from '../../world/drains.ts';
 import { scenario } from '../../world/scenario.ts';
 
 scenario(

@@ -4,6 +4,7 @@ import { ackHeaders, ackProblem } from '@shortlink/client/ack.ts';
 import { apiMethods } from '@shortlink/client/api-client.ts';
 import type { ApiRequest } from '@shortlink/client/api-client.ts';
 import type { Methods } from '@shortlink/client/api.gen.ts';
+import { ShortlinkError } from '@shortlink/client/errors.ts';
 import { nearHeader, RoutingHints } from '@shortlink/client/routing-hint.ts';
 import type { HintedAttempt } from '@shortlink/client/routing-hint.ts';
 import type { AckLevel } from '@shortlink/common/ack-level.ts';
@@ -190,13 +191,20 @@ function replyOf(url: string, { ok, status, headers }: Response, body: JsonRecor
   if (hasType(body, 'rate-limited') || hasType(body, 'request-timeout'))
     return { failure: message, isConnectionRefused: false, isFromNode, isRejected: true };
   const isRejected = hasType(body, 'unavailable') || hasType(body, 'overloaded');
-  if (retriedStatuses.has(status))
-    return { failure: message, isConnectionRefused: false, isFromNode, isRejected };
+  if (retriedStatuses.has(status)) return { failure: message, isConnectionRefused: false, isFromNode, isRejected };
   // A 404 from a proxy, or for an unknown API path, does not mean that the link or node named in the command is
   // missing.
   if (status === 404 && (problem === undefined || hasType(body, 'no-such-resource')))
     throw new CliError('failed', `${message}; check --api and the version of the node`, { cause: { status } });
-  throw new CliError(exitOf(status), message, { cause: { status } });
+  throw new CliError(exitOf(status), message, { cause: responseError(status, body) });
+}
+
+function responseError(status: number, body: JsonRecord | undefined): ShortlinkError {
+  const [type = '', detail = '', field, reason] = ['type', 'detail', 'field', 'reason'].map((name) =>
+    textOf(body?.[name]),
+  );
+  const kind = type.slice(type.lastIndexOf('/') + 1);
+  return new ShortlinkError(detail, { status, kind, field, reason, isRetryable: body?.['retryable'] === true });
 }
 
 function reportHeaders({ onAge, onShortUrl }: Api, headers: Headers): void {

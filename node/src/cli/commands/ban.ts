@@ -3,6 +3,7 @@
 import type { Ban, Methods } from '@shortlink/client/api.gen.ts';
 import { addBan, blockLinks, domainsOfBan, namesPage } from '@shortlink/client/block-links.ts';
 import type { BlockAll, BlockResult } from '@shortlink/client/block-links.ts';
+import { isUnknownField } from '@shortlink/client/errors.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
@@ -181,7 +182,7 @@ function liftLines({ bans, codes, examples }: Scanned): readonly string[] {
 
 /** A node of release 0.5 rejects `asIfLifted`. */
 function withoutPreview(error: unknown): readonly string[] {
-  if (!(error instanceof CliError) || !error.message.includes('asIfLifted')) throw error;
+  if (!isUnknownField(error, 'asIfLifted')) throw error;
   return ['This node is too old for a preview. It unblocks all matching links, including those blocked individually.'];
 }
 

@@ -149,7 +149,7 @@ async function checkStoreIsUnused(node: DevNode | undefined): Promise<void> {
   if (node === undefined) return;
   const { formationGuard } = await import('../../threads/engine/formation-guard.ts');
   const reason = await formationGuard(node.config).rejectionReason();
-  if (reason !== undefined) throw new CliError('conflict', reason);
+  if (reason !== undefined) throw new CliError('conflict', reason.message);
 }
 
 /** @throws CliError */

@@ -89,7 +89,13 @@ test('retries without forwardPath if a node of release 0.3 rejects that field as
   const created = (code: string) => ({ status: 'created', code });
   const api = await startFakeApi([
     { status: 200, body: { domains: [{ name: 'default', aliases: [] }] } },
-    { status: 422, body: { detail: 'links[0].forwardPath is not a known field; expected one of: url, code' } },
+    {
+      status: 422,
+      body: {
+        field: 'links[0].forwardPath',
+        detail: 'links[0].forwardPath is not a known field; expected one of: url, code',
+      },
+    },
     { status: 200, body: { results: [created('a'), created('b')] } },
   ]);
   onTestFinished(api.close);

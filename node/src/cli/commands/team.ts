@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Creates, lists and deletes teams (`shortlink team …`).
 import type { Methods, Team } from '@shortlink/client/api.gen.ts';
+import { responseErrorOf } from '@shortlink/client/errors.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
@@ -52,7 +53,7 @@ export const teamSet = command({
     // Writing back a list that has changed since it was read could restore a removed member.
     const ifRevision = flags.group.length > 0 && flags.member.length > 0 ? undefined : (before?.revision ?? 0);
     const team = await client.setTeam({ name, body, ifRevision }).catch((error: unknown) => {
-      if (!(error instanceof CliError) || !error.message.endsWith('(adopt)')) throw error;
+      if (!(error instanceof CliError) || responseErrorOf(error)?.field !== 'adopt') throw error;
       throw new CliError('conflict', error.message.replace(/ \(adopt\)$/, '').replace('with adopt', 'with --adopt'));
     });
     const table = await teamTable(client, [team]);

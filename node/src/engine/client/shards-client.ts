@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { concatBytes, fromUtf8 } from '@shortlink/common/bytes.ts';
+import type { ErrorReason } from '@shortlink/common/error-reasons.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ErrorKind } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
@@ -352,7 +353,7 @@ export class ShardsClient implements Shards {
       }
       const hint = call.mayBeDone ? '; an earlier attempt may have succeeded: retry with the same idempotency key' : '';
       const kind = call.mayBeDone ? 'timeout' : kindOf(reply.status);
-      throw new ServiceError(kind, `${message}${hint}`, { lacksQuorum, retryAfterMs });
+      throw new ServiceError(kind, `${message}${hint}`, { reason: reasonOf(reply), retryAfterMs });
     }
   }
 
@@ -379,4 +380,9 @@ export class ShardsClient implements Shards {
 
 function kindOf(status: ForwardStatus): ErrorKind {
   return status === 'timeout' || status === 'overloaded' ? status : 'unavailable';
+}
+
+function reasonOf({ notes }: Reply): ErrorReason | undefined {
+  if (notes?.isSalvaged === true) return 'salvaged';
+  return notes?.lacksQuorum === true ? 'noQuorum' : undefined;
 }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Handles admin requests, such as reporting status, removing a node, transferring leadership and raising the feature
 // level. Most requests are validated here and then proposed to the meta group.
-import { noLeader, toAdminResponse } from '../wire/admin-response.ts';
-import type { NoResult } from '../wire/admin-response.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import {
   actorLevel,
@@ -35,6 +33,8 @@ import type { Replicas } from '../host/replicas.ts';
 import type { Router } from '../host/router.ts';
 import { ReshardingRequests } from '../resharding/resharding-requests.ts';
 import { ShardCalls } from '../resharding/shard-calls.ts';
+import { noLeader, toAdminResponse } from '../wire/admin-response.ts';
+import type { NoResult } from '../wire/admin-response.ts';
 import { readModes } from '../wire/shard-payload.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import type { DiskSpaceGuard } from './disk-space-guard.ts';
@@ -283,7 +283,11 @@ export class Admin {
       shard,
       payload: encodeGroupCommand({ type: 'transfer', to: target.id }),
     });
-    if (reply === 'timeout') return { type: 'timeout', message: `the leader of shard ${shard} did not respond; the transfer may still happen` };
+    if (reply === 'timeout')
+      return {
+        type: 'timeout',
+        message: `the leader of shard ${shard} did not respond; the transfer may still happen`,
+      };
     return reply === 'unavailable'
       ? { type: 'unavailable', message: `shard ${shard} has no leader at the moment; try again` }
       : { type: 'accepted' };
@@ -293,11 +297,12 @@ export class Admin {
     const { config, volume, replicas, router, health, diskSpace, member, self, peers } = this.#deps;
     const { nodeId, map } = volume;
     const shards = [metaShardId, ...(map === undefined ? [] : liveShards(map)).map((shard) => shard.id)];
-    const { waitingFor, servesStale } = health();
+    const { waitingFor, obstacle, servesStale } = health();
     return {
       nodeId,
       name: config.name,
       waitingFor,
+      obstacle,
       servesStale,
       region: map?.regions === undefined ? config.region : regionOfNode(map, nodeId),
       joinProblem: member.formation.problem ?? self.regionProblem,

@@ -13,7 +13,7 @@ describe('the bucket check before formation', () => {
     await cluster.run(100);
     for (const engine of cluster.engines) {
       expect(engine.volume.clusterId).toBeUndefined();
-      expect(engine.health()).toMatchObject({ ready: false, waitingFor: reason });
+      expect(engine.health()).toMatchObject({ ready: false, waitingFor: reason, obstacle: { reason: 'storeInUse' } });
     }
   });
 

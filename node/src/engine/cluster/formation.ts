@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Obstacle } from '@shortlink/common/error-reasons.ts';
 import { firstLevel, formationLevel, levelRejection, releaseFor, streamLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ClusterPolicy, NodeDescription } from '../../core/cluster/cluster-map.ts';
@@ -6,7 +7,7 @@ import type { InitialShards } from '../../core/cluster/initial-splits.ts';
 import { encodeJson } from '../../core/cluster/map-codec.ts';
 import type { FormationRecord } from '../../core/cluster/meta-commands.ts';
 import type { JoinProblem } from '../../ports/admin.ts';
-import type { FormationGuard } from '../../ports/formation-guard.ts';
+import type { FormationGuard, FormationRejection } from '../../ports/formation-guard.ts';
 import type { Peers } from '../../ports/peers.ts';
 import type { Random } from '../../ports/random.ts';
 import type { InitialNode } from '../contract/engine-config.ts';
@@ -69,7 +70,7 @@ export class Formation {
   #busy = false;
   #isGuardPassed = false;
   #hasTriedToJoin = false;
-  #blockedReason: string | undefined;
+  #blockedReason: FormationRejection | undefined;
   /** The number of attempts since the object store first blocked formation. */
   #attempts = 0;
   #problem: JoinProblem | undefined;
@@ -82,6 +83,11 @@ export class Formation {
   /** Describes what an empty node is waiting for. Undefined once it is a member. */
   get waitingFor(): string | undefined {
     return this.#options.volume.clusterId === undefined ? this.#waitingFor : undefined;
+  }
+
+  get obstacle(): Obstacle | undefined {
+    const rejection = this.#hasTriedToJoin ? undefined : this.#blockedReason;
+    return rejection?.isInUse === true ? { reason: 'storeInUse', message: rejection.message } : undefined;
   }
 
   /** The reason why the last attempt to join with a region failed. Undefined once this node is a member. */
@@ -216,13 +222,15 @@ export class Formation {
   async #checkObjectStore(): Promise<string | undefined> {
     const { guard, observer } = this.#options;
     if (guard === undefined || this.#isGuardPassed) return undefined;
-    if (this.#blockedReason !== undefined && this.#attempts++ % guardEveryAttempts !== 0) return this.#blockedReason;
-    const before = this.#blockedReason;
+    if (this.#blockedReason !== undefined && this.#attempts++ % guardEveryAttempts !== 0)
+      return this.#blockedReason.message;
+    const before = this.#blockedReason?.message;
     this.#waitingFor = before ?? 'confirmation that the object store and the backups do not belong to another cluster';
     this.#blockedReason = await guard.rejectionReason();
     this.#isGuardPassed = this.#blockedReason === undefined;
-    if (this.#blockedReason !== undefined && this.#blockedReason !== before) observer.log('error', this.#blockedReason);
-    return this.#blockedReason;
+    const message = this.#blockedReason?.message;
+    if (message !== undefined && message !== before) observer.log('error', message);
+    return message;
   }
 
   /** Forms the cluster, once all initial nodes are reachable and empty. */

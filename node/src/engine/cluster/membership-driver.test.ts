@@ -28,7 +28,10 @@ class Driven {
       map: () => groups.map,
       leadership: () => (this.term === undefined ? undefined : { term: this.term, liveness: groups.liveness() }),
       hasUnapplied: () => this.hasUnapplied,
-      router: { call: async (request) => this.#respond(request) },
+      router: {
+        call: async (request) => this.#respond(request),
+        submit: async (request) => this.#respond(request) ?? 'unavailable',
+      },
       diskSpace: { wasFull: () => false },
       clock: { nowMs: () => 0, monotonicMs: () => 0 },
       isAnyHeld: () => false,

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { NoResult } from '../wire/admin-response.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { LoadHistory } from '../../core/balance/load-history.ts';
@@ -18,6 +17,7 @@ import type { Command } from '../../core/statemachine/commands/table.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
 import type { Router } from '../host/router.ts';
+import type { NoResult } from '../wire/admin-response.ts';
 import { encodeList } from '../wire/shard-payload.ts';
 import type { DiskSpaceGuard } from './disk-space-guard.ts';
 import { DrainUploads } from './drain-uploads.ts';
@@ -41,7 +41,7 @@ export interface DriverOptions {
   /** Returns true while a node is on hold, as during a rolling update. */
   readonly isAnyHeld: () => boolean;
   readonly onReaderLags?: (readers: readonly ReaderLag[]) => void;
-  readonly router: Pick<Router, 'call'>;
+  readonly router: Pick<Router, 'call' | 'submit'>;
   readonly diskSpace: Pick<DiskSpaceGuard, 'wasFull'>;
   readonly clock: Clock;
   readonly balancing: BalancingSettings;

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Obstacle } from '@shortlink/common/error-reasons.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { AdminRequest, AdminResponse } from '../../ports/admin.ts';
@@ -49,6 +50,7 @@ export interface EngineHealth {
   readonly servesStale?: boolean;
   /** Describes what the node is waiting for. Undefined if it is ready. */
   readonly waitingFor: string | undefined;
+  readonly obstacle?: Obstacle | undefined;
 }
 
 /**

@@ -9,7 +9,6 @@
 // quorum with other returning nodes and accept writes.
 import { assert } from '@shortlink/common/assert.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
-import { salvagedNotice } from '@shortlink/common/salvage/messages.ts';
 import type { ShardCopy } from '@shortlink/common/salvage/messages.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { decodeJson, encodeJson } from '../../core/cluster/map-codec.ts';
@@ -40,8 +39,8 @@ interface DepartureRecord {
 
 /** The messages that explain why a node that has left Raft rejects requests. */
 export const departureTexts = {
-  survivor: `${salvagedNotice} and serves only stale reads; use the cluster that is rebuilt from it`,
-  lost: `${salvagedNotice} without this node, which serves no requests; shut it down`,
+  survivor: 'this cluster was salvaged and serves only stale reads; use the cluster that is rebuilt from it',
+  lost: 'this cluster was salvaged without this node, which serves no requests; shut it down',
 } as const;
 
 const applyBatchBytes = 4 * 1024 * 1024;

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { NoResult } from '../wire/admin-response.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
@@ -16,6 +15,7 @@ import type { ForwardKind, ForwardRequest, ForwardStatus, Peers } from '../../po
 import type { Random } from '../../ports/random.ts';
 import type { SearchEndpoint } from '../../ports/search-index.ts';
 import type { EngineEvent, EngineObserver } from '../contract/engine-observer.ts';
+import type { NoResult } from '../wire/admin-response.ts';
 import { decodeChunkCopyRange } from '../wire/chunk-copy-range-codec.ts';
 import { levelOfRead } from '../wire/read-level.ts';
 import { errorPayload } from '../wire/respond.ts';
@@ -128,7 +128,7 @@ export class Router {
     if (request.kind === 'map') return respond('ok', encodeJson(this.#options.map() ?? null));
     const { departure } = this.#options.replicas;
     if (departure === 'lost' || (departure === 'survivor' && !isStaleRead(request)))
-      return respond('unavailable', errorPayload(departureTexts[departure]), { lacksQuorum: true });
+      return respond('unavailable', errorPayload(departureTexts[departure]), { lacksQuorum: true, isSalvaged: true });
     const replica = this.#options.replicas.byShard.get(request.shard);
     if (request.kind === 'read' && request.payload[0] === readModes.lease)
       return this.#readLeased(replica, request, respond);

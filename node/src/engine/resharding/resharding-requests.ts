@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Starts and cancels splits and merges, and reports their progress. It works on any node.
-import { noLeader, toAdminResponse } from '../wire/admin-response.ts';
-import type { NoResult } from '../wire/admin-response.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { divisionLevel } from '@shortlink/common/levels.ts';
@@ -13,6 +11,8 @@ import { bytesOf } from '../../core/lifecycle/choose-merge.ts';
 import type { AdminRequest, AdminResponse } from '../../ports/admin.ts';
 import type { Shortage } from '../../ports/peers.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
+import { noLeader, toAdminResponse } from '../wire/admin-response.ts';
+import type { NoResult } from '../wire/admin-response.ts';
 import { cutObjection } from './cut-check.ts';
 import { estimateProgress } from './estimate-progress.ts';
 import type { TierSizes } from './estimate-progress.ts';
@@ -32,7 +32,6 @@ export interface ReshardingRequestOptions {
 }
 
 type RequestOf<Type> = Extract<AdminRequest, { readonly type: Type }>;
-
 
 /** The approximate ratio of a link's size in RocksDB to its size in a chunk. */
 const expansion = 4;

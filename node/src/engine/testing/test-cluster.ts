@@ -146,7 +146,10 @@ export class TestCluster {
         clock: { nowMs: () => this.nowMs + (this.aheadMsByNode.get(i) ?? 0), monotonicMs: () => this.nowMs },
         timers: { after: (delayMs, run) => this.#after(delayMs, run) },
         random: this.#random(),
-        formationGuard: { rejectionReason: async () => this.rejection },
+        formationGuard: {
+          rejectionReason: async () =>
+            typeof this.rejection === 'string' ? { message: this.rejection, isInUse: true } : this.rejection,
+        },
         observer: silentObserver,
         diskFreeBytes: () => this.freeBytesByNode.get(i),
         diskShortage: () => this.shortagesByNode.get(i),

@@ -68,10 +68,9 @@ export function missingScope(scope: Scope): ServiceError {
 }
 
 export function missingGrant(permission: Permission): ServiceError {
-  if (permission.item === 'range')
-    return new ServiceError(
-      'forbidden',
-      `the token lacks a "${permission.action} prefix=" grant that covers the range`,
-    );
-  return new ServiceError('forbidden', `the token lacks the grant "${formatGrant(permission)}"`);
+  const grant =
+    permission.item === 'range'
+      ? `a "${permission.action} prefix=" grant that covers the range`
+      : `the grant "${formatGrant(permission)}"`;
+  return new ServiceError('forbidden', `the token lacks ${grant}`, { reason: 'missingGrant', field: permission.field });
 }

@@ -105,6 +105,7 @@ function statusMessage(status: NodeStatus, ring: RingReport | undefined) {
     nodeId: nodeId ?? '',
     name,
     waitingFor: waitingFor ?? '',
+    ...(status.obstacle && { obstacle: status.obstacle }),
     ...(map === undefined ? {} : { map: mapMessage(map) }),
     replicas: replicas.map(replicaStatusMessage),
     leaders: leaders.map(({ shard, nodeId: leader }) => ({ shardId: shard, nodeId: leader })),

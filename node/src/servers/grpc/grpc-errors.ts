@@ -8,11 +8,12 @@ import type { Error as ErrorMessage } from '@shortlink/proto/types.ts';
 import { ageFieldOf } from './values.ts';
 
 /**
- * These trailers carry details that a gRPC status cannot: the error kind, the invalid field, and the age of a stale
+ * These trailers carry details that a gRPC status cannot: the error kind and reason, the invalid field, and the age of a stale
  * read.
  */
 export const kindTrailer = 'shortlink-error-kind';
 export const fieldTrailer = 'shortlink-error-field';
+const reasonTrailer = 'shortlink-error-reason';
 export const ageTrailer = 'shortlink-age-ms';
 /** Set if a write is committed, but did not reach its acknowledgement level in time. */
 const committedTrailer = 'shortlink-committed';
@@ -40,9 +41,10 @@ export interface CallStatus {
 }
 
 /** Builds the final status of a failed call. */
-export function statusOf({ kind, message, field, ageMs, retryAfterMs, isCommitted }: ServiceError): CallStatus {
+export function statusOf({ kind, message, reason, field, ageMs, retryAfterMs, isCommitted }: ServiceError): CallStatus {
   const metadata = new Metadata();
   metadata.set(kindTrailer, kind);
+  if (reason !== undefined) metadata.set(reasonTrailer, reason);
   if (field !== undefined) metadata.set(fieldTrailer, field);
   if (ageMs !== undefined) metadata.set(ageTrailer, String(Math.ceil(ageMs)));
   if (isCommitted) metadata.set(committedTrailer, 'true');
@@ -52,7 +54,23 @@ export function statusOf({ kind, message, field, ageMs, retryAfterMs, isCommitte
 }
 
 /** Builds the error for one message of a stream, or one item of a batch. */
-export function errorMessage({ kind, message, field, ageMs, isCommitted: committed }: ServiceError): ErrorMessage {
+export function errorMessage({
+  kind,
+  message,
+  reason,
+  field,
+  ageMs,
+  isCommitted: committed,
+}: ServiceError): ErrorMessage {
   const { grpc: code, retryable } = errorKinds[kind];
-  return create(ErrorSchema, { kind, code, message, field: field ?? '', retryable, committed, ...ageFieldOf(ageMs) });
+  return create(ErrorSchema, {
+    kind,
+    code,
+    message,
+    reason: reason ?? '',
+    field: field ?? '',
+    retryable,
+    committed,
+    ...ageFieldOf(ageMs),
+  });
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds handlers for unary and server-streaming gRPC calls, with deadlines, metrics and error conversion.
-import { trackingWrites } from '../../services/shared/request-writes.ts';
 import type { DescMessage, MessageShape } from '@bufbuild/protobuf';
 import type { handleServerStreamingCall, handleUnaryCall, ServerWritableStream } from '@grpc/grpc-js';
 import type { AckLevel } from '@shortlink/common/ack-level.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
+import { trackingWrites } from '../../services/shared/request-writes.ts';
 import { withDeadline } from '../shared/deadline.ts';
 import { actorOf } from './authorization.ts';
 import { acceptAck } from './call-ack.ts';
@@ -47,7 +47,8 @@ export function encodedUnary<I extends DescMessage>(
       const reply = trackingWrites(caller, async (actor) =>
         ack === undefined
           ? run(request, deadlineMs, actor)
-          : context.acks.run(ack, { actor, deadlineMs }, async (writer) => run(request, deadlineMs, writer, ack)));
+          : context.acks.run(ack, { actor, deadlineMs }, async (writer) => run(request, deadlineMs, writer, ack)),
+      );
       return withDeadline(reply, timeoutMs);
     };
     work().then(

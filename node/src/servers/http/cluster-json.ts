@@ -13,7 +13,7 @@ import { regionName, summarizeRegions } from '../../services/admin/regions.ts';
 import { version } from '../../telemetry/version.ts';
 
 export function clusterJson(
-  { nodeId, name, waitingFor, map, replicas, leaders, unreachable }: NodeStatus,
+  { nodeId, name, waitingFor, obstacle, map, replicas, leaders, unreachable }: NodeStatus,
   ring: RingReport | undefined,
 ): Json<typeof cluster> {
   const leaderOf = (shard: ShardId) => leaders.find((leader) => leader.shard === shard)?.nodeId ?? null;
@@ -21,7 +21,7 @@ export function clusterJson(
     clusterId: map?.clusterId ?? null,
     epoch: map?.epoch ?? null,
     ringEpoch: map?.ringEpoch ?? null,
-    self: { nodeId: nodeId ?? null, name, version, waitingFor: waitingFor ?? null },
+    self: { nodeId: nodeId ?? null, name, version, waitingFor: waitingFor ?? null, obstacle },
     metaLeaderNodeId: leaderOf(metaShardId),
     regions: map === undefined ? null : summarizeRegions(map, ring),
     nodes: (map?.nodes ?? []).map((node) => ({

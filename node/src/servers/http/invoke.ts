@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs one operation: checks the caller's scope, validates the input, checks the grants that the input requires, calls
 // the handler and builds the response. A caller who cannot use the operation is rejected before the body is read.
-import { trackingWrites } from '../../services/shared/request-writes.ts';
 import { isPathParameter } from '@shortlink/api/operation.ts';
 import type { InputOf, Operation } from '@shortlink/api/operation.ts';
 import { lenientOperations } from '@shortlink/api/released.ts';
@@ -10,6 +9,7 @@ import { ackHeader } from '@shortlink/common/ack-level.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Acks } from '../../services/acks/acks.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
+import { trackingWrites } from '../../services/shared/request-writes.ts';
 import { callerOf, hasScope, missingScope, notMember, requirePermissions } from '../auth/authorization.ts';
 import type { Principal } from '../auth/principals.ts';
 import { ReadAge } from '../shared/read-age.ts';
@@ -92,7 +92,9 @@ export async function invoke(
     });
   };
   try {
-    const value = await (caller === undefined || operation.method === 'GET' ? run(caller) : trackingWrites(caller, async (actor) => request.acks.run(ack, { actor, deadlineMs }, run)));
+    const value = await (caller === undefined || operation.method === 'GET'
+      ? run(caller)
+      : trackingWrites(caller, async (actor) => request.acks.run(ack, { actor, deadlineMs }, run)));
     if (ack !== undefined) setHeader(ackHeader, String(ack));
     if (age.ms !== undefined) Object.assign(headers, ageHeader(age.ms));
     return responseOf(request, value, headers);
@@ -171,7 +173,10 @@ function parametersOf({ id, operation, pathValues, query }: ApiRequest): Record<
   const field = [...queryValues.keys()].find((name) => !known.includes(name));
   if (field !== undefined && (known.length > 0 || !lenientOperations.has(id))) {
     const expected = known.length === 0 ? 'this operation has none' : `expected one of: ${known.join(', ')}`;
-    throw new ServiceError('invalid', `${field} is not a known query parameter; ${expected}`, { field });
+    throw new ServiceError('invalid', `${field} is not a known query parameter; ${expected}`, {
+      field,
+      reason: 'unknownField',
+    });
   }
   const entries = Object.entries(parameters).map(([name, schema]) => {
     const inPath = pathValues.get(name);

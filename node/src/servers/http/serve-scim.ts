@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Serves SCIM 2.0, with which an identity provider deactivates people. SCIM has its own media type, errors and rules for
 // unknown input, so it is not part of the operation table. It shares authentication and auditing with the other requests.
-import { trackingWrites } from '../../services/shared/request-writes.ts';
 import { write } from '@shortlink/api/permissions.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { trackingWrites } from '../../services/shared/request-writes.ts';
 import { callerOf, missingGrant } from '../auth/authorization.ts';
 import type { Principal } from '../auth/principals.ts';
 import { RequestBody } from '../shared/request-body.ts';
@@ -72,7 +72,7 @@ async function respond(services: ScimServices, served: ServedRequest): Promise<S
     const parameters = Object.fromEntries(new URLSearchParams(query));
     const baseUrl = `${singleSignOn.publicUrl}${basePath}`;
     const request = { scimUsers, scimGroups, baseUrl, id, parameters, body, describeChange };
-return trackingWrites(options.actor, async (actor) => handle({ ...request, options: { ...options, actor } }));
+    return trackingWrites(options.actor, async (actor) => handle({ ...request, options: { ...options, actor } }));
   };
   const timed = async (describeChange: DescribeChange) => served.withDeadline(run(describeChange));
   if (method === 'GET' || template.endsWith('.search')) return timed(() => undefined);

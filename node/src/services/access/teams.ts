@@ -78,7 +78,10 @@ export class Teams {
       await checkNew();
     }
     // A full disk accepts only the replacement of a known revision, and it must be possible to remove a member then.
-    const revision = ifRevision === undefined ? (await this.#store.update(name, () => value, { deadlineMs, actor })).revision : await this.#store.put(name, value, { deadlineMs, actor, ifRevision });
+    const revision =
+      ifRevision === undefined
+        ? (await this.#store.update(name, () => value, { deadlineMs, actor })).revision
+        : await this.#store.put(name, value, { deadlineMs, actor, ifRevision });
     this.#cache.set(name, { id: name, value, revision, expiresAtMs: undefined });
     return { ...value, revision };
   }

@@ -12,6 +12,7 @@ export async function sendAdminRequest(
 ): Promise<AdminResponse> {
   const response = await shards.admin({ ...request, actor: actor?.name }, { deadlineMs });
   if (response.type === 'refused') throw new ServiceError('preconditionFailed', response.message);
-  if (response.type === 'unavailable' || response.type === 'timeout') throw new ServiceError(response.type, response.message);
+  if (response.type === 'unavailable' || response.type === 'timeout')
+    throw new ServiceError(response.type, response.message);
   return response;
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Bans destination hosts and owners. A ban only rejects writes (`write-rules.ts`). Existing links are blocked one by
 // one in a scan of all links, so redirects never consult the bans.
-import { assert } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
 import type { Ban } from '../../core/cluster/cluster-map.ts';

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // The cache operations of the HTTP and gRPC APIs.
-import { changeMap, readMap } from '../shared/call-admin.ts';
 import { assert } from '@shortlink/common/assert.ts';
 import { cacheLimits, cacheNamePattern, cacheNameRule } from '@shortlink/common/cache-limits.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
@@ -11,6 +10,7 @@ import type { CacheDefinition, CacheInfo, ClusterMap } from '../../core/cluster/
 import type { ByteString, CacheArgs, CacheReply } from '../../ports/cache-peers.ts';
 import type { Clock, Timers } from '../../ports/clock.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
+import { changeMap, readMap } from '../shared/call-admin.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { takeoverMs } from './cache-host.ts';

@@ -40,7 +40,8 @@ export function newImportLinks(dependencies: CreateContext & FinderDependencies)
       try {
         return candidateOf(context, link, options) ?? { status: 'skipped', message: 'the link has expired' };
       } catch (error) {
-        return { status: 'invalid', message: asServiceError(error).message };
+        const { message, field, reason } = asServiceError(error);
+        return { status: 'invalid', message, field, reason };
       }
     });
     const storable = await atCurrentLevel(context, checked, options);
@@ -65,7 +66,7 @@ async function atCurrentLevel(
     requireLevel(context, requirement, options).catch((thrown: unknown) => {
       const error = asServiceError(thrown);
       if (error.kind !== 'preconditionFailed') throw error;
-      rejected.set(feature, { status: 'invalid', message: error.message });
+      rejected.set(feature, { status: 'invalid', message: error.message, field: requirement.field });
     }),
   );
   await Promise.all(checks);
@@ -110,10 +111,12 @@ async function importRows(
   if (options.onConflict === 'update')
     checked = await Promise.all(checked.map(async (plan) => permittedUpdate(context, plan, options)));
   const plans = withRejectedRepeats(planned, checked);
-  const results = plans.map(({ status, code, message, differences }): ImportResult => ({
+  const results = plans.map(({ status, code, message, field, reason, differences }): ImportResult => ({
     status,
     code,
     message,
+    field,
+    reason,
     ...(differences && { differences }),
   }));
   if (options.dryRun === true) return results;

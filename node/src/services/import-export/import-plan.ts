@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The options of an import, and what it does with one row.
+import type { ErrorReason } from '@shortlink/common/error-reasons.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { OwnerRestriction } from '../links/fields/link-fields.ts';
 import type { Holder } from '../links/write/code-holders.ts';
@@ -25,6 +26,8 @@ export interface ImportResult {
   readonly message?: string | undefined;
   /** For a conflict, the fields in which visitors do not get what the row describes. */
   readonly differences?: readonly string[];
+  readonly field?: string | undefined;
+  readonly reason?: ErrorReason | undefined;
 }
 
 export interface Plan extends ImportResult {

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sends the commands of an import to their shards, combined into a few proposals.
-import { trackedWrite } from '../shared/request-writes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { actorsOf } from '../../core/statemachine/commands/base/actors.ts';
 import type { ImportLink } from '../../core/statemachine/commands/links/import-link.ts';
@@ -10,6 +9,7 @@ import type { CreateContext } from '../links/write/new-links.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../shared/find-shard.ts';
 import { ownDedup } from '../shared/idempotency-keys.ts';
+import { trackedWrite } from '../shared/request-writes.ts';
 import { failureOf } from '../shared/result-errors.ts';
 import type { Plan } from './import-plan.ts';
 
@@ -34,7 +34,7 @@ export async function writeImports(
   const writes = [...Map.groupBy(commands, ({ code }) => shardOfCode(map, code))].flatMap(([shard, own]) =>
     proposalsOf(own).map(async (proposal) => {
       const sent = actors === undefined ? proposal : proposal.map((command) => ({ ...command, actors }));
-const results = await trackedWrite(actor, async () => shards.write(shard, sent, { deadlineMs }));
+      const results = await trackedWrite(actor, async () => shards.write(shard, sent, { deadlineMs }));
       for (const [i, result] of results.entries()) {
         if (lostRaces.has(result.kind)) taken.add(proposal[i]?.code ?? '');
         else if (result.kind !== 'nothing' && result.kind !== 'link') throw failureOf(result);

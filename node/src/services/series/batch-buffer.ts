@@ -7,7 +7,6 @@ import { toHex } from '@shortlink/common/bytes.ts';
 import type { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { reserveLevel } from '@shortlink/common/levels.ts';
-import { salvagedNotice } from '@shortlink/common/salvage/messages.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { writerTtlMs } from '../../core/statemachine/commands/series/add-counts.ts';
@@ -259,7 +258,7 @@ export class BatchBuffer<Added extends Addition, Item extends PendingItem<Added>
     } catch (error) {
       const failure = asServiceError(error);
       batch.failure = failure;
-      if (failure.message.includes(salvagedNotice)) this.#finalError = failure;
+      if (failure.reason === 'salvaged') this.#finalError = failure;
       this.#options.metrics.add('shortlink_node_counts_flush_failures_total', 1);
       return false;
     }

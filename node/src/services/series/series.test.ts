@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { salvagedNotice } from '@shortlink/common/salvage/messages.ts';
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
@@ -76,11 +75,11 @@ describe('the count buffer', () => {
 
   it('rejects additions once a flush has shown that the cluster was salvaged', async () => {
     await add('a');
-    shards.failures.set(1, new ServiceError('unavailable', `${salvagedNotice} and serves only stale reads`));
+    shards.failures.set(1, new ServiceError('unavailable', 'only stale reads', { reason: 'salvaged' }));
     await time.advance(3000);
     await expect(add('z')).rejects.toMatchObject({
       kind: 'unavailable',
-      message: expect.stringContaining(salvagedNotice) as string,
+      reason: 'salvaged',
     });
   });
 

@@ -67,7 +67,8 @@ export function newSeriesService(
       const waitMs = Math.min(waitMaxMs, remainingMs(clock, options) * waitShareOfTimeout);
       const state = wait ? await buffer.addAndWait(addition, waitMs) : buffer.add(addition) ? 'buffered' : 'dropped';
       if (state !== 'dropped') return state;
-      if (buffer.finalError !== undefined) throw new ServiceError('unavailable', buffer.finalError.message);
+      if (buffer.finalError !== undefined)
+        throw new ServiceError('unavailable', buffer.finalError.message, { reason: buffer.finalError.reason });
       const message = 'the addition was not counted: this node’s buffer is full (counters.maxBytes) or shutting down';
       throw new ServiceError('overloaded', message, { retryAfterMs: bufferFullRetryMs });
     },

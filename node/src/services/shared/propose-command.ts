@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { trackedWrite } from './request-writes.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { actorsOf } from '../../core/statemachine/commands/base/actors.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
@@ -7,6 +6,7 @@ import type { CommandResult } from '../../core/statemachine/results/command-resu
 import type { Shards } from '../../ports/shards.ts';
 import type { WriteOptions } from './dependencies.ts';
 import { currentMap, shardOfCommand } from './find-shard.ts';
+import { trackedWrite } from './request-writes.ts';
 
 /** Sends one command to its shard and returns the result. */
 export async function proposeCommand(

@@ -36,9 +36,9 @@ export async function trackedWrite<T>(actor: Caller | undefined, write: () => Pr
 /** Converts the error of a step that follows a write. */
 function asPartlyApplied(error: unknown): unknown {
   if (!isTemporaryRejection(error)) return error;
-  const { lacksQuorum, retryAfterMs } = error;
+  const { reason, retryAfterMs } = error;
   const message = `${error.message}; part of the request may have been applied`;
-  return new ServiceError('timeout', message, { title: 'Request incomplete', lacksQuorum, retryAfterMs, cause: error });
+  return new ServiceError('timeout', message, { title: 'Request incomplete', reason, retryAfterMs, cause: error });
 }
 
 function isTemporaryRejection(error: unknown): error is ServiceError {

@@ -77,7 +77,7 @@ export function asServiceError(error: unknown): ServiceError {
 /** Converts the error of a retry whose earlier attempt may have taken effect. */
 export function asUnknownOutcome(error: ServiceError): ServiceError {
   if (error.kind === 'timeout') return error;
-  const { lacksQuorum, retryAfterMs } = error;
+  const { reason, retryAfterMs } = error;
   const message = `${error.message}; an earlier attempt may have succeeded: retry with the same idempotency key`;
-  return new ServiceError('timeout', message, { lacksQuorum, retryAfterMs, cause: error });
+  return new ServiceError('timeout', message, { reason, retryAfterMs, cause: error });
 }

@@ -3,7 +3,7 @@ import { zlibChunkCodec } from '../../adapters/system/zlib-chunk-codec.ts';
 import { backupStoreSettings } from '../../config/backup-options.ts';
 import type { Config } from '../../config/options.ts';
 import { guardRetryPolicy, newBackupGuard, newFormationGuard } from '../../engine/recovery/backup/formation-guard.ts';
-import type { FormationGuard } from '../../ports/formation-guard.ts';
+import type { FormationGuard, FormationRejection } from '../../ports/formation-guard.ts';
 import { openRetryingStore } from '../shared/open-retrying-store.ts';
 
 /**
@@ -15,9 +15,9 @@ export function formationGuard(config: Config, exit?: (reason: string) => void):
   const guards = guardsOf(config);
   return {
     rejectionReason: async () => {
-      let reason: string | undefined;
+      let reason: FormationRejection | undefined;
       for (const guard of guards) reason ??= await guard.rejectionReason();
-      if (reason !== undefined && config.cluster.exitIfBlocked) exit?.(reason);
+      if (reason !== undefined && config.cluster.exitIfBlocked) exit?.(reason.message);
       return reason;
     },
   };

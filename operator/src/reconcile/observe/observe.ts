@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
+import { obstacleOf } from '@shortlink/common/older-nodes.ts';
 import { quantityBytes } from '../../crd/quantity.ts';
 import {
   fenceAnnotation,
@@ -138,11 +139,17 @@ function podState(
     isWaiting: isWaiting(pod),
     problem: isFenced ? 'it is fenced' : problems.filter((one) => one !== undefined).join('; ') || undefined,
     waitsFor: waitingFor === '' ? undefined : waitingFor,
+    obstacle: obstacleText(report),
     unreadySinceMs: unreadySinceMs(pod),
     ...(joins === true && { isNewcomer: isNewcomer(report, claim) }),
     isInMesh: containersOf(pod).some((container) => meshProxies.has(container.name)),
     lacksTlsPorts: !hasTlsPorts(pod),
   };
+}
+
+/** A join problem is reported in `waitsFor` instead. */
+function obstacleText(report: NodeReport | undefined): string | undefined {
+  return report === undefined || report.joinProblem !== undefined ? undefined : obstacleOf(report)?.message;
 }
 
 function isEmpty(report: NodeReport | undefined): boolean {

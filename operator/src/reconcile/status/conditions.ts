@@ -3,7 +3,7 @@
 import { behindGenerations } from '@shortlink/common/health-states.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import type { ConditionsItemStatus, ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
-import { rejectionIn, shardName } from '../../plan/disruption-check.ts';
+import { shardName } from '../../plan/disruption-check.ts';
 import type { TlsIntent } from '../../plan/intent.ts';
 import { noZone } from '../../plan/observed.ts';
 import type { Observed, PodState } from '../../plan/observed.ts';
@@ -241,7 +241,7 @@ function degradedCause(
   const inOrder = members.toSorted((a, b) => a.ordinal - b.ordinal);
   const late = inOrder.find((pod) => pod.waitsFor !== undefined && isLate(pod, observed.nowMs));
   if (late?.waitsFor !== undefined) {
-    const cause = rejectionIn(late.waitsFor) ?? `it is waiting for ${late.waitsFor}`;
+    const cause = late.obstacle ?? `it is waiting for ${late.waitsFor}`;
     return verdict('Degraded', 'PodNotReady', `Pod ${late.name} is not ready: ${cause}.`);
   }
   if (observed.clusterState === undefined)

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Classifies commands by the data that they add, so that a nearly full shard rejects them in priority order.
-import type { UpdateLink } from './links/update-link.ts';
 import { recordKinds } from '../rows/record-row.ts';
 import { countOfMessages } from '../rows/stream-batch.ts';
 import { flattenCommands } from './flatten-commands.ts';
+import type { UpdateLink } from './links/update-link.ts';
 import type { Command } from './table.ts';
 
 /** When disk space is low, stream messages and counts are rejected first. Links and keys (`rows`) are rejected last. */

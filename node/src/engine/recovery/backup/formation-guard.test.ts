@@ -33,7 +33,9 @@ it('allows formation if the object store is empty, but not if it contains anothe
   const { bucket, guard } = newGuard();
   expect(await guard.rejectionReason()).toBeUndefined();
   bucket.put(clusterManifestName(clusterId, 1), new Uint8Array(1), 0);
-  expect(await guard.rejectionReason()).toContain(`the object store s3://links already contains cluster ${clusterId}`);
+  expect((await guard.rejectionReason())?.message).toContain(
+    `the object store s3://links already contains cluster ${clusterId}`,
+  );
 });
 
 it('sends all requests concurrently, so that timeouts do not add up', async () => {
@@ -47,11 +49,11 @@ it('blocks formation if the backup store has a backup, even a damaged one, or ca
   const guard = newBackupGuard('s3://backups', async () => rebuildContext(bucket, 0).from.objects, zlibChunkCodec);
   expect(await guard.rejectionReason()).toBeUndefined();
   bucket.put(backupManifestName('daily'), new Uint8Array(1), 0);
-  expect(await guard.rejectionReason()).toMatch(
+  expect((await guard.rejectionReason())?.message).toMatch(
     /^formation is refused: the backup store s3:..backups contains backups/,
   );
   const open = async (): Promise<never> => Promise.reject(new ObjectStoreError('unavailable', 'no response'));
-  expect(await newBackupGuard('s3://backups', open, zlibChunkCodec).rejectionReason()).toMatch(
+  expect((await newBackupGuard('s3://backups', open, zlibChunkCodec).rejectionReason())?.message).toMatch(
     /^the backup store s3:..backups, which may contain .*: no response/,
   );
 });

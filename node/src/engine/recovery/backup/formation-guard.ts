@@ -51,10 +51,11 @@ function guardOf(
       let objects: ObjectStore | undefined;
       try {
         objects = await open();
-        return await check(objects);
+        const message = await check(objects);
+        return message === undefined ? undefined : { message, isInUse: true };
       } catch (error) {
         if (!(error instanceof ObjectStoreError)) throw error;
-        return `${description}: ${error.message}`;
+        return { message: `${description}: ${error.message}`, isInUse: false };
       } finally {
         await objects?.close();
       }

@@ -105,11 +105,10 @@ class BackupReader {
       }
       return this.#isIntact(id, one);
     });
-    if (manifest === undefined)
-      this.problems.push(`shard ${id} has no manifest: none of its data is in the object store`);
-    if (manifest !== undefined && checkpoint === undefined)
-      this.problems.push(`shard ${id} has no usable checkpoint: rows that were not yet in a chunk are lost`);
-    return { info, manifest, checkpoint };
+    const shard = { info, manifest, checkpoint };
+    const problem = missingData(shard);
+    if (problem !== undefined) this.problems.push(problem);
+    return shard;
   }
 
   /** Returns the highest-numbered document that is undamaged and usable. */
@@ -167,4 +166,12 @@ class BackupReader {
     }
     return true;
   }
+}
+
+/** Describes the data of a shard that the object store lacks, if any. */
+export function missingData({ info: { id }, manifest, checkpoint }: StoredShard): string | undefined {
+  if (manifest === undefined) return `shard ${id} has no manifest: none of its data is in the object store`;
+  if (checkpoint === undefined)
+    return `shard ${id} has no usable checkpoint: rows that were not yet in a chunk are lost`;
+  return undefined;
 }

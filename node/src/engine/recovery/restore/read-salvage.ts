@@ -13,6 +13,7 @@ import {
   survivorPrefix,
 } from '../salvage/salvage-documents.ts';
 import type { SalvagedReplica, SalvageMarker, SalvageStore } from '../salvage/salvage-documents.ts';
+import { missingData } from './read-backup.ts';
 import type { StoredCluster, StoredShard } from './read-backup.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 
@@ -31,13 +32,11 @@ export async function withSalvaged(context: RebuildContext, backup: StoredCluste
   const replicas = await readReplicas(store, mark instanceof Error ? [] : mark.survivors, gaps);
   const shards: StoredShard[] = [];
   for (const shard of backup.shards) shards.push(await newestCopy(store, shard, replicas, gaps));
-  const salvaged = shards.filter((shard) => !backup.shards.includes(shard));
-  const isResolved = (problem: string): boolean =>
-    salvaged.some(({ info }) => problem.startsWith(`shard ${info.id} has no `));
+  const resolved = new Set(backup.shards.filter((shard) => !shards.includes(shard)).map(missingData));
   return {
     ...backup,
     shards,
-    problems: [...backup.problems.filter((problem) => !isResolved(problem)), ...gaps],
+    problems: [...backup.problems.filter((problem) => !resolved.has(problem)), ...gaps],
     lostManifests: [...backup.lostManifests, ...gaps],
   };
 }

@@ -211,7 +211,11 @@ describe('a salvage', () => {
     const onRows = (): void => expect.fail('power failure');
     await expect(salvage(chunks, [leader], { onRows })).rejects.toThrow('power failure');
     cluster.crash(leader, 0);
-    expect(cluster.start(leader).health()).toMatchObject({ waitingFor: expect.stringContaining('salvaged') as string });
+    expect(cluster.start(leader).health()).toMatchObject({
+      // Older operators match this text.
+      waitingFor: expect.stringMatching(/^nothing: this cluster was salvaged/) as string,
+      obstacle: { reason: 'salvaged' },
+    });
     await salvage(chunks, [leader]);
     const objects = chunks.objects('/salvage/');
     await salvage(chunks, [leader]);

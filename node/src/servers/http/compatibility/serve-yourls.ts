@@ -75,7 +75,7 @@ function errorResponse(error: unknown, fields: Fields): ApiResponse {
 }
 
 function describe(error: unknown): { readonly status: number; readonly code: string; readonly detail: string } {
-  const { status, detail, field } = problemResponse(error).body;
+  const { status, detail, field, reason } = problemResponse(error).body;
   if (hasKind(error, 'unauthenticated'))
     return {
       status: 403,
@@ -84,8 +84,7 @@ function describe(error: unknown): { readonly status: number; readonly code: str
     };
   if (hasKind(error, 'notFound', 'gone')) return { status: 404, code: 'error:notfound', detail: 'short URL not found' };
   if (hasKind(error, 'conflict') || field === 'code') return { status: 400, code: 'error:keyword', detail };
-  if (field === 'url')
-    return { status: 400, code: detail.includes('this service itself') ? 'error:noloop' : 'error:nourl', detail };
+  if (field === 'url') return { status: 400, code: reason === 'ownHost' ? 'error:noloop' : 'error:nourl', detail };
   if (status === 403) return { status, code: 'error:auth', detail };
   return { status: status === 422 ? 400 : status, code: status < 500 ? 'error:request' : 'error:db', detail };
 }

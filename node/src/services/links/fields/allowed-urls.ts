@@ -22,7 +22,7 @@ export interface DestinationPolicy {
 export type Destination =
   | { readonly ok: true; readonly url: string }
   /** `reason` completes the sentence "the URL …". */
-  | { readonly ok: false; readonly reason: string };
+  | { readonly ok: false; readonly reason: string; readonly isOwnHost?: true };
 
 /**
  * Matches control characters (C0, DEL and C1). URL parsers silently drop or encode them, so the destination would
@@ -35,7 +35,11 @@ const tooLong = `must be at most ${limits.urlMaxBytes} bytes`;
 export function checkUrl(url: string, policy: DestinationPolicy, field = 'url'): string {
   const destination = parseDestination(url, policy);
   const subject = field === 'url' ? 'the URL' : field;
-  if (!destination.ok) throw new ServiceError('invalid', `${subject} ${destination.reason}`, { field });
+  if (!destination.ok)
+    throw new ServiceError('invalid', `${subject} ${destination.reason}`, {
+      field,
+      reason: destination.isOwnHost && 'ownHost',
+    });
   return destination.url;
 }
 
@@ -56,7 +60,8 @@ export function parseDestination(input: string, policy: DestinationPolicy): Dest
   if (!policy.schemes.has(scheme))
     return rejected(`has the scheme ${scheme}, which is not allowed; use one of: ${[...policy.schemes].join(', ')}`);
   if (parsed.username !== '' || parsed.password !== '') return rejected('must not contain a user name or password');
-  if (isOwnHost(parsed, policy)) return rejected(`must not point to this service itself (${parsed.host})`);
+  if (isOwnHost(parsed, policy))
+    return { ok: false, reason: `must not point to this service itself (${parsed.host})`, isOwnHost: true };
   const listed = policy.hostLists?.rejection(parsed.hostname);
   if (listed !== undefined) return rejected(`points to ${listed}`);
   const url = parsed.href;

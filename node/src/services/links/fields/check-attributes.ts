@@ -99,7 +99,7 @@ export function checkValidity({
 export function requirementOf({ attributes, ifCreator }: LinkExtension): LevelRequirement | undefined {
   if (attributes !== undefined && hasQueryStatus(attributes)) return features.queryStatuses;
   const required = attributes && requiredLevelOf(attributes);
-  if (required !== undefined) return { level: required.level, feature: `links with the field "${required.field}"` };
+  if (required !== undefined) return { ...required, feature: `links with the field "${required.field}"` };
   return ifCreator === undefined ? undefined : features.ownerPermissions;
 }
 

@@ -57,7 +57,7 @@ export async function purgeLink(context: CreateContext, given: string, options: 
     if (!(cause instanceof ServiceError)) throw cause;
     const message = `the purge may be incomplete, so repeat it: ${cause.message}`;
     const kind = errorKinds[cause.kind].retryable ? 'timeout' : cause.kind;
-throw new ServiceError(kind, message, { retryAfterMs: cause.retryAfterMs, cause });
+    throw new ServiceError(kind, message, { retryAfterMs: cause.retryAfterMs, cause });
   }
   const { eraseWithinMs, backupKeepMs } = policy;
   if (eraseWithinMs === undefined) return { objectStoreUntilMs: undefined, backupsUntilMs: undefined };

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+// Stable identifiers for the causes that programs must distinguish. Messages are for people, and may change.
+
+/** Refines the kind of an error. Add a reason only if a caller handles it differently. */
+export const errorReasons = {
+  noQuorum: 'The node cannot reach a quorum of the shard, so an immediate retry would also fail.',
+  salvaged: 'The cluster was salvaged, and will never accept writes again.',
+  unknownField: 'The node does not know the field or parameter, which may require a newer release.',
+  missingGrant: 'The token lacks a grant that the request needs.',
+  ownHost: 'The destination points to this service.',
+} as const;
+
+export type ErrorReason = keyof typeof errorReasons;
+
+/** Why a node will not become ready without an administrator's action. */
+export interface Obstacle {
+  readonly reason: 'salvaged' | 'removed' | 'wrongRegion' | 'storeInUse';
+  readonly message: string;
+}
