@@ -178,7 +178,8 @@ test('incomplete headers, long URLs and pipelined requests without credentials',
 });
 
 test('incomplete YOURLS forms without credentials', async () => {
-  const head = 'POST /yourls-api.php HTTP/1.1\r\nHost: a\r\nContent-Length: 65000\r\n\r\n';
+  const head =
+    'POST /yourls-api.php HTTP/1.1\r\nHost: a\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: 65000\r\n\r\n';
   await stall(new URL(confined.node.api).port, 3000, head + 'a'.repeat(64_000));
 });
 

@@ -51,7 +51,9 @@ beforeAll(async () => {
     `limited ${hash('sha256', oldKey)} old | read links=all, write links=all`,
   ];
   writeFileSync(join(data, 'tokens'), tokens.join('\n'));
+  writeFileSync(join(data, 'signatures'), `${oldKey} # blog\n`);
   const set = [
+    `auth.yourlsSignaturesFile=${data}/signatures`,
     `auth.tokensFile=${data}/tokens`,
     'api.compatibility=yourls,shlink',
     'links.publicUrl=https://go.example.com',
@@ -127,7 +129,10 @@ test('nginx serves both APIs on both hosts, and no log has the key, even if the 
     const [response] = (await once(request, 'response')) as [IncomingMessage];
     return response.resume().statusCode;
   };
+  const timestamp = Math.floor(Date.now() / 1000);
   const paths = [
+    `/yourls-api.php?action=version&timestamp=${timestamp}&signature=${hash('md5', `${timestamp}${oldKey}`)}`,
+    `/rest/v1/short-urls/shorten?longUrl=https://example.org/&apiKey=${oldKey}`,
     `/yourls-api.php?action=db-stats&signature=${oldKey}`,
     `/rest/v3/short-urls/shorten?longUrl=https://example.org/&apiKey=${oldKey}`,
   ];

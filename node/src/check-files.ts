@@ -5,6 +5,7 @@ import { readTogether } from './adapters/system/file-snapshot.ts';
 import { CountryDatabase } from './adapters/visitors/country-database.ts';
 import type { Config } from './config/options.ts';
 import { parseAdminToken, parseTokens } from './servers/auth/tokens-file.ts';
+import { parseSignatures } from './servers/http/compatibility/yourls-signatures.ts';
 import { parseTls } from './threads/shared/tls-files.ts';
 import type { TlsPart, TlsRules } from './threads/shared/tls-files.ts';
 
@@ -54,6 +55,7 @@ export function checkFiles({ auth, oidc, tls, redirect }: Config): FileFindings 
 
   checkTokens('auth.tokensFile', auth.tokensFile, parseTokens);
   checkTokens('auth.adminTokenFile', auth.adminTokenFile, parseAdminToken);
+  checkTokens('auth.yourlsSignaturesFile', auth.yourlsSignaturesFile, parseSignatures);
   checkTls('auth.clientCaFile', { ca: auth.clientCaFile }, { allowEmptyCa: true });
   read('oidc.clientSecretFile', oidc.clientSecretFile);
   checkTls('oidc.caFile', { ca: oidc.caFile });

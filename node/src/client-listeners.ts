@@ -144,6 +144,8 @@ export class ClientListeners {
       authenticator: access.authenticator,
       signed: access.signed,
       singleSignOn: access.singleSignOn,
+      yourlsSignatures: access.yourlsSignatures,
+      goLinkDomains: goLinkDomainSet(config.redirect.goLinkDomains),
       shortUrlBase: shortUrlBase(config.links.publicUrl, config.redirect.address),
       linksUrl: config.links.publicUrl,
       apiUrl: config.api.publicUrl,

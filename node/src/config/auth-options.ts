@@ -12,6 +12,14 @@ export const authOptions = {
       'File that lists API tokens and their scopes. Reloaded when it changes. Authentication is disabled unless ' +
       'this option, auth.adminTokenFile, auth.clientCaFile or oidc.issuer is set.',
   },
+  'auth.yourlsSignaturesFile': {
+    kind: 'string',
+    path: true,
+    default: '',
+    help:
+      'Secret file with the keys whose time-limited YOURLS signatures are accepted, one per line. Each must also be ' +
+      'a valid token or API key. Reloaded when it changes. If empty, such signatures are rejected.',
+  },
   'auth.adminTokenFile': {
     kind: 'string',
     path: true,

@@ -53,6 +53,10 @@ export interface ApiServerOptions extends ApiServices, HostPolicy, RequestServic
   readonly origins?: readonly string[] | undefined;
   /** Creates the APIs of other shorteners, on top of this server's handlers. */
   readonly compatibility?: (options: ApiServerOptions, handlers: Handlers<typeof operations>) => ServeOtherApi;
+  /** The keys in `auth.yourlsSignaturesFile`. */
+  readonly yourlsSignatures?: { readonly value: readonly string[] } | undefined;
+  /** The `redirect.goLinkDomains` option. */
+  readonly goLinkDomains?: ReadonlySet<string> | undefined;
   readonly acks: Acks;
   readonly consoleSite?: ConsoleSite;
   readonly readiness?: SharedReadiness;

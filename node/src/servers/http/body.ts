@@ -21,20 +21,30 @@ export interface JsonRules {
 
 /** @throws ServiceError malformed, overloaded or tooLarge, HttpError unsupportedMediaType */
 export async function readJsonBody(body: RequestBody, rules: JsonRules = {}): Promise<JsonBody> {
-  const {
-    mediaTypes = ['application/json'],
-    maxBytes = limits.httpBodyMaxBytes,
-    maxDepth = limits.jsonMaxDepth,
-  } = rules;
-  const { 'content-type': type, 'content-encoding': encoding } = body.message.headers;
+  const { mediaTypes = ['application/json'], maxBytes = limits.httpBodyMaxBytes, maxDepth } = rules;
+  const type = body.message.headers['content-type'];
   if (!mediaTypes.includes(type?.split(';')[0]?.trim().toLowerCase() ?? ''))
     throw new HttpError(
       'unsupportedMediaType',
       `Content-Type must be ${mediaTypes.join(' or ')}, but is ${type ?? 'missing'}`,
     );
+  return parseJsonBody(body, await readBodyText(body, maxBytes), maxDepth);
+}
+
+/** @throws ServiceError malformed, overloaded or tooLarge, HttpError unsupportedMediaType */
+export async function readBodyText(body: RequestBody, maxBytes: number): Promise<string> {
+  const { 'content-type': type, 'content-encoding': encoding } = body.message.headers;
   const problem = contentEncodingProblem(encoding);
   if (problem !== undefined) throw new HttpError('unsupportedMediaType', problem, { 'accept-encoding': 'identity' });
-  const text = decodeBody(await body.read(maxBytes), type);
+  return decodeBody(await body.read(maxBytes), type);
+}
+
+/** @throws ServiceError malformed, overloaded or tooLarge */
+export async function parseJsonBody(
+  body: RequestBody,
+  text: string,
+  maxDepth: number = limits.jsonMaxDepth,
+): Promise<JsonBody> {
   const { depth, valueCount, valueBytes } = measureJson(text);
   if (depth > maxDepth)
     throw new ServiceError(

@@ -15,6 +15,7 @@ import type { StoredCredentials } from '../../servers/auth/principal-resolver.ts
 import type { SignedTokens } from '../../servers/auth/principals.ts';
 import { TokenKeys } from '../../servers/auth/token-keys.ts';
 import { parseAdminToken, parseTokens } from '../../servers/auth/tokens-file.ts';
+import { parseSignatures } from '../../servers/http/compatibility/yourls-signatures.ts';
 import type { SingleSignOn } from '../../servers/http/sign-in-handlers.ts';
 import { watchTls } from '../shared/tls-files.ts';
 import type { Services } from './services.ts';
@@ -34,6 +35,7 @@ export interface ClientAccess {
   readonly authenticator: Authenticator;
   readonly signed: SignedTokens;
   readonly singleSignOn: SingleSignOn | undefined;
+  readonly yourlsSignatures?: WatchedFiles<readonly string[]> | undefined;
   /** The certificate for `api.address` and `grpc.address`; undefined if they use plaintext. */
   readonly certificate: ServerCertificate | undefined;
   /** The certificate for `api.tlsAddress` and `grpc.tlsAddress`; undefined if those are not configured. */
@@ -61,6 +63,7 @@ export function openClientAccess(config: Config, logger: Logger): ClientAccess {
   const certificate = acceptsCertificates ? watchCertificate(tls.peer) : undefined;
   const tlsCertificate = tls.api.certFile === '' ? undefined : watchCertificate(tls.api);
   const signed = { keys: new TokenKeys(() => openTokenKey(config.data.dir)), clock: systemClock };
+  const yourlsSignatures = watchSignatures(auth.yourlsSignaturesFile, logger);
   let stored: StoredCredentials | undefined;
   return {
     authenticator: newAuthenticator(
@@ -71,6 +74,7 @@ export function openClientAccess(config: Config, logger: Logger): ClientAccess {
     ),
     signed,
     singleSignOn: singleSignOnOf(config, logger),
+    yourlsSignatures,
     certificate,
     tlsCertificate,
     attach: (services) => {
@@ -79,10 +83,23 @@ export function openClientAccess(config: Config, logger: Logger): ClientAccess {
     },
     stop: () => {
       tokens?.stop();
+      yourlsSignatures?.stop();
       certificate?.stop();
       tlsCertificate?.stop();
     },
   };
+}
+
+function watchSignatures(path: string, logger: Logger): WatchedFiles<readonly string[]> | undefined {
+  if (path === '') return undefined;
+  const parse = ([bytes]: readonly (Buffer | undefined)[]): readonly string[] => {
+    if (bytes === undefined) throw new Error(`YOURLS signatures file ${path} not found`);
+    return parseSignatures(decodeText(bytes));
+  };
+  return new WatchedFiles([path], parse, {
+    onChange: (keys) => logger.info({ signatures: keys.length }, 'reloaded YOURLS signatures'),
+    onError: (error) => logger.error({ err: error }, 'cannot reload YOURLS signatures; keeping the previous ones'),
+  });
 }
 
 interface CertificateFiles {

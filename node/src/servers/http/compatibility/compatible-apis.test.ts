@@ -122,7 +122,7 @@ test('the subrequests of a request share its deadline, and count once towards th
 
 test('stalled anonymous forms are disconnected, and keep no other request out', async () => {
   const { api, yourls } = await startCompatibleApi({ memory: new RequestMemory(2 ** 20, () => 2 ** 20) });
-  const form = `POST /yourls-api.php HTTP/1.1\r\nHost: a\r\nContent-Length: 65000\r\n\r\n${'a'.repeat(1000)}`;
+  const form = `POST /yourls-api.php HTTP/1.1\r\nHost: a\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: 65000\r\n\r\n${'a'.repeat(1000)}`;
   const sockets = Array.from({ length: 170 }, () => connect(Number(new URL(api.origin).port), '127.0.0.1'));
   for (const socket of sockets)
     socket

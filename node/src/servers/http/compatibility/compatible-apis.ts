@@ -13,7 +13,7 @@ import { serveShlink } from './serve-shlink.ts';
 import { serveYourls } from './serve-yourls.ts';
 
 /** A base URL with a trailing slash leads to a second slash. */
-const paths = /^\/+(?:(?<yourls>yourls-api\.php$)|rest\/(?:health$|v[23]\/))/;
+const paths = /^\/+(?:(?<yourls>yourls-api\.php$)|rest\/(?:health$|v[123]\/))/;
 
 /** @param enabled the `api.compatibility` option */
 export function compatibleApis(enabled: readonly string[]): NonNullable<ApiServerOptions['compatibility']> {

@@ -6,6 +6,8 @@ import { isPathParameter } from '@shortlink/api/operation.ts';
 import type { Operation, OutputOf } from '@shortlink/api/operation.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
 import { assert, defined } from '@shortlink/common/assert.ts';
+import { shortened } from '../../../ports/deadline.ts';
+import type { Principal } from '../../auth/principals.ts';
 import { measureJson } from '../../memory/body-cost.ts';
 import { RequestBody } from '../../shared/request-body.ts';
 import type { ServedRequest } from '../../shared/served-request.ts';
@@ -41,6 +43,10 @@ export class Exchange {
     this.#served = served;
   }
 
+  get principal(): Principal {
+    return defined(this.#authentication?.principal, 'the principal of an authenticated request');
+  }
+
   /** Returns the result of `work`, or the response that `errorResponse` makes of its failure. */
   async respond(work: Promise<ApiResponse>, errorResponse: (error: unknown) => ApiResponse): Promise<ApiResponse> {
     return this.#served.withDeadline(work).catch((error: unknown) => {
@@ -68,11 +74,12 @@ export class Exchange {
     await this.#served.admit();
   }
 
-  /** Makes a subrequest. @throws the errors of the operation */
+  /** Makes a subrequest, within a share of the remaining time. @throws the errors of the operation */
   async call<Id extends keyof ApiHandlers>(
     id: Id,
     parameters: CallParameters = {},
     body?: object,
+    limit: { readonly share?: number } = {},
   ): Promise<{ readonly status: number; readonly value: Output<Id> }> {
     const operation: Operation = operations[id];
     assert(!isAudited(id, operation), 'a subrequest is not recorded as an administrative request');
@@ -90,7 +97,7 @@ export class Exchange {
       // The client's headers, such as Accept and If-Match, do not refer to the subrequest.
       message: { headers: {}, socket: this.message.socket },
       authentication: defined(this.#authentication, 'the authentication of the request'),
-      newDeadline: () => ({ deadlineMs: this.#served.deadlineMs }),
+      newDeadline: () => shortened(this.services.clock, { deadlineMs: this.#served.deadlineMs }, limit),
       acks: this.services.acks,
       routingHint: undefined,
       served: this.#served,

@@ -2,6 +2,7 @@
 // Reads URL-encoded and multipart forms. A form can carry its own credential, so its sender is anonymous while it
 // arrives. The limit on anonymous connections therefore covers its bytes, and not a reservation, with which stalled
 // forms could keep other requests out.
+import type { IncomingMessage } from 'node:http';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { bodyCost } from '../../memory/body-cost.ts';
 import { noReservation } from '../../memory/request-memory.ts';
@@ -29,7 +30,7 @@ export async function readForm<T>(
   try {
     reservation.checkSize(bodyCost(bytes.length));
     await reservation.acquire(bodyCost(bytes.length));
-    return await use(await formText(bytes, message.headers['content-type']));
+    return await use(await formText(decodeBody(bytes, message.headers['content-type']), message));
   } finally {
     reservation.release();
   }
@@ -42,14 +43,14 @@ export function parseFields(text: string): URLSearchParams {
   return new URLSearchParams(text);
 }
 
-async function formText(bytes: Uint8Array, type = ''): Promise<string> {
-  const text = decodeBody(bytes, type);
-  if (text === '' || /^application\/x-www-form-urlencoded\b/i.test(type)) return text;
-  if (!/^multipart\/form-data\b/i.test(type))
-    throw new HttpError(
-      'unsupportedMediaType',
-      'Content-Type must be application/x-www-form-urlencoded or multipart/form-data',
-    );
+export function isForm({ headers }: IncomingMessage): boolean {
+  return /^(?:application\/x-www-form-urlencoded|multipart\/form-data)\b/i.test(headers['content-type'] ?? '');
+}
+
+/** Returns the body of a form as URL-encoded text. @throws ServiceError malformed or tooLarge */
+export async function formText(text: string, { headers }: IncomingMessage): Promise<string> {
+  const { 'content-type': type = '' } = headers;
+  if (text === '' || !/^multipart\//i.test(type)) return text;
   checkFieldCount(text, /\r\n--/);
   const parts = await new Response(text, { headers: { 'content-type': type } }).formData().catch(() => {
     throw new ServiceError(

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The subrequests on links that both compatible APIs need.
+import { defaultDomain, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ErrorKind } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
@@ -36,8 +37,17 @@ export function fitTitle(title: string): string {
   return shorten(title.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim(), publicAttributes.title.maxBytes);
 }
 
-export async function clicksOf(exchange: Exchange, code?: string): Promise<number> {
+export async function clicksOf(exchange: Exchange, code: string): Promise<number> {
   return (await exchange.call('getClicks', { code })).value.total;
+}
+
+export async function totalClicks(exchange: Exchange): Promise<number> {
+  const { value } = await exchange.call('getClicks', { includeImported: true }).catch(async (error: unknown) => {
+    // Imported totals come from the search index.
+    if (hasKind(error, 'preconditionFailed', 'searchDisabled')) return exchange.call('getClicks');
+    throw error;
+  });
+  return value.total;
 }
 
 export async function countedLink(exchange: Exchange, code: string): Promise<CountedLink> {
@@ -45,20 +55,27 @@ export async function countedLink(exchange: Exchange, code: string): Promise<Cou
   return { ...value, clicks: await clicksOf(exchange, value.code) };
 }
 
-export async function createLink(
-  exchange: Exchange,
-  fields: object,
-  reuse: boolean,
-): Promise<{ readonly link: CountedLink; readonly isReused: boolean }> {
-  const { status, value } = await exchange
-    .call('createLink', {}, reuse ? { ...fields, reuse } : fields)
-    .catch(async (error: unknown) => {
-      // Reuse requires read permission and a feature level. Without them, the client can still have a new link.
-      if (reuse && hasKind(error, 'forbidden', 'preconditionFailed')) return exchange.call('createLink', {}, fields);
-      throw error;
-    });
-  const isReused = status === 200;
-  return { link: { ...value, clicks: isReused ? await clicksOf(exchange, value.code) : 0 }, isReused };
+/**
+ * Returns the spelling under which a code is stored. On a case-insensitive domain that is lower case, which matches
+ * visits in any case, unless a link has exactly the given spelling.
+ */
+export async function storedCode(exchange: Exchange, code: string): Promise<string> {
+  const lowerCase = code.toLowerCase();
+  const { domain = defaultDomain } = splitCode(lowerCase);
+  if (code === lowerCase || !(await ignoresCase(exchange, domain))) return code;
+  try {
+    await exchange.call('getLink', { code });
+  } catch (error) {
+    if (hasKind(error, 'notFound')) return lowerCase;
+    if (!hasKind(error, 'gone', 'forbidden')) throw error;
+  }
+  return code;
+}
+
+async function ignoresCase(exchange: Exchange, domain: string): Promise<boolean> {
+  if (exchange.services.goLinkDomains?.has(domain) === true) return true;
+  const { domains } = (await exchange.call('listDomains')).value;
+  return domains.some(({ name, caseInsensitive }) => name === domain && caseInsensitive === true);
 }
 
 /** @throws ServiceError invalid if more than `scanMaxLinks` would have to be read */

@@ -76,7 +76,7 @@ test("rejects invalid and unsupported fields by Shlink's names", async () => {
   };
   const onCreate = {
     pathPrefix: 'a',
-    customSlug: 'a b',
+    customSlug: 'a?b',
     domain: 'other.example',
     shortCodeLength: 2,
     findIfExists: 'yes',
@@ -89,9 +89,6 @@ test("rejects invalid and unsupported fields by Shlink's names", async () => {
       expect
         .soft(await shlink(method, `/short-urls${path}`, { longUrl, [name]: value }))
         .toMatchObject(problem(400, 'invalid-data', { invalidElements: [name] }));
-  expect((await shlink('POST', '/short-urls', { longUrl, findIfExists: true, maxVisits: 1 })).body).toMatchObject({
-    invalidElements: ['findIfExists'],
-  });
   expect((await shlink('PATCH', '/short-urls/a', { url: longUrl })).body).toMatchObject({
     invalidElements: ['longUrl'],
   });
@@ -176,4 +173,50 @@ test('health needs no key, and follows readiness', async () => {
   expect(await send('/rest/health')).toMatchObject({ status: 503, body: { status: 'fail' } });
   readiness.set('ready');
   expect(await send('/rest/v3/health')).toMatchObject({ status: 200, body: { status: 'pass' } });
+});
+
+test('version 1 works, and a body is a form or JSON of any content type', async () => {
+  const { send } = await startCompatibleApi();
+  const json = JSON.stringify({ longUrl, tags: ['a'], findIfExists: true, maxVisits: 5 });
+  const form = new URLSearchParams({ longUrl, 'tags[]': 'a', findIfExists: '1', maxVisits: '5' });
+  const multipart = new FormData();
+  for (const [name, value] of form) multipart.set(name, value);
+  const types = ['', 'text/plain; charset=utf-8', 'application/x-www-form-urlencoded'];
+  const codes = new Set();
+  for (const body of [form, multipart, ...types.map((type) => new Blob([json], { type }))]) {
+    const response = await send('/rest/v1/short-urls', { method: 'POST', headers: { 'x-api-key': apiToken }, body });
+    expect(response).toMatchObject({ status: 200, body: { longUrl, tags: ['a'], meta: { maxVisits: 5 } } });
+    codes.add((response.body as { shortCode: string }).shortCode);
+  }
+  expect(codes.size).toBe(5);
+});
+
+test('a past validUntil ends a link, which stays visible and can be extended', async () => {
+  const { api, shlink, seed, send, newKey } = await startCompatibleApi();
+  const statusOf = async () =>
+    (await send('/api/v1/links/a', { headers: { authorization: `Bearer ${apiToken}` } })).status;
+  const validUntil = '2020-01-01T00:00:00+00:00';
+  await seed('a', 3);
+  expect((await shlink('PATCH', '/short-urls/a', { validUntil })).status).toBe(200);
+  api.shards.nowMs += 2000;
+  expect((await shlink('PATCH', '/short-urls/a', { validUntil, title: 'Ended' })).status).toBe(200);
+  expect(await statusOf()).toBe(410);
+  const link = { shortCode: 'a', title: 'Ended', visitsCount: 3 };
+  expect((await shlink('GET', '/short-urls/a')).body).toMatchObject(link);
+  expect((await shlink('GET', '/short-urls/a', undefined, await newKey({ role: 'member' }))).status).toBe(404);
+  expect((await shlink('GET', '/short-urls')).body).toMatchObject({ shortUrls: { data: [link] } });
+  expect((await shlink('GET', '/short-urls?excludePastValidUntil=true')).body).toMatchObject({
+    shortUrls: { data: [] },
+  });
+  await shlink('PATCH', '/short-urls/a', { validUntil: '2031-01-01T00:00:00+00:00' });
+  expect(await statusOf()).toBe(200);
+});
+
+test('findIfExists keeps links with different tags apart', async () => {
+  const { shlink } = await startCompatibleApi();
+  const find = async (tag: string) =>
+    (await shlink('POST', '/short-urls', { longUrl, findIfExists: true, tags: [tag] })).body;
+  const links = [await find('newsletter'), await find('poster')];
+  expect(links).toMatchObject([{ tags: ['newsletter'] }, { tags: ['poster'] }]);
+  expect([await find('newsletter'), await find('Poster')]).toEqual(links);
 });

@@ -3,19 +3,18 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { preflightHeaders } from '../../shared/cors.ts';
 import { requestTarget } from '../../shared/request-target.ts';
-import { readJsonBody } from '../body.ts';
 import { HttpError, problemResponse } from '../error-body.ts';
 import type { ApiResponse } from '../invoke.ts';
 import { newRouter } from '../router.ts';
-import { bodyMaxBytes } from './exchange.ts';
 import type { Exchange } from './exchange.ts';
 import { parseFields } from './form-reader.ts';
 import { hasKind } from './link-calls.ts';
+import { readFields } from './shlink-body.ts';
 import { shlinkFieldNames } from './shlink-fields.ts';
 import { shlinkRoutes } from './shlink-routes.ts';
 import type { ShlinkRoute } from './shlink-routes.ts';
 
-/** `inVersion2` is the type under /rest/v2. */
+/** `inVersion2` is the type under /rest/v1 and /rest/v2. */
 const problemTypes = {
   'invalid-data': { status: 400, title: 'Invalid data', inVersion2: 'INVALID_ARGUMENT' },
   'non-unique-slug': { status: 400, title: 'Invalid custom slug', inVersion2: 'INVALID_SLUG' },
@@ -44,7 +43,7 @@ const methods = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'];
 
 export async function serveShlink(exchange: Exchange): Promise<ApiResponse> {
   const { path, query } = requestTarget(exchange.message.url ?? '');
-  const subject: Subject = { isVersion2: /^\/+rest\/v2\//.test(path) };
+  const subject: Subject = { isVersion2: /^\/+rest\/v[12]\//.test(path) };
   const work = run(exchange, path.replace(/^\/+rest(?:\/v\d)?/, '').replace(/\/$/, ''), query, subject);
   const response = await exchange.respond(work, (error) => errorResponse(error, subject));
   if (!exchange.services.authenticator.isConfigured) return response;
@@ -69,7 +68,7 @@ async function run(exchange: Exchange, path: string, queryText: string, subject:
     return problem(id === 'mercure' ? 'mercure-not-configured' : 'not-implemented', subject, {
       detail: operation.unsupported,
     });
-  const body = operation.hasBody && (await readJsonBody(exchange.body, { maxBytes: bodyMaxBytes })).value;
+  const body = operation.hasBody && (await readFields(exchange));
   subject.customSlug = Reflect.get(Object(body) as object, 'customSlug') ?? query.get('customSlug');
   return operation.handle({ exchange, query, body, shortCode: subject.shortCode });
 }

@@ -30,9 +30,9 @@ test('errors have the statuses and codes of YOURLS, and name their cause', async
     [{ action, url: 'example' }, 400, 'nourl', 'absolute URL'],
     [{ action, url: `${base}/taken` }, 400, 'noloop', 'itself'],
     [{ action, url, keyword: 'taken' }, 400, 'keyword', 'in use'],
-    [{ action, url, keyword: 'a b' }, 400, 'keyword', 'U+0020'],
+    [{ action, url, keyword: '? ?' }, 400, 'keyword', 'U+003F'],
     [{ action: 'constructor' }, 400, 'request', 'db-stats'],
-    [{ action: 'stats', limit: 'ten' }, 400, 'request', 'limit must be'],
+    [{ action, url: 'tel:123' }, 400, 'nourl', 'links.schemes'],
     [{ action: 'expand', shorturl: 'missing' }, 404, 'notfound', 'not found'],
     [{ action: 'url-stats', shorturl: 'https://other.example/taken' }, 404, 'notfound', 'not found'],
     [{ signature: 'wrong' }, 403, 'auth', 'API key'],
@@ -93,7 +93,6 @@ test('accepts the unquoted part names that .NET sends', async () => {
 });
 
 test.each([
-  ['application/json', '{}', 415],
   ['multipart/form-data; boundary=b', '--b\r\nContent-Disposition: form-data; name="url"\r\n\r\nhttps://cut', 400],
   ['application/x-www-form-urlencoded', 'title=caf%E9', 400],
   ['application/x-www-form-urlencoded', 'a&'.repeat(101), 413],

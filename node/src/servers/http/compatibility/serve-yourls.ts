@@ -6,13 +6,13 @@ import { requestTarget } from '../../shared/request-target.ts';
 import { HttpError, problemResponse } from '../error-body.ts';
 import type { ApiResponse } from '../invoke.ts';
 import type { Exchange } from './exchange.ts';
-import { parseFields, readForm } from './form-reader.ts';
+import { isForm, parseFields, readForm } from './form-reader.ts';
 import { hasKind } from './link-calls.ts';
 import { yourlsActions } from './yourls-actions.ts';
 import type { Fields, YourlsResult } from './yourls-actions.ts';
+import { keyOfSignature } from './yourls-signatures.ts';
 
 export const yourlsMethods: readonly string[] = ['GET', 'POST'];
-const formats = ['json', 'xml', 'simple'];
 /** An error can quote the input of an anonymous caller, and its response has no reservation. */
 const messageMaxBytes = 1024;
 
@@ -24,34 +24,33 @@ export async function serveYourls(exchange: Exchange): Promise<ApiResponse> {
     const format = /(?:^|&)format=(\w+)/.exec(encoded)?.[1];
     if (format !== undefined) fields.set('format', format);
     for (const [name, value] of parseFields(encoded)) if (value.trim() !== '') fields.set(name, value.trim());
-    checkProtocol(fields);
+    // A script with a caller's choice of callback would defeat the Content-Security-Policy of the console.
+    if (fields.get('format') === 'jsonp') throw new ServiceError('invalid', 'JSONP is not supported; use format=json');
   };
-  const key = (): string | undefined => fields.get('signature') ?? fields.get('password');
   const run = async (): Promise<ApiResponse> => {
     add(requestTarget(message.url ?? '').query);
     if (!yourlsMethods.includes(message.method ?? ''))
       throw new HttpError('methodNotAllowed', 'use GET or POST', { allow: yourlsMethods.join(', ') });
-    const isKeyInBody = message.method === 'POST' && key() === undefined;
-    if (!isKeyInBody) await exchange.authenticate(key());
-    if (message.method === 'GET') return runAction(exchange, fields);
+    // PHP ignores any other body.
+    const hasForm = message.method === 'POST' && isForm(message);
+    const isKeyInBody = hasForm && !fields.has('signature') && !fields.has('password');
+    if (!isKeyInBody) await exchange.authenticate(keyOf(exchange, fields));
+    if (!hasForm) return runAction(exchange, fields);
     return readForm(exchange, async (form) => {
       add(form);
-      if (isKeyInBody) await exchange.authenticate(key());
+      if (isKeyInBody) await exchange.authenticate(keyOf(exchange, fields));
       return runAction(exchange, fields);
     });
   };
   return exchange.respond(run(), (error) => errorResponse(error, fields));
 }
 
-function checkProtocol(fields: Fields): void {
-  const format = fields.get('format') ?? 'xml';
-  if (format === 'jsonp') throw new ServiceError('invalid', 'JSONP is not supported; use format=json');
-  if (!formats.includes(format)) throw new ServiceError('invalid', `format must be one of ${formats.join(', ')}`);
-  if (fields.has('timestamp') && fields.has('signature'))
-    throw new ServiceError(
-      'forbidden',
-      'time-limited signatures are not supported, because only a hash of each key is stored; send the API key as the signature, without a timestamp',
-    );
+function keyOf({ services }: Exchange, fields: Fields): string | undefined {
+  const signature = fields.get('signature');
+  const timestamp = fields.get('timestamp');
+  if (signature === undefined) return fields.get('password');
+  if (timestamp === undefined || !services.authenticator.isConfigured) return signature;
+  return keyOfSignature(services.yourlsSignatures?.value ?? [], signature, timestamp, services.clock.nowMs());
 }
 
 async function runAction(exchange: Exchange, fields: Fields): Promise<ApiResponse> {
@@ -70,8 +69,14 @@ function errorResponse(error: unknown, fields: Fields): ApiResponse {
   const { status, code, detail } = describe(error);
   const message = `Error: ${shorten(detail, messageMaxBytes)}`;
   const body = { status: 'fail', code, message, errorCode: String(status), statusCode: String(status) };
-  const response = responseOf({ status, body, simple: status === 404 ? 'not found' : message }, fields);
+  const response = responseOf({ status, body, simple: simpleError(status, message, fields) }, fields);
   return { ...response, headers: { ...problemResponse(error).headers, ...response.headers } };
+}
+
+/** A failed create has no text, so that a script cannot mistake it for the short URL. */
+function simpleError(status: number, message: string, fields: Fields): string {
+  if (status === 404) return 'not found';
+  return fields.get('action') === 'shorturl' && status !== 403 && fields.get('format') !== 'jsonp' ? '' : message;
 }
 
 function describe(error: unknown): { readonly status: number; readonly code: string; readonly detail: string } {

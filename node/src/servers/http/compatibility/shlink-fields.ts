@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Converts between the fields of Shlink's short URLs and those of links. The operations validate the converted values.
 import { linkChanges } from '@shortlink/api/resources/links.ts';
-import { defaultDomain, hostsOf, splitCode } from '@shortlink/common/domains.ts';
+import { timestampMs } from '@shortlink/api/schemas.ts';
+import { defaultDomain, hostsOf, joinCode, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { normalizeHost } from '../../../services/links/fields/link-codes.ts';
+import type { NewFields } from './create-link.ts';
 import type { Exchange } from './exchange.ts';
-import { fitTitle, shortUrl } from './link-calls.ts';
+import { fitTitle, shortUrl, storedCode } from './link-calls.ts';
 import type { CountedLink } from './link-calls.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -51,7 +53,7 @@ export function changesOf(body: unknown): Fields {
     validFrom: scalarOf(validSince),
     expiresAt: scalarOf(validUntil),
     maxVisits: scalarOf(maxVisits),
-    forwardQuery: scalarOf(forwardQuery) ?? undefined,
+    forwardQuery: flagOf(forwardQuery) ?? undefined,
   };
 }
 
@@ -59,23 +61,44 @@ export function changesOf(body: unknown): Fields {
 export async function newLinkOf(
   exchange: Exchange,
   body: unknown,
-): Promise<{ readonly link: Fields; readonly reuse: boolean }> {
+): Promise<{ readonly link: NewFields; readonly reuse: boolean }> {
   const fields = fieldsOf(body);
   const slug = textOf(fields, 'customSlug');
   const prefix = textOf(fields, 'pathPrefix') ?? '';
   if (prefix !== '' && slug === undefined) throw invalidField('pathPrefix', 'is supported only with customSlug');
-  const reuse = scalarOf(fields['findIfExists']) ?? false;
+  const reuse = flagOf(fields['findIfExists']) ?? false;
   if (typeof reuse !== 'boolean') throw invalidField('findIfExists', 'must be true or false');
   const changes = changesOf(body);
   const domain = await domainOf(exchange, textOf(fields, 'domain'));
   const link = {
     ...changes,
     forwardQuery: changes['forwardQuery'] ?? true,
-    code: slug && prefix + slug,
+    expiresAt: isPast(exchange, changes['expiresAt']) ? earliestExpiry(exchange) : changes['expiresAt'],
+    code: slug && (await codeOfSlug(exchange, prefix + slug, domain)),
     codeLength: slug === undefined ? scalarOf(fields['shortCodeLength']) : undefined,
     domain: domain === defaultDomain ? undefined : domain,
   };
-  return { link: Object.fromEntries(Object.entries(link).filter(([, value]) => value !== null)), reuse };
+  return {
+    link: Object.fromEntries(Object.entries(link).filter(([, value]) => value !== null)),
+    // The recipients of a limited link must not share its visits.
+    reuse: reuse && !isSet(changes['maxVisits']),
+  };
+}
+
+/** Like Shlink, replaces spaces with hyphens and removes the outer slashes. */
+async function codeOfSlug(exchange: Exchange, slug: string, domain: string | undefined): Promise<string> {
+  const path = slug.replaceAll(' ', '-').replaceAll(/^\/|\/$/g, '');
+  const code = joinCode(path, domain);
+  return (await storedCode(exchange, code)) === code ? path : path.toLowerCase();
+}
+
+export function isPast({ services }: Exchange, time: unknown): boolean {
+  return (timestampMs.safeParse(time).data ?? Infinity) <= services.clock.nowMs();
+}
+
+/** Clients end a link with a past `validUntil`, but an expiry must be in the future when it is validated. */
+export function earliestExpiry({ services }: Exchange): string {
+  return new Date(services.clock.nowMs() + 1000).toISOString();
 }
 
 export function defaultHost(exchange: Exchange): string {
@@ -135,6 +158,12 @@ function scalarOf(value: unknown): unknown {
   if (value === '') return null;
   if (value === 'true' || value === 'false') return value === 'true';
   return typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value;
+}
+
+/** PHP encodes booleans in a form as 1 and 0. */
+function flagOf(value: unknown): unknown {
+  const scalar = scalarOf(value);
+  return scalar === 0 || scalar === 1 ? scalar === 1 : scalar;
 }
 
 /** Clients send `deviceLongUrls` with a null for each device. */

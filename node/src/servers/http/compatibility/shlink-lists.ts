@@ -6,7 +6,7 @@ import { limits } from '@shortlink/common/limits.ts';
 import { normalizeTag } from '@shortlink/common/link-attributes.ts';
 import { liveStatuses } from '@shortlink/common/link-status.ts';
 import type { Exchange, Output } from './exchange.ts';
-import { listLinks } from './link-calls.ts';
+import { hasKind, listLinks } from './link-calls.ts';
 import type { CountedLink } from './link-calls.ts';
 import { domainOf, invalidField, shortUrlJson, visitsJson } from './shlink-fields.ts';
 
@@ -50,19 +50,29 @@ export async function listShortUrls(exchange: Exchange, query: URLSearchParams):
     q: valueOf(query, 'searchTerm'),
     tag,
     domain: await domainOf(exchange, query.get('domain')),
-    status:
-      query.get('excludeMaxVisitsReached') === 'true' ? liveStatuses.filter((one) => one !== 'usedUp') : undefined,
     sort: indexedOrders.get(orderBy),
   };
   const arrange = (all: readonly CountedLink[]) =>
     all.filter((link) => tests.every((test) => test(link))).toSorted(compare);
   const isIndexed = tests.length === 0 && search.sort !== undefined;
-  const { links, total } = await listLinks(exchange, { search, arrange: isIndexed ? undefined : arrange, ...page });
+  const list = async (status?: readonly string[]) =>
+    listLinks(exchange, { search: { ...search, status }, arrange: isIndexed ? undefined : arrange, ...page });
+  const statuses = statusesOf(query);
+  const { links, total } = await list(statuses).catch(async (error: unknown) => {
+    // Below feature level 5, a search cannot select statuses, and returns the live links.
+    if (hasKind(error, 'preconditionFailed') && statuses.includes('usedUp')) return list();
+    throw error;
+  });
   return pageJson(
     links.map((link) => shortUrlJson(exchange, link)),
     page,
     total,
   );
+}
+
+function statusesOf(query: URLSearchParams): readonly string[] {
+  const live = liveStatuses.filter((one) => one !== 'usedUp' || query.get('excludeMaxVisitsReached') !== 'true');
+  return query.get('excludePastValidUntil') === 'true' ? live : [...live, 'expired'];
 }
 
 export async function listTags(exchange: Exchange, query: URLSearchParams, hasStats: boolean): Promise<object> {

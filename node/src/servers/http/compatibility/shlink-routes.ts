@@ -1,14 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
-// The routes of Shlink's REST API, below /rest/v2 and /rest/v3.
+// The routes of Shlink's REST API, below /rest/v1 to /rest/v3.
 import { defined } from '@shortlink/common/assert.ts';
 import { defaultDomain, joinCode } from '@shortlink/common/domains.ts';
 import type { ApiResponse } from '../invoke.ts';
 import type { Route } from '../router.ts';
+import { createLink } from './create-link.ts';
 import type { Exchange } from './exchange.ts';
-import { clicksOf, countedLink, createLink, hasKind, shortUrl } from './link-calls.ts';
+import { clicksOf, countedLink, hasKind, shortUrl, storedCode, totalClicks } from './link-calls.ts';
 import type { CountedLink } from './link-calls.ts';
-import { changesOf, defaultHost, domainOf, newLinkOf, shortUrlJson, visitsJson } from './shlink-fields.ts';
-import { arrayOf, listShortUrls, listTags } from './shlink-lists.ts';
+import { fieldsOfForm } from './shlink-body.ts';
+import {
+  changesOf,
+  defaultHost,
+  domainOf,
+  earliestExpiry,
+  isPast,
+  newLinkOf,
+  shortUrlJson,
+  visitsJson,
+} from './shlink-fields.ts';
+import { listShortUrls, listTags } from './shlink-lists.ts';
 
 interface ShlinkRequest {
   readonly exchange: Exchange;
@@ -93,11 +104,7 @@ async function create(exchange: Exchange, body: unknown): Promise<CountedLink> {
 }
 
 async function shorten({ exchange, query }: ShlinkRequest): Promise<ApiResponse> {
-  // Without its subscript, a parameter such as deviceLongUrls[ios] is recognized and rejected.
-  const fields = [...query]
-    .filter(([, value]) => value !== '')
-    .map(([name, value]) => [name.replace(/\[.*/s, ''), value] as const);
-  const link = await create(exchange, { ...Object.fromEntries(fields), tags: arrayOf(query, 'tags') });
+  const link = await create(exchange, fieldsOfForm(query));
   const format = query.get('format');
   const isText = format === null ? /^text\/plain\b/i.test(exchange.message.headers.accept ?? '') : format === 'txt';
   if (!isText) return json(shortUrlJson(exchange, link));
@@ -105,23 +112,53 @@ async function shorten({ exchange, query }: ShlinkRequest): Promise<ApiResponse>
 }
 
 async function codeOf({ exchange, query, shortCode }: ShlinkRequest): Promise<string> {
-  return joinCode(defined(shortCode, 'the code in the path'), await domainOf(exchange, query.get('domain')));
+  const domain = await domainOf(exchange, query.get('domain'));
+  return storedCode(exchange, joinCode(defined(shortCode, 'the code in the path'), domain));
 }
 
 async function get(request: ShlinkRequest): Promise<ApiResponse> {
-  return json(shortUrlJson(request.exchange, await countedLink(request.exchange, await codeOf(request))));
+  return json(shortUrlJson(request.exchange, await readLink(request.exchange, await codeOf(request))));
+}
+
+/** Shlink also returns an expired link, so that a form can extend it. Only a search returns its fields. */
+async function readLink(exchange: Exchange, code: string): Promise<CountedLink> {
+  try {
+    return await countedLink(exchange, code);
+  } catch (error) {
+    if (!hasKind(error, 'gone')) throw error;
+    const search = { q: code, status: 'expired', sort: 'relevance', includeClicks: true };
+    const { value } = await exchange.call('searchLinks', search).catch((cause: unknown) => {
+      throw hasKind(cause, 'forbidden', 'invalid', 'preconditionFailed', 'searchDisabled') ? error : cause;
+    });
+    const link = value.links.find((one) => one.code === code);
+    if (link === undefined) throw error;
+    return { ...link, clicks: link.clicks ?? 0 };
+  }
+}
+
+/** A form resends the past expiry of an expired link, which must not revive it. */
+async function expiryOfEdit(exchange: Exchange, code: string, given: unknown): Promise<unknown> {
+  if (!isPast(exchange, given)) return given;
+  try {
+    await exchange.call('getLink', { code });
+  } catch (error) {
+    if (hasKind(error, 'gone')) return undefined;
+    if (!hasKind(error, 'forbidden')) throw error;
+  }
+  return earliestExpiry(exchange);
 }
 
 async function edit(request: ShlinkRequest): Promise<ApiResponse> {
   const { exchange, body } = request;
-  const changes = changesOf(body);
-  if (Object.values(changes).every((value) => value === undefined)) return get(request);
+  const given = changesOf(body);
   const code = await codeOf(request);
   // The clicks are read first, so that no step can fail after the change is committed. A key may lack read permission.
   const clicks = await clicksOf(exchange, code).catch((error: unknown) => {
     if (hasKind(error, 'forbidden', 'notFound', 'gone')) return 0;
     throw error;
   });
+  const changes = { ...given, expiresAt: await expiryOfEdit(exchange, code, given['expiresAt']) };
+  if (Object.values(changes).every((value) => value === undefined)) return get(request);
   const { value } = await exchange.call('updateLink', { code }, changes);
   return json(shortUrlJson(exchange, { ...value, clicks }));
 }
@@ -142,7 +179,7 @@ async function listDomains({ exchange }: ShlinkRequest): Promise<ApiResponse> {
 }
 
 async function visitTotals({ exchange }: ShlinkRequest): Promise<ApiResponse> {
-  const { visitsCount, visitsSummary } = visitsJson(await clicksOf(exchange));
+  const { visitsCount, visitsSummary } = visitsJson(await totalClicks(exchange));
   const orphanVisits = visitsJson(0).visitsSummary;
   return json({ visits: { nonOrphanVisits: visitsSummary, orphanVisits, visitsCount, orphanVisitsCount: 0 } });
 }

@@ -2,12 +2,12 @@
 // The actions of the YOURLS API, with the fields of YOURLS 1.10.
 import { randomInt } from 'node:crypto';
 import { unescape } from 'node:querystring';
-import { natural } from '@shortlink/api/schemas.ts';
-import { validateParameter } from '@shortlink/api/validate.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { withCodes } from '../../../services/search/short-urls.ts';
+import { createLink } from './create-link.ts';
+import type { Creation } from './create-link.ts';
 import type { Exchange } from './exchange.ts';
-import { clicksOf, countedLink, createLink, fitTitle, listLinks, shortUrl } from './link-calls.ts';
+import { countedLink, fitTitle, listLinks, shortUrl, storedCode, totalClicks } from './link-calls.ts';
 import type { CountedLink, Listing } from './link-calls.ts';
 
 /** The parameters of the query and the form, without empty ones. */
@@ -51,12 +51,7 @@ function success(body: object, simple = 'statistics require format=json or forma
 
 /** YOURLS reports a duplicate as a failure, which includes the existing link. */
 async function shortenUrl(exchange: Exchange, fields: Fields): Promise<YourlsResult> {
-  const given = {
-    url: fields.get('url'),
-    code: fields.get('keyword'),
-    title: fitTitle(fields.get('title') ?? '') || undefined,
-  };
-  const { link, isReused } = await createLink(exchange, given, true);
+  const { link, isReused } = await createOrFind(exchange, fields);
   const { shorturl, url, title, timestamp: date, ip, clicks } = linkStats(exchange, link);
   const status = isReused ? 400 : 200;
   const outcome = isReused
@@ -71,18 +66,39 @@ async function shortenUrl(exchange: Exchange, fields: Fields): Promise<YourlsRes
   return { status, body: { ...outcome, statusCode: String(status), url: details, title, shorturl }, simple: shorturl };
 }
 
+async function createOrFind(exchange: Exchange, fields: Fields): Promise<Creation> {
+  // A form that is prefilled with http:// leads to two schemes.
+  const url = fields.get('url')?.replace(/^http:\/\/(?=https?:\/\/)/, '');
+  const title = fitTitle(fields.get('title') ?? '') || undefined;
+  const create = async (code?: string): Promise<Creation> =>
+    createLink(exchange, { url, title, code: code && (await storedCode(exchange, code)) }, true);
+  const keyword = fields.get('keyword');
+  // PHP encodes false as 0.
+  if (keyword === undefined || keyword === '0') return create();
+  try {
+    return await create(keyword);
+  } catch (error) {
+    // YOURLS removes the characters that it does not allow.
+    const stripped = keyword.replaceAll(/[^\p{L}\p{M}\p{N}_-]/gu, '');
+    const isInvalid = error instanceof ServiceError && error.kind === 'invalid' && error.field === 'code';
+    if (!isInvalid || stripped === '' || stripped === keyword || keyword.includes('@')) throw error;
+    return create(stripped);
+  }
+}
+
 async function stats(
   exchange: Exchange,
   fields: Fields,
 ): Promise<{ readonly links: object | undefined; readonly stats: object }> {
-  const numberOf = (name: string): number => Number(validateParameter(natural, [fields.get(name) ?? '0'], name));
+  // PHP converts the leading digits, and reads any other text as 0.
+  const numberOf = (name: string): number => Number(/^\d{1,15}/.exec(fields.get(name) ?? '')?.[0] ?? 0);
   const limit = numberOf('limit');
   const order = orderOf(limit === 0 ? 'last' : fields.get('filter'));
   const { links, total } = await listLinks(exchange, { ...order, offset: numberOf('start'), limit });
   const entries = links.map((link, i) => [`link_${i + 1}`, linkStats(exchange, link)] as const);
   return {
     links: entries.length === 0 ? undefined : Object.fromEntries(entries),
-    stats: { total_links: total, total_clicks: await clicksOf(exchange) },
+    stats: { total_links: total, total_clicks: await totalClicks(exchange) },
   };
 }
 
@@ -109,9 +125,9 @@ function linkStats(exchange: Exchange, { code, url, title = url, createdAt, clic
 async function codeOf(exchange: Exchange, fields: Fields): Promise<string> {
   const text = fields.get('shorturl');
   if (text === undefined) throw new ServiceError('invalid', 'shorturl is required');
-  if (!/^https?:\/\//i.test(text)) return text;
+  if (!/^https?:\/\//i.test(text)) return storedCode(exchange, text);
   const { domains } = (await exchange.call('listDomains')).value;
   const code = withCodes(text, { publicUrl: shortUrl(exchange, ''), ownHosts: new Set() }, domains);
   if (code === text) throw new ServiceError('notFound', 'the URL belongs to none of the domains');
-  return unescape(code);
+  return storedCode(exchange, unescape(code));
 }

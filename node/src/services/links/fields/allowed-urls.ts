@@ -58,7 +58,9 @@ export function parseDestination(input: string, policy: DestinationPolicy): Dest
   if (parsed === null) return rejected('must be an absolute URL, such as https://example.com/page');
   const scheme = parsed.protocol.slice(0, -1);
   if (!policy.schemes.has(scheme))
-    return rejected(`has the scheme ${scheme}, which is not allowed; use one of: ${[...policy.schemes].join(', ')}`);
+    return rejected(
+      `has the scheme ${scheme}, which is not allowed; add it to the option links.schemes, or use one of: ${[...policy.schemes].join(', ')}`,
+    );
   if (parsed.username !== '' || parsed.password !== '') return rejected('must not contain a user name or password');
   if (isOwnHost(parsed, policy))
     return { ok: false, reason: `must not point to this service itself (${parsed.host})`, isOwnHost: true };
