@@ -351,7 +351,9 @@ test('the figures of a tag with thousands of imported links are exact, and its l
   const createdAt = '2020-02-03T12:00:00Z';
   for (const batch of ['a', 'b', 'c', 'd'])
     await site.api.importLinks({
-      body: { links: Array.from({ length: 500 }, (_, i) => ({ ...link, code: `bulk-${batch}${i}`, clicks: 10, createdAt })) },
+      body: {
+        links: Array.from({ length: 500 }, (_, i) => ({ ...link, code: `bulk-${batch}${i}`, clicks: 10, createdAt })),
+      },
     });
   await addLink({ ...link, code: 'bulk' }, [{ count: 5 }]);
   const page = await site.open('/overview?tag=bulk');

@@ -9,7 +9,8 @@ import { userAgents } from '../harness/user-agents.ts';
 import { eventually } from '../harness/wait.ts';
 
 const times = <T>(length: number, make: (i: number) => T): T[] => Array.from({ length }, (_, i) => make(i));
-const byName = (shares: readonly Api.ClickShare[] = []) => Object.fromEntries(shares.map(({ name, clicks }) => [name, clicks]));
+const byName = (shares: readonly Api.ClickShare[] = []) =>
+  Object.fromEntries(shares.map(({ name, clicks }) => [name, clicks]));
 
 async function visit(cluster: TestCluster, code: string, count: number): Promise<void> {
   const request = { redirect: 'manual', headers: { 'user-agent': userAgents.chrome } } as const;
@@ -28,7 +29,9 @@ test('with 100,000 imported links of which 1,000 are clicked, reports are exact'
     createdAt: new Date(Date.UTC(2025, 0) - i * 60_000).toISOString(),
   }));
   for (let i = 0; i < rows.length; i += 500) await api.importLinks({ body: { links: rows.slice(i, i + 500) } });
-  const visits = rows.flatMap(({ code }, i) => i % 100 === 0 ? [{ i, code, clicks: i % 10_000 === 0 ? 20 - i / 10_000 : 1 }] : []);
+  const visits = rows.flatMap(({ code }, i) =>
+    i % 100 === 0 ? [{ i, code, clicks: i % 10_000 === 0 ? 20 - i / 10_000 : 1 }] : [],
+  );
   const sum = (all: readonly { readonly clicks: number }[]): number => all.reduce((n, { clicks }) => n + clicks, 0);
   const groups = (prefix: string, count: number) =>
     Object.fromEntries(times(count, (n) => [`${prefix}${n}`, sum(visits.filter(({ i }) => i % count === n))]));
@@ -36,7 +39,9 @@ test('with 100,000 imported links of which 1,000 are clicked, reports are exact'
   await eventually('all clicks', async () => (await api.getClicks()).total === sum(visits));
 
   const expectExact = async (): Promise<void> => {
-    await eventually('a complete index', async () => (await api.searchLinks({ limit: 1 })).complete, 300_000);
+    await expect
+      .poll(async () => api.searchLinks({ limit: 1 }), { timeout: 300_000, interval: 1000 })
+      .toMatchObject({ complete: true });
     const all = await api.getClicks({ top: 10, includeImported: true });
     expect(all).toMatchObject({
       total: sum(rows) + sum(visits),
@@ -45,15 +50,26 @@ test('with 100,000 imported links of which 1,000 are clicked, reports are exact'
       caveats: [],
     });
     expect([byName(all.topTags), byName(all.utmCampaigns)]).toEqual([groups('t', 3), groups('c', 7)]);
-    expect(await api.getClicks({ tag: 't1' })).toMatchObject({ period: { clicks: groups('t', 3)['t1'] }, importedClicks: sum(rows.filter((_, i) => i % 3 === 1)), caveats: [] });
-    expect(await api.getClicks({ utmCampaign: 'c2' })).toMatchObject({ period: { clicks: groups('c', 7)['c2'] }, coverage: { complete: true } });
+    expect(await api.getClicks({ tag: 't1' })).toMatchObject({
+      period: { clicks: groups('t', 3)['t1'] },
+      importedClicks: sum(rows.filter((_, i) => i % 3 === 1)),
+      caveats: [],
+    });
+    expect(await api.getClicks({ utmCampaign: 'c2' })).toMatchObject({
+      period: { clicks: groups('c', 7)['c2'] },
+      coverage: { complete: true },
+    });
     expect((await api.searchLinks({ limit: 2 })).links).toMatchObject([{ code: 'a-0' }, { code: 'z-1' }]);
     expect((await api.searchLinks({ limit: 1, sort: 'oldest' })).links).toMatchObject([{ code: 'a-99999' }]);
   };
   await expectExact();
   const file = await fetch(`${cluster.node(0).api}/api/v1/clicks:export?utmCampaign=c2&format=ndjson`);
-  const exported = (await file.text()).trim().split('\n').map((line) => JSON.parse(line) as { clicks: number });
+  const exported = (await file.text())
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line) as { clicks: number });
   expect([exported.length, sum(exported)]).toEqual([14_286, groups('c', 7)['c2']]);
+  expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
   await cluster.node(0).kill();
   cluster.node(0).start();
   await cluster.ready();

@@ -30,7 +30,7 @@ export async function measureHistoryReads(reads: number): Promise<readonly numbe
       search: {
         links: async () => ({ links: [], nextCursor: undefined, complete: true }),
         summarize: async () => ({ summary: undefined, filter: {}, complete: true }),
-byCodes: async () => new Map(),
+        byCodes: async () => new Map(),
       },
     },
     { enabled: 'true', keepDays: 0 },

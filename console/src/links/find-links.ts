@@ -53,8 +53,11 @@ export async function findAll(filter: ExportFilter): Promise<readonly Api.FoundL
   do {
     const page = await findLinks({ ...filter, limit: pageMax, cursor });
     if (page.truncated)
-      throw new Error('the search index lacks older links, so not all matches are known; filter by tag or owner, or ask an administrator to raise search.maxLinks');
-    if (!page.complete) throw new Error('the search index is incomplete, so not all matches are known; try again later');
+      throw new Error(
+        'the search index lacks older links, so not all matches are known; filter by tag or owner, or ask an administrator to raise search.maxLinks',
+      );
+    if (!page.complete)
+      throw new Error('the search index is incomplete, so not all matches are known; try again later');
     if (links.push(...page.links) > totalMax)
       throw new Error(`more than ${totalMax.toLocaleString('en')} links match; narrow the filter`);
     cursor = page.nextCursor;

@@ -60,7 +60,9 @@ export function LinkRow({ link, selection, domains }: RowProps & { readonly doma
       </LinkSummary>
       <Labels link={link} />
       <div class="link-origin wide-only">{creatorId && <Owner id={creatorId} />}</div>
-      <time class="link-created" dateTime={link.createdAt} title="Creation date">{formatDate(link.createdAt)}</time>
+      <time class="link-created" dateTime={link.createdAt} title="Creation date">
+        {formatDate(link.createdAt)}
+      </time>
       <span class="link-clicks" data-any={(link.clicks ?? 0) > 0}>
         {plural(link.clicks ?? 0, 'click')}
       </span>

@@ -79,7 +79,8 @@ export function findHitsByRelevance(
   if (query === undefined) return [];
   const exact = exactHits(db, query, codesOfQuery(filter.text));
   const afterOther = after?.isExact === true ? undefined : after;
-  const first = afterOther === undefined ? exact.filter((hit) => after === undefined || newestFirst(after, hit) < 0) : [];
+  const first =
+    afterOther === undefined ? exact.filter((hit) => after === undefined || newestFirst(after, hit) < 0) : [];
   const others = pageOf(db, query, limit + exact.length, afterOther);
   return [...first, ...others.filter(({ code }) => !exact.some((hit) => hit.code === code))].slice(0, limit);
 }
@@ -148,7 +149,10 @@ function pageOf(db: DatabaseSync, query: Query, limit: number, after: SearchHit 
       ${from} AND ${id} > ? AND ${id} <= ? ${follows}
       ORDER BY ${order.map((column) => `${column} ${direction}`).join()} LIMIT ?`;
     const range = [lastRowId(fromMs - 1), lastRowId(untilMs)];
-    return db.prepare(sql).all(...values, ...range, ...position, limit + 1).map(hitOf);
+    return db
+      .prepare(sql)
+      .all(...values, ...range, ...position, limit + 1)
+      .map(hitOf);
   };
   const hits = select([id], undefined);
   const endMs = hits[limit]?.createdAtMs;

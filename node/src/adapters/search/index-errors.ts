@@ -16,4 +16,3 @@ export function isUnusableIndex(error: unknown): boolean {
   if (error instanceof ForeignIndexError) return true;
   return error instanceof Error && 'errcode' in error && corruptionCodes.has(Number(error.errcode) & 0xff);
 }
-

@@ -135,7 +135,8 @@ test.each([{}, { text: 'example' }])(
     for (let page = 0; page < 8; page++) hits.push(...(page % 2 === 0 ? one : other).find(filter, 3, hits.at(-1)));
     expect(hits.map(({ code }) => code)).toEqual(links.map(({ code }) => code).toReversed());
     const oldest: SearchHit[] = [];
-    for (let page = 0; page < 8; page++) oldest.push(...(page % 2 === 0 ? one : other).findOldest(filter, 3, oldest.at(-1)));
+    for (let page = 0; page < 8; page++)
+      oldest.push(...(page % 2 === 0 ? one : other).findOldest(filter, 3, oldest.at(-1)));
     expect(oldest).toEqual(hits.toReversed());
     expect(one.find(filter, 3, link(0, { createdAtMs: Number.MAX_SAFE_INTEGER }))).toHaveLength(3);
   },

@@ -22,7 +22,15 @@ import type {
   TagFilter,
 } from '../../ports/search-index.ts';
 import { deleteClicks, setImportedClicks, sumTagClicks, upsertClicks } from './click-statements.ts';
-import { countHits, findHits, findHitsByClicks, findHitsByRelevance, findOldestHits, summarizeHits, toCount } from './find-hits.ts';
+import {
+  countHits,
+  findHits,
+  findHitsByClicks,
+  findHitsByRelevance,
+  findOldestHits,
+  summarizeHits,
+  toCount,
+} from './find-hits.ts';
 import { ForeignIndexError } from './index-errors.ts';
 import { hasStatus, isRemoved, latestCreationMs, schema, schemaVersion, sequenceBits, settings } from './schema.ts';
 import { codesOfQuery, isLabelled, linkTerms } from './terms.ts';
@@ -59,7 +67,10 @@ export class SqliteIndex implements SearchIndex {
       const meta = this.#initialize(`schema ${schemaVersion}, at most ${maxLinks} links, ${source}`);
       this.linkCount = Number(meta['link_count']);
       this.#removedCount = Number(meta['removed_count']);
-      this.#evictedMs = { plain: optionalNumber(meta['plain_evicted_ms']), labelled: optionalNumber(meta['labelled_evicted_ms']) };
+      this.#evictedMs = {
+        plain: optionalNumber(meta['plain_evicted_ms']),
+        labelled: optionalNumber(meta['labelled_evicted_ms']),
+      };
     } catch (error) {
       this.#db.close();
       throw error;
@@ -96,7 +107,8 @@ export class SqliteIndex implements SearchIndex {
       if (row === undefined) continue;
       outdated.push(row);
       // If the code now belongs to a new link, the clicks are those of the previous one.
-      if (entry === undefined || Number(row['create_revision']) !== link.createRevision) this.#sql(deleteClicks).run(link.code);
+      if (entry === undefined || Number(row['create_revision']) !== link.createRevision)
+        this.#sql(deleteClicks).run(link.code);
       else if (Number(row['imported']) > 0 && importedClicks(link) === 0) this.#clearImported(link);
     }
     // Process rows in ID order, because FTS5 starts a new segment whenever a row ID is lower than the previous one.
@@ -113,7 +125,7 @@ export class SqliteIndex implements SearchIndex {
       this.linkCount,
       this.#removedCount,
       this.#evictedMs.plain ?? null,
-this.#evictedMs.labelled ?? null,
+      this.#evictedMs.labelled ?? null,
     );
     this.#db.exec('COMMIT');
   }
@@ -145,10 +157,17 @@ this.#evictedMs.labelled ?? null,
 
   summarize(filter: LinkFilter & SummaryFilter, withClicks: boolean): LinkSummary {
     const { creatorId, statuses, ...others } = filter;
-    if (withClicks || Object.values(others).flat().some((value) => value !== undefined))
+    if (
+      withClicks ||
+      Object.values(others)
+        .flat()
+        .some((value) => value !== undefined)
+    )
       return summarizeHits(this.#db, filter, withClicks);
     const { where, values } = tagCondition({ creatorId, statuses });
-    const row = this.#sql(`SELECT total(count) AS n, total(imported) AS imported FROM creators ${where}`).get(...values);
+    const row = this.#sql(`SELECT total(count) AS n, total(imported) AS imported FROM creators ${where}`).get(
+      ...values,
+    );
     return { links: Number(row?.['n']), imported: toCount(Number(row?.['imported'])) };
   }
 
@@ -239,7 +258,7 @@ this.#evictedMs.labelled ?? null,
       statusUntilMs,
       creatorId,
       imported,
-Number(isLabelled(link)),
+      Number(isLabelled(link)),
       tags.join(','),
       terms,
     );
@@ -252,7 +271,11 @@ Number(isLabelled(link)),
         status,
       );
     const increment = 'count = count + 1, imported = imported + excluded.imported';
-    this.#sql(`INSERT INTO creators VALUES (?, ?, 1, ?) ON CONFLICT DO UPDATE SET ${increment}`).run(creatorId, status, imported);
+    this.#sql(`INSERT INTO creators VALUES (?, ?, 1, ?) ON CONFLICT DO UPDATE SET ${increment}`).run(
+      creatorId,
+      status,
+      imported,
+    );
     if (isLive(status)) this.linkCount++;
     else this.#removedCount++;
   }
@@ -290,7 +313,11 @@ Number(isLabelled(link)),
       );
     }
     this.#sql('DELETE FROM creators WHERE creator = ? AND status = ? AND count = 1').run(creator, status);
-    this.#sql('UPDATE creators SET count = count - 1, imported = imported - ? WHERE creator = ? AND status = ?').run(Number(row['imported']), creator, status);
+    this.#sql('UPDATE creators SET count = count - 1, imported = imported - ? WHERE creator = ? AND status = ?').run(
+      Number(row['imported']),
+      creator,
+      status,
+    );
     if (isLive(status)) this.linkCount--;
     else this.#removedCount--;
   }

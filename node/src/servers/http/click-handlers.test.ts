@@ -245,9 +245,8 @@ test("reading a link's clicks requires read access to the link, and importing cl
   expect(await outcomes(member)).toEqual([2, 404, 2, 403, 2]);
   expect(await outcomes(pageToken)).toEqual([2, 403, 2, 403, 403]);
   expect((await get<Api.TagList>('tags?sort=clicks', member)).tags.map(({ clicks }) => clicks)).toEqual([2, 2]);
-  expect((await api.request('POST', '/api/v1/clicks:import', { body: { code: 'hello', visits: [] } })).status).toBe(
-    403,
-  );
+  const body = { code: 'hello', visits: [] };
+  expect((await api.request('POST', '/api/v1/clicks:import', { body })).status).toBe(403);
 });
 
 test('search results and tags can be sorted by clicks, with unclicked links last', async () => {

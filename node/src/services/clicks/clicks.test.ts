@@ -35,23 +35,38 @@ function setUp({ maxLinks = 10_000, visitedLinks = 1000, keepDays = 0 } = {}) {
   const visit = async (code: string, count: number, daysAgo = 0, referrerHost = 'a.example'): Promise<void> => {
     const link = await links.get(code, { ...options, consistency: 'linearizable' });
     const visitor = { ...person, hasReferrer: true, referrerHost };
-    await record(times(count, () => ({ link, visitor, atMs: nowMs - daysAgo * dayMs, destinationId: ruleIdOf(link.url) })));
+    await record(
+      times(count, () => ({ link, visitor, atMs: nowMs - daysAgo * dayMs, destinationId: ruleIdOf(link.url) })),
+    );
   };
   const reports = new SharedReports({ ...dependencies, clicks });
-  return { shards, reader, links, search, clicks, listing: new ClickService(dependencies, settings), reports, add, visit, fold };
+  return {
+    shards,
+    reader,
+    links,
+    search,
+    clicks,
+    listing: new ClickService(dependencies, settings),
+    reports,
+    add,
+    visit,
+    fold,
+  };
 }
 
 /** Sixty imported links, of which the first twelve have one to twelve clicks. The first is then blocked, and the second deleted. */
 async function imported(limits?: Parameters<typeof setUp>[0]) {
   const cluster = setUp(limits);
   const codeOf = (i: number): string => `${i % 2 === 0 ? 'a' : 'z'}${i}`;
-  await cluster.add(times(60, (i) => ({
-    code: codeOf(i),
-    url: i % 4 === 0 ? `${url}${i}` : `${url}?utm_campaign=summer`,
-    tags: i % 2 === 0 ? ['all', 'even'] : ['all'],
-    creatorId: i % 3 === 0 ? 'bob' : 'ann',
-    clicks: 1000,
-  })));
+  await cluster.add(
+    times(60, (i) => ({
+      code: codeOf(i),
+      url: i % 4 === 0 ? `${url}${i}` : `${url}?utm_campaign=summer`,
+      tags: i % 2 === 0 ? ['all', 'even'] : ['all'],
+      creatorId: i % 3 === 0 ? 'bob' : 'ann',
+      clicks: 1000,
+    })),
+  );
   await cluster.visit('a20', 100, 40);
   for (let i = 0; i < 12; i++) {
     await cluster.visit(codeOf(i), i + 1);
@@ -67,9 +82,20 @@ test('ranks links by their clicks in the period, and reads none that has never h
   const listed = vi.spyOn(search, 'links');
   const read = vi.spyOn(search, 'byCodes');
   expect(await clicks.stats({ ...day, top: 2 }, options)).toMatchObject({
-    topLinks: [{ link: { code: 'z11' }, clicks: 12 }, { link: { code: 'a10' }, clicks: 11 }],
-    topTags: [{ name: 'all', clicks: 76 }, { name: 'even', clicks: 36 }],
-    utm: { utmCampaign: [{ name: 'summer', clicks: 61 }, { name: 'none', clicks: 15 }] },
+    topLinks: [
+      { link: { code: 'z11' }, clicks: 12 },
+      { link: { code: 'a10' }, clicks: 11 },
+    ],
+    topTags: [
+      { name: 'all', clicks: 76 },
+      { name: 'even', clicks: 36 },
+    ],
+    utm: {
+      utmCampaign: [
+        { name: 'summer', clicks: 61 },
+        { name: 'none', clicks: 15 },
+      ],
+    },
     coverage: { links: 59, linkClicks: 76, complete: true },
     caveats: [],
   });
@@ -79,7 +105,16 @@ test('ranks links by their clicks in the period, and reads none that has never h
 
 test('a large selection has the figures that reading every match gives, for any caller', async () => {
   const { clicks, listing } = await imported();
-  const selectors: Partial<ClickQuery>[] = [{}, { tag: ' EVEN' }, { tags: ['even', 'all'] }, { creatorId: 'bob', currentLinks: true }, { domain: 'default' }, { utmCampaign: 'Summer' }, { utmCampaign: 'none' }, { tag: 'all', referrer: ['b.example'] }];
+  const selectors: Partial<ClickQuery>[] = [
+    {},
+    { tag: ' EVEN' },
+    { tags: ['even', 'all'] },
+    { creatorId: 'bob', currentLinks: true },
+    { domain: 'default' },
+    { utmCampaign: 'Summer' },
+    { utmCampaign: 'none' },
+    { tag: 'all', referrer: ['b.example'] },
+  ];
   for (const selector of selectors)
     for (const ifCreator of [undefined, 'bob']) {
       const statsOf = async (service: ClickService) => {
@@ -102,8 +137,15 @@ test("all-time clicks of all links include imported totals on request, and only 
 test('a large shared report reveals nothing of blocked links, other owners or other campaigns', async () => {
   const { reports } = await imported();
   const report = { hash: '', issuerId: '', createdBy: '', createdAtMs: 0, creatorId: 'bob' };
-  expect(await reports.stats({ ...report, tag: 'even' }, day, options)).toMatchObject({ allTime: { clicks: 9007 }, topLinks: [{ link: { code: 'a6' } }] });
-  expect(await reports.stats({ ...report, utmCampaign: 'summer' }, day, options)).toMatchObject({ allTime: { clicks: 21 }, imported: 0, hidesTotals: true });
+  expect(await reports.stats({ ...report, tag: 'even' }, day, options)).toMatchObject({
+    allTime: { clicks: 9007 },
+    topLinks: [{ link: { code: 'a6' } }],
+  });
+  expect(await reports.stats({ ...report, utmCampaign: 'summer' }, day, options)).toMatchObject({
+    allTime: { clicks: 21 },
+    imported: 0,
+    hidesTotals: true,
+  });
 });
 
 test('beyond its limit, a query prefers recently visited links, and says how much is missing', async () => {
@@ -120,6 +162,7 @@ test('reports the top links as incomplete only if a link that was not read could
   const { clicks, visit } = await imported({ visitedLinks: 4 });
   await visit('z11', 500);
   expect((await clicks.stats({ ...day, top: 1 }, options)).caveats).toEqual([]);
+  expect((await clicks.stats({ ...day, top: 1, creatorId: 'ann' }, options)).caveats).toEqual(['topLinksIncomplete']);
   expect((await clicks.stats({ ...day, top: 2 }, options)).caveats).toEqual(['topLinksIncomplete']);
 });
 
@@ -127,10 +170,12 @@ test('a query that runs out of time returns the links that it has summed, but ot
   const { clicks, reader, shards } = await imported();
   const sum = reader.sum.bind(reader);
   const failAfter = async (ms: number) => {
-    vi.spyOn(reader, 'sum').mockImplementationOnce(sum).mockImplementationOnce(async () => {
-      shards.nowMs += ms;
-      throw new ServiceError('unavailable', 'no response');
-    });
+    vi.spyOn(reader, 'sum')
+      .mockImplementationOnce(sum)
+      .mockImplementationOnce(async () => {
+        shards.nowMs += ms;
+        throw new ServiceError('unavailable', 'no response');
+      });
     return clicks.stats({ ...day, tag: 'all' }, callWithin(fakeDependencies(shards).clock, 5000));
   };
   await expect(failAfter(0)).rejects.toThrow('no response');
@@ -139,13 +184,18 @@ test('a query that runs out of time returns the links that it has summed, but ot
 
 test('links beyond the rows of one read are summed by the next, and the top referrers stay exact', async () => {
   const { clicks, reader, add, visit } = setUp();
-  await add([{ code: 'a', tags: ['t'] }, { code: 'b', tags: ['t'] }]);
+  await add([
+    { code: 'a', tags: ['t'] },
+    { code: 'b', tags: ['t'] },
+  ]);
   for (let i = 0; i < 100; i++) await visit('a', 2, 0, `h${i}.example`);
   await visit('a', 1);
   await visit('b', 2);
   const whole = await clicks.stats({ ...day, tag: 't' }, options);
   const sum = reader.sum.bind(reader);
-  vi.spyOn(reader, 'sum').mockImplementation(async (query) => sum({ ...query, series: query.series.slice(0, 1) }, options));
+  vi.spyOn(reader, 'sum').mockImplementation(async (query) =>
+    sum({ ...query, series: query.series.slice(0, 1) }, options),
+  );
   expect(await clicks.stats({ ...day, tag: 't' }, options)).toEqual(whole);
   expect(whole.period.referrers).toHaveLength(101);
   expect(whole.period.referrers[0]).toEqual({ name: 'a.example', clicks: 3 });
@@ -160,7 +210,11 @@ test('an index of release 0.6, which has no summaries, still yields exact figure
 
 test('beyond search.maxLinks, the figures and exports of a tag, campaign or owner stay complete', async () => {
   const { clicks, add, visit } = setUp({ maxLinks: 10 });
-  await add([{ code: 'tagged', tags: ['t'] }, { code: 'campaign', url: `${url}?utm_campaign=c` }, { code: 'owned', creatorId: 'bob' }]);
+  await add([
+    { code: 'tagged', tags: ['t'] },
+    { code: 'campaign', url: `${url}?utm_campaign=c` },
+    { code: 'owned', creatorId: 'bob' },
+  ]);
   for (const code of ['tagged', 'campaign', 'owned']) await visit(code, 5);
   await add(times(20, (i) => ({ code: `new${i}` })));
   for (const selector of [{ tag: 't' }, { utmCampaign: 'c' }, { creatorId: 'bob', currentLinks: true }]) {

@@ -27,7 +27,7 @@ import { destinationNames } from './query/destination-names.ts';
 import type { Named } from './query/destination-names.ts';
 import { deletedLinks, linksOverLimit } from './query/excluded-links.ts';
 import type { ExcludedLinks } from './query/excluded-links.ts';
-import { checkSelector, isHistory, selectedLink, summarizeLinks } from './query/link-selection.ts';
+import { checkSelector, isHistory, isWholeCluster, selectedLink, summarizeLinks } from './query/link-selection.ts';
 import type { ClickOptions, LinkSelector } from './query/link-selection.ts';
 import { totalsOf } from './query/link-totals.ts';
 import type { LinkTotals, RankedLink } from './query/link-totals.ts';
@@ -139,8 +139,7 @@ export class ClickService {
       isSummed && query.codes === undefined ? this.#excluded(query, sums, totals, options) : {},
       this.#dependencies.recentProblems?.().then(whyClicksAreHeld),
     ]);
-    const ranking =
-      query.top === undefined ? undefined : rankingOf(query.top, examined, isOfLinks ? Infinity : stats.clicks);
+    const ranking = rankingOf(query.top, examined, isWholeCluster(query, options) ? stats.clicks : Infinity);
     const applies: Readonly<Partial<Record<Caveat, boolean>>> = {
       ...Object.fromEntries(caveats.map((caveat) => [caveat, true])),
       totalsUnfiltered: !new Matcher(filter).isEmpty || totals.hasOtherTargets,
@@ -154,13 +153,7 @@ export class ClickService {
       allTime: { ...allTime, clicks: allTime.clicks + imported },
       imported: imports.imported,
       period: { ...period, ...stats, rules },
-      coverage: {
-        basis: isOfLinks ? 'links' : 'history',
-        links: examined?.linkCount,
-        linkClicks: examined?.stats.clicks,
-        complete: examined?.isComplete,
-        ...excluded,
-      },
+      coverage: { ...coverageOf(query, examined), ...excluded },
       previous: includePrevious
         ? { ...period.previous, clicks: sumOf(previousSeries), series: previousSeries }
         : undefined,
@@ -292,8 +285,17 @@ export class ClickService {
   }
 }
 
-/** A link that was left out has at most those of `allClicks` that the examined links do not account for. */
-function rankingOf(top: number, examined: SelectionTotals | undefined, allClicks: number) {
+function coverageOf(selector: LinkSelector, examined: LinkTotals | undefined): Coverage {
+  const basis = isHistory(selector) ? 'history' : 'links';
+  return { basis, links: examined?.linkCount, linkClicks: examined?.stats.clicks, complete: examined?.isComplete };
+}
+
+/**
+ * A link that was left out has at most those of `allClicks` that the examined links do not account for. The series of a
+ * creator gives no such bound, because it lacks the clicks that links had before they were transferred.
+ */
+function rankingOf(top: number | undefined, examined: SelectionTotals | undefined, allClicks: number) {
+  if (top === undefined) return undefined;
   if (examined === undefined) return { links: [], tags: [], isExact: false };
   const links = examined.ranked.filter(({ clicks }) => clicks > 0).slice(0, top);
   const isExact = examined.hasAllVisits || allClicks - examined.stats.clicks <= (links[top - 1]?.clicks ?? 0);

@@ -14,7 +14,14 @@ import {
   isWithin,
 } from '@shortlink/common/shape.ts';
 import type { Shape } from '@shortlink/common/shape.ts';
-import type { CreatorCount, LinkFilter, LinkSummary, SearchHit, SummaryFilter, TagCount } from '../../ports/search-index.ts';
+import type {
+  CreatorCount,
+  LinkFilter,
+  LinkSummary,
+  SearchHit,
+  SummaryFilter,
+  TagCount,
+} from '../../ports/search-index.ts';
 import { utmFields } from '../../ports/utm-values.ts';
 
 export interface IndexRequest {
@@ -69,8 +76,13 @@ export const isIndexRequest: Shape<IndexRequest> = hasFields<IndexRequest>({
   type: isOneOf('links', 'tags', 'creators'),
   filter: isFilter,
   each: isOptional(isListOf(isFilter)),
-  summarize: isOptional(hasFields<SummaryFilter>({
-    anyTags: isOptional(isListOf(isText)), absentUtm: isOptional(isListOf(isOneOf(...utmFields))), excludeBlocked: isOptional(isFlag) })),
+  summarize: isOptional(
+    hasFields<SummaryFilter>({
+      anyTags: isOptional(isListOf(isText)),
+      absentUtm: isOptional(isListOf(isOneOf(...utmFields))),
+      excludeBlocked: isOptional(isFlag),
+    }),
+  ),
   oldestFirst: isOptional(isFlag),
   byClicks: isOptional(isFlag),
   byRelevance: isOptional(isFlag),

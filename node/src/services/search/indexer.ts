@@ -92,7 +92,9 @@ export class Indexer {
     // Rank after catching up, because clicks are recorded only for links that are already indexed.
     if (request.byClicks === true && this.#open === open) caughtUp.push(await this.#rank(index, waitMs / 2));
     const evicted = mayLackLiveLinks(index, request)
-      ? await retryMoved(async () => readEvictedLinks({ ...this.#dependencies, index }, request, reading)).catch(asServiceError)
+      ? await retryMoved(async () => readEvictedLinks({ ...this.#dependencies, index }, request, reading)).catch(
+          asServiceError,
+        )
       : undefined;
     if (this.#open !== open) return undefined;
     try {
@@ -131,7 +133,9 @@ export class Indexer {
   #start(map: ClusterMap): OpenIndex {
     const { storage, historyMs, keepExpiredMs = 'default' } = this.#dependencies;
     const order = creationOrderOf(map);
-    const index = storage.open(`cluster ${map.clusterId}, ${historyMs} ms of history, retention ${keepExpiredMs}, ${order} creation times`);
+    const index = storage.open(
+      `cluster ${map.clusterId}, ${historyMs} ms of history, retention ${keepExpiredMs}, ${order} creation times`,
+    );
     this.#scheduleCommit();
     return { index, order, runners: new Map() };
   }

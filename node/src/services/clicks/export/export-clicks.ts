@@ -74,7 +74,12 @@ export async function exportLinkRows(request: ExportRequest, cursor: string | un
       return [{ ...counts, link, utm, allTime: clicks + importedClicks(link.fields ?? {}) }];
     });
     const assumed = assumptions(request, page.links, (one) => bySeries.get(one)?.targets ?? []);
-    return { rows, nextCursor: page.nextCursor, caveats: [...stats.caveats, ...assumed, ...omissions(page)], truncated: page.truncated };
+    return {
+      rows,
+      nextCursor: page.nextCursor,
+      caveats: [...stats.caveats, ...assumed, ...omissions(page)],
+      truncated: page.truncated,
+    };
   }
 }
 
@@ -107,7 +112,7 @@ export async function exportCombinations(
       nextCursor:
         nextMs === undefined ? page.nextCursor : `~${nextMs}~${page.nextCursor ?? ''}~${createRevision}~${code}`,
       caveats: [...(isFilterIncomplete ? (['filterIncomplete'] as const) : []), ...assumed, ...omissions(page)],
-truncated: page.truncated,
+      truncated: page.truncated,
     };
   }
 }

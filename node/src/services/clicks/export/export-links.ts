@@ -10,7 +10,7 @@ import { fromBase64Url, toBase64Url } from '../../shared/base64url.ts';
 import { linearizable } from '../../shared/dependencies.ts';
 import { linkOfSeries } from '../../shared/link-series.ts';
 import type { ClickReader } from '../query/click-reader.ts';
-import { invalidCursor, isHistory, listLinks, statusesOf } from '../query/link-selection.ts';
+import { invalidCursor, isHistory, isWholeCluster, listLinks, statusesOf } from '../query/link-selection.ts';
 import type { ClickOptions, LinkSelector, SelectedLink, SelectionDependencies } from '../query/link-selection.ts';
 import type { SeriesPosition } from '../read/list-link-series.ts';
 
@@ -44,7 +44,7 @@ export async function exportedLinks(
   if (cursor?.startsWith('s') === true) return remainingLinks(request, positionOf(cursor), limit);
   const deleted = isHistory(selector) ? 'also' : undefined;
   const page = await listLinks(request, selector, { limit, cursor, deleted }, options);
-  const next = isWholeCluster(request) ? cursorOf({ partition: undefined, after: '' }) : undefined;
+  const next = isWholeCluster(selector, options) ? cursorOf({ partition: undefined, after: '' }) : undefined;
   return { ...page, links: page.links.map(exported), nextCursor: page.nextCursor ?? next };
 }
 
@@ -62,13 +62,13 @@ export async function continuedLink(request: LinksRequest, id: LinkId): Promise<
   const fields = candidates.find(
     ({ code, createRevision }) => code === id.code && createRevision === id.createRevision,
   );
-  if (fields === undefined && !isWholeCluster(request)) throw invalidCursor();
+  if (fields === undefined && !isWholeCluster(selector, options)) throw invalidCursor();
   return { ...id, fields };
 }
 
 async function remainingLinks(request: LinksRequest, position: SeriesPosition, limit: number): Promise<ExportedPage> {
-  const { reader, search, options } = request;
-  if (!isWholeCluster(request)) throw invalidCursor();
+  const { reader, search, selector, options } = request;
+  if (!isWholeCluster(selector, options)) throw invalidCursor();
   const { series, next } = await reader.linkSeries({ ...position, limit }, { deadlineMs: options.deadlineMs });
   const ids = series.flatMap((one) => linkOfSeries(one) ?? []);
   const kept = await search.byCodes([...new Set(ids.map(({ code }) => code))], options);
@@ -79,10 +79,6 @@ async function remainingLinks(request: LinksRequest, position: SeriesPosition, l
     return hasListedRemoved || isLive(link.status ?? 'active') ? [] : [exported(link)];
   });
   return { links, nextCursor: next && cursorOf(next), complete: true };
-}
-
-function isWholeCluster({ selector, options }: LinksRequest): boolean {
-  return isHistory(selector) && (selector.creatorId ?? options.ifCreator) === undefined;
 }
 
 function exported(link: SelectedLink): ExportedLink {

@@ -106,6 +106,10 @@ export function isHistory(selector: LinkSelector): boolean {
   );
 }
 
+export function isWholeCluster(selector: LinkSelector, { ifCreator }: ClickOptions): boolean {
+  return isHistory(selector) && (selector.creatorId ?? ifCreator) === undefined;
+}
+
 /** A finished campaign keeps its statistics, as soon as the search index can list expired links. */
 export function statusesOf({ shards }: SelectionDependencies, deleted: Deleted): readonly LinkStatus[] | undefined {
   if (levelOf(shards.map()) < searchFilterLevel) return deleted === 'only' ? [] : undefined;

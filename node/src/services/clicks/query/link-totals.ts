@@ -43,7 +43,11 @@ export interface LinkTotals extends Omit<Summed, 'bySeries'> {
 export const mergedNamesMax = 10_000;
 const rankedMax = 2000;
 
-export function totalsOf(selector: TargetSelector, given: readonly AttributedLink[], { bySeries, ...summed }: Summed): LinkTotals {
+export function totalsOf(
+  selector: TargetSelector,
+  given: readonly AttributedLink[],
+  { bySeries, ...summed }: Summed,
+): LinkTotals {
   const links = given.map((link) => {
     const { clicks = 0, targets = [] } = bySeries.get(linkSeries(link)) ?? {};
     return { link, clicks, targets };

@@ -45,10 +45,15 @@ const summingShare = 0.7;
 const batchMinMs = 50;
 
 /** @throws ServiceError */
-export async function sumLinks(dependencies: SumDependencies, request: SumRequest, options: ClickOptions): Promise<SelectionTotals> {
+export async function sumLinks(
+  dependencies: SumDependencies,
+  request: SumRequest,
+  options: ClickOptions,
+): Promise<SelectionTotals> {
   const { selector, deleted } = request;
   const batches = new Batches(dependencies, request, options);
-  const matches = selector.codes === undefined ? await summarizeLinks(dependencies, selector, { deleted }, options) : undefined;
+  const matches =
+    selector.codes === undefined ? await summarizeLinks(dependencies, selector, { deleted }, options) : undefined;
   const { shouldList, visited } = await chooseSources(dependencies, matches, options);
   const isListed = shouldList && (await batches.addListed());
   if (isListed || visited === undefined || matches?.summary === undefined)

@@ -19,7 +19,11 @@ export interface VisitedSeries {
 
 const shardsAtOnce = 2;
 const partitions = Array.from({ length: clickPartitions }, (_, partition) => partition);
-const allHeads: KeyRange = { kind: 'seriesHead', gte: recordSuffix('seriesHead', ''), lt: Uint8Array.of(recordKinds.seriesHead + 1) };
+const allHeads: KeyRange = {
+  kind: 'seriesHead',
+  gte: recordSuffix('seriesHead', ''),
+  lt: Uint8Array.of(recordKinds.seriesHead + 1),
+};
 
 /** Returns at most `max` series, and stops looking for older ones after half of its time. @throws ServiceError */
 export async function visitedSeries(
