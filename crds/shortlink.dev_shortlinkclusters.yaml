@@ -101,7 +101,7 @@ spec:
               description: The desired state of the cluster.
               required: [storage]
               x-kubernetes-validations:
-                - rule: "has(self.bootstrap) == has(oldSelf.bootstrap) && (!has(self.bootstrap) || self.bootstrap == oldSelf.bootstrap || (has(self.bootstrap.fromObjectStore) && [self.bootstrap.fromObjectStore].all(f, !has(f.url) && !has(f.at) && !has(f.backup) && !has(f.copy) && !has(f.clusterID) && f.mode == 'Copy' && !f.skipDamaged && !f.again)))"
+                - rule: "has(self.bootstrap) == has(oldSelf.bootstrap) && (!has(self.bootstrap) || self.bootstrap == oldSelf.bootstrap || (has(self.bootstrap.fromObjectStore) && [self.bootstrap.fromObjectStore].all(f, !has(f.url) && !has(f.at) && !has(f.backup) && !has(f.copy) && !has(f.takeOver) && !has(f.clusterID) && f.mode == 'Copy' && !f.skipDamaged && !f.again)))"
                   fieldPath: .bootstrap
                   message: is immutable, except that fromObjectStore can be reset to {}; for another value, delete the cluster and recreate it
                 - rule: '!has(oldSelf.objectStore) || has(self.objectStore)'
@@ -352,6 +352,8 @@ spec:
                           message: at and backup are mutually exclusive
                         - rule: "self.mode != 'Adopt' || !(has(self.at) || has(self.backup) || (has(self.copy) && self.copy))"
                           message: mode Adopt cannot be combined with at, backup or copy
+                        - rule: '!(has(self.takeOver) && self.takeOver && has(self.copy) && self.copy)'
+                          message: takeOver and copy are mutually exclusive
                         - rule: '!has(self.backup) || has(self.url)'
                           message: backup requires url, the bucket that holds the backup
                       properties:
@@ -379,6 +381,11 @@ spec:
                           description: >-
                             If true, the source cluster is left untouched and can keep running. This cluster then needs
                             an `objectStore.url` of its own.
+                        takeOver:
+                          type: boolean
+                          description: >-
+                            If true, the restore proceeds even if the source cluster is still running, and stops that
+                            cluster's uploads and backups. Requires an image of release 0.7 or later.
                         clusterID:
                           type: string
                           description: >-

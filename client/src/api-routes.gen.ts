@@ -134,5 +134,6 @@ export const routes = {
   createBackup: { method: 'POST', path: '/api/v1/admin/backups', hasIdempotencyKey: false },
   verifyBackup: { method: 'POST', path: '/api/v1/admin/backups/{name}:verify', hasIdempotencyKey: false },
   deleteBackup: { method: 'DELETE', path: '/api/v1/admin/backups/{name}', hasIdempotencyKey: false },
+  keepHistory: { method: 'POST', path: '/api/v1/admin/history:keep', hasIdempotencyKey: false },
   getDescription: { method: 'GET', path: '/openapi.json', hasIdempotencyKey: false },
 };

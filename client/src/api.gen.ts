@@ -954,6 +954,10 @@ export interface Methods {
     /** The name of the backup, or `latest`. */
     readonly name: string;
   }, options?: CallOptions) => Promise<BackupJob>;
+  /** Keep the running history and resume uploads. After volumes were rolled back, permanently deletes the other history’s checkpoints from the object store. If a restore superseded this cluster, supersedes the restored cluster instead. */
+  readonly keepHistory: (input: {
+    readonly body: Loose<KeepHistoryRequest>;
+  }, options?: CallOptions) => Promise<KeptHistory>;
   /** Get the OpenAPI document. */
   readonly getDescription: (input?: Record<string, never>, options?: CallOptions) => Promise<Document>;
 }
@@ -2142,6 +2146,11 @@ export interface ImportedVisits {
   readonly country?: string;
 }
 
+export interface KeepHistoryRequest {
+  /** Continue even if chunks of this cluster no longer exist. */
+  readonly skipDamaged?: boolean;
+}
+
 export interface Kept {
   /** Number of messages to retain; 0 means no limit. */
   readonly keepMessages?: number;
@@ -2149,6 +2158,21 @@ export interface Kept {
   readonly keepSeconds?: number;
   /** Bytes of messages to retain; 0 means no limit. */
   readonly keepBytes?: number;
+}
+
+export interface KeptHistory {
+  /** kept: uploads have resumed. unchanged: the object store already follows this cluster. running: the work continues on this node; repeat the request to wait for it. */
+  readonly state: "kept" | "unchanged" | "running";
+  /** The ID of the cluster that had superseded this one. */
+  readonly successor?: string;
+  /** The objects of the other history that were deleted. */
+  readonly deletedObjects?: number;
+  /** The missing chunks that were uploaded from the nodes’ copies. */
+  readonly uploadedChunks?: number;
+  /** The missing chunks of which no node has a copy. */
+  readonly lostChunks?: number;
+  /** The name of the backup that was queued. */
+  readonly backup?: string;
 }
 
 export interface Key {

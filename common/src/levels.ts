@@ -48,6 +48,9 @@ export const backupLevel = 4;
 /** From this level on, the cluster map records whether the cluster was restored as a copy. */
 export const markedCopyLevel = 7;
 
+/** From this level on, the meta group issues a history token for every manifest and checkpoint. */
+export const historyTokenLevel = 8;
+
 /**
  * From this level on, shards can be split and merged, and each shard records the key ranges that batch writes have
  * spanned.

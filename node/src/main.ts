@@ -140,7 +140,7 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
   const { nodeId, shares } = started;
   parts.defer(holdPidFile(config));
 
-  const onNotice = (message: string): void => void (notice = message);
+  const onNotice = (message: string | undefined): void => void (notice = message);
   const chunks = await startChunks(config, { engine, started, metrics, hub, onNotice, onFatal });
   parts.defer(async () => chunks?.stop());
   // The first requests would otherwise load all filters and indexes at once, and time out.
@@ -182,7 +182,7 @@ interface ChunkDependencies {
   readonly metrics: LocalMetrics;
   readonly hub: MetricsHub;
   /** Receives warnings for operators about problems that do not stop the node from serving. */
-  readonly onNotice: (message: string) => void;
+  readonly onNotice: (message: string | undefined) => void;
   readonly onFatal: (message: string) => void;
 }
 

@@ -72,6 +72,21 @@ const list = z
   })
   .meta({ id: 'BackupList' });
 
+const keptHistory = z
+  .object({
+    state: describedEnum({
+      kept: 'uploads have resumed',
+      unchanged: 'the object store already follows this cluster',
+      running: 'the work continues on this node; repeat the request to wait for it',
+    }),
+    successor: z.string().optional().describe('The ID of the cluster that had superseded this one.'),
+    deletedObjects: natural.optional().describe('The objects of the other history that were deleted.'),
+    uploadedChunks: natural.optional().describe('The missing chunks that were uploaded from the nodes’ copies.'),
+    lostChunks: natural.optional().describe('The missing chunks of which no node has a copy.'),
+    backup: z.string().optional().describe('The name of the backup that was queued.'),
+  })
+  .meta({ id: 'KeptHistory' });
+
 const query = {
   method: 'GET',
   tag: 'admin',
@@ -128,5 +143,20 @@ export const backupOperations = {
     summary: 'Delete a backup',
     description: 'Also deletes the objects that no other backup needs. The cluster’s newest backup cannot be deleted.',
     parameters,
+  }),
+  keepHistory: operation({
+    ...queue,
+    path: '/api/v1/admin/history:keep',
+    summary: 'Keep the running history and resume uploads',
+    description:
+      'After volumes were rolled back, permanently deletes the other history’s checkpoints from the object store. ' +
+      'If a restore superseded this cluster, supersedes the restored cluster instead.',
+    body: z
+      .strictObject({
+        skipDamaged: z.boolean().optional().describe('Continue even if chunks of this cluster no longer exist.'),
+      })
+      .meta({ id: 'KeepHistoryRequest' }),
+    response: { status: 200, description: 'The outcome.', schema: keptHistory },
+    errors: ['conflict', 'preconditionFailed'],
   }),
 };

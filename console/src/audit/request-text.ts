@@ -64,6 +64,7 @@ const phrases: Readonly<Record<string, string>> = {
   createBackup: 'start a backup',
   verifyBackup: 'start verifying the backup {name}',
   deleteBackup: 'delete the backup {name}',
+  keepHistory: 'keep the running history in the object store',
 };
 
 const patterns = Object.entries(routes).map(([operation, { method, path }]) => ({

@@ -64,6 +64,7 @@ export const invariants = {
   scrub: 'a scrub finds each damaged copy, and repairs it if an intact copy exists',
   rebuild: 'if all disks are lost, the cluster can be rebuilt from the object store',
   'complete backups': 'every backup in the backup store has all of its objects',
+  'one history': 'a cluster pauses its uploads if and only if the object store holds another history of it',
   'formation guard': 'no new cluster forms on an object store that holds the data of another cluster',
 } as const;
 

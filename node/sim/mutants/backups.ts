@@ -95,6 +95,29 @@ export const backupMutants: readonly Mutant[] = [
     mutation: rebuilt,
   },
   {
+    name: 'a leader extends a checkpoint of another history',
+    knownFrom: 'release 0.6, which compared only log indexes after volumes were rolled back (M-I13)',
+    breaks: 'one history',
+    source: [
+      {
+        file: 'engine/cold/object-store/history-guard.ts',
+        from: 'return levelOf(this.#ports.shards.map()) >= historyTokenLevel;',
+        to: 'return false;',
+      },
+      {
+        file: 'engine/recovery/backup/shard-history.ts',
+        from: 'document !== undefined && this.#contradicts(',
+        to: 'false && this.#contradicts(',
+      },
+      {
+        file: 'engine/recovery/backup/shard-checkpoints.ts',
+        from: 'this.#history.canExtend(before.manifest)',
+        to: 'true',
+      },
+    ],
+    mutation: { profile: quietChunks({ isRebuilt: true, isRolledBack: true }) },
+  },
+  {
     name: 'a backup stores its manifest before its objects',
     knownFrom: 'invariant M-I10: a backup is complete or does not exist',
     breaks: 'complete backups',

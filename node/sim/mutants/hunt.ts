@@ -26,6 +26,7 @@ const checkedAtTheEnd: ReadonlySet<Invariant> = new Set([
   'rebuild',
   'formation guard',
   'complete backups',
+  'one history',
 ]);
 
 /** How a run of a mutant ended. */

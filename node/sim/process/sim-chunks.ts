@@ -171,7 +171,7 @@ export class SimChunks {
       timers,
       random: this.#random,
       observer: this.#observer(),
-      onSuperseded: (message) => this.#note(message),
+      onPause: (message) => this.#note(message ?? 'uploads resume'),
       yieldThread: async () =>
         new Promise((resolve) => {
           timers.after(stepDelays.int(stepDelayMs), resolve);

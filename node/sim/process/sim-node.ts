@@ -93,6 +93,13 @@ export class SimNode {
     this.process?.crash('killed');
   }
 
+  /** Replaces the disk with a snapshot of another machine's disk. */
+  restoreSnapshotOf(other: SimNode): void {
+    this.wipe();
+    this.#platter = other.#platter.fork();
+    for (const [name, bytes] of other.copies.files) this.#copies.files.set(name, bytes);
+  }
+
   /** Replaces the disk with an empty one. The node gets a new ID when it restarts. */
   wipe(): void {
     this.crash();

@@ -74,6 +74,8 @@ export class Cluster {
   readonly timeline = new StateTimeline();
   /** All nodes, starting with the initial nodes of the cluster. */
   readonly nodes: readonly SimNode[];
+  /** True once the volumes have been rolled back. No other fault may make a node pause its uploads. */
+  isRolledBack = false;
   readonly #gateways: Map<SimProcess, Gateway>;
   readonly #options: ClusterOptions;
 
@@ -214,11 +216,15 @@ export class Cluster {
     };
   }
   #chunkWorld(): ChunkWorld | undefined {
-    const { profile, mutation } = this.#options;
+    const { profile, mutation, violations } = this.#options;
     if (profile.chunks === undefined) return undefined;
     const alterPorts = (ports: ChunkWorkPorts, process: ProcessParts): ChunkWorkPorts => {
       const files = new WatchedChunkFiles(ports.files, (name, bytes) => this.chunks.copied(ports.self, name, bytes));
-      const watched = { ...ports, files };
+      const onPause = (message: string | undefined): void => {
+        if (!this.isRolledBack) violations.add('one history', `${process.name} raises a false alarm: ${message}`);
+        ports.onPause(message);
+      };
+      const watched = { ...ports, files, onPause };
       return mutation.chunkPorts?.(watched, process) ?? watched;
     };
     return {

@@ -116,6 +116,8 @@ export interface Profile {
   readonly isScrubbed: boolean;
   /** True if all machines are lost at the end, and the cluster is restored from the object store. */
   readonly isRebuilt: boolean;
+  /** True if all volumes return to an earlier state before they are lost. Applies only to runs with `isRebuilt`. */
+  readonly isRolledBack: boolean;
   /** True if one of three machines survives and its data is salvaged. Applies only to runs with `isRebuilt`. */
   readonly isSalvaged: boolean;
   /** True if a run with `isRebuilt` restores from a backup instead of the cluster's object store. */
@@ -188,6 +190,7 @@ export function profileOf(random: SimRandom): Profile {
     callTimeoutMs: 3_000,
     isScrubbed: random.split('scrub').chance(0.4),
     isRebuilt: random.split('rebuild').chance(0.25),
+    isRolledBack: random.split('rollback').chance(0.5),
     isSalvaged: random.split('salvage').chance(0.7),
     isBackedUp: random.split('backup').chance(0.3),
     chunks,

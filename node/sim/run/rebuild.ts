@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
-import { backupLevel } from '@shortlink/common/levels.ts';
+import { backupLevel, historyTokenLevel } from '@shortlink/common/levels.ts';
 import { checkpointPrefix, sequenceOfName } from '../../src/core/backup/backup-names.ts';
 import { levelOf, shardOf } from '../../src/core/cluster/cluster-map.ts';
 import { rebuildCluster } from '../../src/engine/recovery/restore/rebuild-cluster.ts';
@@ -12,6 +12,7 @@ import { SimClock, SimTimers } from '../world/sim-clock.ts';
 import { makeBackups } from './backups.ts';
 import { Cluster } from './cluster.ts';
 import type { ClusterOptions } from './cluster.ts';
+import { rollBackVolumes } from './rollback.ts';
 import { canBeSalvaged, loseMajorityAndSalvage } from './salvage.ts';
 import type { Workload } from './workload.ts';
 
@@ -45,6 +46,8 @@ export async function loseAndRebuild(
   const random = world.random('rebuild');
   const { violations, profile } = options;
   const { checkpointEveryMs } = defined(profile.chunks, 'the chunk settings').settings;
+  if (profile.isRolledBack && levelOf(cluster.newestMap()) >= historyTokenLevel)
+    await rollBackVolumes(cluster, options, workload);
   // Use several rounds, because a checkpoint references parts of earlier checkpoints.
   for (let round = 0; round < lastRounds; round++) await backUpNewLinks(cluster, workload, checkpointEveryMs);
   let backup: string | undefined;
@@ -72,8 +75,9 @@ export async function loseAndRebuild(
     await checkFormationGuard(cluster, options);
     const source = backup === undefined ? undefined : cluster.backups;
     const from = source === undefined ? store : { objects: simulatedObjects(world, source, user), codec: simCodec };
+    const sleep = async (ms: number): Promise<void> => world.sleep(ms * 1000);
     const { clusterId } = await rebuildCluster(
-      { from, to: store, clock, random, yieldThread: async () => {}, onProgress: () => {} },
+      { from, to: store, clock, random, sleep, yieldThread: async () => {}, onProgress: () => {} },
       {
         cluster: undefined,
         backup,

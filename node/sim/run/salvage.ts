@@ -2,7 +2,7 @@
 // Destroys two of three machines and salvages the third. The failures are timed so that every acknowledged link can be
 // recovered.
 import { defined } from '@shortlink/common/assert.ts';
-import type { BackupStore } from '../../src/engine/recovery/backup/documents.ts';
+import type { BackupStore } from '../../src/engine/cold/object-store/documents.ts';
 import { salvageNode } from '../../src/engine/recovery/salvage/salvage-node.ts';
 import type { SimNode } from '../process/sim-node.ts';
 import type { SimRandom } from '../world/sim-random.ts';

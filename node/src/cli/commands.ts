@@ -19,6 +19,7 @@ import { chunkDump, chunkInspect, chunkVerify } from './commands/chunk-file.ts';
 import { chunkGcCommand } from './commands/chunk-gc.ts';
 import { chunkListCommand } from './commands/chunk-list.ts';
 import { chunkScrubCommand } from './commands/chunk-scrub.ts';
+import { clusterKeepHistoryCommand } from './commands/cluster-keep-history.ts';
 import { clusterRebuildVolumeCommand } from './commands/cluster-rebuild-volume.ts';
 import { clusterRebuildCommand } from './commands/cluster-rebuild.ts';
 import { clusterSalvageCommand } from './commands/cluster-salvage.ts';
@@ -151,6 +152,7 @@ export const shortlink: Program = {
     backupStatus,
     backupVerify,
     backupDelete,
+    clusterKeepHistoryCommand,
     clusterSalvageCommand,
     clusterRebuildCommand,
     clusterRebuildVolumeCommand,

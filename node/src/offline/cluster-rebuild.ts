@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { cp, open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import type { ObjectStoreSettings } from '../adapters/object-store/open-object-store.ts';
 import { RocksKvEngine } from '../adapters/rocksdb/rocks-kv-engine.ts';
 import { dataDirPaths, prepareDataDir, writeNodeIdFile } from '../adapters/system/data-dir.ts';
@@ -52,6 +52,7 @@ export async function rebuildClusterAt(request: RebuildRequest): Promise<Rebuild
       toUrl: to === from || (url === request.from.url && request.backup === undefined) ? undefined : url,
       clock: systemClock,
       random: new SystemRandom(),
+      sleep,
       yieldThread: async () => nextTurn(),
       onProgress,
     };

@@ -7,6 +7,7 @@ import type { ShardCopy } from '@shortlink/common/salvage/messages.ts';
 import type { HotKey } from '../core/balance/key-sample.ts';
 import type { CacheCommand } from '../core/cluster/caches.ts';
 import type { ClusterMap } from '../core/cluster/cluster-map.ts';
+import type { AdvanceHistory, HistoryToken } from '../core/cluster/history-token.ts';
 import type {
   BanCommand,
   DomainCommand,
@@ -80,6 +81,9 @@ type AdminAction =
   | { readonly type: 'successionProgress' }
   /** Internal to nodes: records one step in deleting a retired shard's objects. */
   | { readonly type: 'cleanUpShard'; readonly shard: ShardId; readonly step: CleanupStep }
+  /** Internal to nodes: reads the history token linearizably. */
+  | { readonly type: 'readHistoryToken' }
+  | AdvanceHistory
   | { readonly type: 'transferLeadership'; readonly shard: ShardId; readonly toNodeId: NodeId };
 
 export interface ReplicaStatus {
@@ -174,6 +178,7 @@ export type AdminResponse =
   | { readonly type: 'salvage'; readonly state: SalvageState }
   | { readonly type: 'map'; readonly map: ClusterMap }
   | { readonly type: 'operatorEpoch'; readonly operatorEpoch: number }
+  | { readonly type: 'historyToken'; readonly token: HistoryToken }
   | { readonly type: 'accepted' }
   /** The request was rejected. `message` explains why and what to do. */
   | { readonly type: 'refused'; readonly message: string }

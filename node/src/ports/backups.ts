@@ -39,12 +39,33 @@ export interface BackupList {
   readonly unreadable: readonly DamagedObject[];
 }
 
+export interface KeepRequest {
+  /** Continues even if chunks of the running history no longer exist. */
+  readonly skipDamaged: boolean;
+}
+
+export type KeptHistory =
+  /** `unchanged`: the cluster was not paused. `running`: the work continues, and another call waits for it. */
+  | { readonly state: 'unchanged' | 'running' }
+  | {
+      readonly state: 'kept';
+      /** The cluster that had superseded this one. */
+      readonly successor: string | undefined;
+      readonly deletedObjects: number;
+      readonly uploadedChunks: number;
+      readonly lostChunks: number;
+      /** The name of the backup that was queued. */
+      readonly backup?: string | undefined;
+    };
+
 /** Lists backups and submits backup jobs. Every node returns the same results. All methods throw ServiceError. */
 export interface Backups {
   status(options: CallOptions): Promise<BackupStatus>;
   list(options: CallOptions): Promise<BackupList>;
   /** Queues a job. If a job for the same named backup is already pending, returns that job instead. */
   submit(request: BackupRequest, options: CallOptions): Promise<BackupJob>;
+  /** Resumes the uploads of a cluster that was superseded, or whose object store contains another history. */
+  keepHistory(request: KeepRequest, options: CallOptions): Promise<KeptHistory>;
 }
 
 /** The replicated record that stores the backup state. All methods throw ServiceError. */

@@ -3,6 +3,7 @@ import { create } from '@bufbuild/protobuf';
 import { Client, Metadata, status } from '@grpc/grpc-js';
 import type { ChannelCredentials, ChannelOptions, ServiceError } from '@grpc/grpc-js';
 import { defined } from '@shortlink/common/assert.ts';
+import type { KeepOutcome } from '@shortlink/common/cli/keep-history.ts';
 import type { SalvageProgress, SalvageRequest } from '@shortlink/common/salvage/messages.ts';
 import type { ShardListing } from '@shortlink/common/shard-listing.ts';
 import {
@@ -16,6 +17,7 @@ import {
   GetStatusRequestSchema,
   HastenNodeRequestSchema,
   HoldNodeRequestSchema,
+  KeepHistoryRequestSchema,
   ListBackupsRequestSchema,
   ListShardsRequestSchema,
   MergeShardsRequestSchema,
@@ -162,6 +164,14 @@ export class GrpcClusterApi implements ClusterApi, RecoveryApi {
         throw new ClusterError(error.details, true, { cause: error });
       });
       return backupJob(defined(job, 'job in the response'));
+    });
+  }
+
+  async keepHistory(address: string, skipDamaged: boolean, signal: AbortSignal): Promise<KeepOutcome> {
+    return this.#call(address, signal, async (admin, options) => {
+      const response = await admin.keepHistory(create(KeepHistoryRequestSchema, { skipDamaged }), options);
+      const { state, successor, deletedObjects, uploadedChunks, lostChunks, backup } = response;
+      return { state, successor, deletedObjects, uploadedChunks, lostChunks, backup };
     });
   }
 

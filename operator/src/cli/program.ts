@@ -2,6 +2,7 @@
 import type { Program } from '@shortlink/common/cli/program-description.ts';
 import { backupCommands } from './commands/backup.ts';
 import { consoleCommand } from './commands/console.ts';
+import { keepHistoryCommand } from './commands/keep-history.ts';
 import { promoteCommand, transferCommand } from './commands/leaders.ts';
 import { logsCommand } from './commands/logs.ts';
 import { nodeListCommands } from './commands/node-lists.ts';
@@ -33,6 +34,7 @@ export function pluginProgram(connect: Connect): Program {
       planCommand(connect),
       uploadCommand(connect),
       ...backupCommands(connect),
+      keepHistoryCommand(connect),
       salvageCommand(connect),
       ...nodeListCommands(connect),
       restartCommand(connect),

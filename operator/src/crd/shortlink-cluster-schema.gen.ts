@@ -239,6 +239,9 @@ export const shortLinkClusterSchema: Schema = {
                 "copy": {
                   "type": "boolean"
                 },
+                "takeOver": {
+                  "type": "boolean"
+                },
                 "clusterID": {
                   "type": "string",
                   "pattern": "^[0-9a-f-]+$",

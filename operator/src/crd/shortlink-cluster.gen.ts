@@ -275,6 +275,11 @@ export interface BootstrapFromObjectStoreSpec {
    * its own.
    */
   readonly copy?: boolean;
+  /**
+   * If true, the restore proceeds even if the source cluster is still running, and stops that cluster's uploads and
+   * backups. Requires an image of release 0.7 or later.
+   */
+  readonly takeOver?: boolean;
   /** ID of the source cluster. Required only if `url` holds several clusters, or their backups. */
   readonly clusterID?: string;
   /**

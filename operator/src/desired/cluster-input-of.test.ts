@@ -118,6 +118,11 @@ it("restoring in Adopt mode uses the cluster's own object store", () => {
   expect(inputOf(minimal()).rebuild).toBeUndefined();
 });
 
+it.each([true, false])('the init container gets --take-over only if takeOver is true (%s)', (takeOver) => {
+  const { spec } = podTemplate(inputOf(minimal({ bootstrap: { fromObjectStore: { takeOver } } })), { formed: false });
+  expect(JSON.stringify(spec['initContainers']).includes('--take-over')).toBe(takeOver);
+});
+
 it('to restore a backup, the init container uses the options and credentials in spec.backup', () => {
   const backup = { url: 's3://backups/links', pathStyle: 'Never', credentialsSecretRef: { name: 'keys' } };
   const fromObjectStore = { url: backup.url, backup: 'latest', copy: true };

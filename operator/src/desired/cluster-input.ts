@@ -116,6 +116,7 @@ export interface RebuildInput {
   /** Whether the chunks are used in place instead of being copied. */
   readonly adopt: boolean;
   readonly skipDamaged: boolean;
+  readonly takeOver?: boolean | undefined;
   readonly again: boolean;
 }
 

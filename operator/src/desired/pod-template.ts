@@ -255,13 +255,14 @@ function identityFlags(cluster: ClusterInput): readonly string[] {
 function rebuildSpec(cluster: ClusterInput): Fields {
   const { pod, rebuild } = cluster;
   if (rebuild === undefined) return {};
-  const { url, clusterId, at, backup, copy, adopt, skipDamaged, again } = rebuild;
+  const { url, clusterId, at, backup, copy, takeOver, adopt, skipDamaged, again } = rebuild;
   const flags = [
     ...(url === undefined ? [] : [`--from=${url}`]),
     ...(clusterId === undefined ? [] : [`--cluster=${clusterId}`]),
     ...(at === undefined ? [] : [`--at=${at}`]),
     ...(backup === undefined ? [] : [`--backup=${backup}`]),
     ...(copy === true ? ['--copy'] : []),
+    ...(takeOver === true ? ['--take-over'] : []),
     ...(adopt ? ['--adopt'] : []),
     ...(skipDamaged ? ['--skip-damaged'] : []),
     ...(again ? ['--again'] : []),

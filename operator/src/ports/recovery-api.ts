@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { KeepOutcome } from '@shortlink/common/cli/keep-history.ts';
 import type { SalvageProgress, SalvageRequest } from '@shortlink/common/salvage/messages.ts';
 
 export interface BackupReport {
@@ -49,5 +50,6 @@ export interface RecoveryApi {
    * A name that is taken or unknown causes a rejection.
    */
   queueBackupJob(address: string, kind: BackupJobKind, name: string, signal: AbortSignal): Promise<BackupJob>;
+  keepHistory(address: string, skipDamaged: boolean, signal: AbortSignal): Promise<KeepOutcome>;
   salvage(address: string, request: SalvageRequest, signal: AbortSignal): Promise<SalvageProgress>;
 }

@@ -39,6 +39,7 @@ export function quietChunks(more: Partial<Profile>): ChangeProfile {
       thinkMs: 600,
       isScrubbed: false,
       isRebuilt: false,
+      isRolledBack: false,
       isSalvaged: false,
       isBackedUp: false,
     })(profile);

@@ -68,7 +68,7 @@ function storedFiles(): readonly string[] {
 async function readTarget() {
   const objects = await FileObjectStore.open(target);
   const from = { objects, codec };
-  const idle = { yieldThread: async () => {}, onProgress: () => {} };
+  const idle = { sleep: async () => {}, yieldThread: async () => {}, onProgress: () => {} };
   const context = { from, to: from, clock: systemClock, random: new SystemRandom(), ...idle };
   const stored = await readBackup(context, (await chooseCluster(from, undefined)).clusterId);
   expect([stored.problems, isClusterMap(stored.map)]).toEqual([[], true]);

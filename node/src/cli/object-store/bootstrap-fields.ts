@@ -10,6 +10,7 @@ const fields: Readonly<Record<string, string>> = {
   copy: 'copy',
   adopt: 'mode: Adopt',
   again: 'again',
+  'take-over': 'takeOver',
   'skip-damaged': 'skipDamaged',
 };
 const flagPattern = new RegExp(`(?<![\\w-])--(${Object.keys(fields).join('|')})(?![\\w-])`, 'g');

@@ -40,6 +40,11 @@ export const rebuildFlags = {
       'because the new cluster deletes chunks that it no longer needs.',
   },
   again: { kind: 'bool', default: false, help: 'Rebuild the cluster even if it has been rebuilt before.' },
+  'take-over': {
+    kind: 'bool',
+    default: false,
+    help: 'Do not check whether the source cluster is still running. If it is, its uploads and backups stop.',
+  },
   'skip-damaged': {
     kind: 'bool',
     default: false,
@@ -47,7 +52,10 @@ export const rebuildFlags = {
   },
 } as const satisfies OptionTable;
 
-type Choice = Pick<RebuildRequest, 'from' | 'cluster' | 'atMs' | 'backup' | 'copy' | 'adopt' | 'again' | 'skipDamaged'>;
+type Choice = Pick<
+  RebuildRequest,
+  'from' | 'cluster' | 'atMs' | 'backup' | 'copy' | 'adopt' | 'again' | 'takeOver' | 'skipDamaged'
+>;
 
 /**
  * Validates the flags and returns the restore source and mode. `config` is the configuration of a new node.
@@ -59,11 +67,13 @@ export function rebuildChoice(flags: RawValues<typeof rebuildFlags>, url: string
     throw new CliError('usage', '--at cannot be combined with --backup, because a backup holds a single point in time');
   if (adopt && (at !== undefined || backup !== undefined || copy))
     throw new CliError('usage', '--adopt cannot be combined with --at, --backup or --copy');
+  const takeOver = flags['take-over'];
+  if (takeOver && copy) throw new CliError('usage', '--take-over cannot be combined with --copy');
   const from = { ...(backup === undefined ? config.objectStore : backupStoreSettings(config)), url };
   if ((copy || backup !== undefined) && isSameObjectStore(from, config.objectStore)) {
     const flag = backup === undefined ? '--copy' : '--backup';
     throw new CliError('usage', `${flag} requires an objectStore.url for the new cluster that differs from ${url}`);
   }
   const atMs = at === undefined ? undefined : parseRestoreTime(at);
-  return { from, cluster, atMs, backup, copy, adopt, again, skipDamaged: flags['skip-damaged'] };
+  return { from, cluster, atMs, backup, copy, adopt, again, takeOver, skipDamaged: flags['skip-damaged'] };
 }

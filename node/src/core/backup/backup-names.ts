@@ -24,6 +24,32 @@ export function clockProbeName(cluster: ClusterId): string {
   return `${clusterPrefix(cluster)}clock`;
 }
 
+/** Returns the prefix of the objects that show which history of a cluster owns its documents. */
+export function historyPrefix(cluster: ClusterId): string {
+  return `${clusterPrefix(cluster)}history/`;
+}
+
+export type HistoryKind = 'token' | 'diverged' | 'timeline';
+
+/** `number` is the sequence number of a token, and the timeline for the other kinds. */
+export function historyName(cluster: ClusterId, kind: HistoryKind, number: number): string {
+  return `${historyPrefix(cluster)}${kind}/${padNumber(number)}.json`;
+}
+
+/** Returns the name of the object that a restore creates, and that a running cluster deletes. */
+export function livenessProbeName(cluster: ClusterId): string {
+  return `${clusterPrefix(cluster)}liveness/probe`;
+}
+
+export function livenessIntervalPrefix(cluster: ClusterId): string {
+  return `${clusterPrefix(cluster)}liveness/interval/`;
+}
+
+/** Returns the name of the object that announces how often a node looks for the liveness probe. */
+export function livenessIntervalName(cluster: ClusterId, intervalMs: number): string {
+  return `${livenessIntervalPrefix(cluster)}${padNumber(intervalMs)}.json`;
+}
+
 /** Prefix of the manifests in a backup store. All clusters that use the store share it. */
 export const backupsPrefix = 'backups/';
 

@@ -18,6 +18,17 @@ interface DocumentHeader {
   readonly clusterId: ClusterId;
   /** The wall-clock time at which the node stored the document. Releases before 0.3 omit this field. */
   readonly writtenAtMs?: number | undefined;
+  /** Set in the manifests and checkpoints that a running cluster stores. Releases before 0.7 omit and ignore it. */
+  readonly history?: HistoryStamp | undefined;
+}
+
+/** Identifies the history that a document belongs to (docs/spec/histories.md). */
+export interface HistoryStamp {
+  readonly timeline: number;
+  /** The number of a history token that was issued after the document's state existed, or 0 without tokens. */
+  readonly sequence: number;
+  /** The last log entry with commands that a shard's document includes, unless it had been compacted. */
+  readonly entry?: { readonly index: number; readonly digest: string } | undefined;
 }
 
 /** The state of a shard on one replica at one log index. */
@@ -124,7 +135,33 @@ export interface BackupManifest extends DocumentHeader {
   readonly copiedBytes: number;
 }
 
-export type BackupDocument = ClusterManifest | ShardManifest | CheckpointManifest | SupersededMarker | BackupManifest;
+interface TokenDocument extends DocumentHeader {
+  readonly kind: 'token';
+  readonly nonce: string;
+}
+
+/** Pauses every copy of the cluster until the next timeline begins. */
+interface DivergedMarker extends DocumentHeader {
+  readonly kind: 'diverged';
+  readonly reason: string;
+  /** The sequence number of the last token that both histories issued, or 0 if none is known. */
+  readonly shared: number;
+}
+
+/** A document whose only information is the number in its name. */
+interface NumberDocument extends DocumentHeader {
+  readonly kind: 'timeline' | 'interval';
+}
+
+export type BackupDocument =
+  | ClusterManifest
+  | ShardManifest
+  | CheckpointManifest
+  | SupersededMarker
+  | BackupManifest
+  | TokenDocument
+  | DivergedMarker
+  | NumberDocument;
 
 /**
  * The properties that a reader expects a document to have. If `clusterId` is omitted, the document may belong to any

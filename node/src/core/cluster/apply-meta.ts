@@ -15,10 +15,15 @@ import {
   planResharding,
 } from './apply-resharding.ts';
 import { denyTokens } from './apply-revocations.ts';
+import type { ClusterMap } from './cluster-map.ts';
+import { advancedToken, noHistoryToken } from './history-token.ts';
+import type { AdvanceHistory } from './history-token.ts';
 import { initialize } from './initialize.ts';
 import type { MetaCommand } from './meta-commands.ts';
 import { rejected } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
+
+type Change = Exclude<MetaCommand, { readonly type: 'initialize' }>;
 
 /**
  * Applies a command to the meta group's state, such as adding a node or removing a replica. `timeMs` is the timestamp
@@ -29,6 +34,10 @@ export function applyMetaCommand(before: MetaState, command: MetaCommand, timeMs
   if (command.type === 'initialize') return initialize(state, command.record);
   const map = state.map;
   if (map === undefined) return rejected(state, 'the cluster has not formed yet');
+  return applyChange(state, map, command);
+}
+
+function applyChange(state: MetaState, map: ClusterMap, command: Change): Outcome {
   const why = command.reason ?? '';
   switch (command.type) {
     case 'putNode':
@@ -65,6 +74,8 @@ export function applyMetaCommand(before: MetaState, command: MetaCommand, timeMs
       return abandonResharding(state, map, { ...command, why });
     case 'cleanUpShard':
       return cleanUpShard(state, map, command);
+    case 'advanceHistory':
+      return advanceHistory(state, map.epoch, command);
     case 'setRegions':
       return setRegions(state, map, { ...command, why });
     case 'setShardHome':
@@ -92,4 +103,9 @@ export function applyMetaCommand(before: MetaState, command: MetaCommand, timeMs
         replicas.filter((replica) => replica.id !== command.replicaId),
       );
   }
+}
+
+function advanceHistory(state: MetaState, epoch: number, command: AdvanceHistory): Outcome {
+  const historyToken = advancedToken(state.historyToken ?? noHistoryToken, command);
+  return { state: { ...state, historyToken }, result: { ok: true, epoch, historyToken } };
 }

@@ -30,6 +30,7 @@ import type {
   ShardInfo,
   Resharding,
 } from './cluster-map.ts';
+import { isHistoryToken } from './history-token.ts';
 import { initialShardsMax, streamShardsMax } from './initial-splits.ts';
 import type { InitialShards } from './initial-splits.ts';
 import type { FormationRecord, MetaCommand, MetaMutation, OperatorCommand, ReshardingPlan } from './meta-commands.ts';
@@ -194,6 +195,7 @@ const isMutation = isVariant<'type', MetaMutation>('type', {
     shard: isCount,
     step: isOneOf('dropReplicas', 'unlisted', 'forget'),
   }),
+  advanceHistory: hasFields<FieldsOf<'advanceHistory'>>({ from: isCount, to: isHistoryToken }),
   setRegions: hasFields<FieldsOf<'setRegions'>>({ homes: isOptional(isListOf(isText)), readers: isOptional(isCount) }),
   setShardHome: hasFields<FieldsOf<'setShardHome'>>({ shard: isCount, region: isText }),
   takeOperatorEpoch: hasFields<FieldsOf<'takeOperatorEpoch'>>({ region: isOptional(isText) }),

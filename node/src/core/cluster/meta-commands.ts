@@ -3,6 +3,7 @@
 import type { ClusterId, NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import type { CacheCommand } from './caches.ts';
 import type { Ban, ClusterPolicy, Domain, CutRule, NodeDescription } from './cluster-map.ts';
+import type { AdvanceHistory, HistoryToken } from './history-token.ts';
 import type { InitialShards } from './initial-splits.ts';
 
 /** The parameters that the initial nodes agreed on, from which the meta group starts (docs/spec/formation.md). */
@@ -94,6 +95,7 @@ export type MetaMutation =
   | CacheCommand
   | DomainCommand
   | BanCommand
+  | AdvanceHistory
   | {
       readonly type: 'planSuccession';
       readonly plan: ReshardingPlan;
@@ -141,5 +143,6 @@ export type MetaResult =
       readonly replicaId?: ReplicaId | undefined;
       readonly operatorEpoch?: number | undefined;
       readonly successionId?: ShardId | undefined;
+      readonly historyToken?: HistoryToken | undefined;
     }
   | { readonly ok: false; readonly message: string };

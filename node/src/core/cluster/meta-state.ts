@@ -7,6 +7,7 @@ import type { ClusterEvent, EventLog } from './cluster-event.ts';
 import { withEvent } from './cluster-event.ts';
 import { findShard, ringMembers } from './cluster-map.ts';
 import type { ClusterMap, ReplicaInfo } from './cluster-map.ts';
+import type { HistoryToken } from './history-token.ts';
 import type { MetaResult, ReshardingTimes } from './meta-commands.ts';
 
 /** Keeps a node from being marked OUT until `untilMs`. */
@@ -37,6 +38,8 @@ export interface MetaState extends EventLog {
   readonly previousRing: readonly RingMember[];
   /** Not part of the map, because it changes every few seconds. */
   readonly reshardingTimes?: ReshardingTimes | undefined;
+  /** Not part of the map, because it changes with every checkpoint. Requires `historyTokenLevel`. */
+  readonly historyToken?: HistoryToken | undefined;
 }
 
 export const emptyMetaState: MetaState = {

@@ -18,6 +18,8 @@ import { validateRegionChange } from '../../core/cluster/apply-regions.ts';
 import { signedTokenLevelError } from '../../core/cluster/apply-revocations.ts';
 import { levelOf, liveShards } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
+import { isHistoryToken, noHistoryToken } from '../../core/cluster/history-token.ts';
+import type { AdvanceHistory } from '../../core/cluster/history-token.ts';
 import { decodeMap, readShape } from '../../core/cluster/map-codec.ts';
 import type { MetaCommand, MetaResult } from '../../core/cluster/meta-commands.ts';
 import { replicasOf } from '../../core/cluster/meta-state.ts';
@@ -31,6 +33,7 @@ import type { Departure } from '../host/departure.ts';
 import type { Replica } from '../host/replica.ts';
 import type { Replicas } from '../host/replicas.ts';
 import type { Router } from '../host/router.ts';
+import { historyTokenRead } from '../machines/meta-machine.ts';
 import { ReshardingRequests } from '../resharding/resharding-requests.ts';
 import { ShardCalls } from '../resharding/shard-calls.ts';
 import { noLeader, toAdminResponse } from '../wire/admin-response.ts';
@@ -155,6 +158,10 @@ export class Admin {
         return this.#reshardings.progress();
       case 'cleanUpShard':
         return this.#propose(request);
+      case 'readHistoryToken':
+        return this.#readHistoryToken();
+      case 'advanceHistory':
+        return this.#advanceHistory(request);
       case 'transferLeadership':
         return this.#transfer(request.shard, request.toNodeId);
     }
@@ -214,15 +221,27 @@ export class Admin {
   async #readMap(): Promise<AdminResponse> {
     const known = this.#deps.volume.map;
     if (known !== undefined && levelOf(known) < cacheLevel) return { type: 'map', map: known };
-    const payload = Uint8Array.of(readModes.linearizable);
-    const bytes = await this.#deps.router.call({
-      kind: 'read',
-      shard: metaShardId,
-      payload,
-      timeoutMs: ringTimeoutMs,
-    });
+    const bytes = await this.#readMeta(Uint8Array.of(readModes.linearizable));
     const map = bytes === undefined ? undefined : decodeMap(bytes);
     return map === undefined ? noLeader : { type: 'map', map };
+  }
+
+  async #readMeta(payload: Uint8Array): Promise<Uint8Array | undefined> {
+    return this.#deps.router.call({ kind: 'read', shard: metaShardId, payload, timeoutMs: ringTimeoutMs });
+  }
+
+  async #readHistoryToken(): Promise<AdminResponse> {
+    const bytes = await this.#readMeta(Uint8Array.of(readModes.linearizable, historyTokenRead));
+    if (bytes === undefined) return noLeader;
+    // A node of an earlier release returns the map instead. Its cluster cannot have issued a token.
+    return { type: 'historyToken', token: readShape(bytes, isHistoryToken) ?? noHistoryToken };
+  }
+
+  async #advanceHistory(command: AdvanceHistory): Promise<AdminResponse> {
+    const result = await this.#deps.member.driver.propose(command);
+    return result?.ok === true && result.historyToken !== undefined
+      ? { type: 'historyToken', token: result.historyToken }
+      : toAdminResponse(result);
   }
 
   /** Proposes a command only if the cluster has reached `level`, because replicas on older releases cannot apply it. */

@@ -4,6 +4,7 @@
 import { hasFields, isCount, isFlag, isListOf, isOptional, isText } from '@shortlink/common/shape.ts';
 import type { Shape } from '@shortlink/common/shape.ts';
 import type { GroupObservation, LearnerLag } from '../../core/cluster/group-view.ts';
+import { isHistoryToken } from '../../core/cluster/history-token.ts';
 import type { MetaResult } from '../../core/cluster/meta-commands.ts';
 import { isShardLoad } from '../../core/cluster/shard-load.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
@@ -15,6 +16,7 @@ const isDone = hasFields<Extract<MetaResult, { readonly ok: true }>>({
   replicaId: isOptional(isCount),
   operatorEpoch: isOptional(isCount),
   successionId: isOptional(isCount),
+  historyToken: isOptional(isHistoryToken),
 });
 const isRejected = hasFields<Extract<MetaResult, { readonly ok: false }>>({
   ok: (value): value is false => value === false,

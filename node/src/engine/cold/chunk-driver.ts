@@ -6,6 +6,7 @@ import type { ChunkPolicy } from '../../core/lifecycle/plan-generations.ts';
 import { BackupSchedule } from '../recovery/backup/backup-schedule.ts';
 import { BackupJobs } from '../recovery/backup/jobs/backup-jobs.ts';
 import type { BackupPorts } from '../recovery/backup/jobs/backup-ports.ts';
+import { HistoryWatch } from '../recovery/history/history-watch.ts';
 import type { ChunkContext } from './base/chunk-context.ts';
 import { RoleReader } from './base/node-role.ts';
 import { ShardWatch } from './base/shard-watch.ts';
@@ -55,6 +56,7 @@ export class ChunkDriver {
   readonly #roundMs: number;
   readonly #restMs: number;
   readonly #role: RoleReader;
+  readonly #history: HistoryWatch;
   readonly #generations: GenerationDriver;
   readonly #erasures: ErasureSchedule;
   readonly #merges: MergeDriver;
@@ -76,6 +78,7 @@ export class ChunkDriver {
     this.watch = new ShardWatch(context);
     const ages = { ...(settings.checkpointAges ?? defaultCheckpointAges), orphanMinAgeMs: collector.orphanMinAgeMs };
     this.backups = new BackupSchedule(context, checkpointEveryMs, ages);
+    this.#history = new HistoryWatch(context, checkpointEveryMs);
     this.#generations = new GenerationDriver(context, policy);
     this.#erasures = new ErasureSchedule(context, this.watch, erasures);
     this.#merges = new MergeDriver(context, this.watch, this.#erasures, { ...merges, format: policy.format });
@@ -107,6 +110,7 @@ export class ChunkDriver {
     const parts = [this.backups, this.#generations, this.#erasures, this.#merges, this.#garbage, this.#copies];
     for (const part of parts) part.stop();
     this.#backupJobs?.stop();
+    this.#history.stop();
     this.#slices.stop();
     this.#retired.stop();
   }
@@ -114,11 +118,11 @@ export class ChunkDriver {
   async round(): Promise<void> {
     const role = await this.#role.read();
     if (role === undefined) return;
+    this.#history.round(role);
     const shards = await this.watch.refresh();
     this.#backupJobs?.round(role);
     this.backups.round(shards, role, this.#backupJobs?.wantedCheckpoints);
-    // A cluster that has been superseded by a restored one must not change its objects.
-    if (this.#context.supersession.message === undefined) {
+    if (this.#context.history.pause === undefined) {
       await this.#generations.round(shards, role);
       if (this.#context.mayWrite()) {
         // Skip chunk merges and garbage collection for new shards into which a shard split or merge is still copying
@@ -127,7 +131,9 @@ export class ChunkDriver {
         this.#erasures.round(serving, role);
         await this.#merges.round(serving, role);
         await this.#slices.divide(shards, role);
-        this.#garbage.round(serving, role);
+        // Another history's chunks look like orphans.
+        const leads = new Set([...role.leads].filter((shard) => this.backups.isVerified(shard)));
+        this.#garbage.round(serving, { ...role, leads });
         this.#retired.round(role, this.backups.publishedEpoch);
       }
     }

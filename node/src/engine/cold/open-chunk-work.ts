@@ -20,6 +20,7 @@ import type { ChunkContext, ChunkObserver } from './base/chunk-context.ts';
 import { ChunkDriver } from './chunk-driver.ts';
 import type { ChunkDriverSettings } from './chunk-driver.ts';
 import { MaintenanceJobs } from './maintenance/maintenance-jobs.ts';
+import { HistoryGuard } from './object-store/history-guard.ts';
 import { StoreClock } from './object-store/store-clock.ts';
 import { Supersession } from './object-store/supersession.ts';
 
@@ -39,8 +40,8 @@ export interface ChunkWorkPorts {
   readonly timers: Timers;
   readonly random: Random;
   readonly observer: ChunkObserver;
-  /** Called when this node learns that another cluster was restored from this cluster's objects. */
-  readonly onSuperseded: (message: string) => void;
+  /** Called with the reason when the cluster must stop changing its objects, and with undefined when it may resume. */
+  readonly onPause: (message: string | undefined) => void;
   /** `copied` and `dropped` notify chunk readers that a verified copy was added, or that a copy was removed. */
   readonly copied: (name: string) => void;
   readonly dropped: (name: string) => void;
@@ -73,18 +74,18 @@ export interface ChunkWork {
 export function openChunkWork(ports: ChunkWorkPorts, settings: ChunkWorkSettings): ChunkWork {
   const { engine, reader, objects, files, codec, clock, timers, random, observer, dropped } = ports;
   const pacer = new BytePacer(clock, settings.bytesPerSecond);
-  const supersession = new Supersession(objects, (bytes) => codec.sha256Of(bytes), ports.onSuperseded);
+  // This client needs no cold tier: it reads only lifecycle records, which are never in chunks.
+  const shards = new ShardsClient({ engine, clock, timers, random, reader, coldTier: noColdTier });
+  const onChange = (): void => ports.onPause(history.pause);
+  const supersession = new Supersession(objects, (bytes) => codec.sha256Of(bytes), onChange);
+  const history = new HistoryGuard({ objects, codec, shards, clock, random, supersession }, onChange);
   const context: ChunkContext = {
     ...ports,
-    // This client needs no cold tier: it reads only lifecycle records, which are never in chunks.
-    shards: new ShardsClient({ engine, clock, timers, random, reader, coldTier: noColdTier }),
+    shards,
     peers: new EngineChunkPeers(engine, ports.self),
     supersession,
-    storeClock: new StoreClock(
-      objects,
-      clock,
-      async (cluster) => ports.mayWrite() && !(await supersession.is(cluster)),
-    ),
+    history,
+    storeClock: new StoreClock(objects, clock, async (cluster) => ports.mayWrite() && (await history.isOwn(cluster))),
     window: settings.window ?? noWindow,
     pace: async (bytes) => {
       const delayMs = pacer.reserve(bytes);

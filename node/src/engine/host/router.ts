@@ -365,13 +365,13 @@ export class Router {
   }
 
   /** Returns the reason why the request cannot be sent to the node, or undefined if it can. */
-  #reasonNotToSend(node: NodeId, { kind, payload }: RoutedRequest): string | undefined {
+  #reasonNotToSend(node: NodeId, { kind, shard, payload }: RoutedRequest): string | undefined {
     const { peers, map } = this.#options;
     // A request to a disconnected node would be lost, and the client would wait until the deadline.
     if (!peers.isConnected(node))
       return `the shard’s leader, node ${nodeName(map(), node)}, is unreachable from this node`;
     const supported = peers.supportedLevelOf(node) ?? firstLevel;
-    if (kind !== 'read' || supported >= newestLevel) return undefined;
+    if (kind !== 'read' || shard === metaShardId || supported >= newestLevel) return undefined;
     const needed = levelOfRead(payload);
     return needed > supported
       ? `this read requires ${releaseFor(needed)} on node ${node}, which hosts the shard`

@@ -7,6 +7,7 @@ import { applyMetaCommand } from '../../core/cluster/apply-meta.ts';
 import { needsCheck, validateMetaCommand } from '../../core/cluster/apply-nodes.ts';
 import { levelOf, mapVersionAt } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, MapVersion } from '../../core/cluster/cluster-map.ts';
+import { noHistoryToken } from '../../core/cluster/history-token.ts';
 import { checkLevel, checkVersion, decodeJson, encodeJson, readShape } from '../../core/cluster/map-codec.ts';
 import { isMetaCommands } from '../../core/cluster/map-shapes.ts';
 import type { MetaCommand, MetaResult } from '../../core/cluster/meta-commands.ts';
@@ -25,6 +26,9 @@ import type {
   ReadOutcome,
   Reject,
 } from './machine.ts';
+
+/** The request that reads the history token. An empty request reads the map. */
+export const historyTokenRead = 1;
 
 interface MetaRow {
   readonly version: MapVersion;
@@ -190,8 +194,9 @@ export class MetaMachine implements Machine {
     return encodeJson(results.slice(from, from + count));
   }
 
-  read(): ReadOutcome {
-    return { kind: 'answer', payload: encodeJson(this.#row.state.map ?? null) };
+  read(request: Uint8Array): ReadOutcome {
+    const { map = null, historyToken = noHistoryToken } = this.#row.state;
+    return { kind: 'answer', payload: encodeJson(request[0] === historyTokenRead ? historyToken : map) };
   }
 
   coldCheck(): undefined {

@@ -6,6 +6,7 @@ import {
   CreateBackupResponseSchema,
   DeleteBackupResponseSchema,
   GetBackupStatusResponseSchema,
+  KeepHistoryResponseSchema,
   ListBackupsResponseSchema,
   VerifyBackupResponseSchema,
 } from '@shortlink/proto/admin.ts';
@@ -16,7 +17,13 @@ import type { RawHandlers } from './raw-service.ts';
 import { unary } from './unary.ts';
 import { textOf, timestampOf } from './values.ts';
 
-export type BackupCalls = 'getBackupStatus' | 'listBackups' | 'createBackup' | 'verifyBackup' | 'deleteBackup';
+export type BackupCalls =
+  | 'getBackupStatus'
+  | 'listBackups'
+  | 'createBackup'
+  | 'verifyBackup'
+  | 'deleteBackup'
+  | 'keepHistory';
 
 export function backupHandlers(
   context: GrpcContext,
@@ -55,6 +62,13 @@ export function backupHandlers(
     deleteBackup: unary(context, method.deleteBackup, async ({ name }, deadlineMs) =>
       create(DeleteBackupResponseSchema, await submit('delete', name, deadlineMs)),
     ),
+    keepHistory: unary(context, method.keepHistory, async ({ skipDamaged }, deadlineMs) => {
+      const kept = await backups.keepHistory({ skipDamaged }, { deadlineMs });
+      return create(
+        KeepHistoryResponseSchema,
+        kept.state === 'kept' ? { ...kept, successor: kept.successor ?? '', backup: kept.backup ?? '' } : kept,
+      );
+    }),
   };
 }
 

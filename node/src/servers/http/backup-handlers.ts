@@ -34,6 +34,8 @@ export function backupHandlers(backups: Backups): Handlers<typeof backupOperatio
     createBackup: async ({ body }, { options }) => submit('create', body.name, options),
     verifyBackup: async ({ name }, { options }) => submit('verify', name, options),
     deleteBackup: async ({ name }, { options }) => submit('delete', name, options),
+    keepHistory: async ({ body }, { options: { deadlineMs } }) =>
+      backups.keepHistory({ skipDamaged: body.skipDamaged ?? false }, { deadlineMs }),
   };
 }
 

@@ -29,5 +29,7 @@ export function connectBackups(port: MessagePort): Backups {
     status: async ({ deadlineMs }) => caller.callBefore({ deadlineMs }, 'status', { deadlineMs }),
     list: async ({ deadlineMs }) => caller.callBefore({ deadlineMs }, 'list', { deadlineMs }),
     submit: async (request, { deadlineMs }) => caller.callBefore({ deadlineMs }, 'submit', request, { deadlineMs }),
+    keepHistory: async (request, { deadlineMs }) =>
+      caller.callBefore({ deadlineMs }, 'keepHistory', request, { deadlineMs }),
   };
 }

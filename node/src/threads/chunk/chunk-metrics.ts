@@ -15,7 +15,7 @@ import type { MetricsSink } from '../../telemetry/sink.ts';
 
 interface ChunkMeters {
   readonly observer: ChunkObserver;
-  readonly onSuperseded: (message: string) => void;
+  readonly onSuperseded: (message: string | undefined) => void;
 }
 
 export interface ChunkWorkStatus {
@@ -88,8 +88,8 @@ export function meteredChunks(
       },
     },
     onSuperseded: (message) => {
-      metrics.set('shortlink_node_superseded', 1);
-      logger.error({}, message);
+      metrics.set('shortlink_node_superseded', message === undefined ? 0 : 1);
+      if (message !== undefined) logger.error({}, message);
     },
   };
 }

@@ -78,6 +78,7 @@ function reportProblems(engine: RemoteEngine, context: ChunkContext, storeHealth
   const problems = new ProblemReporter('chunk', engine);
   parts.defer(() => problems.stop());
   problems.watch(() => problemIf('Superseded', context.supersession.message));
+  problems.watch(() => problemIf('HistoryDiverged', context.history.divergence));
   problems.watch(() => problemIf('ObjectStoreFailing', storeHealth.text));
   problems.watch(() =>
     problemIf('ObjectStoreUnchecked', context.mayWrite() ? undefined : 'the check has not passed yet'),
@@ -117,8 +118,8 @@ root.run(async () => {
     timers: systemTimers,
     random: new SystemRandom(),
     observer: announcingChunks(progress.observe(meters.observer)),
-    onSuperseded: (message) => {
-      meters.onSuperseded(message);
+    onPause: (message) => {
+      meters.onSuperseded(context.supersession.message);
       root.report({ type: 'notice', message });
     },
     copied: (name) => copies.post([{ type: 'copied', name }]),

@@ -16,7 +16,7 @@ export interface ChunkThreadsOptions {
   readonly connectEngine: () => MessagePort;
   readonly onMetrics: (thread: string, metrics: MetricsReport) => void;
   /** Receives warnings for operators about problems that do not stop the node from serving. */
-  readonly onNotice: (message: string) => void;
+  readonly onNotice: (message: string | undefined) => void;
   readonly onFatal: (message: string) => void;
 }
 

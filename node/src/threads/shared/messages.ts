@@ -165,7 +165,7 @@ export interface ColdThreadCommand {
  * A warning for operators about a problem that does not stop the node from serving. The warning appears in `/readyz`.
  */
 export type ChunkReport =
-  | { readonly type: 'notice'; readonly message: string }
+  | { readonly type: 'notice'; readonly message: string | undefined }
   /** Sent once, when the cluster has a chunk. */
   | { readonly type: 'hasChunks' };
 

@@ -18,6 +18,14 @@ async function running(spec: Parameters<Scene['want']>[0] = {}) {
   return { scene, rig: new PluginRig(scene) };
 }
 
+it('kubectl shortlink keep-history waits until the node has finished', async () => {
+  const { rig } = await running(withBackups);
+  const outcomes = [{ state: 'running' }, { state: 'kept', successor: 'c0ffee' }];
+  rig.recovery.keepHistory = async () => outcomes.shift() ?? { state: 'unchanged' };
+  expect((await rig.run('keep-history')).out).toContain('Cluster c0ffee no longer replaces this one');
+  expect((await rig.run('keep-history')).out).toContain('nothing to do');
+});
+
 describe('kubectl shortlink backup', () => {
   it('with --wait, waits for the backup job and reports whether it succeeded or failed', async () => {
     const { scene, rig } = await running(withBackups);

@@ -45,7 +45,12 @@ export class PluginRig {
   kube: KubeApi;
   clusterApi: ClusterApi;
   /** The API calls that only the plugin makes. Each call fails unless the test overrides it. */
-  recovery: RecoveryApi = { listBackups: unexpected, queueBackupJob: unexpected, salvage: unexpected };
+  recovery: RecoveryApi = {
+    listBackups: unexpected,
+    queueBackupJob: unexpected,
+    keepHistory: unexpected,
+    salvage: unexpected,
+  };
   readonly #scene: Scene;
 
   constructor(scene: Scene) {

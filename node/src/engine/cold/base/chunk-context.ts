@@ -12,6 +12,7 @@ import type { KvReader } from '../../../ports/kv-engine.ts';
 import type { ObjectStore } from '../../../ports/object-store.ts';
 import type { Random } from '../../../ports/random.ts';
 import type { Shards } from '../../../ports/shards.ts';
+import type { HistoryGuard } from '../object-store/history-guard.ts';
 import type { Pacing } from '../object-store/paced-source.ts';
 import type { StoreClock } from '../object-store/store-clock.ts';
 import type { Supersession } from '../object-store/supersession.ts';
@@ -69,8 +70,10 @@ export interface ChunkContext extends Pacing {
   readonly peers: ChunkPeers;
   readonly self: NodeId;
   readonly codec: ChunkCodec;
-  /** Must be checked before each step that writes to or deletes from the object store. */
+  /** Must be checked before each upload of rows, whose random name cannot affect another history. */
   readonly supersession: Supersession;
+  /** Must be checked before each step that stores a document or deletes an object. It includes `supersession`. */
+  readonly history: HistoryGuard;
   /** The object store's clock, which is used to measure the age of objects. */
   readonly storeClock: StoreClock;
   readonly window: RetentionWindow;

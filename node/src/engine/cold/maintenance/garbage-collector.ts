@@ -178,7 +178,7 @@ export class GarbageCollector {
    * @returns the number of aborted uploads.
    */
   async abortUploads(clusterId: ClusterId, shard: ShardId): Promise<number> {
-    await this.#context.supersession.assertNot(clusterId);
+    await this.#context.history.assertOwn(clusterId);
     // The local clock is good enough here: an upload that is aborted too early is simply retried.
     const startedBeforeMs = this.#context.clock.nowMs() - this.#settings.orphanMinAgeMs;
     const stale = { prefix: chunkPrefix(clusterId, shard), startedBeforeMs };
@@ -231,7 +231,7 @@ export class GarbageCollector {
 
   async #deleteAll(clusterId: ClusterId, names: readonly string[]): Promise<void> {
     if (names.length === 0) return;
-    await this.#context.supersession.assertNot(clusterId);
+    await this.#context.history.assertOwn(clusterId);
     for (const name of names) {
       await this.#context.yieldThread();
       await this.#context.objects.delete(name, { timeoutMs: deleteTimeoutMs });

@@ -12,7 +12,7 @@ import type {
 } from '../../../ports/chunk-maintenance.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
-import { SupersededError } from '../object-store/supersession.ts';
+import { isPauseError } from '../object-store/history-guard.ts';
 import { collectShard } from './collect-shard.ts';
 import type { GarbageCollector } from './garbage-collector.ts';
 import { PublishedManifests } from './published-manifests.ts';
@@ -45,7 +45,8 @@ export class MaintenanceJobs implements ChunkMaintenance {
   }
 
   async published(sets: readonly ChunkSet[], epoch: number): Promise<readonly ShardId[]> {
-    return this.#manifests.of(sets, epoch);
+    // The manifests with these names may belong to another history.
+    return this.#context.history.pause === undefined ? this.#manifests.of(sets, epoch) : [];
   }
 
   async start(request: MaintenanceRequest): Promise<MaintenanceJob | undefined> {
@@ -71,8 +72,7 @@ export class MaintenanceJobs implements ChunkMaintenance {
       const report = await this.#report(job);
       job.state = { kind: 'done', report, endedAtMs: this.#context.clock.nowMs() };
     } catch (error) {
-      const isExpected =
-        error instanceof ServiceError || error instanceof ObjectStoreError || error instanceof SupersededError;
+      const isExpected = error instanceof ServiceError || error instanceof ObjectStoreError || isPauseError(error);
       if (!isExpected) throw error;
       job.state = { kind: 'failed', message: error.message, endedAtMs: this.#context.clock.nowMs() };
     }
@@ -85,6 +85,7 @@ export class MaintenanceJobs implements ChunkMaintenance {
     const writes = request.kind === 'gc' ? !request.dryRun : request.repair;
     if (writes && !this.#context.mayWrite()) throw new ServiceError('unavailable', uncheckedStore);
     const { clusterId } = map;
+    if (writes) await this.#context.history.assertOwn(clusterId);
     const ids = map.shards.map(({ id }) => id);
     progress.shards = ids.length;
     if (request.kind === 'gc') {

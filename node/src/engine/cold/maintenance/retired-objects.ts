@@ -12,10 +12,10 @@ import { retentionMs } from '../../../core/backup/retention-window.ts';
 import type { CleanupStep } from '../../../core/cluster/meta-commands.ts';
 import { chunkPrefix, clusterOfName } from '../../../core/lifecycle/chunk-names.ts';
 import { callWithin } from '../../../ports/deadline.ts';
-import { getDocument, listObjects, listSequence } from '../../recovery/backup/documents.ts';
 import { BackgroundWork } from '../base/background-work.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import type { NodeRole } from '../base/node-role.ts';
+import { getDocument, listObjects, listSequence } from '../object-store/documents.ts';
 
 const timeoutMs = 20_000;
 const retryAfterMs = 10_000;
@@ -70,12 +70,12 @@ export class RetiredObjects {
 
   /** Checkpoints are deleted first, so that a restore never starts on a shard whose chunks are missing. */
   async #delete(clusterId: ClusterId, shard: ShardId, dueAtMs: number): Promise<void> {
-    const { supersession, objects, observer, storeClock, clock } = this.#context;
+    const { history, objects, observer, storeClock, clock } = this.#context;
     // Confirm the age with the store's clock, because this node's clock may have jumped.
     const maps = await listSequence(this.#context, clusterManifestPrefix(clusterId));
     if ((await storeClock.nowMs(clusterId, maps)) < dueAtMs) return this.#pause();
     const remove = async (name: string): Promise<void> => {
-      await supersession.assertNot(clusterId);
+      await history.assertOwn(clusterId);
       await objects.delete(name, { timeoutMs });
       observer.count('garbageDeleted');
     };
@@ -85,7 +85,7 @@ export class RetiredObjects {
     for (const prefixOf of [checkpointPrefix, checkpointRowsPrefix, chunkPrefix])
       await removeAll(prefixOf(clusterId, shard));
     // A node that crashed during an upload has left its parts behind.
-    await supersession.assertNot(clusterId);
+    await history.assertOwn(clusterId);
     await objects.abortUploads(
       { prefix: chunkPrefix(clusterId, shard), startedBeforeMs: clock.nowMs() },
       { timeoutMs },

@@ -103,7 +103,7 @@ async function abandon(
   const verdict = await verdictOn(context, shard, { type: 'mergeAbandoned', merge: record.id });
   if (verdict !== 'done') return;
   context.observer.count('mergeAbandoned');
-  await context.supersession.assertNot(clusterId);
+  await context.history.assertOwn(clusterId);
   for (const { name } of writer?.outputs ?? []) await context.objects.delete(name, { timeoutMs: deleteTimeoutMs });
 }
 

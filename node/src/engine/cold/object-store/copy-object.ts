@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { readExactly } from '../../../core/chunk/chunk-source.ts';
+import type { ChunkSource } from '../../../core/chunk/chunk-source.ts';
 import type { ChunkCodec } from '../../../core/chunk/format/chunk-codec.ts';
 import type { ChunkObject } from '../../../core/lifecycle/types.ts';
 import type { ObjectStore } from '../../../ports/object-store.ts';
@@ -20,15 +21,20 @@ interface Copying extends Pacing {
  * copy.
  * @throws ObjectMissingError, ChunkCorruptError, ObjectStoreError
  */
-export async function copyObject(
-  { from, to, pace, yieldThread }: Copying,
-  object: ChunkObject,
-  name: string,
-): Promise<void> {
+export async function copyObject(copying: Copying, object: ChunkObject, name: string): Promise<void> {
+  const { from, to } = copying;
   const existing = await to.objects.head(name, { timeoutMs: headTimeoutMs });
   if (existing?.size === object.sizeBytes) return;
-  const source = objectSource(from.objects, object.name, object.sizeBytes);
-  const sink = new ObjectSink(to.objects, name, (bytes) => to.codec.crc32(bytes));
+  await uploadObject(copying, objectSource(from.objects, object.name, object.sizeBytes), { ...object, name });
+}
+
+/** Creates an object from the bytes of `source`. It throws like `copyObject`. */
+export async function uploadObject(
+  { to, pace, yieldThread }: Omit<Copying, 'from'>,
+  source: ChunkSource,
+  object: ChunkObject,
+): Promise<void> {
+  const sink = new ObjectSink(to.objects, object.name, (bytes) => to.codec.crc32(bytes));
   try {
     for (let offset = 0; offset < object.sizeBytes; offset += pieceBytes) {
       const piece = await readExactly(source, offset, Math.min(pieceBytes, object.sizeBytes - offset));

@@ -48,13 +48,13 @@ export async function supersededBy(
 export class Supersession {
   readonly #objects: ObjectStore;
   readonly #sha256Of: Sha256Of;
-  readonly #onSuperseded: (message: string) => void;
+  readonly #onChange: () => void;
   #message: string | undefined;
 
-  constructor(objects: ObjectStore, sha256Of: Sha256Of, onSuperseded: (message: string) => void) {
+  constructor(objects: ObjectStore, sha256Of: Sha256Of, onChange: () => void) {
     this.#objects = objects;
     this.#sha256Of = sha256Of;
-    this.#onSuperseded = onSuperseded;
+    this.#onChange = onChange;
   }
 
   /** A message that names the superseding cluster, or undefined if no marker has been found. */
@@ -62,15 +62,14 @@ export class Supersession {
     return this.#message;
   }
 
-  /** Returns whether the marker exists. @throws ObjectStoreError */
-  async is(clusterId: ClusterId): Promise<boolean> {
-    try {
-      await this.assertNot(clusterId);
-      return false;
-    } catch (error) {
-      if (error instanceof SupersededError) return true;
-      throw error;
-    }
+  /**
+   * Clears the state if the marker has been deleted.
+   * @throws ObjectStoreError
+   */
+  async recheck(clusterId: ClusterId): Promise<void> {
+    if ((await supersededBy(this.#objects, clusterId, this.#sha256Of)) !== undefined) return;
+    this.#message = undefined;
+    this.#onChange();
   }
 
   /**
@@ -84,8 +83,8 @@ export class Supersession {
       if (by === undefined) return;
       this.#message =
         `cluster ${clusterId} was superseded by cluster ${by}, which was rebuilt from its backup; this cluster ` +
-        'still serves requests but no longer uploads: shut it down';
-      this.#onSuperseded(this.#message);
+        'still serves requests but no longer uploads: shut it down, or keep it with "shortlink cluster keep-history"';
+      this.#onChange();
     }
     throw new SupersededError(this.#message);
   }

@@ -260,7 +260,9 @@ export class ChunkCluster {
         scrubbed: () => {},
         round: () => {},
       },
-      onSuperseded: (message) => void failures.push(message),
+      onPause: (message) => {
+        if (message !== undefined) failures.push(message);
+      },
       copied: (name) => library.trust(name),
       dropped: (name) => library.forget(name),
       yieldThread: async () => {},

@@ -4,11 +4,11 @@ import { expect, it } from 'vitest';
 import { checkpointGarbageMinAgeMs } from '../../../core/backup/checkpoint-plan.ts';
 import type { CheckpointManifest, ClusterManifest, ShardManifest } from '../../../core/backup/manifests.ts';
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';
+import { getDocument } from '../../cold/object-store/documents.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import { create, engineAt, write } from '../../testing/engine-client.ts';
 import { hotRows } from '../restore/hot-rows.ts';
 import { rebuildContext } from '../restore/testing/rebuild-in-memory.ts';
-import { getDocument } from './documents.ts';
 
 async function load(chunks: ChunkCluster, prefix: string, count: number): Promise<void> {
   for (let i = 0; i < count; i++)
@@ -137,12 +137,8 @@ it('if a copy of the cluster has published newer checkpoints, reports an error a
   const copy = await ChunkCluster.start({ nodes: 3, bucket: chunks.bucket });
   await load(copy, 'b', 30);
   await copy.until('the error report', () =>
-    copy.nodes.some(({ failures }) =>
-      failures.some((text) => text.includes('published by an independent copy of this cluster')),
-    ),
+    copy.nodes.some(({ failures }) => failures.some((text) => text.includes('another history'))),
   );
-  const failures = copy.nodes.flatMap((node) => node.failures).join();
-  expect(failures).toContain('is ahead of this replica’s applied index');
   expect(copy.objects('/checkpoints/')).toEqual(names);
 });
 

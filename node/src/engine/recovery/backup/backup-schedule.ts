@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { BackgroundWork } from '../../cold/base/background-work.ts';
 import type { WorkObserver } from '../../cold/base/background-work.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
 import type { NodeRole } from '../../cold/base/node-role.ts';
 import type { WatchedShard } from '../../cold/base/shard-watch.ts';
-import { SupersededError } from '../../cold/object-store/supersession.ts';
+import { isPauseError } from '../../cold/object-store/history-guard.ts';
 import { ClusterManifests } from './cluster-manifests.ts';
 import type { LedShard } from './led-shard.ts';
 import { ShardBackup } from './shard-backup.ts';
@@ -36,10 +36,10 @@ export class BackupSchedule {
   readonly #work: readonly BackgroundWork[];
   /** Verification has its own queue, because reading a large checkpoint part is slow and must not delay checkpoints. */
   readonly #checks: BackgroundWork;
-  readonly #cluster: ClusterManifests;
+  #cluster: ClusterManifests;
   readonly #backups = new Map<ShardId, ShardBackup>();
   readonly #dueAtMs = new Map<ShardId, number>();
-  #markerDueAtMs = 0;
+  #timeline = 0;
 
   constructor(context: ChunkContext, checkpointEveryMs: number, ages: BackupAges) {
     this.#context = context;
@@ -47,7 +47,7 @@ export class BackupSchedule {
     this.#ages = ages;
     const observer: WorkObserver = {
       failed: (name, error) => {
-        if (!(error instanceof SupersededError)) context.observer.failed(name, error);
+        if (!isPauseError(error)) context.observer.failed(name, error);
       },
       done: (name) => context.observer.done(name),
     };
@@ -69,6 +69,11 @@ export class BackupSchedule {
     return this.#backups.get(shard)?.window.oldestVersion ?? -1;
   }
 
+  /** Returns whether this node leads the shard, and has found no document of another history. */
+  isVerified(shard: ShardId): boolean {
+    return this.#backups.get(shard)?.history.isVerified === true;
+  }
+
   /** The epoch of the newest cluster map that this node has published; 0 if none. */
   get publishedEpoch(): number {
     return this.#cluster.publishedEpoch;
@@ -83,15 +88,14 @@ export class BackupSchedule {
    * checkpoint must reach before a backup can proceed.
    */
   round(shards: readonly WatchedShard[], role: NodeRole, wanted: Iterable<readonly [ShardId, number]> = []): void {
+    this.#followTimeline();
     this.#syncLedShards(role);
     for (const [shard, index] of wanted)
       if (this.#backups.get(shard)?.requestCheckpoint(index) === true) this.#dueAtMs.delete(shard);
     this.#context.observer.checkpointAges(
       new Map([...this.#backups].map(([shard, { checkpointAgeMs }]) => [shard, checkpointAgeMs])),
     );
-    if (this.#context.supersession.message !== undefined) return;
-    this.#checkForMarker(role.clusterId);
-    if (this.#context.mayWrite()) this.#startDue(shards, role);
+    if (this.#context.history.pause === undefined && this.#context.mayWrite()) this.#startDue(shards, role);
   }
 
   #startDue(shards: readonly WatchedShard[], { map, terms }: NodeRole): void {
@@ -114,14 +118,13 @@ export class BackupSchedule {
     }
   }
 
-  /**
-   * Periodically checks for the `superseded-by` marker, so that even idle nodes report that the cluster was replaced.
-   */
-  #checkForMarker(clusterId: ClusterId): void {
-    const { clock, supersession } = this.#context;
-    if (clock.monotonicMs() < this.#markerDueAtMs) return;
-    this.#markerDueAtMs = clock.monotonicMs() + this.#checkpointEveryMs;
-    this.#start(undefined, 'checking whether the cluster was replaced', async () => supersession.assertNot(clusterId));
+  /** Forgets what this node has published, because a new timeline begins with the deletion of documents. */
+  #followTimeline(): void {
+    if (this.#timeline === this.#context.history.timeline) return;
+    this.#timeline = this.#context.history.timeline;
+    this.#cluster = new ClusterManifests(this.#context);
+    this.#backups.clear();
+    this.#dueAtMs.clear();
   }
 
   #start(shard: ShardId | undefined, name: string, work: () => Promise<void>): void {

@@ -5,10 +5,10 @@ import { backupManifestName, backupOfName, backupsPrefix } from '../../../core/b
 import type { BackupSummary, DamagedObject } from '../../../core/backup/backup-state.ts';
 import type { BackupManifest } from '../../../core/backup/manifests.ts';
 import type { BackupList } from '../../../ports/backups.ts';
+import { listObjects } from '../../cold/object-store/documents.ts';
+import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { ObjectMissingError } from '../../cold/object-store/object-source.ts';
 import { readDocumentOrError } from './damage.ts';
-import { listObjects } from './documents.ts';
-import type { BackupStore } from './documents.ts';
 
 interface ListedBackup {
   readonly name: string;

@@ -3,7 +3,7 @@ import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { checkpointPrefix, checkpointRowsPrefix, indexOfRowsName } from '../../../core/backup/backup-names.ts';
 import type { CheckpointManifest } from '../../../core/backup/manifests.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
-import { getDocument, listObjects, listSequence } from './documents.ts';
+import { getDocument, listObjects, listSequence } from '../../cold/object-store/documents.ts';
 import { Recurrence } from './recurrence.ts';
 import type { Published, ShardCheckpoints } from './shard-checkpoints.ts';
 
@@ -47,14 +47,14 @@ export class CheckpointOrphans {
     const { newest } = this.#checkpoints;
     if (newest === undefined) return;
     this.#recurrence.pause();
-    const { clock, objects, supersession } = this.#context;
+    const { clock, objects, history } = this.#context;
     const { clusterId, shard } = newest.manifest;
     const createdBeforeMs = clock.nowMs() - this.#minAgeMs;
     // With a retention window, old checkpoints are still needed, and `WindowSweep` deletes the orphans.
     const orphans = this.#checkpoints.windowMs > 0 ? [] : await this.#find(newest, createdBeforeMs);
     this.#checkpoints.abandon(orphans.slice(0, batchMax));
     if (orphans.length <= batchMax) this.#recurrence.done();
-    await supersession.assertNot(clusterId);
+    await history.assertOwn(clusterId);
     const stale = { prefix: checkpointRowsPrefix(clusterId, shard), startedBeforeMs: createdBeforeMs };
     await objects.abortUploads(stale, { timeoutMs: abortTimeoutMs });
   }

@@ -1,21 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
+import { cacheLevel } from '@shortlink/common/levels.ts';
 import { checkpointPrefix, clusterManifestName, clusterManifestPrefix } from '../../../core/backup/backup-names.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
+import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
-import { listSequence, putDocument } from './documents.ts';
+import { readMapNow } from '../../cold/base/read-map-now.ts';
+import { listSequence, putDocument } from '../../cold/object-store/documents.ts';
 import { ManifestThinning } from './manifest-thinning.ts';
+import { sequenceOf } from './restorable-range.ts';
 
 /**
  * Backs up the cluster map to the object store, with one manifest for each epoch that the meta group leader observes.
  */
 export class ClusterManifests {
   readonly #context: ChunkContext;
+  readonly #timeline: number;
   #thinning: ManifestThinning | undefined;
   #published = 0;
 
   constructor(context: ChunkContext) {
     this.#context = context;
+    this.#timeline = context.history.timeline;
   }
 
   get publishedEpoch(): number {
@@ -30,17 +36,35 @@ export class ClusterManifests {
   async publish(map: ClusterMap): Promise<void> {
     if (!this.isDue(map) || !(await this.#areTargetShardsStored(map))) return;
     const { clusterId, epoch } = map;
-    await this.#context.supersession.assertNot(clusterId);
-    const manifest = { kind: 'cluster', version: documentVersion, clusterId, map } as const;
+    await this.#compareNewest(map);
+    const history = await this.#context.history.stamp(clusterId, this.#timeline);
+    const manifest = { kind: 'cluster', version: documentVersion, clusterId, history, map } as const;
     const writtenAtMs = this.#context.clock.nowMs();
     await putDocument(this.#context, clusterManifestName(clusterId, epoch), { ...manifest, writtenAtMs });
     this.#published = epoch;
     this.#thinning ??= new ManifestThinning(this.#context, clusterManifestPrefix(clusterId));
     // Any node may delete old maps, because no document references an old map and the newest maps are always kept.
     await this.#thinning.published(async () => {
-      await this.#context.supersession.assertNot(clusterId);
+      await this.#context.history.assertOwn(clusterId, this.#timeline);
       return true;
     });
+  }
+
+  /** Without history tokens, only the newest stored map shows that another history has changed the map. */
+  async #compareNewest(map: ClusterMap): Promise<void> {
+    const context = this.#context;
+    const { clusterId } = map;
+    if ((context.history.hasTokens && this.#published > 0) || levelOf(map) < cacheLevel) return;
+    const maps = await sequenceOf(context, { kind: 'cluster', clusterId }, clusterManifestPrefix(clusterId));
+    const stored = (await maps.at(0))?.map;
+    if (stored === undefined || stored.epoch < map.epoch) return;
+    const own = stored.epoch === map.epoch ? map : await readMapNow(context);
+    if (stored.epoch > own.epoch || (stored.epoch === own.epoch && outlineOf(stored) !== outlineOf(own)))
+      await context.history.reportDivergence(
+        clusterId,
+        this.#timeline,
+        `this cluster did not publish map ${stored.epoch}`,
+      );
   }
 
   /**
@@ -55,4 +79,14 @@ export class ClusterManifests {
     }
     return true;
   }
+}
+
+/** Describes a map independently of the order in which a release writes its fields. */
+function outlineOf({ level, shards, domains = [], bans = [] }: ClusterMap): string {
+  return JSON.stringify([
+    level,
+    shards.map(({ id }) => id),
+    domains.map(({ name }) => name),
+    bans.map(({ value }) => value),
+  ]);
 }

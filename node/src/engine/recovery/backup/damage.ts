@@ -6,11 +6,11 @@ import { describeCheckpointRow } from '../../../core/backup/describe-checkpoint-
 import type { BackupDocument, ExpectedDocument } from '../../../core/backup/manifests.ts';
 import { describeStateRow } from '../../../core/chunk/rows/describe-state-row.ts';
 import type { ChunkObject } from '../../../core/lifecycle/types.ts';
+import { getDocument } from '../../cold/object-store/documents.ts';
+import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { ObjectMissingError, isDamage, objectSource } from '../../cold/object-store/object-source.ts';
 import type { Pacing } from '../../cold/object-store/paced-source.ts';
 import { checkObjectBytes, verifyObject } from '../../cold/object-store/verify-object.ts';
-import { getDocument } from './documents.ts';
-import type { BackupStore } from './documents.ts';
 
 /** Like `damageOf`, for a checkpoint part. */
 export async function verifyPart(context: BackupStore & Pacing, object: ChunkObject): Promise<Error | undefined> {

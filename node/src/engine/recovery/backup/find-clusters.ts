@@ -5,8 +5,8 @@ import { limits } from '@shortlink/common/limits.ts';
 import { clusterManifestPrefix, manifestsPrefix } from '../../../core/backup/backup-names.ts';
 import { clusterOfName } from '../../../core/lifecycle/chunk-names.ts';
 import type { ObjectPage, ObjectStore } from '../../../ports/object-store.ts';
+import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { supersededBy } from '../../cold/object-store/supersession.ts';
-import type { BackupStore } from './documents.ts';
 
 const timeoutMs = 30_000;
 /**

@@ -4,7 +4,7 @@ import { retentionMs, splitAtAnchor } from '../../../core/backup/retention-windo
 import type { ListedManifest } from '../../../core/backup/thin-manifests.ts';
 import { thinManifests } from '../../../core/backup/thin-manifests.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
-import { listSequence } from './documents.ts';
+import { listSequence } from '../../cold/object-store/documents.ts';
 
 const deleteTimeoutMs = 20_000;
 /** Old manifests are deleted each time this many new manifests have been published. */

@@ -12,9 +12,9 @@ import type {
 } from '../../../core/backup/manifests.ts';
 import type { ListedManifest } from '../../../core/backup/thin-manifests.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
+import { listSequence } from '../../cold/object-store/documents.ts';
+import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { readDocumentOrError } from './damage.ts';
-import { listSequence } from './documents.ts';
-import type { BackupStore } from './documents.ts';
 
 type DocumentOf<K> = Extract<BackupDocument, { readonly kind: K }>;
 type Kind = (ClusterManifest | ShardManifest | CheckpointManifest)['kind'];

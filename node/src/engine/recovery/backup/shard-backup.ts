@@ -10,6 +10,7 @@ import { confirmsLeadership } from './confirm-leadership.ts';
 import type { LedShard } from './led-shard.ts';
 import { ManifestThinning } from './manifest-thinning.ts';
 import { ShardCheckpoints } from './shard-checkpoints.ts';
+import { ShardHistory } from './shard-history.ts';
 import { ShardManifests } from './shard-manifests.ts';
 import { ShardSnapshot } from './shard-snapshot.ts';
 import { WindowSweep } from './window-sweep.ts';
@@ -28,6 +29,7 @@ const deleteBatchMax = 500;
  * checkpoints, verifies them, and deletes the obsolete ones.
  */
 export class ShardBackup {
+  readonly history: ShardHistory;
   readonly checks: CheckpointChecks;
   readonly orphans: CheckpointOrphans;
   readonly window: WindowSweep;
@@ -48,12 +50,14 @@ export class ShardBackup {
   constructor(context: ChunkContext, led: LedShard, ages: BackupAges) {
     this.#context = context;
     this.#led = led;
+    this.history = new ShardHistory(context, led);
     this.#manifests = new ShardManifests(
       context,
+      this.history,
       async () => this.#mayDelete(0),
       () => this.checks.restart(),
     );
-    this.#checkpoints = new ShardCheckpoints(context, led, ages);
+    this.#checkpoints = new ShardCheckpoints(context, led, ages, this.history);
     this.checks = new CheckpointChecks(context, this.#checkpoints, this.#manifests);
     const orphanTimes = { minAgeMs: ages.orphanMinAgeMs, everyMs: ages.rewriteAfterMs };
     this.orphans = new CheckpointOrphans(context, this.#checkpoints, orphanTimes);
@@ -113,6 +117,7 @@ export class ShardBackup {
    * @throws SupersededError, ObjectStoreError
    */
   async publishManifest(): Promise<void> {
+    await this.history.verify();
     await this.#withSnapshot(async (snapshot) => this.#write(async () => this.#manifests.publish(this.#led, snapshot)));
     if (this.#checkpoints.windowMs === 0) await this.#thinning.published(async () => this.#mayDelete(0));
   }
@@ -123,6 +128,7 @@ export class ShardBackup {
    * @throws SupersededError, ObjectStoreError
    */
   async takeCheckpoint(): Promise<boolean> {
+    await this.history.verify();
     await this.#load();
     const nowMs = this.#context.clock.nowMs();
     const isTaken = await this.#withSnapshot(async (snapshot) => {
@@ -210,9 +216,9 @@ export class ShardBackup {
   }
 
   async #mayDelete(knownVersion: number): Promise<boolean> {
-    const { scope, term, clusterId } = this.#led;
+    const { scope, term } = this.#led;
     if (!(await confirmsLeadership(this.#context, { shard: scope.shard, term }, knownVersion))) return false;
-    await this.#context.supersession.assertNot(clusterId);
+    await this.history.assertOwn();
     return true;
   }
 }

@@ -24,12 +24,13 @@ import { defaultChunkParameters } from '../../../core/chunk/format/chunk-paramet
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
 import { propose } from '../../cold/base/propose.ts';
+import { getDocument, listSequence, putDocument } from '../../cold/object-store/documents.ts';
 import { uploadRows } from '../../cold/object-store/upload-rows.ts';
 import { changedRows } from './changed-rows.ts';
 import { generationRowsNow } from './checkpoint-rows.ts';
-import { getDocument, listSequence, putDocument } from './documents.ts';
 import { positionOf } from './led-shard.ts';
 import type { LedShard } from './led-shard.ts';
+import type { ShardHistory } from './shard-history.ts';
 import type { ShardSnapshot } from './shard-snapshot.ts';
 import { touchedRows } from './touched-rows.ts';
 
@@ -50,6 +51,7 @@ export class ShardCheckpoints {
   readonly #context: ChunkContext;
   readonly #led: LedShard;
   readonly #ages: CheckpointAges;
+  readonly #history: ShardHistory;
   /** The newest checkpoint in the object store. Undefined until it has been loaded. */
   #newest: { readonly published: Published | undefined } | undefined;
   /**
@@ -67,11 +69,14 @@ export class ShardCheckpoints {
   /** Objects of the newest checkpoint that are damaged or missing. */
   readonly #damaged = new Set<string>();
   #wantedIndex = 0;
+  /** True if the newest checkpoint is known to belong to this history. Otherwise none of its parts is reused (M-I13). */
+  #isProven = false;
 
-  constructor(context: ChunkContext, led: LedShard, ages: CheckpointAges) {
+  constructor(context: ChunkContext, led: LedShard, ages: CheckpointAges, history: ShardHistory) {
     this.#context = context;
     this.#led = led;
     this.#ages = ages;
+    this.#history = history;
   }
 
   /** The newest checkpoint, or undefined if there is none or it has not been loaded. */
@@ -88,10 +93,13 @@ export class ShardCheckpoints {
     return this.#damaged.size > 0;
   }
 
-  /** True if the newest checkpoint is behind a requested index, or was taken with a different retention window. */
+  /** True if the newest checkpoint is unproven, is behind a requested index, or has a different retention window. */
   get isPending(): boolean {
     const manifest = this.newest?.manifest;
-    return manifest !== undefined && (manifest.index < this.#wantedIndex || (manifest.windowMs ?? 0) !== this.windowMs);
+    return (
+      manifest !== undefined &&
+      (!this.#isProven || manifest.index < this.#wantedIndex || (manifest.windowMs ?? 0) !== this.windowMs)
+    );
   }
 
   /** Requests a checkpoint at or after `index`. Returns whether the index is higher than any requested before. */
@@ -124,7 +132,9 @@ export class ShardCheckpoints {
     }
     const takenAtMs = this.#context.clock.nowMs();
     const kept = neededParts(before?.manifest.parts ?? [], snapshot.state);
+    this.#isProven ||= before !== undefined && this.#history.canExtend(before.manifest);
     const mustReplace =
+      !this.#isProven ||
       hasStaleParts(kept, snapshot.state, takenAtMs, this.#ageRule(this.#partSinceMs, this.#ages.rewriteAfterMs)) ||
       kept.some(({ object }) => this.#damaged.has(object.name));
     const mustPublish = mustReplace || this.isDamaged || this.#abandoned.length > 0 || this.isPending;
@@ -223,10 +233,12 @@ export class ShardCheckpoints {
     const changes = after === undefined || isDue ? undefined : await this.#changes(snapshot, after);
     if (changes !== undefined) return { isFull: false, parts: changes };
     const parts: CheckpointPart[] = [];
-    const undamaged = (before?.manifest.parts ?? []).filter(({ object }) => !this.#damaged.has(object.name));
+    const reusable = (before?.manifest.parts ?? []).filter(
+      ({ object }) => this.#isProven && !this.#damaged.has(object.name),
+    );
     for (const { id } of snapshot.state.generations.toReversed()) {
       const part =
-        sealedPart(undamaged, id, snapshot.sealedIndexOf(id)) ??
+        sealedPart(reusable, id, snapshot.sealedIndexOf(id)) ??
         (await this.#upload(snapshot, { kind: 'all', after: 0, generation: id }, () =>
           generationRowsNow(snapshot, id),
         ));
@@ -306,13 +318,14 @@ export class ShardCheckpoints {
       takenAtMs,
       idempotencyEpochs,
       parts,
+      history: await this.#history.stamp(appliedIndex),
       writtenAtMs: context.clock.nowMs(),
       ...(windowMs === 0 ? { garbage: nextGarbage(before?.manifest, next) } : { garbage: [], windowMs }),
     };
-    await context.supersession.assertNot(clusterId);
     // If the outcome of the upload remains unknown, the next checkpoint lists this checkpoint as garbage.
     this.#attempt(name);
     const outcome = await putDocument(context, name, manifest);
+    this.#isProven = outcome === 'created';
     if (outcome === 'exists') {
       // Another node has already taken a checkpoint at this index. Reload it, and continue from there.
       this.#newest = undefined;

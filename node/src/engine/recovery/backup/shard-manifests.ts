@@ -8,11 +8,12 @@ import type { ShardManifest } from '../../../core/backup/manifests.ts';
 import { readLifecycle } from '../../../core/statemachine/reads/read-lifecycle.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
+import { getDocumentBytes, listSequence, putDocument } from '../../cold/object-store/documents.ts';
 import { ObjectMissingError } from '../../cold/object-store/object-source.ts';
 import { readDocumentOrError } from './damage.ts';
-import { getDocumentBytes, listSequence, putDocument } from './documents.ts';
 import { positionOf } from './led-shard.ts';
 import type { LedShard } from './led-shard.ts';
+import type { ShardHistory } from './shard-history.ts';
 import type { ShardSnapshot } from './shard-snapshot.ts';
 
 /** Builds a shard's manifest from a snapshot of its rows. */
@@ -51,6 +52,7 @@ const deleteTimeoutMs = 20_000;
 /** Backs up a shard's chunk list to the object store, with one manifest for each version that its leader observes. */
 export class ShardManifests {
   readonly #context: ChunkContext;
+  readonly #history: ShardHistory;
   readonly #mayDelete: () => Promise<boolean>;
   readonly #onReplaced: () => void;
   #newest: { readonly name: string; readonly version: number } | undefined;
@@ -63,8 +65,9 @@ export class ShardManifests {
    * `onReplaced` must schedule another check of the manifest, because a timed-out deletion may still remove the new
    * manifest later.
    */
-  constructor(context: ChunkContext, mayDelete: () => Promise<boolean>, onReplaced: () => void) {
+  constructor(context: ChunkContext, history: ShardHistory, mayDelete: () => Promise<boolean>, onReplaced: () => void) {
     this.#context = context;
+    this.#history = history;
     this.#mayDelete = mayDelete;
     this.#onReplaced = onReplaced;
   }
@@ -93,7 +96,7 @@ export class ShardManifests {
 
   /**
    * Ensures that the manifest of the snapshot's chunk set is in the object store.
-   * @throws SupersededError, ObjectStoreError, or Error if a copy of this cluster has published a different chunk set.
+   * @throws SupersededError, DivergedError, ObjectStoreError
    */
   async publish(led: LedShard, snapshot: ShardSnapshot): Promise<void> {
     const { chunkSetVersion } = snapshot.state;
@@ -101,9 +104,8 @@ export class ShardManifests {
     const { clusterId, scope } = led;
     const manifest = { ...shardManifest(led, snapshot), writtenAtMs: this.#context.clock.nowMs() };
     const name = shardManifestName(clusterId, scope.shard, chunkSetVersion);
-    await this.#context.supersession.assertNot(clusterId);
     try {
-      await this.#store(manifest, name);
+      await this.#store({ ...manifest, history: await this.#history.stamp(manifest.index) }, name);
     } catch (error) {
       // Report the original failure, not one from this lookup.
       if (error instanceof ObjectStoreError) await this.#learn(manifest).catch(() => undefined);
@@ -143,10 +145,7 @@ export class ShardManifests {
       this.damaged(name, existing);
       await this.#replace(manifest, name);
     } else if (setOf(existing) !== setOf(manifest)) {
-      throw new Error(
-        `${name} does not match this cluster’s chunks: it was published by an independent copy of this cluster; ` +
-          'shut one of the two down',
-      );
+      await this.#history.reportDivergence(`${name} does not match this cluster’s chunks`);
     }
   }
 

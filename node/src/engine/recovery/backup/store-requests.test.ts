@@ -34,6 +34,7 @@ async function start(requests: RequestCount): Promise<ChunkCluster> {
   const chunks = await ChunkCluster.start({ nodes, sealAfterBytes: 1e9, checkpointEveryMs, faults: requests });
   await addLink(chunks, 'first');
   await chunks.until('a checkpoint', () => chunks.objects('/checkpoints/').length > 0);
+  for (let i = 0; i < 3; i++) await chunks.round();
   requests.take();
   return chunks;
 }
@@ -43,7 +44,7 @@ async function addLink({ cluster }: ChunkCluster, code: string): Promise<void> {
 }
 
 // bench/README.md extrapolates these figures to a month.
-it('a checkpoint costs two puts and two gets, and each node makes one more get per checkpoint interval', async () => {
+it('a checkpoint costs three puts, two gets, a listing and a deletion, in addition to the polls', async () => {
   const requests = new RequestCount();
   const chunks = await start(requests);
   const startMs = chunks.cluster.nowMs;
@@ -53,18 +54,22 @@ it('a checkpoint costs two puts and two gets, and each node makes one more get p
     await chunks.until('a checkpoint', () => chunks.objects('/checkpoints/').length > before);
   }
   const intervals = Math.ceil((chunks.cluster.nowMs - startMs) / checkpointEveryMs);
-  const { put = 0, get = 0, ...others } = requests.take();
-  expect(put).toBe(2 * checkpoints);
-  expect(get).toBeLessThanOrEqual(put + nodes * intervals);
+  const { put = 0, get = 0, list = 0, head = 0, delete: deletions = 0, ...others } = requests.take();
+  expect(put).toBe(3 * checkpoints);
+  expect(get).toBeLessThanOrEqual(2 * checkpoints + 2 * nodes * intervals);
+  expect(list).toBeLessThanOrEqual(checkpoints + nodes * intervals);
+  expect(head).toBeLessThanOrEqual(nodes * intervals);
+  // A few tokens are left from the start.
+  expect(deletions).toBeLessThanOrEqual(checkpoints + nodes);
   expect(others).toEqual({});
 });
 
-it('in an idle cluster, each node makes one get per checkpoint interval and writes nothing', async () => {
+it('in an idle cluster, each node polls with at most three requests, and writes nothing', async () => {
   const requests = new RequestCount();
   const chunks = await start(requests);
   const endMs = chunks.cluster.nowMs + checkpoints * checkpointEveryMs;
   while (chunks.cluster.nowMs < endMs) await chunks.round();
-  const { get = 0, ...others } = requests.take();
-  expect(get).toBeLessThanOrEqual(nodes * (checkpoints + 1));
+  const { get = 0, list = 0, head = 0, ...others } = requests.take();
+  expect(Math.max(get, list, head)).toBeLessThanOrEqual(nodes * (checkpoints + 1));
   expect(others).toEqual({});
 });

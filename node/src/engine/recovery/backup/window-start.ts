@@ -16,6 +16,7 @@ export class WindowStart {
   readonly #context: ChunkContext;
   #sinceMs: number | undefined;
   #dueAtMs = -Infinity;
+  #timeline = 0;
   #search: Promise<void> | undefined;
 
   constructor(context: ChunkContext) {
@@ -24,9 +25,14 @@ export class WindowStart {
 
   /** Returns the earliest restorable time, or undefined if there is none or it is not found within `waitMs`. */
   async earliestMs(map: ClusterMap, waitMs: number): Promise<number | undefined> {
-    const { window, clock, timers, onFatal } = this.#context;
+    const { window, clock, timers, history, onFatal } = this.#context;
     const windowMs = windowMsAt(window, map);
     if (windowMs === 0) return undefined;
+    if (this.#timeline !== history.timeline) {
+      this.#timeline = history.timeline;
+      this.#sinceMs = undefined;
+      this.#dueAtMs = -Infinity;
+    }
     if (clock.monotonicMs() >= this.#dueAtMs) this.#search ??= this.#find(map).catch(onFatal);
     const search = this.#search;
     if (this.#sinceMs === undefined && search !== undefined) {

@@ -9,8 +9,8 @@ import type { CheckpointManifest } from '../../../core/backup/manifests.ts';
 import { retentionMs, splitAtAnchor } from '../../../core/backup/retention-window.ts';
 import type { ListedManifest } from '../../../core/backup/thin-manifests.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
+import { listObjects, listSequence } from '../../cold/object-store/documents.ts';
 import { readDocumentOrError } from './damage.ts';
-import { listObjects, listSequence } from './documents.ts';
 import { Recurrence } from './recurrence.ts';
 import type { ShardCheckpoints } from './shard-checkpoints.ts';
 

@@ -18,8 +18,8 @@ import type { ChunkObject } from '../../../core/lifecycle/types.ts';
 import { firstGeneration } from '../../../core/statemachine/rows/keys.ts';
 import { newGeneration } from '../../../core/statemachine/state/shard-state.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
-import { getDocumentBytes, listObjects, putDocument } from '../backup/documents.ts';
-import type { BackupStore } from '../backup/documents.ts';
+import { getDocumentBytes, listObjects, putDocument } from '../../cold/object-store/documents.ts';
+import type { BackupStore } from '../../cold/object-store/documents.ts';
 import type { StagedTotals } from './staged-links.ts';
 
 const claimName = 'import-in-progress';

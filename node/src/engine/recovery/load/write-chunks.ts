@@ -13,9 +13,9 @@ import { recordRoutingKey } from '../../../core/statemachine/rows/record-row.ts'
 import type { KeyRange, Row } from '../../../ports/kv-engine.ts';
 import type { Random } from '../../../ports/random.ts';
 import { OutputWriter } from '../../cold/merge/output-writer.ts';
+import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { objectSource } from '../../cold/object-store/object-source.ts';
 import { verifyObject } from '../../cold/object-store/verify-object.ts';
-import type { BackupStore } from '../backup/documents.ts';
 import { stagedKey } from './staged-links.ts';
 
 export interface WriteContext extends BackupStore {

@@ -5,11 +5,13 @@ import { backupsPrefix, clusterManifestPrefix, supersededName } from '../../../c
 import { documentVersion } from '../../../core/backup/manifests.ts';
 import type { ObjectStore } from '../../../ports/object-store.ts';
 import { mintClusterId } from '../../cluster/cluster-ids.ts';
+import type { BackupStore } from '../../cold/object-store/documents.ts';
+import { getDocument, listSequence, putDocument } from '../../cold/object-store/documents.ts';
 import { supersededBy } from '../../cold/object-store/supersession.ts';
-import type { BackupStore } from '../backup/documents.ts';
-import { getDocument, listSequence, putDocument } from '../backup/documents.ts';
 import { clustersIn, defaultSources, hasManifest, hasUploads } from '../backup/find-clusters.ts';
+import { isRunning } from '../history/liveness.ts';
 import { claimingCluster } from '../load/load-target.ts';
+import { markerName } from '../salvage/salvage-documents.ts';
 import type { NewNode } from './new-volumes.ts';
 import { RebuildError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';
@@ -69,14 +71,21 @@ async function describeContents(objects: ObjectStore): Promise<string> {
 /**
  * Marks the old cluster as superseded, which stops the old cluster's uploads and deletions. Returns the new cluster's
  * ID. If an earlier restore did not finish, the ID that it chose is reused.
- * @throws RebuildError if an earlier restore has finished, or may have finished in another object store.
+ * @throws RebuildError if the old cluster is running, or if an earlier restore has finished, or may have finished in
+ * another object store.
  */
 export async function supersedeCluster(
   context: RebuildContext,
   clusterId: ClusterId,
-  options: { readonly again: boolean; readonly resumes: boolean; readonly nodes: readonly NewNode[] },
+  options: {
+    readonly again: boolean;
+    readonly takeOver?: boolean | undefined;
+    readonly resumes: boolean;
+    readonly nodes: readonly NewNode[];
+  },
 ): Promise<ClusterId> {
   const { from, to, toUrl: target = '', random, clock } = context;
+  if (options.takeOver !== true) await assertStopped(context, clusterId);
   const by = mintClusterId(random);
   const marker = { kind: 'superseded', version: documentVersion, clusterId, by, atMs: clock.nowMs() } as const;
   const outcome = await putDocument(from, supersededName(clusterId), { ...marker, target });
@@ -104,6 +113,18 @@ export async function supersedeCluster(
   throw new RebuildError(
     `cluster ${clusterId} was already rebuilt as cluster ${earlier}; rebuild that cluster with --cluster ` +
       `${earlier}, or rebuild ${clusterId} again with --again`,
+  );
+}
+
+/** @throws RebuildError */
+async function assertStopped(context: RebuildContext, clusterId: ClusterId): Promise<void> {
+  // A superseded or salvaged cluster has already given up its objects.
+  for (const name of [supersededName(clusterId), markerName(clusterId)])
+    if ((await context.from.objects.head(name, { timeoutMs: listTimeoutMs })) !== undefined) return;
+  if (!(await isRunning(context, clusterId))) return;
+  throw new RebuildError(
+    `cluster ${clusterId} is still running, and this restore would stop its uploads and backups; stop its nodes ` +
+      'first, restore into another object store with --copy, or replace it anyway with --take-over',
   );
 }
 

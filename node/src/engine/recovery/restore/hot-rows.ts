@@ -21,8 +21,8 @@ import { decodeRecordRow } from '../../../core/statemachine/rows/record-row.ts';
 import { decodeStreamHead } from '../../../core/statemachine/rows/stream-head.ts';
 import { indexRowsOf } from '../../../core/statemachine/rows/stream-index.ts';
 import { nameOfHead } from '../../../core/statemachine/rows/stream-keys.ts';
+import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { objectSource } from '../../cold/object-store/object-source.ts';
-import type { BackupStore } from '../backup/documents.ts';
 
 /** The key range of the idempotency records, which are the first rows of an object. */
 const idempotencyRange = { gte: Uint8Array.of(namespaces.idempotency), lt: Uint8Array.of(namespaces.idempotency + 1) };

@@ -7,8 +7,8 @@ import { sizeText } from '@shortlink/common/size-text.ts';
 import { summaryOf } from '../../../core/backup/backup-contents.ts';
 import type { BackupSummary } from '../../../core/backup/backup-state.ts';
 import type { Rebuilt } from '../../../core/cluster/cluster-map.ts';
+import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { backupsIn } from '../backup/catalog.ts';
-import type { BackupStore } from '../backup/documents.ts';
 import { rebuiltOf } from './count-rebuilds.ts';
 import { RebuildError } from './rebuild-context.ts';
 

@@ -6,8 +6,8 @@ import { copiedAsName } from '../../../core/backup/backup-names.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
 import type { BackupManifest } from '../../../core/backup/manifests.ts';
 import { mintClusterId } from '../../cluster/cluster-ids.ts';
+import { putDocument } from '../../cold/object-store/documents.ts';
 import { readDocumentOrError } from '../backup/damage.ts';
-import { putDocument } from '../backup/documents.ts';
 import { clustersIn, hasManifest, hasUploads } from '../backup/find-clusters.ts';
 import { assertNoUnfinishedImport, chooseCluster, supersedeCluster } from './choose-source.ts';
 import { copyChunks } from './copy-chunks.ts';
@@ -29,6 +29,8 @@ export interface SourceOptions {
   readonly backup?: string | undefined;
   /** Leaves the old cluster untouched instead of superseding it. */
   readonly copy?: boolean | undefined;
+  /** Supersedes the old cluster even if it is running. */
+  readonly takeOver?: boolean | undefined;
   /** Restores the cluster even if it was restored before. */
   readonly again: boolean;
   /**

@@ -11,8 +11,8 @@ import {
 import type { BackupDocument, CheckpointManifest, ShardManifest } from '../../../core/backup/manifests.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ShardInfo } from '../../../core/cluster/cluster-map.ts';
+import { getDocument, listSequence } from '../../cold/object-store/documents.ts';
 import { damageOfBytes } from '../backup/damage.ts';
-import { getDocument, listSequence } from '../backup/documents.ts';
 import { DocumentSequence, writtenAtMsOf } from '../backup/restorable-range.ts';
 import { RebuildError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';

@@ -2,7 +2,7 @@
 // Chooses the source of each shard during a restore: either the data salvaged from a surviving node or the cluster's
 // own backup, whichever is newer.
 import { compareLogs } from '@shortlink/common/salvage/messages.ts';
-import { listObjects } from '../backup/documents.ts';
+import { listObjects } from '../../cold/object-store/documents.ts';
 import {
   damageOfReplica,
   getSalvageDocument,

@@ -127,12 +127,15 @@ describe('a restored cluster', () => {
     expect((await read(last.cluster, engineAt(last.cluster, 0), 'c19')).kind).toBe('link');
   });
 
-  it("leaves the source cluster's objects unchanged, and only adds the superseded marker to them", async () => {
+  it("leaves the source cluster's objects unchanged, and only adds the probe and the superseded marker to them", async () => {
     const old = await oldCluster();
     const before = old.objects('');
     const { report } = await rebuild(old);
     const now = old.objects(`${report.from}/`);
-    expect(now.filter((name) => !before.includes(name))).toEqual([supersededName(report.from)]);
+    expect(now.filter((name) => !before.includes(name))).toEqual([
+      `${report.from}/liveness/probe`,
+      supersededName(report.from),
+    ]);
     expect(before.filter((name) => !now.includes(name))).toEqual([]);
     expect(old.objects(chunkPrefix(report.clusterId, 1))).toHaveLength(old.objects(chunkPrefix(report.from, 1)).length);
   });
@@ -146,7 +149,7 @@ describe('a restored cluster', () => {
 });
 
 describe('an old cluster that is still running after a restore', () => {
-  it('stops uploading permanently and reports the reason, but continues to serve requests', async () => {
+  it('stops uploading and reports the reason, but continues to serve requests', async () => {
     const old = await oldCluster();
     await rebuild(old);
     const names = old.objects('');

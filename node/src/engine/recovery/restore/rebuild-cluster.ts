@@ -11,7 +11,7 @@ import { initializeWithRanges } from '../../../core/cluster/initialize.ts';
 import { emptyMetaState } from '../../../core/cluster/meta-state.ts';
 import type { MetaState } from '../../../core/cluster/meta-state.ts';
 import type { KvEngine } from '../../../ports/kv-engine.ts';
-import { putDocument } from '../backup/documents.ts';
+import { putDocument } from '../../cold/object-store/documents.ts';
 import { copyChunks } from './copy-chunks.ts';
 import { countLinks } from './count-links.ts';
 import type { LinkCount } from './count-links.ts';
@@ -77,8 +77,8 @@ export interface RebuildReport extends LinkCount {
  * Restores a cluster from its object store or a backup onto empty volumes.
  *
  * The restore selects the source, copies or adopts the chunks, writes each shard's checkpoint rows to the new replicas,
- * and publishes the new cluster map. The nodes then start as members of the new cluster. The only object written under
- * the old cluster's prefix is the `superseded-by` marker. With `options.copy`, the marker is not written either.
+ * and publishes the new cluster map. The nodes then start as members of the new cluster. The only objects written under
+ * the old cluster's prefix are the liveness probe and the `superseded-by` marker. With `options.copy`, neither is.
  * @throws RebuildError, ObjectStoreError. The restore can then be retried with new volumes.
  */
 export async function rebuildCluster(context: RebuildContext, options: RebuildOptions): Promise<RebuildReport> {

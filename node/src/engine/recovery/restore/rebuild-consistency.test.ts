@@ -8,11 +8,11 @@ import { checkpointPrefix, sequenceOfName, shardManifestPrefix } from '../../../
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import type { ReadOp } from '../../../core/statemachine/reads/reads.ts';
 import type { CommandResult } from '../../../core/statemachine/results/command-result.ts';
+import { getDocument, listSequence } from '../../cold/object-store/documents.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import type { Engine } from '../../engine.ts';
 import { create, engineAt, readOne, write } from '../../testing/engine-client.ts';
 import type { ClockDriver } from '../../testing/engine-client.ts';
-import { getDocument, listSequence } from '../backup/documents.ts';
 import { clustersIn } from '../backup/find-clusters.ts';
 import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
 

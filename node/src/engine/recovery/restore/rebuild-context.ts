@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Clock } from '../../../ports/clock.ts';
 import type { Random } from '../../../ports/random.ts';
-import type { BackupStore } from '../backup/documents.ts';
+import type { BackupStore } from '../../cold/object-store/documents.ts';
 
 /** The dependencies of a restore: the old and new clusters' object stores, a clock, and a progress callback. */
 export interface RebuildContext {
@@ -13,6 +13,7 @@ export interface RebuildContext {
   readonly toUrl?: string | undefined;
   readonly clock: Clock;
   readonly random: Random;
+  readonly sleep: (durationMs: number) => Promise<void>;
   /** Yields to other work on the same thread. */
   readonly yieldThread: () => Promise<void>;
   /** Reports progress. `what` describes the unit being counted. */

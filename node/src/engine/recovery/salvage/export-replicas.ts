@@ -18,10 +18,10 @@ import { decodeShardState } from '../../../core/statemachine/state/shard-state.t
 import type { KvReader } from '../../../ports/kv-engine.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { Random } from '../../../ports/random.ts';
+import { putDocument } from '../../cold/object-store/documents.ts';
 import { uploadRows } from '../../cold/object-store/upload-rows.ts';
 import { readReplicaRecord } from '../../storage/directory.ts';
 import { generationRowsNow } from '../backup/checkpoint-rows.ts';
-import { putDocument } from '../backup/documents.ts';
 import { positionOf } from '../backup/led-shard.ts';
 import { shardManifest } from '../backup/shard-manifests.ts';
 import { ShardSnapshot } from '../backup/shard-snapshot.ts';

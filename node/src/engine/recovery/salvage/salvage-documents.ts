@@ -7,9 +7,9 @@ import type { Sha256Of } from '../../../core/backup/checked-json.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
 import type { CheckpointManifest, ShardManifest } from '../../../core/backup/manifests.ts';
 import { clusterPrefix } from '../../../core/lifecycle/chunk-names.ts';
+import { getDocumentBytes } from '../../cold/object-store/documents.ts';
+import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { verifyPart } from '../backup/damage.ts';
-import { getDocumentBytes } from '../backup/documents.ts';
-import type { BackupStore } from '../backup/documents.ts';
 
 /** Marks the cluster as being salvaged. It is written before any survivor leaves Raft. */
 export interface SalvageMarker {

@@ -9,9 +9,9 @@ import type { SalvageRequest, SalvageResult, ShardCopy } from '@shortlink/common
 import { checkpointPrefix } from '../../../core/backup/backup-names.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import type { SalvageState } from '../../../ports/admin.ts';
+import { listSequence } from '../../cold/object-store/documents.ts';
 import type { EngineApi } from '../../contract/engine-api.ts';
 import { readDocumentOrError } from '../backup/damage.ts';
-import { listSequence } from '../backup/documents.ts';
 import { defaultSources } from '../backup/find-clusters.ts';
 import { exportReplicas } from './export-replicas.ts';
 import type { ExportContext } from './export-replicas.ts';

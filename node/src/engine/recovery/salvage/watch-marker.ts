@@ -3,8 +3,8 @@
 // not one of the survivors. This covers nodes that return after the survivors have been shut down.
 import type { Timers } from '../../../ports/clock.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
+import type { BackupStore } from '../../cold/object-store/documents.ts';
 import type { EngineApi } from '../../contract/engine-api.ts';
-import type { BackupStore } from '../backup/documents.ts';
 import { getSalvageDocument, markerName } from './salvage-documents.ts';
 import { salvageState } from './salvage-node.ts';
 

@@ -18,7 +18,7 @@ import { callWithin, readWithin } from '../../../../ports/deadline.ts';
 import { ObjectStoreError } from '../../../../ports/object-store.ts';
 import type { ChunkContext } from '../../../cold/base/chunk-context.ts';
 import type { NodeRole } from '../../../cold/base/node-role.ts';
-import { SupersededError } from '../../../cold/object-store/supersession.ts';
+import { isPauseError } from '../../../cold/object-store/history-guard.ts';
 import { BackupError } from './backup-ports.ts';
 import type { BackupPorts, JobRun } from './backup-ports.ts';
 import { createBackup } from './create-backup.ts';
@@ -74,9 +74,9 @@ export class BackupJobs {
 
   /** Starts any work that is due, without waiting for it. */
   round({ clusterId, map, terms }: NodeRole): void {
-    const { clock, supersession, mayWrite, onFatal } = this.#context;
+    const { clock, mayWrite, onFatal } = this.#context;
     const { policy, observer } = this.#ports;
-    this.#leads = terms.has(metaShardId) && supersession.message === undefined;
+    this.#leads = terms.has(metaShardId);
     if (clock.monotonicMs() >= this.#pollAtMs) void this.#poll(clusterId).catch(onFatal);
     if (this.#leads) void this.#ports.storeCheck?.refresh().catch(onFatal);
     const state = this.#state;
@@ -142,13 +142,22 @@ export class BackupJobs {
     try {
       if (job.attempts > attemptsMax)
         throw new BackupError(`the job was interrupted ${attemptsMax} times; check that every shard has a leader`);
+      // A paused cluster fails its jobs, so that their clients learn the reason.
+      const { timeline } = await context.history.assertOwn(clusterId);
       if (job.kind === 'create') await ports.storeCheck?.require();
       const target = { objects: await ports.openStore(), codec: context.codec, yieldThread: context.yieldThread, pace };
-      await this.#perform({ context, clusterId, job, target, save, expect: (bytes) => void (progress.bytes = bytes) });
+      await this.#perform({
+        context,
+        clusterId,
+        timeline,
+        job,
+        target,
+        save,
+        expect: (bytes) => void (progress.bytes = bytes),
+      });
       progress.bytesDone = progress.bytes;
     } catch (error) {
-      if (!(error instanceof BackupError || error instanceof ObjectStoreError || error instanceof SupersededError))
-        throw error;
+      if (!(error instanceof BackupError || error instanceof ObjectStoreError || isPauseError(error))) throw error;
       message = error.message.slice(0, messageMaxLength);
     }
     const end = {

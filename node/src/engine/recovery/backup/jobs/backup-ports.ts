@@ -7,8 +7,8 @@ import type { BackupJob, BackupState, DamagedObject } from '../../../../core/bac
 import type { BackupRecord } from '../../../../ports/backups.ts';
 import type { ObjectStore } from '../../../../ports/object-store.ts';
 import type { ChunkContext } from '../../../cold/base/chunk-context.ts';
+import type { BackupStore } from '../../../cold/object-store/documents.ts';
 import type { Pacing } from '../../../cold/object-store/paced-source.ts';
-import type { BackupStore } from '../documents.ts';
 
 export interface BackupObserver {
   /** Receives the backup state that this node last read. */
@@ -40,6 +40,8 @@ export interface BackupPorts {
 export interface JobRun {
   readonly context: ChunkContext;
   readonly clusterId: ClusterId;
+  /** The timeline in which the attempt began. */
+  readonly timeline: number;
   readonly job: BackupJob;
   /** The backup store. Bytes passed to its `pace` function count as progress. */
   readonly target: BackupStore & Pacing;

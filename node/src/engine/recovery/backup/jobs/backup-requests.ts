@@ -2,25 +2,37 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { checkBackupName, latestBackup } from '@shortlink/common/backup-name.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { backupLevel } from '@shortlink/common/levels.ts';
 import { backupManifestName } from '../../../../core/backup/backup-names.ts';
 import { backupProblem } from '../../../../core/backup/backup-policy.ts';
 import { pendingJobs, pendingJobsMax, withJob } from '../../../../core/backup/backup-state.ts';
 import type { BackupJob, BackupState } from '../../../../core/backup/backup-state.ts';
 import { windowMsAt } from '../../../../core/backup/retention-window.ts';
+import { levelOf } from '../../../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../../../core/cluster/cluster-map.ts';
-import type { BackupList, BackupRequest, BackupStatus, Backups } from '../../../../ports/backups.ts';
-import { remainingMs } from '../../../../ports/deadline.ts';
+import type {
+  BackupList,
+  BackupRequest,
+  BackupStatus,
+  Backups,
+  KeepRequest,
+  KeptHistory,
+} from '../../../../ports/backups.ts';
+import { callWithin, remainingMs } from '../../../../ports/deadline.ts';
 import { ObjectStoreError } from '../../../../ports/object-store.ts';
 import type { CallOptions } from '../../../../ports/shards.ts';
 import type { ChunkContext } from '../../../cold/base/chunk-context.ts';
+import type { BackupStore } from '../../../cold/object-store/documents.ts';
+import { isPauseError } from '../../../cold/object-store/history-guard.ts';
+import { keepHistory } from '../../history/keep-history.ts';
 import { listBackups } from '../catalog.ts';
-import type { BackupStore } from '../documents.ts';
 import { WindowStart } from '../window-start.ts';
 import type { BackupPorts } from './backup-ports.ts';
 import { SharedState } from './shared-state.ts';
 
 /** The store may use this share of a request's time. The rest lets an error that names it reach the client. */
 const storeShare = 0.8;
+const queueTimeoutMs = 10_000;
 
 type Configured = BackupPorts & { readonly state: SharedState };
 
@@ -29,6 +41,8 @@ export class BackupRequests implements Backups {
   readonly #context: ChunkContext;
   readonly #ports: Configured | undefined;
   readonly #windowStart: WindowStart;
+  /** The run of `keepHistory` that is in progress on this node. */
+  #keeping: Promise<KeptHistory> | undefined;
 
   constructor(context: ChunkContext, ports: BackupPorts | undefined) {
     this.#context = context;
@@ -64,8 +78,11 @@ export class BackupRequests implements Backups {
   async submit(request: BackupRequest, options: CallOptions): Promise<BackupJob> {
     const { record, state: shared } = this.#configured();
     const { clusterId } = this.#map();
-    const { supersession, clock } = this.#context;
-    if (supersession.message !== undefined) throw new ServiceError('preconditionFailed', supersession.message);
+    const { history, clock } = this.#context;
+    // The pause may have ended on another node since the last check.
+    const { pause } = history;
+    if (pause !== undefined && !(await history.isOwn(clusterId).catch(() => false)))
+      throw new ServiceError('preconditionFailed', pause);
     await record.requireLevel(options);
     const before = await shared.read(clusterId, { ...options, consistency: 'linearizable' });
     const { kind } = request;
@@ -82,6 +99,36 @@ export class BackupRequests implements Backups {
     };
     const after = await shared.update(clusterId, enqueue, options);
     return pendingIn(after) ?? defined(after.jobs.at(-1), 'the queued job');
+  }
+
+  async keepHistory(request: KeepRequest, options: CallOptions): Promise<KeptHistory> {
+    const { clock, timers, mayWrite } = this.#context;
+    if (!mayWrite())
+      throw new ServiceError('unavailable', 'the object store has not passed this node’s startup checks; see its log');
+    this.#keeping ??= this.#keep(request).finally(() => void (this.#keeping = undefined));
+    const late = Promise.withResolvers<KeptHistory>();
+    const cancel = timers.after(Math.ceil(remainingMs(clock, options) * storeShare), () =>
+      late.resolve({ state: 'running' }),
+    );
+    return Promise.race([this.#keeping, late.promise]).finally(cancel);
+  }
+
+  async #keep({ skipDamaged }: KeepRequest): Promise<KeptHistory> {
+    const kept = await keepHistory(this.#context, skipDamaged).catch((cause: unknown) => {
+      if (!(cause instanceof ObjectStoreError || isPauseError(cause))) throw cause;
+      throw new ServiceError(
+        'preconditionFailed',
+        `the command did not complete and can be repeated: ${cause.message}`,
+        { cause },
+      );
+    });
+    if (kept.state !== 'kept' || this.#ports === undefined || levelOf(this.#map()) < backupLevel) return kept;
+    // The newest backup in the backup store may belong to the other history.
+    const { backup } = await this.submit(
+      { kind: 'create', backup: undefined },
+      callWithin(this.#context.clock, queueTimeoutMs),
+    );
+    return { ...kept, backup };
   }
 
   async #checkExistence(kind: BackupRequest['kind'], backup: string, options: CallOptions): Promise<void> {

@@ -8,6 +8,7 @@ import type { BackedUpShard } from '../../../../core/backup/backup-contents.ts';
 import { checkpointPrefix, clusterManifestPrefix, shardManifestPrefix } from '../../../../core/backup/backup-names.ts';
 import type { ClusterMap } from '../../../../core/cluster/cluster-map.ts';
 import { readWithin } from '../../../../ports/deadline.ts';
+import { listSequence } from '../../../cold/object-store/documents.ts';
 import { sequenceOf } from '../restorable-range.ts';
 import { BackupError } from './backup-ports.ts';
 import type { JobRun } from './backup-ports.ts';
@@ -30,11 +31,20 @@ export async function backupSource(
     return published !== undefined && isCurrent(run, published) ? context.shards.map() : undefined;
   });
   const wantedCheckpoints: (readonly [ShardId, number])[] = [];
-  for (const { id } of map.shards) wantedCheckpoints.push([id, await committedIndex(run, id)]);
+  const firstAccepted = new Map<ShardId, number>();
+  for (const { id } of map.shards) {
+    // Only a shard's leader can prove that a stored checkpoint belongs to this history, so accept only a new one.
+    const [newest] = await listSequence(context, checkpointPrefix(clusterId, id));
+    const committed = await committedIndex(run, id);
+    const index = Math.max(committed, (newest?.sequence ?? 0) + 1);
+    firstAccepted.set(id, index);
+    // Another history's index may be far ahead. The leader reports that when it tries to take any checkpoint.
+    wantedCheckpoints.push([id, Math.min(index, committed + 1)]);
+  }
   assertCurrent(run, map);
   await run.save((state) => ({ ...state, wantedCheckpoints }));
   const shards: BackedUpShard[] = [];
-  for (const [shard, index] of wantedCheckpoints)
+  for (const [shard, index] of firstAccepted)
     shards.push(
       await waitFor(run, `a checkpoint of shard ${shard}`, async () => {
         const stored = await storedAt(run, shard, index);
@@ -80,10 +90,12 @@ async function storedAt(
 }
 
 async function waitFor<T>(run: JobRun, what: string, find: () => Promise<T | undefined>): Promise<T> {
-  const { clock, timers } = run.context;
+  const { clock, timers, history } = run.context;
   const untilMs = clock.monotonicMs() + waitMaxMs;
   for (let pauseMs = pollMs.first; clock.monotonicMs() < untilMs; pauseMs = Math.min(pollMs.max, pauseMs * 1.3)) {
     const found = await find();
+    // Check afterwards, because another history stores its token before its document.
+    await history.assertOwn(run.clusterId, run.timeline);
     if (found !== undefined) return found;
     await new Promise<void>((resolve) => void timers.after(pauseMs, resolve));
     // This throws if another leader has taken over the job.

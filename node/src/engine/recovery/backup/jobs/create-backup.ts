@@ -10,10 +10,10 @@ import { documentVersion } from '../../../../core/backup/manifests.ts';
 import type { BackupManifest } from '../../../../core/backup/manifests.ts';
 import { clusterPrefix, nameInCluster } from '../../../../core/lifecycle/chunk-names.ts';
 import { copyObject } from '../../../cold/object-store/copy-object.ts';
+import { listObjects, putDocument } from '../../../cold/object-store/documents.ts';
 import { ObjectMissingError } from '../../../cold/object-store/object-source.ts';
 import { readBackupManifest } from '../catalog.ts';
 import { damageIn, damageOfBytes } from '../damage.ts';
-import { listObjects, putDocument } from '../documents.ts';
 import { BackupError } from './backup-ports.ts';
 import type { JobRun } from './backup-ports.ts';
 import { backupSource } from './backup-source.ts';
@@ -23,8 +23,7 @@ const deleteTimeoutMs = 20_000;
 
 /** @throws BackupError, ObjectStoreError, SupersededError, ServiceError */
 export async function createBackup(run: JobRun): Promise<void> {
-  const { context, clusterId, job, target } = run;
-  await context.supersession.assertNot(clusterId);
+  const { clusterId, job, target } = run;
   if ((await readBackupManifest(target, job.backup)) instanceof ObjectMissingError) await copyAndPublish(run);
   // If the manifest was just published, this read also verifies that it was stored correctly.
   const manifest = await readBackupManifest(target, job.backup);

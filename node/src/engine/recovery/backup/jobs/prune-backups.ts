@@ -6,9 +6,9 @@ import { objectsOf, summaryOf } from '../../../../core/backup/backup-contents.ts
 import { backupManifestName, isRowsObjectOf } from '../../../../core/backup/backup-names.ts';
 import type { BackupSummary } from '../../../../core/backup/backup-state.ts';
 import { clusterPrefix } from '../../../../core/lifecycle/chunk-names.ts';
+import { listObjects } from '../../../cold/object-store/documents.ts';
 import { StoreClock } from '../../../cold/object-store/store-clock.ts';
 import { backupsIn, readBackupManifest } from '../catalog.ts';
-import { listObjects } from '../documents.ts';
 import { BackupError } from './backup-ports.ts';
 import type { JobRun } from './backup-ports.ts';
 
@@ -92,9 +92,12 @@ async function deleteUnneeded(
   return undefined;
 }
 
-async function deleteAll({ target, save }: JobRun, names: readonly string[]): Promise<void> {
+async function deleteAll({ context, clusterId, target, save }: JobRun, names: readonly string[]): Promise<void> {
   for (const [i, name] of names.entries()) {
-    if (i % batchSize === 0) await save();
+    if (i % batchSize === 0) {
+      await context.history.assertOwn(clusterId);
+      await save();
+    }
     await target.objects.delete(name, { timeoutMs });
   }
 }

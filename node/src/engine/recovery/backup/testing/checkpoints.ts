@@ -5,10 +5,10 @@ import type { CheckpointManifest } from '../../../../core/backup/manifests.ts';
 import { clusterOfName } from '../../../../core/lifecycle/chunk-names.ts';
 import { chunkFormat } from '../../../../core/lifecycle/testing/chunk-format.ts';
 import type { WatchedShard } from '../../../cold/base/shard-watch.ts';
+import { getDocument } from '../../../cold/object-store/documents.ts';
 import type { ChunkCluster } from '../../../cold/testing/chunk-cluster.ts';
 import { create, engineAt, write } from '../../../testing/engine-client.ts';
 import { rebuildContext, rebuildInMemory } from '../../restore/testing/rebuild-in-memory.ts';
-import { getDocument } from '../documents.ts';
 
 export async function newestCheckpoint(chunks: ChunkCluster): Promise<CheckpointManifest> {
   const name = defined(chunks.objects('/checkpoints/').at(-1), 'checkpoint');

@@ -25,7 +25,15 @@ export function rebuildContext(bucket: MemoryBucket, nowMs: number, seed = 1): R
     codec: zlibChunkCodec,
   };
   const random = new SimRandom(seed);
-  return { from: store, to: store, clock, random, yieldThread: async () => {}, onProgress: () => {} };
+  return {
+    from: store,
+    to: store,
+    clock,
+    random,
+    sleep: async () => {},
+    yieldThread: async () => {},
+    onProgress: () => {},
+  };
 }
 
 /**

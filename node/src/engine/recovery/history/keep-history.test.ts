@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
+import { utf8 } from '@shortlink/common/bytes.ts';
+import { historyTokenLevel } from '@shortlink/common/levels.ts';
+import { describe, expect, it } from 'vitest';
+import { noFaults } from '../../../../sim/object-store/object-faults.ts';
+import type { ObjectFaults } from '../../../../sim/object-store/object-faults.ts';
+import type { AdminRequest } from '../../../ports/admin.ts';
+import { ObjectStoreError } from '../../../ports/object-store.ts';
+import { getDocument, putDocument } from '../../cold/object-store/documents.ts';
+import type { ChunkCluster, ChunkClusterOptions, ChunkNode } from '../../cold/testing/chunk-cluster.ts';
+import { clusterWithBackups, namesIn, putKey } from '../backup/testing/keys.ts';
+import {
+  keep,
+  noDeadline,
+  pausesOf,
+  restoredValues,
+  runFor,
+  snapshotOf,
+  withBackupStore,
+} from './testing/two-histories.ts';
+
+const anotherHistory: unknown = expect.stringContaining('another history');
+
+function nodeOf({ nodes }: ChunkCluster): ChunkNode {
+  return defined(nodes[0], 'node');
+}
+
+async function admin(chunks: ChunkCluster, request: AdminRequest): Promise<void> {
+  await chunks.atRest(nodeOf(chunks).context.shards.admin(request, noDeadline));
+}
+
+/** Starts a cluster with the value `shared`, and lets a copy of it store the value `other`. */
+async function fork(settings: ChunkClusterOptions, length = 0) {
+  const options = withBackupStore(settings);
+  const original = await clusterWithBackups(options);
+  await putKey(original, 0, 'shared'.padEnd(length));
+  await runFor(original);
+  const start = snapshotOf(original, options);
+  const other = await start();
+  await putKey(other, 1, 'other'.padEnd(length));
+  await runFor(other);
+  return { original, other, start, bucket: original.bucket, backups: options.backups.bucket };
+}
+
+describe.each([historyTokenLevel - 1, historyTokenLevel])('at feature level %i (M-I13)', (supportedLevel) => {
+  const config = { supportedLevel };
+
+  it.each([
+    { nodes: 1, machines: 'stopped', writes: 1 },
+    { nodes: 3, machines: 'stopped', writes: 12 },
+    { nodes: 3, machines: 'running', writes: 12 },
+  ])('a snapshot of $nodes $machines machines can keep either history', async ({ nodes, machines, writes }) => {
+    const { original, start, bucket, backups } = await fork({ nodes, config });
+    const before = namesIn(bucket);
+    const chunks = machines === 'running' ? original : await start();
+    for (let i = 0; i < writes; i++) await putKey(chunks, 2, 'kept');
+    const { backups: requests } = nodeOf(chunks);
+    await chunks.atRest(requests.submit({ kind: 'create', backup: 'early' }, noDeadline));
+    await runFor(chunks);
+    expect(pausesOf(chunks)).toEqual(chunks.nodes.map(() => anotherHistory));
+    expect((await chunks.atRest(requests.status(noDeadline))).jobs).toMatchObject([
+      { state: 'failed', message: anotherHistory },
+    ]);
+    await expect(chunks.atRest(requests.submit({ kind: 'create', backup: 'late' }, noDeadline))).rejects.toThrow(
+      'keep-history',
+    );
+    expect(namesIn(bucket)).toEqual(expect.arrayContaining(before));
+    expect(await restoredValues(bucket)).toEqual(['shared', 'other']);
+
+    expect(await keep(chunks)).toMatchObject({ state: 'kept' });
+    await chunks.until('the backup', () => namesIn(backups, 'backups/').length > 0);
+    expect(pausesOf(chunks)).toEqual([]);
+    expect(await restoredValues(bucket)).toEqual(['shared', 'kept']);
+    expect(await restoredValues(backups, { backup: 'latest' })).toEqual(['shared', 'kept']);
+    expect(await keep(chunks)).toEqual({ state: 'unchanged' });
+  });
+
+  it('a rollback that undid only a change of the cluster map is detected', async () => {
+    const options = { nodes: 1, config };
+    const other = await clusterWithBackups(options);
+    await runFor(other);
+    const start = snapshotOf(other, options);
+    await admin(other, {
+      type: 'changeDomains',
+      command: { type: 'putDomain', domain: { name: 'a.example', aliases: [] } },
+    });
+    await runFor(other);
+    const chunks = await start();
+    await runFor(chunks);
+    expect(pausesOf(chunks)).toEqual([anotherHistory]);
+  });
+
+  it('a restart raises no alarm, and the next checkpoint is incremental', async () => {
+    const { other } = await fork({ nodes: 3, config });
+    expect(pausesOf(other)).toEqual([]);
+    expect((await newestCheckpoint(other)).checkpoint.parts.at(-1)?.kind).toBe('changes');
+  });
+
+  it('a checkpoint of an earlier release is replaced by a full one, even in an idle shard', async () => {
+    const options = { nodes: 1, config };
+    const { other, bucket } = await fork(options);
+    const { name, checkpoint } = await newestCheckpoint(other);
+    bucket.delete(name);
+    const mixed = { ...checkpoint, history: undefined, parts: checkpoint.parts.slice(-1) };
+    await other.atRest(putDocument(nodeOf(other).context, name, mixed));
+    expect(await restoredValues(bucket)).toEqual(['other']);
+    await runFor(await snapshotOf(other, options)());
+    expect(await restoredValues(bucket)).toEqual(['shared', 'other']);
+  });
+});
+
+async function newestCheckpoint(chunks: ChunkCluster) {
+  const name = defined(chunks.objects('/checkpoints/').at(-1), 'a checkpoint');
+  const read = getDocument(nodeOf(chunks).context, { kind: 'checkpoint', clusterId: undefined, name });
+  return { name, checkpoint: defined(await chunks.atRest(read), 'a checkpoint') };
+}
+
+it('a rollback is detected after the log has been compacted, and again after a restart', async () => {
+  const { start, bucket } = await fork({ nodes: 1, config: { compactEntries: 5 } });
+  const before = namesIn(bucket);
+  const chunks = await start();
+  for (let i = 0; i < 40; i++) await putKey(chunks, 2, 'kept');
+  await runFor(chunks);
+  const restarted = await snapshotOf(chunks, { nodes: 1, sealAfterBytes: 1e9 })();
+  await runFor(restarted);
+  expect([...pausesOf(chunks), ...pausesOf(restarted)]).toEqual([anotherHistory, anotherHistory]);
+  expect(namesIn(bucket)).toEqual(before);
+});
+
+it('a snapshot from before the feature level was raised can be kept', async () => {
+  const original = await clusterWithBackups({ nodes: 1, config: { supportedLevel: historyTokenLevel - 1 } });
+  await putKey(original, 0, 'kept');
+  await runFor(await snapshotOf(original, { nodes: 1 })());
+  await runFor(original);
+  expect(original.objects('/history/token/')).not.toEqual([]);
+  expect(pausesOf(original)).toEqual([anotherHistory]);
+  await keep(original);
+  expect(pausesOf(original)).toEqual([]);
+  expect(await restoredValues(original.bucket)).toEqual(['kept']);
+});
+
+it('of two running copies, only one uploads, until the other is kept', async () => {
+  const { original, other, bucket } = await fork({ nodes: 1 });
+  await runFor(original);
+  await putKey(other, 2, 'more');
+  await runFor(other);
+  expect(await restoredValues(bucket)).toEqual(['shared', 'other', 'more']);
+  await keep(original);
+  await putKey(other, 3, 'late');
+  await runFor(other);
+  expect([pausesOf(original), pausesOf(other)]).toEqual([[], [anotherHistory]]);
+  expect(await restoredValues(bucket)).toEqual(['shared']);
+});
+
+describe('keeping the running history', () => {
+  it('preserves the retention window before the snapshot, and removes the shards of the other history', async () => {
+    const window = { lengthMs: 3_600_000, graceMs: 0, sweepEveryMs: 1000 };
+    const { original, other, bucket } = await fork({ nodes: 1, work: { window } });
+    const atMs = original.cluster.nowMs - 1;
+    await admin(other, { type: 'beginSuccession', plan: { kind: 'split', shard: 1, at: utf8('m') }, force: true });
+    await other.until('the split', () => namesIn(bucket, '/checkpoints/00000003/').length > 0);
+    await runFor(other);
+    await putKey(original, 2, 'kept');
+    await keep(original);
+    expect(namesIn(bucket).filter((name) => /\/0000000[23]\//.test(name))).toEqual([]);
+    expect(await restoredValues(bucket)).toEqual(['shared', 'kept']);
+    expect(await restoredValues(bucket, { atMs })).toEqual(['shared']);
+  });
+
+  it('uploads chunks that the other history has deleted, and deletes nothing if one is lost', async () => {
+    const { original, bucket } = await fork({ nodes: 1, sealAfterBytes: 1000 }, 2000);
+    const { files } = nodeOf(original).files;
+    const [name, bytes] = defined([...files][0], 'a copy');
+    bucket.delete(name);
+    files.delete(name);
+    const before = namesIn(bucket);
+    await expect(keep(original)).rejects.toThrow('--skip-damaged');
+    expect(namesIn(bucket)).toEqual(before);
+    files.set(name, bytes);
+    expect(await keep(original)).toMatchObject({ uploadedChunks: 1, lostChunks: 0 });
+    expect(await restoredValues(bucket)).toEqual(['shared']);
+  });
+
+  it.each(['delete checkpoint-rows', 'put history/token', 'put history/timeline'])(
+    'can be repeated after "%s" fails',
+    async (step) => {
+      let isFailing = false;
+      const faults: ObjectFaults = {
+        next: (operation, name) => {
+          if (isFailing && `${operation} ${name.slice(name.indexOf('/') + 1)}`.startsWith(step))
+            throw new ObjectStoreError('denied', step);
+          return noFaults.next(operation, name);
+        },
+      };
+      const { original, bucket } = await fork({ nodes: 1, faults });
+      await putKey(original, 2, 'kept');
+      isFailing = true;
+      await expect(keep(original)).rejects.toThrow('can be repeated');
+      isFailing = false;
+      await runFor(original);
+      expect(pausesOf(original)).toEqual([anotherHistory]);
+      await keep(original);
+      expect(await restoredValues(bucket)).toEqual(['shared', 'kept']);
+    },
+  );
+});

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
+import { expect, it } from 'vitest';
+import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
+import { clusterWithBackups, putKey } from '../backup/testing/keys.ts';
+import type { RebuildContext } from '../restore/rebuild-context.ts';
+import { backedUpCluster } from '../restore/testing/backed-up-cluster.ts';
+import { rebuildContext, rebuildInMemory } from '../restore/testing/rebuild-in-memory.ts';
+import { keep, pausesOf, restoredValues, runFor } from './testing/two-histories.ts';
+
+/** Returns the context of a restore during whose waits the cluster runs. */
+function beside(chunks: ChunkCluster): RebuildContext {
+  return { ...rebuildContext(chunks.bucket, chunks.cluster.nowMs), sleep: async (ms) => runFor(chunks, ms) };
+}
+
+async function idleCluster(): Promise<ChunkCluster> {
+  const chunks = await clusterWithBackups({ nodes: 3 });
+  await putKey(chunks, 0, 'first');
+  await runFor(chunks);
+  return chunks;
+}
+
+it('a restore does not supersede an idle cluster, but ignores a survivor without a quorum (M-I14)', async () => {
+  const chunks = await idleCluster();
+  const before = chunks.objects('');
+  await expect(rebuildInMemory(beside(chunks), 1)).rejects.toThrow('is still running');
+  await expect(rebuildInMemory(beside(chunks), 1, { again: true, adopt: true })).rejects.toThrow('is still running');
+  expect(chunks.objects('')).toEqual(before);
+  for (const i of [1, 2]) {
+    defined(chunks.nodes[i], 'node').isUnavailable = true;
+    await chunks.cluster.stop(i);
+  }
+  await runFor(chunks);
+  await rebuildInMemory(beside(chunks), 1);
+  expect(chunks.objects('superseded-by')).toHaveLength(1);
+});
+
+it('a backup is not restored into the object store of its running cluster', async () => {
+  const { chunks, backups } = await backedUpCluster();
+  const context = { ...beside(chunks), from: rebuildContext(backups, chunks.cluster.nowMs).from };
+  await expect(rebuildInMemory(context, 1, { backup: 'first' })).rejects.toThrow('is still running');
+});
+
+it('a cluster that was taken over can be kept, which supersedes the restored one', async () => {
+  const chunks = await idleCluster();
+  const { platters, report } = await rebuildInMemory(beside(chunks), 1, { takeOver: true });
+  const restored = await ChunkCluster.start({ nodes: 1, bucket: chunks.bucket, platters });
+  await putKey(chunks, 1, 'later');
+  for (const one of [chunks, restored]) await runFor(one);
+  expect(pausesOf(chunks)).toHaveLength(3);
+  expect(await keep(chunks)).toMatchObject({ state: 'kept', successor: report.clusterId, deletedObjects: 0 });
+  await runFor(restored);
+  expect([pausesOf(chunks), pausesOf(restored)]).toEqual([[], [expect.stringContaining('superseded')]]);
+  expect(await restoredValues(chunks.bucket)).toEqual(['first', 'later']);
+});

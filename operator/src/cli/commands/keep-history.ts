@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+import { command } from '@shortlink/common/cli/command.ts';
+import type { Command } from '@shortlink/common/cli/command.ts';
+import { keepHistoryFlags, keepHistoryHelp, keepOutcomeText, untilKept } from '@shortlink/common/cli/keep-history.ts';
+import { findCluster } from '../cluster/find-cluster.ts';
+import { queryCluster } from '../cluster/query-cluster.ts';
+import { printResult } from '../output/print.ts';
+import { clusterFlag, kubeFlags, outputFlags } from '../session/flags.ts';
+import { withSession } from '../session/session.ts';
+import type { Connect } from '../session/session.ts';
+
+export function keepHistoryCommand(connect: Connect): Command {
+  return command({
+    path: ['keep-history'],
+    ...keepHistoryHelp,
+    args: [],
+    flags: {
+      ...keepHistoryFlags,
+      ...clusterFlag,
+      ...kubeFlags,
+      ...outputFlags,
+      timeout: { ...kubeFlags.timeout, default: 3_600_000 },
+    },
+    run: async ({ flags, io }) => {
+      const outcome = await withSession(connect, flags, async (session, signal) => {
+        const cluster = await findCluster(session, flags.cluster, signal);
+        const { clusterApi, address } = await queryCluster(session, cluster, signal);
+        return untilKept(async () => clusterApi.keepHistory(address, flags['skip-damaged'], signal));
+      });
+      printResult(io, flags.output, outcome, () => keepOutcomeText(outcome));
+    },
+  });
+}
