@@ -62,6 +62,6 @@ test('without a quorum, the ID of a failed request leads to its cause in the log
   await fetch(`${node.live}/streams/private`, { headers: { 'x-request-id': 'mine' } });
   await expect.poll(() => linesOf('mine')).toMatchObject([{ ...failed, operation: 'GET /streams/' }]);
   const { err } = await cli({ nodes: [node] }, 'link', 'create', url);
-  expect(linesOf(/request ID ([\w-]+)/.exec(err)?.[1]), err).toMatchObject([{ ...failed, operation: 'createLink' }]);
+  expect(linesOf(/request ID ([\w-]+)/.exec(err)?.[1])[0], err).toMatchObject({ ...failed, operation: 'createLink' });
   expect(node.log).not.toContain('/private');
 });

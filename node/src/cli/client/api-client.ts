@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Connects the typed client to the CLI's failover (`--api`, `--timeout`), and maps API errors to exit codes.
+import { randomUUID } from 'node:crypto';
 import { ackHeaders, ackProblem } from '@shortlink/client/ack.ts';
 import { apiMethods } from '@shortlink/client/api-client.ts';
 import type { ApiRequest } from '@shortlink/client/api-client.ts';
@@ -99,13 +100,15 @@ export async function sendRequest(api: Api, request: ApiRequest): Promise<unknow
 async function sendWithFailover(api: Api, request: ApiRequest, hinted: HintedAttempt): Promise<unknown> {
   const isAdminCommand = request.method === 'POST' && request.headers['idempotency-key'] === undefined;
   const unconfirmed = new Set<string>();
+  // All attempts share an ID, because the node's log may omit the later ones.
+  const headers = { ...request.headers, 'x-request-id': randomUUID() };
   const reply = await callWithFailover<unknown>({
     addresses: api.endpoints,
     timeoutMs: api.timeoutMs,
     signal: api.signal,
     ...(isAdminCommand ? { silenceMs: adminSilenceMs } : {}),
     send: async (endpoint, signal) => {
-      const sent = await attempt(api, endpoint, { ...request, signal }, hinted);
+      const sent = await attempt(api, endpoint, { ...request, headers, signal }, hinted);
       if ('failure' in sent && request.method !== 'GET' && mayHaveExecuted(sent)) unconfirmed.add(sent.failure);
       return sent;
     },

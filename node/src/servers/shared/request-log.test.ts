@@ -72,13 +72,13 @@ test('a slow request is logged without the message of a client error', async () 
 test('lines are limited for each error kind, but every failure is counted', async () => {
   const { api, get, lines, counts, clock } = await start();
   const read = vi.spyOn(api.links, 'get').mockRejectedValue(new ServiceError('unavailable', 'no quorum'));
-  for (let i = 0; i < 13; i++) await get();
+  for (let i = 0; i < 33; i++) await get();
   read.mockRejectedValueOnce(new Error(url));
   await get();
   clock.atMs += 10_000;
   await get();
-  expect(lines.slice(10)).toMatchObject([{ kind: 'internal' }, { kind: 'unavailable', suppressed: 3 }]);
-  expect(counts.filter((one) => one === 'request_errors_total http unavailable')).toHaveLength(14);
+  expect(lines.slice(30)).toMatchObject([{ kind: 'internal' }, { kind: 'unavailable', suppressed: 3 }]);
+  expect(counts.filter((one) => one === 'request_errors_total http unavailable')).toHaveLength(34);
 });
 
 test('gRPC calls that are rejected before their handler are counted, and the CLI shows the logged ID', async () => {

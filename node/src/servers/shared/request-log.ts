@@ -8,7 +8,7 @@ import type { MetricsSink } from '../../telemetry/sink.ts';
 
 export const requestIdHeader = 'x-request-id';
 /** The limit applies to each operation and error kind, so that a frequent failure does not hide a rare one. */
-const rateLimit = { lines: 10, windowMs: 10_000 };
+const rateLimit = { lines: 30, windowMs: 10_000 };
 const causeMaxBytes = 512;
 
 /** Returns the client's request ID if it is well-formed, and otherwise a new one. */
