@@ -52,7 +52,6 @@ import type { MetricsSink } from '../../telemetry/sink.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import { Http2Limits } from '../memory/http2-limits.ts';
 import type { RequestMemory } from '../memory/request-memory.ts';
-import { withinMemory } from '../memory/within-memory.ts';
 import { waitUntilQuiet } from '../shared/late-clients.ts';
 import { boundAddress, handshakeTimeoutMs, listen, openConnections } from '../shared/listen.ts';
 import type { RemovalWatch } from '../shared/removal-watch.ts';
@@ -82,6 +81,7 @@ import { seriesHandlers } from './series-handlers.ts';
 import { streamsHandlers } from './streams-handlers.ts';
 import { topicHandlers } from './topic-handlers.ts';
 import { watchHandlers } from './watch-handlers.ts';
+import { withinMemory } from './within-memory.ts';
 import { writeAhead } from './write-ahead.ts';
 
 export interface GrpcServerOptions {

@@ -21,7 +21,6 @@ import { tooLarge } from '../../services/streams/large/write-parts.ts';
 import { written } from '../../services/streams/stream-errors.ts';
 import type { StreamService } from '../../services/streams/streams.ts';
 import type { TtlRefresher } from '../../services/streams/ttl-refresher.ts';
-import { releaseMessage } from '../memory/within-memory.ts';
 import { actorOf } from './authorization.ts';
 import { acceptAck } from './call-ack.ts';
 import { countResponse, publicError, timeoutOf } from './call-context.ts';
@@ -32,6 +31,7 @@ import { decodeMessage, encodeMessage } from './raw-service.ts';
 import { appendOf, notFoundStream } from './stream-messages.ts';
 import { serverStream } from './unary.ts';
 import { missingField, numberOf, textOf } from './values.ts';
+import { releaseMessage } from './within-memory.ts';
 
 export interface LargeTools {
   readonly streams: StreamService;

@@ -7,12 +7,12 @@ import type { AckLevel } from '@shortlink/common/ack-level.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { deadlineExceeded } from '../../ports/deadline.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
-import { releaseMessage } from '../memory/within-memory.ts';
 import { actorOf, chargeMessage } from './authorization.ts';
 import { acceptAck } from './call-ack.ts';
 import { countResponse, publicError, timeoutOf } from './call-context.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';
 import { statusOf } from './grpc-errors.ts';
+import { releaseMessage } from './within-memory.ts';
 
 /** A gRPC method whose stream carries many requests. Each request gets its own response, in any order. */
 export interface PipelineMethod<Request extends { readonly requestId: bigint }, Outcome> {

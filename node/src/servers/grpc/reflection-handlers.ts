@@ -16,10 +16,10 @@ import type {
   ServerReflectionRequest,
   ServerReflectionResponse,
 } from '@shortlink/proto/reflection.ts';
-import { releaseMessage } from '../memory/within-memory.ts';
 import { asPublicError, statusOf } from './grpc-errors.ts';
 import { decodeMessage, encodeMessage } from './raw-service.ts';
 import type { RawHandlers } from './raw-service.ts';
+import { releaseMessage } from './within-memory.ts';
 
 type ReflectionResult = ServerReflectionResponse['messageResponse'];
 

@@ -10,7 +10,6 @@ import type { Watch } from '../../services/watch/watch.ts';
 import type { WatchService } from '../../services/watch/watches.ts';
 import { errorOfRejection, recheckMs } from '../auth/authenticator.ts';
 import type { Credentials } from '../auth/credentials.ts';
-import { releaseMessage } from '../memory/within-memory.ts';
 import { credentialsOfCall } from './authorization.ts';
 import { countResponse, publicError } from './call-context.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';
@@ -21,6 +20,7 @@ import type { RawHandlers } from './raw-service.ts';
 import { TaskQueue } from './task-queue.ts';
 import { missingField } from './values.ts';
 import { eventMessages, interestOf } from './watch-message.ts';
+import { releaseMessage } from './within-memory.ts';
 
 /** The label of all metrics in this file. */
 const transport = 'grpc';

@@ -7,7 +7,7 @@ import type { EventDetails } from '@shortlink/common/events.ts';
 import type { EventService } from '../../services/events/events.ts';
 import { credentialOf } from '../auth/authorization.ts';
 import type { Principal } from '../auth/principals.ts';
-import { HttpError } from './error-body.ts';
+import { HttpError } from '../shared/error-body.ts';
 import type { DescribeChange } from './handler.ts';
 
 /** Covers administrators' changes, and changes to credentials. Signed tokens are issued too often to record. */

@@ -4,8 +4,8 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { measureJson } from '../memory/body-cost.ts';
 import { contentEncodingProblem, decodeBody } from '../shared/body-encoding.ts';
+import { HttpError } from '../shared/error-body.ts';
 import type { RequestBody } from '../shared/request-body.ts';
-import { HttpError } from './error-body.ts';
 
 export interface JsonBody {
   readonly value: unknown;

@@ -5,7 +5,7 @@ import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import type { ChunkObject, ChunkRecord } from '../../core/lifecycle/types.ts';
 import type { GenerationStatus } from '../../services/admin/chunk-page.ts';
 import type { ChunkService, PublishedChunks, Upload } from '../../services/admin/chunks.ts';
-import { problemOfError } from './error-body.ts';
+import { problemOfError } from '../shared/error-body.ts';
 import type { Handlers } from './handler.ts';
 
 export function chunkHandlers(chunks: ChunkService): Handlers<typeof chunkOperations> {

@@ -2,10 +2,10 @@
 // Older clients match the texts of these errors, so each reason must also follow from the message alone.
 import { forbiddenCreatorOf, reasonOf, rejectedFieldOf } from '@shortlink/common/older-nodes.ts';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { Problem } from '../shared/error-body.ts';
 import { startApi } from '../testing/api-fixture.ts';
 import type { ApiFixture } from '../testing/api-fixture.ts';
 import { signedIn } from '../testing/signed-in.ts';
-import type { Problem } from './error-body.ts';
 
 const url = 'https://example.org/';
 const ownUrl = 'https://go.example.com/a';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the URL at which a client of the HTTP API can reach the live port.
+import { HttpError } from '../shared/error-body.ts';
 import { isHttps, publicOrigin } from '../shared/public-url.ts';
 import type { RequestHead } from '../shared/public-url.ts';
-import { HttpError } from './error-body.ts';
 
 export interface LiveTarget {
   readonly port: number;

@@ -2,7 +2,7 @@
 // Finds the operation for a method and a path.
 import type { Operation } from '@shortlink/api/operation.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { HttpError } from './error-body.ts';
+import { HttpError } from '../shared/error-body.ts';
 
 export type Route = Pick<Operation, 'method' | 'path'>;
 

@@ -4,9 +4,9 @@
 import type { IncomingMessage } from 'node:http';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { HttpError } from '../http/error-body.ts';
 import { bodyCost, copiesWhileArriving } from '../memory/body-cost.ts';
 import { connectionClosed } from '../memory/request-memory.ts';
+import { HttpError } from './error-body.ts';
 import type { ServedRequest } from './served-request.ts';
 
 /** An upload that sends nothing for this long, or for the idle timeout if that is shorter, has stalled. */

@@ -4,10 +4,10 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Clock } from '../../ports/clock.ts';
-import { HttpError, problemResponse } from '../http/error-body.ts';
 import { connectionClosed, noReservation } from '../memory/request-memory.ts';
 import type { RequestMemory, Reservation } from '../memory/request-memory.ts';
 import { withDeadline } from './deadline.ts';
+import { HttpError, problemResponse } from './error-body.ts';
 import { requestIdHeader, requestIdOf } from './request-log.ts';
 import type { RequestLog } from './request-log.ts';
 

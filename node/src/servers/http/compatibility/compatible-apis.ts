@@ -5,9 +5,9 @@
 import type { IncomingMessage } from 'node:http';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { mayUseCookies } from '../../shared/cors.ts';
+import { HttpError } from '../../shared/error-body.ts';
 import { checkHost, checkOrigin } from '../../shared/host-check.ts';
 import type { ApiServerOptions } from '../api-server.ts';
-import { HttpError } from '../error-body.ts';
 import { Exchange } from './exchange.ts';
 import { serveShlink } from './serve-shlink.ts';
 import { serveYourls } from './serve-yourls.ts';

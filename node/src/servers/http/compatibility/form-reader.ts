@@ -7,7 +7,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { bodyCost } from '../../memory/body-cost.ts';
 import { noReservation } from '../../memory/request-memory.ts';
 import { contentEncodingProblem, decodeBody } from '../../shared/body-encoding.ts';
-import { HttpError } from '../error-body.ts';
+import { HttpError } from '../../shared/error-body.ts';
 import { checkQueryEncoding } from '../router.ts';
 import { bodyMaxBytes } from './exchange.ts';
 import type { Exchange } from './exchange.ts';

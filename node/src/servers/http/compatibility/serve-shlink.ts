@@ -2,8 +2,8 @@
 // The protocol of Shlink's REST API: its versions, credentials and problem types.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { preflightHeaders } from '../../shared/cors.ts';
+import { HttpError, problemResponse } from '../../shared/error-body.ts';
 import { requestTarget } from '../../shared/request-target.ts';
-import { HttpError, problemResponse } from '../error-body.ts';
 import type { ApiResponse } from '../invoke.ts';
 import { newRouter } from '../router.ts';
 import type { Exchange } from './exchange.ts';

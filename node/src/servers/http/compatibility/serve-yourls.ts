@@ -2,8 +2,8 @@
 // The protocol of the YOURLS API: its parameters, credentials, formats and errors.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { shorten } from '@shortlink/common/shorten.ts';
+import { HttpError, problemResponse } from '../../shared/error-body.ts';
 import { requestTarget } from '../../shared/request-target.ts';
-import { HttpError, problemResponse } from '../error-body.ts';
 import type { ApiResponse } from '../invoke.ts';
 import type { Exchange } from './exchange.ts';
 import { isForm, parseFields, readForm } from './form-reader.ts';

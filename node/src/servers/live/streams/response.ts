@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the success and error responses of the Durable Streams protocol.
 import { formatOffset } from '../../../services/streams/stream-offset.ts';
-import { problemResponse } from '../../http/error-body.ts';
+import { problemResponse } from '../../shared/error-body.ts';
 import { STATUS_CODES } from '../../shared/node-http.ts';
 import type { LongBody } from './body.ts';
 

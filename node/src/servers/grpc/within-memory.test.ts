@@ -14,11 +14,11 @@ import {
 import { BatchCreateLinksRequestSchema } from '@shortlink/proto/links.ts';
 import { AppendLargeRequestSchema, StreamService } from '@shortlink/proto/streams.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { asApp, collectResponses, startGrpc } from '../grpc/testing/grpc-fixture.ts';
+import { messageCost } from '../memory/message-cost.ts';
+import { RequestMemory } from '../memory/request-memory.ts';
 import { apiToken } from '../testing/api-fixture.ts';
 import { callHeaders, framed, sendFrames } from '../testing/costly-protobuf.ts';
-import { messageCost } from './message-cost.ts';
-import { RequestMemory } from './request-memory.ts';
+import { asApp, collectResponses, startGrpc } from './testing/grpc-fixture.ts';
 
 const mib = 2 ** 20;
 const put = (bytes: number) => create(PutRequestSchema, { key: Buffer.from('a'), value: Buffer.alloc(bytes) });

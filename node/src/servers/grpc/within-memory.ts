@@ -11,12 +11,12 @@ import { limits } from '@shortlink/common/limits.ts';
 import { observeFrames } from '@shortlink/proto/message-frames.ts';
 import type { ObservedStream } from '@shortlink/proto/message-frames.ts';
 import type { WaitingCalls } from '@shortlink/proto/waiting-calls.ts';
-import type { CallTrace } from '../grpc/call-trace.ts';
-import { asPublicError, statusOf } from '../grpc/grpc-errors.ts';
-import { bodyCost } from './body-cost.ts';
-import { messageCost } from './message-cost.ts';
-import { copiesOfResponse, noReservation, overheadBytes } from './request-memory.ts';
-import type { RequestMemory } from './request-memory.ts';
+import { bodyCost } from '../memory/body-cost.ts';
+import { messageCost } from '../memory/message-cost.ts';
+import { copiesOfResponse, noReservation, overheadBytes } from '../memory/request-memory.ts';
+import type { RequestMemory } from '../memory/request-memory.ts';
+import type { CallTrace } from './call-trace.ts';
+import { asPublicError, statusOf } from './grpc-errors.ts';
 
 type Call = ServerInterceptingCallInterface;
 type Listener = Parameters<Call['start']>[0];
