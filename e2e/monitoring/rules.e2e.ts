@@ -4,6 +4,7 @@ import { globSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { healthStates } from '@shortlink/common/health-states.ts';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { root } from '../harness/program.ts';
@@ -73,6 +74,33 @@ describe.skipIf('why' in found)(`the alerts${'why' in found ? ` (${found.why})` 
     expect(await run('check', 'rules', rulesFile)).toMatchObject({
       exitCode: 0,
     });
+  });
+
+  it('report every health state, each with exactly the alert that the table names', async () => {
+    const states = Object.entries(healthStates);
+    const gauges = states.map(([reason, { severity }]) => ({
+      series: `shortlink_node_health_problem{shortlink_cluster="${reason}", reason="${reason}", severity="${severity}"}`,
+      values: '1x65',
+    }));
+    // This state and its alert derive from the same counters.
+    const drops = {
+      series: 'shortlink_node_visits_dropped_total{shortlink_cluster="CountsDropped"}',
+      values: '0+1x65',
+    };
+    const check = {
+      expr: 'count by (alertname, shortlink_cluster) (ALERTS{alertstate="firing", shortlink_cluster!=""})',
+      eval_time: '65m',
+      exp_samples: states.map(([reason, { alert }]) => ({
+        labels: `{alertname="${alert}", shortlink_cluster="${reason}"}`,
+        value: 1,
+      })),
+    };
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'shortlink-rules-'));
+    const path = join(folder.path, 'states.json');
+    const tests = [{ interval: '1m', input_series: [...gauges, drops], promql_expr_test: [check] }];
+    writeFileSync(path, JSON.stringify({ rule_files: [join(root, rulesFile)], tests }));
+    const { exitCode, text } = await run('test', 'rules', path);
+    expect(exitCode, text).toBe(0);
   });
 
   it.concurrent.each(files)('fire exactly as specified in the promtool test file %s', async (file) => {

@@ -519,7 +519,7 @@ groups:
           description: Reads of these chunks fall back to other nodes or the object store.
           runbook_url: RUNBOOKS/ShortLinkNoRoomForCopies.md
       - alert: ShortLinkSuperseded
-        expr: max by (namespace, shortlink_cluster) (shortlink_node_superseded) == 1
+        expr: max by (namespace, shortlink_cluster) (shortlink_node_superseded or shortlink_node_health_problem{reason="Superseded"}) == 1
         labels:
           severity: critical
         annotations:

@@ -71,7 +71,7 @@ export function readNodeHeartbeat(reader: WireReader): NodeHeartbeat {
     else reader.skip();
   }
   const storage = { chunksHeld, chunkBytes, diskFreeBytes, chunkProblem, objectStoreProblem };
-  return { ...storage, supportedLevel, shortage, eventsKeepMs, ...(reportsProblems && { problems }) };
+  return { ...storage, supportedLevel, shortage, eventsKeepMs, problems: reportsProblems ? problems : undefined };
 }
 
 function readProblem(reader: WireReader): HealthProblem {

@@ -81,3 +81,14 @@ it('rejects invalid and unknown backup names, and tokens without the admin scope
   });
   expect((await backup('list', '--token', apiToken)).err).toMatch(/admin/);
 });
+
+it('backup status warns of a health problem that affects backups, and fails if backups have stopped', async () => {
+  const { backup, api } = await start();
+  api.shards.problems = [
+    { reason: 'BackupStoreUnsafe', message: 'unsafe' },
+    { reason: 'ClicksHeld', message: 'full' },
+  ];
+  expect(await backup('status')).toMatchObject({ exitCode: 0, err: 'warning: BackupStoreUnsafe: unsafe' });
+  api.shards.problems = [{ reason: 'Superseded', message: 'replaced' }];
+  expect(await backup('status')).toMatchObject({ exitCode: 1, err: expect.stringContaining('replaced') });
+});

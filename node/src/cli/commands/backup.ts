@@ -83,12 +83,19 @@ export const backupStatus = command({
   summary: 'Show the retention window, the last backup and verification, and pending jobs',
   details: [
     'Exits with code 1 if a backup is damaged or could not be locked, or a scheduled backup or verification is overdue.',
+    'It also warns of the health states that affect backups, and exits with code 1 if one of them is critical.',
   ],
   args: [],
   flags: clientFlags,
   run: async ({ flags, io }) => {
-    const status = await clientOf(apiOf(flags)).getBackupStatus();
+    const client = clientOf(apiOf(flags));
+    const [status, { health }] = await Promise.all([client.getBackupStatus(), client.getCluster()]);
     printResult(io, flags.output, status, () => statusText(status));
+    for (const { reason, severity, affects, meaning, message = meaning } of health?.problems ?? []) {
+      if (!affects.includes('backups') || reason === status.problem?.reason) continue;
+      if (severity === 'critical') throw new CliError('failed', message);
+      io.err(`warning: ${reason}: ${message}`);
+    }
     if (status.problem !== undefined) throw new CliError('failed', status.problem.message);
   },
 });

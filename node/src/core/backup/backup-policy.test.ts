@@ -2,7 +2,7 @@
 import { limits } from '@shortlink/common/limits.ts';
 import { expect, it } from 'vitest';
 import { encodeJson } from '../cluster/map-codec.ts';
-import { backupProblem, dueJob } from './backup-policy.ts';
+import { backupHealth, backupProblem, dueJob } from './backup-policy.ts';
 import {
   damagedListedMax,
   emptyBackupState,
@@ -74,4 +74,15 @@ it('the largest possible backup state fits in one record', () => {
   const lock = { backup: 'n'.repeat(63), problem: '…'.repeat(messageMaxLength) };
   const largest = { ...state, last, lock, wantedCheckpoints, verification: { ...verification, damaged } };
   expect(encodeJson(largest).length).toBeLessThan(limits.recordValueMaxBytes);
+});
+
+it('the health of backups is unknown until one exists, and shows a failure before a backup is overdue', () => {
+  for (const state of [undefined, empty])
+    expect(backupHealth(state, policy, 1)).toMatchObject([{ reason: 'BackupsUnknown' }]);
+  const current = { ...empty, last, verification };
+  expect(backupHealth(current, policy, 1)).toEqual([]);
+  expect(backupHealth(withFailure(current, 1, 'denied'), policy, 1)).toEqual([
+    { reason: 'BackupFailed', message: 'denied' },
+  ]);
+  expect(backupHealth(current, policy, 48 * hourMs)).toMatchObject([{ reason: 'BackupOverdue' }]);
 });

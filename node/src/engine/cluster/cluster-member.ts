@@ -105,8 +105,8 @@ export class ClusterMember {
     });
     this.problems = new NodeProblems({ ...options, map: () => volume.map });
     this.heartbeats = new Heartbeats({
-      problems: this.problems,
       ...options,
+      problems: this.problems,
       nodeId: volume.nodeId,
       suspectAfterMs: config.ring.suspectAfterMs,
       tickMs: config.tickMs,

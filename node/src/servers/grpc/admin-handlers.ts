@@ -99,7 +99,7 @@ function numberOf(value: bigint): number {
   return Number(value);
 }
 
-function statusMessage(status: NodeStatus, ring: RingReport | undefined) {
+export function statusMessage(status: NodeStatus, ring: RingReport | undefined) {
   const { nodeId, name, waitingFor, map, replicas, leaders, region = '', joinProblem, unreachable = [] } = status;
   return create(GetStatusResponseSchema, {
     nodeId: nodeId ?? '',

@@ -134,10 +134,10 @@ export class ClickService {
       : await Promise.all([this.#rank(query, sums, options), this.#imports(query, options)]);
     const { caveats, ...stats } = totals.stats;
     const { allTime, previousSeries } = totals;
-    const [{ rules, destinations }, excluded, clicksHeld] = await Promise.all([
+    const [{ rules, destinations }, excluded, completeness] = await Promise.all([
       this.#name(stats.rules, examined, options),
       isSummed && query.codes === undefined ? this.#excluded(query, sums, totals, options) : {},
-      this.#dependencies.recentProblems?.().then(whyClicksAreHeld),
+      this.#completeness(totals.partial),
     ]);
     const ranking = rankingOf(query.top, examined, isWholeCluster(query, options) ? stats.clicks : Infinity);
     const applies: Readonly<Partial<Record<Caveat, boolean>>> = {
@@ -164,8 +164,7 @@ export class ClickService {
       assumedClicks: examined?.assumedClicks ?? 0,
       caveats: (Object.keys(caveatTexts) as Caveat[]).filter((caveat) => applies[caveat] === true),
       counting: countsClicks(this.#settings.enabled, this.#dependencies.shards.map()),
-      partial: totals.partial || clicksHeld !== undefined,
-      clicksHeld,
+      ...completeness,
     };
   }
 
@@ -211,6 +210,11 @@ export class ClickService {
       return { ...one, destinationId: known.has(id) ? id : undefined, linkUrlId };
     });
     await importVisits(this.#dependencies, { link, keepDays: this.#settings.keepDays }, attributed, options);
+  }
+
+  async #completeness(isPartial: boolean): Promise<Pick<ClickStats, 'partial' | 'clicksHeld'>> {
+    const clicksHeld = await this.#dependencies.recentProblems?.().then(whyClicksAreHeld);
+    return { partial: isPartial || clicksHeld !== undefined, clicksHeld };
   }
 
   async #begin(query: ClickQuery, options: ClickOptions): Promise<ExportRequest> {

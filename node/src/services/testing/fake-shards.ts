@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { defined } from '@shortlink/common/assert.ts';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { attributionLevel, newestLevel, recordLevel } from '@shortlink/common/levels.ts';
 import { sha256 } from '../../adapters/system/sha256.ts';
@@ -74,6 +75,7 @@ export class FakeShards implements Shards {
   readonly downNodes = new Set<string>();
   /** Overrides the response of `admin`, which otherwise behaves like a healthy node. */
   adminResponse: AdminResponse | undefined;
+  problems: readonly HealthProblem[] = [];
   formed = true;
   staleAgeMs = 1200;
   /** Set this to a different ID to simulate a cluster that was restored from the current rows. */
@@ -195,6 +197,7 @@ export class FakeShards implements Shards {
       map: this.map(),
       replicas: [...this.#shards.values()].map(({ info, state }) => fakeReplica(info.id, state)),
       lowDiskShards: [],
+      problems: this.problems,
       leaders: this.#map.shards.map(({ id }) => ({ shard: id, nodeId: 'aaaaaaaaaaaaaaaa' })),
     };
     return { type: 'status', status };

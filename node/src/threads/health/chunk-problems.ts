@@ -4,9 +4,14 @@ import { behindGenerations, problemIf } from '@shortlink/common/health-states.ts
 import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ChunkObserver } from '../../engine/cold/base/chunk-context.ts';
-import type { WatchedShard } from '../../engine/cold/base/shard-watch.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
+
+interface ShardGenerations {
+  readonly shard: ShardId;
+  /** The first generation is the active one. */
+  readonly view: { readonly generations: readonly { readonly id: number }[] };
+}
 
 const minuteMs = 60_000;
 const checkpointGraceMs = 5 * minuteMs;
@@ -65,10 +70,14 @@ export class ChunkProblems {
       },
       round: (seen) => {
         next.round(seen);
-        this.#roundAtMs = this.#clock.monotonicMs();
-        this.#uploads = this.#uploadProblem(seen.shards);
+        this.onRound(seen.shards);
       },
     };
+  }
+
+  onRound(shards: readonly ShardGenerations[]): void {
+    this.#roundAtMs = this.#clock.monotonicMs();
+    this.#uploads = this.#uploadProblem(shards);
   }
 
   get all(): readonly HealthProblem[] {
@@ -98,7 +107,7 @@ export class ChunkProblems {
     }));
   }
 
-  #uploadProblem(shards: readonly WatchedShard[]): string | undefined {
+  #uploadProblem(shards: readonly ShardGenerations[]): string | undefined {
     const sealed = shards.flatMap(({ shard, view }) =>
       view.generations.slice(1).map(({ id }) => `generation ${id} of shard ${shard} has been waiting for over an hour`),
     );

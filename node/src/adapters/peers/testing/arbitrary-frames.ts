@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { healthReasons } from '@shortlink/common/health-states.ts';
 import fc from 'fast-check';
 import type { LeaseMessage } from '../../../core/lease/lease-message.ts';
 import { newMessage } from '../../../core/raft/model/message.ts';
@@ -150,6 +151,13 @@ const heartbeat: fc.Arbitrary<NodeHeartbeat> = fc.record({
   supportedLevel: fc.integer({ min: 1, max: 1000 }),
   eventsKeepMs: fc.constantFrom(undefined, 86_400_000, 3650 * 86_400_000),
   shortage: fc.constantFrom(undefined, 'streams', 'rows'),
+  problems: fc.option(
+    fc.array(
+      fc.record({ reason: fc.constantFrom(...healthReasons), message: fc.string({ unit: 'binary', minLength: 1 }) }),
+      { maxLength: 3 },
+    ),
+    { nil: undefined },
+  ),
 });
 
 export const arbitraryFrame: fc.Arbitrary<PeerFrame> = fc.record({

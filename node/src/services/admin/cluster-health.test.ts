@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
+import { expect, test } from 'vitest';
+import { NodeProblems } from '../../engine/cluster/node-problems.ts';
+import type { RingNode } from '../../ports/ring-report.ts';
+import { clusterProblems } from './cluster-health.ts';
+
+const own = { nodeId: 'a', name: 'a', problems: [], map: { nodes: ['a', 'b'].map((id) => ({ id, name: id })) } };
+const held = { reason: 'ClicksHeld', message: 'full' } as const;
+const other = { id: 'b', state: 'ALIVE', storeProblem: undefined } as const;
+
+test.each<[string, Partial<RingNode>, string[]]>([
+  ['reports no problem', { problems: [] }, []],
+  ['reports a problem', { problems: [held] }, ['ClicksHeld']],
+  ['has become silent', { state: 'SUSPECT', problems: [] }, ['NodeUnknown']],
+  ['is missing from the report', { id: 'c', problems: [] }, ['NodeUnknown']],
+  ['runs an older release', { storeProblem: 'denied' }, ['ObjectStoreFailing', 'NodeUnknown']],
+  ['reports a state of a later release', { problems: [{ reason: 'New', message: '' }] }, ['NodeUnknown']],
+])('another node that %s', (_, node, reasons) => {
+  const problems = clusterProblems(own, { nodes: [{ ...other, ...node }] });
+  expect(problems).toMatchObject(reasons.map((reason) => ({ reason, nodes: ['b'] })));
+});
+
+test('without the meta group leader, a node still reports its own problems, and the others are unknown', () => {
+  expect(clusterProblems({ ...own, problems: [held] }, undefined)).toMatchObject([
+    { ...held, nodes: ['a'] },
+    { reason: 'NodeUnknown', nodes: ['b'] },
+  ]);
+});
+
+test('a thread that stops reporting makes its node unknown', async () => {
+  const clock = new ManualClock();
+  const problems = new NodeProblems({ clock, map: () => undefined, quorumLoss: { has: () => false } });
+  problems.report('chunk', []);
+  await clock.advance(61_000);
+  expect(problems.all).toEqual([{ reason: 'NodeUnknown', message: 'the chunk thread has stopped reporting' }]);
+  problems.report('chunk', []);
+  expect(problems.all).toEqual([]);
+});
