@@ -2336,8 +2336,9 @@ spec:
                 problems:
                   type: array
                   description: The health states that the nodes report, most severe first, such as `ClicksHeld`. Absent if there are none.
+                  maxItems: 100
                   x-kubernetes-list-type: atomic
-                  items: { type: string }
+                  items: { type: string, maxLength: 63, description: The reason of a health state. }
                 summary:
                   type: string
                   description: >-

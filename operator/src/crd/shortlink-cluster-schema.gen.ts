@@ -2140,8 +2140,10 @@ export const shortLinkClusterSchema: Schema = {
         },
         "problems": {
           "type": "array",
+          "maxItems": 100,
           "items": {
-            "type": "string"
+            "type": "string",
+            "maxLength": 63
           },
           "x-kubernetes-list-type": "atomic"
         },

@@ -48,7 +48,7 @@ export function problemsStatus(observed: Observed): Pick<ShortLinkClusterStatus,
   return problems.length === 0 ? {} : { problems };
 }
 
-/** Returns an event for each problem that the status does not list yet. Unknown states follow every restart. */
+/** Returns an event for each problem that the status does not list yet. Unknown states are normal in a restart. */
 export function newHealthEvents(cluster: ShortLinkCluster, { clusterState }: Observed): readonly ClusterEvent[] {
   return (clusterState?.problems ?? [])
     .filter(({ reason }) => cluster.status?.problems?.includes(reason) !== true)
