@@ -18,6 +18,8 @@ import { eventually } from '../harness/wait.ts';
 /** Metrics that have no series in this test, with the reason for each. */
 const absent = new Map([
   ['shortlink_node_tls_certificate_expiry_timestamp_seconds', 'the test cluster does not use TLS between nodes'],
+  ['shortlink_node_webhook_lag_seconds', 'the test cluster has no webhook'],
+  ['shortlink_node_connections_dropped_total', 'no connection is dropped'],
   ...['last_seconds', 'verified_seconds', 'bytes', 'problem', 'damaged_objects'].map(
     (name) => [`shortlink_node_backup_${name}`, 'the test cluster has no backup bucket'] as const,
   ),
@@ -36,10 +38,14 @@ const expectedAlerts: readonly string[] = [
 
 interface Dashboard {
   readonly templating: { readonly list: readonly { readonly query: string }[] };
-  readonly panels: readonly {
-    readonly title: string;
-    readonly targets?: readonly { readonly expr: string }[];
-  }[];
+  readonly panels: readonly Panel[];
+}
+
+interface Panel {
+  readonly title: string;
+  readonly targets?: readonly { readonly expr: string }[];
+  /** The panels of a collapsed row. */
+  readonly panels?: readonly Panel[];
 }
 
 const directory = 'charts/shortlink-operator/dashboards';
@@ -63,9 +69,12 @@ function queriesOf(path: string): (readonly [title: string, query: string])[] {
     return metric === undefined ? [] : [[`choice of ${label}`, fill(`count by (${label}) (${metric})`)] as const];
   });
   // Remove each tile's fallback value for missing data, because the fallback would hide a query that matches no series.
-  const shown = panels.flatMap(({ title, targets = [] }) =>
-    targets.map(({ expr }) => [title, fill(expr.replace(/ or vector\(-1\)$/, ''))] as const),
-  );
+  // Also remove the filter from the list of problems, which is empty in a healthy cluster.
+  const shown = panels
+    .flatMap((panel) => panel.panels ?? panel)
+    .flatMap(({ title, targets = [] }) =>
+      targets.map(({ expr }) => [title, fill(expr.replace(/ or vector\(-1\)$| > 0$/, ''))] as const),
+    );
   return [...choices, ...shown];
 }
 
@@ -111,7 +120,9 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
 
   beforeAll(async () => {
     if ('why' in found) return;
-    const cluster = stack.use(await TestCluster.start({ nodes: 3, shards: 2, set: ['node.region=eu'] }));
+    const cluster = stack.use(
+      await TestCluster.start({ nodes: 3, shards: 2, set: ['node.region=eu', 'node.memoryBytes=2GiB'] }),
+    );
     (await cluster.addNode()).start({ SHORTLINK_NODE_REGION: 'us', SHORTLINK_CHUNKS_REDUNDANCY: '1' });
     await cluster.ready();
     const operator = stack.use(await startOperator());

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Uses promtool to test the health tiles in the first row of each dashboard. In every scenario, all series are healthy
+// Uses promtool to test the health tiles and the node table of the dashboards. In every scenario, all series are healthy
 // for ten minutes, and then some of them change. The tiles are evaluated three minutes later, when the healthy samples
 // are still within the window of range queries.
 import { spawnSync } from 'node:child_process';
@@ -28,7 +28,7 @@ type Series = readonly [name: string, value: number];
 /**
  * A new value for all series that match a pattern. If several changes match a series, only the first change applies.
  */
-type Change = readonly [series: RegExp, value: number | 'gone'];
+type Change = readonly [series: RegExp, value: number | 'gone' | 'Inf'];
 type Scenario = readonly [
   dashboard: string,
   situation: string,
@@ -47,6 +47,13 @@ function nodeSeries(index: number): Series[] {
     [`up{${pod}}`, 1],
     [`process_start_time_seconds{${pod}}`, 0],
     metric('ready', 1),
+    metric('chunk_missing_total', 0),
+    metric('chunk_scrub_seconds', index),
+    metric('chunk_scrub_objects', 0, 'result="corrupt"'),
+    metric('health_problem', 0, 'reason="Superseded"'),
+    ...[0, 1, 2].map((member) => metric('member_reachable', 1, `name="links-${member}"`)),
+    ...(index === 0 ? [metric('member_down', 0, 'name="links-2"')] : []),
+    ...['0.1', '1', '+Inf'].map((le) => metric('redirect_seconds_bucket', 600, `le="${le}"`)),
     metric('writable', 1),
     metric('heartbeats_withheld', 0),
     metric('disk_free_bytes', 50),
@@ -80,7 +87,11 @@ const healthy: readonly Series[] = [
 
 const gone = (series: RegExp): Change => [series, 'gone'];
 const set = (series: RegExp, value: number): Change => [series, value];
-const quorumLost = [gone(/links-[12]|voters|checkpoint/), set(/ready|writable|raft_leader|found/, 0)];
+const quorumLost = [
+  gone(/links-[12]|voters|checkpoint/),
+  set(/ready|writable|raft_leader|found/, 0),
+  set(/health_problem/, 1),
+];
 
 const scenarios: readonly Scenario[] = [
   ...['cluster', 'node', 'operator'].flatMap((dashboard): Scenario[] => [
@@ -94,7 +105,15 @@ const scenarios: readonly Scenario[] = [
     'cluster',
     'quorum is lost and stale redirects are served',
     [...quorumLost, set(/"stale"/, 600)],
-    ['Ready nodes', 'Shards without a leader', 'Meta group has a leader', 'Unreachable voters', 'Oldest checkpoint'],
+    [
+      'Ready nodes',
+      'Shards without a leader',
+      'Meta group has a leader',
+      'Unreachable voters',
+      'Oldest checkpoint',
+      'Data problems',
+      'Missing or corrupt data',
+    ],
   ],
   [
     'cluster',
@@ -106,13 +125,21 @@ const scenarios: readonly Scenario[] = [
     'cluster',
     'one shard has no metrics from any replica',
     [gone(/shard="2"/), set(/writable/, 0)],
-    ['Shards without a leader', 'Unreachable voters', 'Oldest checkpoint'],
+    ['Shards without a leader', 'Unreachable voters', 'Oldest checkpoint', 'Missing or corrupt data'],
   ],
   ['cluster', 'a shard was split or has moved to another region', [gone(/shard="2"/)], []],
   ['cluster', 'only the meta group has no leader', [set(/raft_leader.*shard="0"/, 0)], ['Meta group has a leader']],
   ['cluster', 'redirects fail', [set(/unavailable/, 6)], ['Redirect errors']],
   ['cluster', 'checkpoints are old', [set(/checkpoint/, 1000)], ['Oldest checkpoint']],
   ['cluster', 'checkpoints are not reported', [gone(/checkpoint/)], ['Oldest checkpoint']],
+  ['cluster', 'the age of one checkpoint is unknown', [[/checkpoint.*links-2/, 'Inf']], ['Oldest checkpoint']],
+  ['cluster', 'a chunk is missing', [set(/chunk_missing.*links-2/, 1)], ['Missing or corrupt data']],
+  ['cluster', 'a replica has diverged', [set(/healthy.*links-2/, 0)], ['Missing or corrupt data']],
+  ['cluster', 'the last scrub found damage', [set(/scrub_objects.*links-2/, 1)], ['Missing or corrupt data']],
+  ['cluster', 'only an earlier scrub found damage', [set(/scrub_objects.*links-1/, 1)], []],
+  ['cluster', 'redirects are slow', [set(/le="0.1"/, 300)], ['Redirect latency, p99']],
+  ['cluster', 'one node reports a data problem', [set(/health_problem.*links-2/, 1)], ['Data problems']],
+  ['cluster', 'one node does not report its health', [gone(/health_problem.*links-2/)], ['Data problems']],
   ['node', 'a pod does not respond', [set(/^up.*links-2/, 0), gone(/links-2/)], ['Ready', 'Writable']],
   ['node', 'a pod has restarted', [set(/start_time.*links-2/, 660)], ['Uptime']],
   ['node', 'a disk is full and stalled', [set(/(?:free|withheld).*links-2/, 1)], ['Free disk space', 'Stalled nodes']],
@@ -132,9 +159,10 @@ const scenarios: readonly Scenario[] = [
 /** Returns the samples of a series in promtool's expanding notation. */
 function samples([name, before]: Series, changes: readonly Change[]): string {
   const after = changes.find(([series]) => series.test(name))?.[1] ?? before;
-  const [past, present] = name.includes('_total')
+  const [past, present] = /_total|_bucket/.test(name)
     ? [`0+${before}x9`, `${before * 10}+${after}x3`]
     : [`${before}+0x9`, `${after}+0x3`];
+  if (after === 'Inf') return `${past} Inf Inf Inf Inf`;
   return `${past} ${after === 'gone' ? 'stale' : present}`;
 }
 
@@ -143,7 +171,7 @@ function samples([name, before]: Series, changes: readonly Change[]): string {
  * mappings override thresholds.
  */
 function colorQuery({ targets: [{ expr }], fieldConfig: { defaults } }: Tile, wanted: string): string {
-  const query = `(${expr.replaceAll('$namespace', 'web').replaceAll('$cluster', 'links').replaceAll('$pod', '.*')})`;
+  const query = `(${expr})`;
   const mappings = Object.entries(defaults.mappings[0].options);
   const unmapped = [query, ...mappings.map(([value]) => value)].join(' != ');
   const byMapping = mappings.filter(([, { color }]) => color === wanted).map(([value]) => `${query} == ${value}`);
@@ -156,28 +184,66 @@ function colorQuery({ targets: [{ expr }], fieldConfig: { defaults } }: Tile, wa
 const found = await findPrometheus();
 const promtool = 'programs' in found ? found.programs.promtool : '';
 
+function panelsOf(dashboard: string): readonly Tile[] {
+  const path = join(root, `charts/shortlink-operator/dashboards/shortlink-${dashboard}.json`);
+  return (JSON.parse(readFileSync(path, 'utf8')) as { readonly panels: readonly Tile[] }).panels;
+}
+
+/** Returns undefined if every query yields 1 after the changes, and otherwise promtool's report. */
+function failureOf(queries: readonly string[], changes: readonly Change[], before = healthy): string | undefined {
+  const test = {
+    interval: '1m',
+    input_series: before.map((series) => ({ series: series[0], values: samples(series, changes) })),
+    promql_expr_test: queries.map((query) => ({
+      expr: query.replaceAll('$namespace', 'web').replaceAll('$cluster', 'links').replaceAll('$pod', '.*'),
+      eval_time: '13m',
+      exp_samples: [{ labels: '{}', value: 1 }],
+    })),
+  };
+  const directory = mkdtempSync(join(tmpdir(), 'health-tiles-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, 'test.yaml'), stringify({ tests: [test] }));
+  const { status, stdout, stderr } = spawnSync(promtool, ['test', 'rules', join(directory, 'test.yaml')], {
+    encoding: 'utf8',
+  });
+  return status === 0 ? undefined : stdout + stderr;
+}
+
 describe.skipIf('why' in found)(`health tiles${'why' in found ? ` (${found.why})` : ''}`, () => {
+  const stopped = [set(/^up.*links-2/, 0), gone(/pod="links-2/)];
+
   it.each(scenarios)('the %s dashboard shows the right colours when %s', (dashboard, _situation, changes, red) => {
-    const path = join(root, `charts/shortlink-operator/dashboards/shortlink-${dashboard}.json`);
-    const { panels } = JSON.parse(readFileSync(path, 'utf8')) as { readonly panels: readonly Tile[] };
-    const tiles = panels.filter(({ type }) => type === 'stat');
+    const tiles = panelsOf(dashboard).filter(({ type }) => type === 'stat');
     const redTiles = tiles.filter(({ title }) => red === 'all' || red.includes(title));
-    expect(redTiles).toHaveLength(red === 'all' ? 6 : red.length);
-    const test = {
-      interval: '1m',
-      input_series: healthy.map((series) => ({ series: series[0], values: samples(series, changes) })),
-      promql_expr_test: tiles.map((tile) => ({
-        expr: `# ${tile.title}\n${colorQuery(tile, redTiles.includes(tile) ? 'red' : 'green')}`,
-        eval_time: '13m',
-        exp_samples: [{ labels: '{}', value: 1 }],
-      })),
-    };
-    const directory = mkdtempSync(join(tmpdir(), 'health-tiles-'));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
-    writeFileSync(join(directory, 'test.yaml'), stringify({ tests: [test] }));
-    const { status, stdout, stderr } = spawnSync(promtool, ['test', 'rules', join(directory, 'test.yaml')], {
-      encoding: 'utf8',
-    });
-    expect(status, stdout + stderr).toBe(0);
+    expect(redTiles.length).toBeGreaterThanOrEqual(red === 'all' ? 6 : red.length);
+    const queries = tiles.map(
+      (tile) => `# ${tile.title}\n${colorQuery(tile, redTiles.includes(tile) ? 'red' : 'green')}`,
+    );
+    expect(failureOf(queries, changes)).toBeUndefined();
+  });
+
+  it('a full disk stays red after its node has exited', () => {
+    const tile = panelsOf('node').find(({ title }) => title === 'Free disk space') ?? expect.fail('no tile');
+    const before = healthy.map(([name, value]): Series => [name, /free.*links-2/.test(name) ? 0 : value]);
+    expect(failureOf([colorQuery(tile, 'red')], stopped, before)).toBeUndefined();
+  });
+
+  it.each<readonly [string, readonly Change[]]>([
+    ['Ready', []],
+    ['Disk almost full', [set(/free.*links-2/, 1)]],
+    ['Not ready', [set(/ready.*links-2/, 0)]],
+    ['Diverged', [set(/healthy.*links-2/, 0)]],
+    ['Not responding', stopped],
+    ['Down', [set(/member_down/, 1)]],
+    ['Down', [gone(/pod="links-2|member_down/), set(/name="links-2/, 0)]],
+    ['Stalled', [set(/withheld.*links-2|member_down/, 1)]],
+  ])('the node table shows one node as %s, and the others as Ready', (state, changes) => {
+    const { targets, fieldConfig } =
+      panelsOf('cluster').find(({ title }) => title === 'Nodes') ?? expect.fail('no table');
+    const valueOf = (text: string) => new RegExp(`"(\\d)":\\{"text":"${text}"`).exec(JSON.stringify(fieldConfig))?.[1];
+    const queries = ['Ready', 'Ready', state].map(
+      (text, i) => `count((${targets[0].expr}) == ${valueOf(text)} and on (pod) up{pod="links-${i}"} offset 10m)`,
+    );
+    expect(failureOf(queries, changes)).toBeUndefined();
   });
 });

@@ -183,6 +183,9 @@ describe('Prometheus queries', () => {
 interface Panel {
   readonly title: string;
   readonly type: string;
+  readonly collapsed?: boolean;
+  readonly gridPos: { readonly y: number; readonly h: number };
+  readonly panels?: readonly Panel[];
   readonly targets?: readonly { readonly expr: string }[];
 }
 
@@ -213,8 +216,18 @@ test.each([
   expect(maxSeries(expression)).toBe(bound);
 });
 
+function panelsOf(path: string): readonly Panel[] {
+  return (JSON.parse(readSource(path)) as { readonly panels: readonly Panel[] }).panels;
+}
+
+test('the open rows of the Cluster dashboard fit on a laptop screen, at 38 pixels per grid unit', () => {
+  const panels = panelsOf('charts/shortlink-operator/dashboards/shortlink-cluster.json');
+  const bottoms = panels.filter(({ collapsed }) => collapsed !== true).map(({ gridPos: { y, h } }) => y + h);
+  expect(Math.max(...bottoms) * 38).toBeLessThan(700);
+});
+
 describe.each(dashboards)('the dashboard %s', (path) => {
-  const [, ...panels] = (JSON.parse(readSource(path)) as { readonly panels: readonly Panel[] }).panels;
+  const [, ...panels] = panelsOf(path).flatMap((panel) => [panel, ...(panel.panels ?? [])]);
 
   test('starts with a row of tiles that have instant queries and thresholds', () => {
     const tiles = panels.slice(

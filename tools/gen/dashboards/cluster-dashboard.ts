@@ -1,67 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import { overviewRows } from './cluster-overview.ts';
 import type { Dashboard, Row } from './dashboard.ts';
-import { conditionTimeline, health, highest, lines, lowest } from './panels.ts';
+import { conditionTimeline, highest, lines, lowest } from './panels.ts';
 import { byOperator, ofCluster as c, quantile, rate, share, totalRate } from './queries.ts';
-
-const ready = `sum(shortlink_node_ready{${c}})`;
-const writable = `max(shortlink_node_writable{${c}}) == 1`;
-const dataLeaders = `shortlink_node_raft_leader{${c}, shard!="0"}`;
-const inRegion = `${writable} and on () shortlink_node_region_info{${c}}`;
-const inReaderRegion = `${writable} and on () shortlink_node_region_info{${c}, role="reader"}`;
-const staleRedirects = `sum(rate(shortlink_node_redirects_total{${c}, result="stale"}[5m]))`;
-
-const overview: Row = {
-  title: 'Health',
-  panels: [
-    health(
-      'Ready nodes',
-      'percentunit',
-      `${ready} / (max(shortlink_operator_cluster_pods{${byOperator}, pods="wanted"}) or count(up{${c}}))`,
-      { atLeast: 1, help: 'Share of spec.replicas, or of the scrape targets if the operator is not scraped.' },
-    ),
-    // The query looks back one day, so that a shard is still counted after all of its replicas have stopped reporting.
-    // The lookback is disabled while any node is writable. In that case, a shard can be missing only because it was
-    // split or moved to another region.
-    health(
-      'Shards without a leader',
-      'short',
-      `sum(1 - (max by (shard) (${dataLeaders}) or (0 * max by (shard) (max_over_time(${dataLeaders}[1d])) unless on () ${writable})))`,
-      {
-        below: 1,
-        elsewhereIf: inReaderRegion,
-        help: 'Data shards that cannot accept writes. The meta group is not counted.',
-      },
-    ),
-    health('Meta group has a leader', 'bool_yes_no', `max(shortlink_node_raft_leader{${c}, shard="0"})`, {
-      atLeast: 1,
-      elsewhereIf: inRegion,
-      help: 'Membership changes and repairs require this leader.',
-    }),
-    health(
-      'Unreachable voters',
-      'short',
-      `max(shortlink_node_raft_voters{${c}} - shortlink_node_raft_voters_connected{${c}}) and ${writable}`,
-      { below: 1, elsewhereIf: inReaderRegion, help: 'Voters that the leader cannot reach, in the worst shard.' },
-    ),
-    // The error rate is valid only while at least one node is serving. Otherwise, the Service has no endpoints and
-    // drops requests before any node can count them.
-    health(
-      'Redirect errors',
-      'percentunit',
-      `(${share('shortlink_node_redirects_total', c, 'result="unavailable"', '5m')}) and ${ready} + ${staleRedirects} > 0`,
-      {
-        below: 0.001,
-        help: 'Share of 503 responses in five minutes. Unavailable if no node is ready or serving stale redirects.',
-      },
-    ),
-    health('Oldest checkpoint', 's', `max(shortlink_node_checkpoint_age_seconds{${c}}) and ${writable}`, {
-      below: 900,
-      elsewhereIf: inReaderRegion,
-      disabledIf: `${writable} unless on () shortlink_node_hot_bytes{${c}}`,
-      help: 'Writes since this checkpoint would be lost if all volumes were lost. Requires an object store.',
-    }),
-  ],
-};
 
 const redirects: Row = {
   title: 'Redirects',
@@ -145,6 +86,44 @@ const writes: Row = {
         'mutations',
       ],
     ]),
+  ],
+};
+
+const resources: Row = {
+  title: 'Disk, memory and rejections',
+  panels: [
+    lowest('Free disk space', 'percentunit', [
+      `min by (pod) (shortlink_node_disk_free_bytes{${c}} / shortlink_node_disk_size_bytes{${c}})`,
+      '{{pod}}',
+    ]),
+    lines(
+      'Memory use and limit',
+      'bytes',
+      [
+        [`topk(8, max by (pod) (shortlink_node_memory_used_bytes{${c}}))`, '{{pod}}'],
+        [`min(shortlink_node_memory_limit_bytes{${c}} > 0)`, 'lowest limit'],
+      ],
+      'The eight nodes that use the most.',
+    ),
+    highest('Requests waiting for memory', 'short', [
+      `sum by (pod) (shortlink_node_requests_waiting{${c}})`,
+      '{{pod}}',
+    ]),
+    lines('Requests rejected for memory', 'reqps', [
+      [rate(`shortlink_node_memory_rejections_total{${c}}`, 'reason'), '{{reason}}'],
+    ]),
+    highest('Errors by kind', 'reqps', [rate(`shortlink_node_request_errors_total{${c}}`, 'kind'), '{{kind}}']),
+    lines('Dropped connections by reason', 'ops', [
+      [rate(`shortlink_node_connections_dropped_total{${c}}`, 'reason'), '{{reason}}'],
+    ]),
+  ],
+};
+
+const jobs: Row = {
+  title: 'Webhooks and background jobs',
+  panels: [
+    highest('Webhook lag', 's', [`max by (webhook) (shortlink_node_webhook_lag_seconds{${c}})`, '{{webhook}}']),
+    highest('Failed jobs', 'ops', [rate(`shortlink_node_job_failures_total{${c}}`, 'task'), '{{task}}']),
   ],
 };
 
@@ -243,7 +222,10 @@ const cold: Row = {
       [`max(shortlink_node_chunks_under_replicated{${c}})`, 'under-replicated chunks'],
       [`max(shortlink_node_chunks_moving{${c}})`, 'pending copies'],
     ]),
-    highest('Checkpoint age', 's', [`max by (shard) (shortlink_node_checkpoint_age_seconds{${c}})`, 'shard {{shard}}']),
+    highest('Checkpoint age', 's', [
+      `max by (shard) (shortlink_node_checkpoint_age_seconds{${c}} < inf)`,
+      'shard {{shard}}',
+    ]),
     highest('Chunk operations', 'ops', [rate(`shortlink_node_chunk_events_total{${c}}`, 'event'), '{{event}}']),
     highest('Chunk throughput', 'Bps', [rate(`shortlink_node_chunk_bytes_total{${c}}`, 'event'), '{{event}}']),
     highest('Failed chunk operations', 'ops', [rate(`shortlink_node_chunk_failures_total{${c}}`, 'pod'), '{{pod}}']),
@@ -264,10 +246,6 @@ const cold: Row = {
     ]),
     lines('Last scrub', 'short', [[`max by (result) (shortlink_node_chunk_scrub_objects{${c}})`, '{{result}}']]),
     lines('Time since the last scrub', 's', [[`time() - max(shortlink_node_chunk_scrub_seconds{${c}} > 0)`, 'scrub']]),
-    lowest('Free disk space', 'percentunit', [
-      `min by (pod) (shortlink_node_disk_free_bytes{${c}} / shortlink_node_disk_size_bytes{${c}})`,
-      '{{pod}}',
-    ]),
     lines('Missing and corrupt chunks', 'ops', [
       [`sum(rate(shortlink_node_chunk_missing_total{${c}}[$__rate_interval]))`, 'missing'],
       [`sum(rate(shortlink_node_chunk_events_total{${c}, event="corrupt"}[$__rate_interval]))`, 'corrupt'],
@@ -328,14 +306,30 @@ export const clusterDashboard: Dashboard = {
   name: 'shortlink-cluster',
   title: 'ShortLink / Cluster',
   description: 'Health, traffic and storage of a ShortLinkCluster.',
+  // Unlike a node's own metrics, `up` keeps a cluster selectable during a long outage.
   choices: [
-    { name: 'namespace', label: 'Namespace', metric: 'shortlink_node_info', of: 'namespace' },
+    { name: 'namespace', label: 'Namespace', metric: 'up{shortlink_cluster!=""}', of: 'namespace' },
     {
       name: 'cluster',
       label: 'Cluster',
-      metric: 'shortlink_node_info{namespace="$namespace"}',
+      metric: 'up{namespace="$namespace", shortlink_cluster!=""}',
       of: 'shortlink_cluster',
     },
   ],
-  rows: [overview, redirects, counts, leases, writes, streams, watches, consensus, shards, regions, cold, operator],
+  rows: overviewRows,
+  collapsedRows: [
+    redirects,
+    counts,
+    leases,
+    writes,
+    resources,
+    jobs,
+    streams,
+    watches,
+    consensus,
+    shards,
+    regions,
+    cold,
+    operator,
+  ],
 };

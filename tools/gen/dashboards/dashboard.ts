@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Generated } from '../base/generated.ts';
+import { refIdOf } from './panels.ts';
 import type { Panel } from './panels.ts';
 
 export interface Row {
@@ -25,15 +26,23 @@ export interface Dashboard {
   readonly description: string;
   readonly choices: readonly Variable[];
   readonly rows: readonly Row[];
+  /** Further rows, which Grafana queries only when they are opened. */
+  readonly collapsedRows?: readonly Row[];
 }
 
 const datasource = { type: 'prometheus', uid: '${datasource}' } as const;
 const columns = 24;
-const sizes = { stat: { w: 4, h: 4 }, timeseries: { w: 8, h: 8 }, 'state-timeline': { w: 24, h: 10 } } as const;
+/** Tiles share the width of their row. */
+const sizes = {
+  stat: { w: undefined, h: 3 },
+  table: { w: 24, h: 8 },
+  timeseries: { w: 8, h: 8 },
+  'state-timeline': { w: 24, h: 10 },
+} as const;
 
 /** Renders the dashboard as a file that Grafana can import. */
 export function dashboardFile(dashboard: Dashboard): Generated {
-  const { name, title, description, choices, rows } = dashboard;
+  const { name, title, description, choices, rows, collapsedRows = [] } = dashboard;
   const model = {
     uid: name,
     title,
@@ -44,7 +53,7 @@ export function dashboardFile(dashboard: Dashboard): Generated {
     refresh: '30s',
     time: { from: 'now-3h', to: 'now' },
     templating: { list: [datasourceVariable, ...choices.map(variableModel)] },
-    panels: layOut(rows),
+    panels: layOut(rows, collapsedRows),
   };
   return {
     path: `charts/shortlink-operator/dashboards/${name}.json`,
@@ -60,33 +69,40 @@ function variableModel({ name, label, metric, of, isMulti }: Variable): object {
   return { name, label, type: 'query', datasource, definition: query, query, refresh: 2, sort: 1, ...several };
 }
 
-/** Lays out each row's panels from left to right, wrapping at the edge of the grid. */
-function layOut(rows: readonly Row[]): object[] {
+/** Grafana expects the panels of an open row after it, and those of a collapsed row inside it. */
+function layOut(open: readonly Row[], closed: readonly Row[]): object[] {
   const models: object[] = [];
+  let id = 1;
   let y = 0;
-  for (const { title, panels } of rows) {
-    models.push({
-      id: models.length + 1,
-      type: 'row',
-      title,
-      collapsed: false,
-      gridPos: { x: 0, y, w: columns, h: 1 },
-    });
-    y++;
-    let [x, height] = [0, 0];
-    for (const panel of panels) {
-      const { w, h } = sizes[panel.type];
-      if (x + w > columns) [x, y, height] = [0, y + height, 0];
-      models.push(panelModel(panel, models.length + 1, { x, y, w, h }));
-      x += w;
-      height = Math.max(height, h);
-    }
-    y += height;
+  for (const row of [...open, ...closed]) {
+    const collapsed = closed.includes(row);
+    const header = { id, type: 'row', title: row.title, collapsed, gridPos: { x: 0, y, w: columns, h: 1 } };
+    const { panels, bottom } = layOutPanels(row, id + 1, y + 1);
+    models.push(...(collapsed ? [{ ...header, panels }] : [header, ...panels]));
+    id += 1 + panels.length;
+    y = collapsed ? y + 1 : bottom;
   }
   return models;
 }
 
+/** Lays out a row's panels from left to right, wrapping at the edge of the grid. */
+function layOutPanels(row: Row, firstId: number, top: number): { readonly panels: object[]; readonly bottom: number } {
+  const panels: object[] = [];
+  let next = { x: 0, y: top };
+  let bottom = top;
+  const edge = (index: number): number => Math.round((index * columns) / row.panels.length);
+  for (const [i, { width, ...panel }] of row.panels.entries()) {
+    const { h } = sizes[panel.type];
+    const w = width ?? sizes[panel.type].w ?? edge(i + 1) - edge(i);
+    const { x, y } = next.x + w > columns ? { x: 0, y: bottom } : next;
+    panels.push(panelModel(panel, firstId + i, { x, y, w, h }));
+    next = { x: x + w, y };
+    bottom = Math.max(bottom, y + h);
+  }
+  return { panels, bottom };
+}
+
 function panelModel(panel: Panel, id: number, gridPos: object): object {
-  const targets = panel.targets.map((target, i) => ({ refId: String.fromCodePoint(65 + i), datasource, ...target }));
+  const targets = panel.targets.map((target, i) => ({ refId: refIdOf(i), datasource, ...target }));
   return { id, ...panel, datasource, gridPos, targets };
 }

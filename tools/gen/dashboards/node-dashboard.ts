@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Dashboard, Row } from './dashboard.ts';
 import { health, highest, lines, lowest } from './panels.ts';
-import { ofCluster, ofPods as p, quantile, rate, share } from './queries.ts';
+import { freeDiskShare, ofCluster, ofPods as p, quantile, rate, share } from './queries.ts';
 
 /** Yields 0 for each pod that Prometheus cannot scrape. */
 const unreachable = `up{${p}} == 0`;
@@ -21,12 +21,10 @@ const overview: Row = {
       atLeast: 300,
       help: 'Time since the latest restart. Red for the first five minutes.',
     }),
-    health(
-      'Free disk space',
-      'percentunit',
-      `min(shortlink_node_disk_free_bytes{${p}} / shortlink_node_disk_size_bytes{${p}})`,
-      { atLeast: 0.1, help: 'Free space on the fullest volume.' },
-    ),
+    health('Free disk space', 'percentunit', `min(${freeDiskShare(p)})`, {
+      atLeast: 0.1,
+      help: 'Free space on the fullest volume, including those of stopped nodes.',
+    }),
     health('Stalled nodes', 'short', `sum(shortlink_node_heartbeats_withheld{${p}})`, {
       below: 1,
       help: 'Nodes that withhold heartbeats because their disk or engine is stalled.',

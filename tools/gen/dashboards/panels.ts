@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /** Grafana unit IDs. */
-type Unit = 'short' | 'percentunit' | 's' | 'bytes' | 'ops' | 'Bps' | 'reqps' | 'bool_yes_no' | 'dateTimeAsIso';
+export type Unit = 'short' | 'percentunit' | 's' | 'bytes' | 'ops' | 'Bps' | 'reqps' | 'bool_yes_no' | 'dateTimeAsIso';
 
 /** A PromQL expression with Grafana variables, and a legend template such as `{{pod}}`. */
 type Query = readonly [expr: string, legend: string];
@@ -10,18 +10,24 @@ type Query = readonly [expr: string, legend: string];
 export interface Panel {
   readonly title: string;
   readonly description: string | undefined;
-  readonly type: 'stat' | 'timeseries' | 'state-timeline';
+  readonly type: 'stat' | 'timeseries' | 'state-timeline' | 'table';
+  /** Overrides the default width of the type, in the 24 columns of the grid. */
+  readonly width?: number;
+  readonly transformations?: readonly object[];
   readonly targets: readonly object[];
   readonly fieldConfig: object;
   readonly options: object;
 }
 
-interface Health {
-  readonly help: string;
-  /** The tile is green at or above this value. Defaults to 0. */
+export interface GreenRange {
+  /** Lower values are red. Defaults to 0. */
   readonly atLeast?: number;
-  /** The tile is red at or above this value. */
+  /** This value and higher ones are red. */
   readonly below?: number;
+}
+
+interface Health extends GreenRange {
+  readonly help: string;
   /** A query that returns a result when the measured feature is disabled. The tile is then green. */
   readonly disabledIf?: string;
   /**
@@ -34,6 +40,20 @@ interface Health {
 const [unavailable, disabled, elsewhere] = [-1, -2, -3];
 const rankedSeries = 8;
 
+/** Returns the name of a panel's query: A, B and so on. */
+export function refIdOf(index: number): string {
+  return String.fromCodePoint(65 + index);
+}
+
+export function thresholds({ atLeast = 0, below }: GreenRange): object {
+  const steps = [
+    { value: null, color: 'red' },
+    { value: atLeast, color: 'green' },
+    ...(below === undefined ? [] : [{ value: below, color: 'red' }]),
+  ];
+  return { mode: 'absolute', steps };
+}
+
 /**
  * A red or green status tile. Series disappear during an outage, so the tile uses an instant query and turns red if
  * there is no data.
@@ -42,15 +62,10 @@ export function health(
   title: string,
   unit: Unit,
   expr: string,
-  { help, atLeast = 0, below, disabledIf, elsewhereIf }: Health,
+  { help, disabledIf, elsewhereIf, ...range }: Health,
 ): Panel {
   const when = (value: number, condition: string | undefined): string =>
     condition === undefined ? '' : ` or (vector(${value}) and on () (${condition}))`;
-  const steps = [
-    { value: null, color: 'red' },
-    { value: atLeast, color: 'green' },
-    ...(below === undefined ? [] : [{ value: below, color: 'red' }]),
-  ];
   const options = {
     [unavailable]: { text: 'Unavailable', color: 'red' },
     [disabled]: { text: 'Not configured', color: 'green' },
@@ -71,7 +86,7 @@ export function health(
       defaults: {
         unit,
         color: { mode: 'thresholds' },
-        thresholds: { mode: 'absolute', steps },
+        thresholds: thresholds(range),
         mappings: [{ type: 'value', options }],
       },
       overrides: [],

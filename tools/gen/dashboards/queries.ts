@@ -37,3 +37,9 @@ export function share(name: string, matchers: string, chosen: string, window = '
   const all = `sum(rate(${name}{${matchers}}[${window}]))`;
   return `sum(rate(${name}{${matchers}, ${chosen}}[${window}])) / (${all} > 0) or ${all} * 0`;
 }
+
+/** Returns the free share of each volume. A full disk stops its node, so the last measurement of a target counts. */
+export function freeDiskShare(matchers: string): string {
+  const last = (name: string): string => `last_over_time(${name}{${matchers}}[1d])`;
+  return `(${last('shortlink_node_disk_free_bytes')} / ${last('shortlink_node_disk_size_bytes')} and up{${matchers}})`;
+}

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+// The first screen of the Cluster dashboard.
+import type { Row } from './dashboard.ts';
+import { health } from './panels.ts';
+import { byOperator, freeDiskShare, ofCluster as c, share } from './queries.ts';
+import { labelTable, valueTable } from './table.ts';
+
+const ready = `sum(shortlink_node_ready{${c}})`;
+const writable = `max(shortlink_node_writable{${c}}) == 1`;
+const dataLeaders = `shortlink_node_raft_leader{${c}, shard!="0"}`;
+const inRegion = `${writable} and on () shortlink_node_region_info{${c}}`;
+const inReaderRegion = `${writable} and on () shortlink_node_region_info{${c}, role="reader"}`;
+const staleRedirects = `sum(rate(shortlink_node_redirects_total{${c}, result="stale"}[5m]))`;
+const problems = `shortlink_node_health_problem{${c}}`;
+const redirectLatency = `sum by (le) (rate(shortlink_node_redirect_seconds_bucket{${c}}[5m]))`;
+
+const visitors: Row = {
+  title: 'Are visitors served?',
+  panels: [
+    // The error rate is valid only while at least one node is serving. Otherwise, the Service has no endpoints and
+    // drops requests before any node can count them.
+    health(
+      'Redirect errors',
+      'percentunit',
+      `(${share('shortlink_node_redirects_total', c, 'result="unavailable"', '5m')}) and ${ready} + ${staleRedirects} > 0`,
+      {
+        below: 0.001,
+        help: 'Share of 503 responses in five minutes. Unavailable if no node is ready or serving stale redirects.',
+      },
+    ),
+    // Without any redirects, the quantile is not a number.
+    health(
+      'Redirect latency, p99',
+      's',
+      `(histogram_quantile(0.99, ${redirectLatency}) >= 0 or vector(0)) and ${ready} + ${staleRedirects} > 0`,
+      { below: 0.25, help: 'Measured in the nodes, over five minutes.' },
+    ),
+    health(
+      'Ready nodes',
+      'percentunit',
+      `${ready} / (max(shortlink_operator_cluster_pods{${byOperator}, pods="wanted"}) or count(up{${c}}))`,
+      { atLeast: 1, help: 'Share of spec.replicas, or of the scrape targets if the operator is not scraped.' },
+    ),
+    // The query looks back one day, so that a shard is still counted after all of its replicas have stopped reporting.
+    // The lookback is disabled while any node is writable. In that case, a shard can be missing only because it was
+    // split or moved to another region.
+    health(
+      'Shards without a leader',
+      'short',
+      `sum(1 - (max by (shard) (${dataLeaders}) or (0 * max by (shard) (max_over_time(${dataLeaders}[1d])) unless on () ${writable})))`,
+      {
+        below: 1,
+        elsewhereIf: inReaderRegion,
+        help: 'Data shards that cannot accept writes. The meta group is not counted.',
+      },
+    ),
+  ],
+};
+
+const damage = [
+  `count(shortlink_node_replica_healthy{${c}} == 0)`,
+  `count(increase(shortlink_node_chunk_missing_total{${c}}[15m]) > 0)`,
+  `sum(shortlink_node_chunk_scrub_objects{${c}, result=~"missing|corrupt"} and on (pod) topk(1, shortlink_node_chunk_scrub_seconds{${c}}))`,
+];
+
+const data: Row = {
+  title: 'Is the data safe?',
+  panels: [
+    health(
+      'Data problems',
+      'short',
+      `sum(max by (reason) (${problems})) unless on () (up{${c}} unless on (pod) ${problems})`,
+      {
+        below: 1,
+        help: 'States that stop uploads, checkpoints, backups, click commits or retention. Unavailable unless every node reports them.',
+      },
+    ),
+    health(
+      'Missing or corrupt data',
+      'short',
+      `${damage.map((query) => `(${query} or vector(0))`).join(' + ')} and ${writable}`,
+      {
+        below: 1,
+        help: 'Diverged replicas, nodes that read a missing chunk in 15 minutes, and damaged objects in the last scrub.',
+      },
+    ),
+    health('Oldest checkpoint', 's', `max(shortlink_node_checkpoint_age_seconds{${c}}) < inf and ${writable}`, {
+      below: 900,
+      elsewhereIf: inReaderRegion,
+      disabledIf: `${writable} unless on () shortlink_node_hot_bytes{${c}}`,
+      help: 'Writes since this checkpoint would be lost if all volumes were lost. Requires an object store.',
+    }),
+    health('Meta group has a leader', 'bool_yes_no', `max(shortlink_node_raft_leader{${c}, shard="0"})`, {
+      atLeast: 1,
+      elsewhereIf: inRegion,
+      help: 'Membership changes and repairs require this leader.',
+    }),
+    health(
+      'Unreachable voters',
+      'short',
+      `max(shortlink_node_raft_voters{${c}} - shortlink_node_raft_voters_connected{${c}}) and ${writable}`,
+      { below: 1, elsewhereIf: inReaderRegion, help: 'Voters that the leader cannot reach, in the worst shard.' },
+    ),
+  ],
+};
+
+const byMember = (query: string): string => `label_replace(${query}, "pod", "$1", "name", "(.*)")`;
+
+/** The states of a node, from the best to the worst, each with a query for the nodes that are in it. */
+const states = Object.entries({
+  Ready: `shortlink_node_ready{${c}} == 1`,
+  'Disk almost full': `${freeDiskShare(c)} < 0.1`,
+  'Not ready': `shortlink_node_ready{${c}} == 0`,
+  Diverged: `shortlink_node_replica_healthy{${c}} == 0`,
+  'Not responding': `up{${c}} == 0`,
+  Down: byMember(
+    `max by (name) (shortlink_node_member_down{${c}}) == 1 or max by (name) (shortlink_node_member_reachable{${c}}) == 0`,
+  ),
+  Stalled: `shortlink_node_heartbeats_withheld{${c}} == 1`,
+});
+const worstState = states
+  .map(([, query], i) => `${i} * group by (pod) (${query})`)
+  .toReversed()
+  .join(' or ');
+
+const nodes: Row = {
+  title: 'Which node is unwell?',
+  panels: [
+    valueTable('Nodes', {
+      width: 16,
+      help: 'The worst state comes first. A stopped node keeps its last disk measurement for a day.',
+      labels: { pod: 'Node' },
+      columns: [
+        { title: 'State', expr: worstState, below: 1, texts: states.map(([text]) => text) },
+        { title: 'Free disk', expr: `min by (pod) (${freeDiskShare(c)})`, unit: 'percentunit', atLeast: 0.1 },
+        {
+          title: 'Memory of limit',
+          unit: 'percentunit',
+          below: 0.875,
+          expr: `max by (pod) (shortlink_node_memory_used_bytes{${c}} / (shortlink_node_memory_limit_bytes{${c}} > 0))`,
+        },
+        {
+          title: 'Fsync, p99',
+          unit: 's',
+          below: 0.1,
+          expr: `histogram_quantile(0.99, sum by (pod, le) (rate(shortlink_node_fsync_seconds_bucket{${c}}[5m]))) >= 0`,
+        },
+        { title: 'Uptime', expr: `time() - max by (pod) (process_start_time_seconds{${c}})`, unit: 's', atLeast: 300 },
+      ],
+    }),
+    labelTable('Reported data problems', {
+      width: 8,
+      help: 'The command shortlink info shows the cause of each problem.',
+      labels: { pod: 'Reported by', reason: 'Problem', severity: 'Severity' },
+      expr: `max by (pod, reason, severity) (${problems}) > 0`,
+    }),
+  ],
+};
+
+export const overviewRows: readonly Row[] = [visitors, data, nodes];
