@@ -125,6 +125,18 @@ groups:
           summary: '{{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is rejecting stream appends.'
           description: '{{ $value | printf "%.1f" }} appends per second are rejected because the {{ $labels.tier }} tier is almost full. The remaining space is reserved for links and keys.'
           runbook_url: RUNBOOKS/ShortLinkStreamsRefused.md
+      - alert: ShortLinkMemoryLow
+        expr: |-
+          sum by (namespace, shortlink_cluster, pod) (
+            rate(shortlink_node_memory_rejections_total[5m]) or rate(shortlink_node_connections_dropped_total{reason="memory"}[5m])
+          ) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.namespace }}/{{ $labels.pod }} is low on memory.
+          description: It has been rejecting requests or dropping connections for ten minutes to stay within its memory limit.
+          runbook_url: RUNBOOKS/ShortLinkMemoryLow.md
       - alert: ShortLinkConnectionsDropped
         expr: sum by (namespace, shortlink_cluster, pod) (rate(shortlink_node_redirect_connections_dropped_total[5m])) > 0
         for: 10m
@@ -132,7 +144,7 @@ groups:
           severity: warning
         annotations:
           summary: Node {{ $labels.namespace }}/{{ $labels.pod }} is dropping redirect connections.
-          description: '{{ $value | printf "%.1f" }} connections per second are dropped because the connection limit (redirect.maxConnections) has been reached.'
+          description: '{{ $value | printf "%.1f" }} connections per second are dropped because the node has reached redirect.maxConnections or is low on memory.'
           runbook_url: RUNBOOKS/ShortLinkConnectionsDropped.md
       - alert: ShortLinkCountsDropped
         expr: |

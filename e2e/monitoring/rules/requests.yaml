@@ -325,7 +325,7 @@ tests:
               shortlink_cluster: links
             exp_annotations:
               summary: 'Node web/links-0 is dropping redirect connections.'
-              description: '0.2 connections per second are dropped because the connection limit (redirect.maxConnections) has been reached.'
+              description: '0.2 connections per second are dropped because the node has reached redirect.maxConnections or is low on memory.'
               runbook_url: 'RUNBOOKS/ShortLinkConnectionsDropped.md'
   - name: 'ShortLinkConnectionsDropped is quiet: none is dropped'
     interval: 1m
@@ -364,4 +364,38 @@ tests:
     alert_rule_test:
       - eval_time: 35m
         alertname: ShortLinkWebhookLags
+        exp_alerts: []
+  - name: 'ShortLinkMemoryLow fires: one node rejects requests, and another drops connections'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_memory_rejections_total{namespace="web", shortlink_cluster="links", pod="links-0", reason="deadline"}'
+        values: '0+5x20'
+      - series: 'shortlink_node_memory_rejections_total{namespace="web", shortlink_cluster="links", pod="links-1", reason="deadline"}'
+        values: '0x20'
+      - series: 'shortlink_node_connections_dropped_total{namespace="web", shortlink_cluster="links", pod="links-1", thread="main", reason="memory"}'
+        values: '0+5x20'
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: ShortLinkMemoryLow
+        exp_alerts:
+          - exp_labels: { namespace: web, shortlink_cluster: links, pod: links-0, severity: warning }
+            exp_annotations:
+              summary: 'Node web/links-0 is low on memory.'
+              description: 'It has been rejecting requests or dropping connections for ten minutes to stay within its memory limit.'
+              runbook_url: 'RUNBOOKS/ShortLinkMemoryLow.md'
+          - exp_labels: { namespace: web, shortlink_cluster: links, pod: links-1, severity: warning }
+            exp_annotations:
+              summary: 'Node web/links-1 is low on memory.'
+              description: 'It has been rejecting requests or dropping connections for ten minutes to stay within its memory limit.'
+              runbook_url: 'RUNBOOKS/ShortLinkMemoryLow.md'
+  - name: 'ShortLinkMemoryLow is quiet: there was one burst, and some clients time out'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_memory_rejections_total{namespace="web", shortlink_cluster="links", pod="links-0", reason="queueFull"}'
+        values: '0 500x20'
+      - series: 'shortlink_node_connections_dropped_total{namespace="web", shortlink_cluster="links", pod="links-0", thread="main", reason="timeout"}'
+        values: '0+5x20'
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: ShortLinkMemoryLow
         exp_alerts: []
