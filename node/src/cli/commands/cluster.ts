@@ -10,8 +10,8 @@ import { apiOf, clientFlags } from '../client/client-flags.ts';
 import { endpointOf, findNode, readCluster, unreachableNodes } from '../client/read-cluster.ts';
 import type { ClusterView } from '../client/read-cluster.ts';
 import { healthText } from '../output/health-text.ts';
-import { nodeTable } from '../output/node-table.ts';
 import { printResult } from '../output/print-result.ts';
+import { nodeTable } from './node-table.ts';
 
 const nodeArgument = { name: 'node', help: 'node ID or name' } as const;
 

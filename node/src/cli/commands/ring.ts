@@ -10,8 +10,8 @@ import { findNode, readCluster } from '../client/read-cluster.ts';
 import { readRing, ringStatusOf } from '../client/read-ring.ts';
 import type { RingStatus } from '../client/read-ring.ts';
 import { cells } from '../output/cells.ts';
-import { nodeTable } from '../output/node-table.ts';
 import { printResult } from '../output/print-result.ts';
+import { nodeTable } from './node-table.ts';
 
 const nodeArgument = { name: 'node', help: 'node ID or name' } as const;
 const shownEvents = 20;

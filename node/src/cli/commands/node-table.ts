@@ -3,7 +3,7 @@ import type { Node } from '@shortlink/client/api.gen.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { replicasOn } from '../client/read-cluster.ts';
 import type { ClusterView } from '../client/read-cluster.ts';
-import { cells } from './cells.ts';
+import { cells } from '../output/cells.ts';
 
 /** Lists the nodes as the responding node sees them, which needs no quorum. */
 export function nodeTable(cluster: ClusterView): string {
