@@ -43,7 +43,7 @@ async function expectCauses(...expected: readonly string[]): Promise<void> {
 
 /** Runs a runbook's command for the first node, and returns its output and exit code. */
 async function runbook(command: string): Promise<string> {
-  const script = `${runbookFunctions('Hosts with systemd')} CLI=$0 API=$1 OPS=$2; ${command} 2>&1; echo "exit $?"`;
+  const script = `${runbookFunctions()} CLI=$0 API=$1 OPS=$2; ${command} 2>&1; echo "exit $?"`;
   return (await run('sh', ['-c', script, shortlink, node(0).api, node(0).ops])).stdout;
 }
 
