@@ -36,6 +36,7 @@ test.each([
   [`URL,Keyword,utm_source\n${url},shoes,a`, 'code="Keyword", or pass --columns utmTerm="Keyword"'],
   [`URL,Source\n${url},mail`, 'code="Source", or pass --columns utmSource="Source"'],
   [`URL,Source,Campaign\n${url},https://news.example/a,spring`, 'or pass --columns utmSource="Source"'],
+  [`source,url\nnytimes.com,${url}`, 'utmSource="source"'],
   [`source,url\nfacebook,${url}`, 'utmSource="source"'],
   [`keyword,url,campaign\nshoes,${url},a\nboots,${url},a`, 'utmTerm="keyword"'],
   [`url,max_visits,seat\n${url},1,A1\n${url},1,A2`, 'code= to generate codes'],
