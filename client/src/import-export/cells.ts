@@ -53,7 +53,7 @@ export function isName(text: string): boolean {
 }
 
 export function isHttpStatus(text: string): boolean {
-  return /^(?:200|30[123478]|40[0134]|410|451|50[0-4])!?$/.test(text);
+  return /^(?:200|30[123478]|40[0134]|410|451|50[0-4])(?:!|\.0)?$/.test(text);
 }
 
 /** Spreadsheets write TRUE and FALSE in their user's language. */

@@ -6,6 +6,7 @@ const url = 'https://example.com/new';
 
 test.each([
   [`source,target,regex,code\n/old,${url},0,307`, 307],
+  [`source,target,code\n/old,${url},301.0`, 301],
   [`from,to,type\n/old,${url},301`, 301],
   [`code,url,status\nold,${url},Permanent`, 301],
   [`code,url,HTTP status\nold,${url},308 Permanent Redirect`, 308],

@@ -72,7 +72,8 @@ export function leadingCodesOf(sample: Sample, choices: Choices): number | undef
   if (code === undefined || url === undefined || code > url) return undefined;
   if (sample.names.includes('medium') || utmFields.some((field) => field in mapping)) return undefined;
   const codes = sample.values(code);
-  const areCodes = codes.length > 0 && codes.every((text) => isName(text) && !isAddress(text)) && new Set(codes).size === codes.length;
+  // A few bad or repeated rows are reported individually.
+  const areCodes = new Set(codes.filter((text) => isName(text) && !isAddress(text))).size > codes.length * 0.8;
   const hasOwnPages = new Set(sample.values(url)).size * 2 > codes.length;
   const namesSources = sample.name(code) === 'source' && sample.most(code, (text) => trafficSource.test(text));
   return areCodes && hasOwnPages && !namesSources ? code : undefined;
