@@ -136,7 +136,7 @@ export const clickStats = z
     assumedClicks: positive
       .optional()
       .describe(
-        'Clicks in the period that precede feature level 7, on links that have been edited. They did not record their destination, so they count towards the current URL and its UTM values.',
+        'Clicks in the period on edited links that did not record their destination (before feature level 7) or the UTM values that it inherits (before level 8), so they count towards the current URL and its UTM values.',
       ),
     utmSources: utmShares('utm_source'),
     utmMediums: utmShares('utm_medium'),

@@ -128,13 +128,14 @@ export async function* exportPages(
 export async function* exportLinks(
   api: Pick<Methods, 'exportLinks'>,
   format: ExportFormat,
-  filter: ExportFilter = {},
+  { omitExpired = false, ...filter }: ExportFilter & { readonly omitExpired?: boolean } = {},
   fallbackBase?: string,
 ): AsyncGenerator<ExportPage> {
   const writer = writers[format];
   let { header } = writer;
   for await (const { links: page, shortUrlBase = fallbackBase } of exportPages(api, filter)) {
-    const links = format === 'ndjson' ? page : page.map(withLastVersion).filter((link) => !isDead(link));
+    const rows = omitExpired ? page : page.map(withLastVersion);
+    const links = format === 'ndjson' ? page : rows.filter((link) => !isDead(link));
     const lines = links.map((link) => writer.line(link, shortUrlBase));
     const omitted = links.flatMap(({ code }, i) => (lines[i] === undefined ? [code] : []));
     const locked = links.filter((link) => link.hasPassword === true && link.passwordHash === undefined);

@@ -33,6 +33,11 @@ export const exportCommand = command({
       default: 'auto',
       help: 'auto is csv if --out ends in .csv, and otherwise ndjson.',
     },
+    'omit-expired': {
+      kind: 'bool',
+      default: false,
+      help: 'In CSV, leave out expired links that have no fallback URL.',
+    },
     out: {
       kind: 'string',
       verbatim: true,
@@ -64,10 +69,10 @@ export const exportCommand = command({
       else await source.writeSite(out).catch((error: unknown) => throwWriteFailure(out, error));
       return report(io, out, source.count);
     }
-    const textFormat = format;
+    const pages = exportLinks(api, format, { ...filter, omitExpired: flags['omit-expired'] });
     let [count, locked, plain] = [0, 0, 0];
     async function* texts(): AsyncGenerator<string> {
-      for await (const { text, links, omitted, withoutHash, simplified } of exportLinks(api, textFormat, filter)) {
+      for await (const { text, links, omitted, withoutHash, simplified } of pages) {
         clearProgress(io);
         for (const code of omitted)
           io.err(`shortlink: omitted ${code}, because Shlink would alter it or import it without its restriction`);

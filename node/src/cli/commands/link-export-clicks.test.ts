@@ -47,3 +47,16 @@ test.each(['export', 'link export-clicks', 'link stats', 'link search'])(
     expect(err.match(/warning: the domain unknown.example is not configured/g)).toHaveLength(1);
   },
 );
+
+test.each([
+  ['export --format csv', '--omit-expired', '\nsale,'],
+  ['link stats --output csv', '--omit-selection', '\nselection,'],
+])('%s leaves out rows with %s', async (command, flag, row) => {
+  const csvWith = async (...flags: readonly string[]): Promise<string> => {
+    const { exitCode, out, outBytes } = await runCli([...command.split(' '), ...flags], environment);
+    expect(exitCode).toBe(0);
+    return out + Buffer.from(outBytes).toString();
+  };
+  expect(await csvWith()).toContain(row);
+  expect(await csvWith(flag)).not.toContain(row);
+});
