@@ -21,6 +21,7 @@ const inPairs = ['--fileParallelism', '--maxWorkers=2'];
 /** Process scenarios that run in separate stages. */
 const files = {
   releasedData: 'compat/released-data.e2e.ts',
+  releasedResults: 'compat/released-results.e2e.ts',
   releasedCommands: 'compat/released-commands.e2e.ts',
   threeNodes: 'e2e/scenarios/main-job.e2e.ts',
   mixedVersions: 'compat/mixed-versions.e2e.ts',
@@ -84,7 +85,16 @@ export function integrationStages(): Stage[] {
     vitest('s3', ['object-store']),
     vitest('charts', ['charts']),
     tooling(),
-    vitest('compatibility', ['bundles'], ...inPairs, fast, files.mixedVersions, files.releasedData, files.node20),
+    vitest(
+      'compatibility',
+      ['bundles'],
+      ...inPairs,
+      fast,
+      files.mixedVersions,
+      files.releasedData,
+      files.releasedResults,
+      files.node20,
+    ),
     vitest('features', ['bundles'], ...inPairs, '--tagsFilter=smoke', ...taggedFiles('e2e/**/*.e2e.ts', 'smoke')),
     vitest('browser', ['processes'], files.browser),
     onKind(vitest('kind', ['kubernetes'], ...integrationScenarios), 'smoke'),

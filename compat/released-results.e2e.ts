@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs the commands, requests and imports whose results each release recorded, and compares them with the current ones.
+import { readFileSync } from 'node:fs';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { runCli } from '../node/src/cli/testing/fake-io.ts';
+import { changedResults } from './changed-results.ts';
+import { releasedVersions } from './tools/releases.ts';
+import { cases, resultsFile, resultsOf } from './tools/results/cases.ts';
+import type { Results } from './tools/results/cases.ts';
+
+const records = releasedVersions.map((version) => ({
+  version,
+  results: JSON.parse(readFileSync(resultsFile(version), 'utf8')) as Readonly<Record<string, object>>,
+}));
+let current: Results;
+
+beforeAll(async () => {
+  current = await resultsOf(runCli);
+});
+
+describe.each(records)('release $version', ({ version, results }) => {
+  const changed = new Set(
+    changedResults.filter(({ releases }) => releases.includes(version)).flatMap((change) => change.cases),
+  );
+
+  test.each(Object.entries(results))('%s keeps its result, unless a change is declared', (name, result) => {
+    if (changed.has(name)) expect(current[name], 'the declared change did not occur').not.toMatchObject(result);
+    else expect(current[name]).toMatchObject(result);
+  });
+});
+
+test('every case is compared with the result of a release, or with a declared one', () => {
+  const isCompared = (name: string): boolean => {
+    const changes = changedResults.filter((change) => change.cases.includes(name));
+    const unchanged = records.filter(({ version }) => !changes.some(({ releases }) => releases.includes(version)));
+    return unchanged.some(({ results }) => name in results) || changes.some(({ result }) => result !== undefined);
+  };
+  expect(cases.map(({ name }) => name).filter((name) => !isCompared(name))).toEqual([]);
+});
+
+test.each(changedResults)('$reason is in the changelog, and has its declared result', (change) => {
+  const changelog = readFileSync(new URL('../CHANGELOG.md', import.meta.url), 'utf8');
+  expect(changelog.includes(change.reason)).toBe(true);
+  for (const name of change.cases) expect(current[name]).toMatchObject(change.result ?? {});
+});
