@@ -1495,7 +1495,7 @@ export interface ClickStats {
   readonly rules?: ReadonlyArray<RuleShare>;
   /** Clicks in the period by the destination that the link had for each visit, or other. If coverage.basis is history, it needs top, and covers the current links. */
   readonly destinations?: ReadonlyArray<DestinationShare>;
-  /** Clicks in the period that precede feature level 7, on links that have been edited. They did not record their destination, so they count towards the current URL and its UTM values. */
+  /** Clicks in the period on edited links that did not record their destination (before feature level 7) or the UTM values that it inherits (before level 8), so they count towards the current URL and its UTM values. */
   readonly assumedClicks?: number;
   /** Clicks in the period by the utm_source that their destination had, none, or (unknown) if its URL is no longer kept. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmSources?: ReadonlyArray<ClickShare>;
@@ -3128,7 +3128,7 @@ export interface SharedStats {
   readonly utmMediums?: ReadonlyArray<ClickShare>;
   /** Clicks in the period by the utm_campaign that their destination had, none, or (unknown) if its URL is no longer kept. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmCampaigns?: ReadonlyArray<ClickShare>;
-  /** Clicks in the period that precede feature level 7, on links that have been edited. They did not record their destination, so they count towards the current URL and its UTM values. */
+  /** Clicks in the period on edited links that did not record their destination (before feature level 7) or the UTM values that it inherits (before level 8), so they count towards the current URL and its UTM values. */
   readonly assumedClicks?: number;
   /** Clicks in the period whose referrer, browser, os or rule was not stored, because they precede feature level 6 or their quarter hour had too many combinations. Breakdowns count them as other or unknown. */
   readonly omitted?: ReadonlyArray<ClickShare>;
