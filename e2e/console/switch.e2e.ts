@@ -10,7 +10,7 @@ const site = useSite({ authentication: true, set: ['links.publicUrl=https://go.e
 const size = Number(process.env['SWITCH_LINKS'] ?? 20_000);
 const url = 'https://example.com/';
 const staging = 'https://staging.example.com/';
-const stepMs = 240_000;
+const stepMs = 40_000 + size * 10;
 const polling = { timeout: stepMs, interval: 500 };
 const counted = (count: number): string => `${count.toLocaleString('en')} links`;
 const codeOf = (i: number): string => `p${String(i).padStart(5, '0')}`;
