@@ -101,7 +101,9 @@ export async function runImport(
     const sent = await sendWithFallback(
       batch.map((row) => sources.add(row)),
       async (links) =>
-        resultsOf(links, async (some) => api.importLinks({ body: { links: some, ...settings } }, { signal })),
+        resultsOf(links, async (some, isDryRun) =>
+          api.importLinks({ body: { links: some, ...settings, dryRun: isDryRun ?? dryRun } }, { signal }),
+        ),
     );
     const reports: RowReport[] = [];
     for (const { row, result: received } of sent) {
@@ -132,11 +134,10 @@ export async function runImport(
   return summary;
 }
 
+type Send = (links: readonly ImportedLink[], isDryRun?: true) => ReturnType<Methods['importLinks']>;
+
 /** A malformed rule or a foreign creator fails the whole request, which is then repeated without those rows. */
-async function resultsOf(
-  all: readonly ImportedLink[],
-  send: (links: readonly ImportedLink[]) => ReturnType<Methods['importLinks']>,
-): Promise<readonly (ImportResult | undefined)[]> {
+async function resultsOf(all: readonly ImportedLink[], send: Send): Promise<readonly (ImportResult | undefined)[]> {
   const rejected = new Map<ImportedLink, ImportResult>();
   for (;;) {
     const links = all.filter((link) => !rejected.has(link));
@@ -154,13 +155,39 @@ async function resultsOf(
   }
 }
 
-/** Nodes of release 0.6 and earlier lack `source`, and would give one restricted link to several rows. */
-async function resultsWithoutSources(...[all, send]: Parameters<typeof resultsOf>): ReturnType<typeof resultsOf> {
-  const wouldShare = (link: ImportedLink): boolean => link.source?.isRepeat === true && isExclusive(link);
-  const links = all.filter((link) => !wouldShare(link)).map(({ source: _source, ...link }) => link);
-  const results = (await resultsOf(links, send)).values();
+/**
+ * Nodes of release 0.6 and earlier lack `source`. They would give one restricted link to several rows, and duplicate a
+ * link whose code was derived with another owner, which a dry run with that owner finds.
+ */
+async function resultsWithoutSources(all: readonly ImportedLink[], send: Send): ReturnType<typeof resultsOf> {
+  const settled = new Map<ImportedLink, ImportResult>();
   const message = 'the row would share the restricted link of an earlier row; give it a code, or upgrade the nodes';
-  return all.map((link) => (wouldShare(link) ? { status: 'invalid', message } : results.next().value));
+  for (const link of all)
+    if (link.source?.isRepeat === true && isExclusive(link)) settled.set(link, { status: 'invalid', message });
+  const probes = all.flatMap((link) => {
+    const creatorId = link.source?.formerCreatorIds?.[0];
+    return creatorId === undefined || settled.has(link)
+      ? []
+      : [{ link, former: { ...withoutSource(link), creatorId } }];
+  });
+  const found = await resultsOf(
+    probes.map(({ former }) => former),
+    async (links) => send(links, true),
+  );
+  for (const [i, { link }] of probes.entries()) {
+    const result = found[i];
+    // A row that repeats another also exists in a dry run, although neither is stored.
+    const isPlanned = found.some(
+      (one) => one?.code === result?.code && one?.status !== 'exists' && one?.status !== 'conflict',
+    );
+    if (result?.code !== undefined && !isPlanned) settled.set(link, result);
+  }
+  const results = (await resultsOf(all.filter((link) => !settled.has(link)).map(withoutSource), send)).values();
+  return all.map((link) => settled.get(link) ?? results.next().value);
+}
+
+function withoutSource({ source: _source, ...link }: ImportedLink): ImportedLink {
+  return link;
 }
 
 interface Cause extends Omit<ImportResult, 'status'> {

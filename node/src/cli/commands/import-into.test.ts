@@ -157,6 +157,11 @@ const fixtureOptions = [
   '--set=links.codeLength=8',
 ];
 
+test('each load gives a one-time link another code', async () => {
+  const preview = async () => (await load(`url,max_visits\n${url},1\n`, '--dry-run')).out;
+  expect(await preview()).not.toBe(await preview());
+});
+
 describe('compared with an import into a cluster', () => {
   test.for(['skip', 'rename'])('stores the same rows and reports the same results, with %s', async (policy) => {
     const flags = ['--output', 'json', '--on-conflict', policy];
@@ -389,8 +394,6 @@ test.for([
 });
 
 test('--set requires --into', async () => {
-  expect(await runCli(['import', input, '--set=shards.initial=2'])).toMatchObject({
-    exitCode: 2,
-    err: expect.stringContaining('requires --into'),
-  });
+  const result = await runCli(['import', input, '--set=shards.initial=2']);
+  expect(result).toMatchObject({ exitCode: 2, err: expect.stringContaining('requires --into') });
 });

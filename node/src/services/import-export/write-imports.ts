@@ -59,7 +59,8 @@ function commandOf(context: CreateContext, { code, create, replace }: Plan): Imp
 }
 
 function bytesOf(command: ImportCommand): number {
-  if (command.type === 'replaceLink') return overheadBytes + responseBytes(command.link);
+  // If the link is in a chunk, the leader adds its history to the command.
+  if (command.type === 'replaceLink') return limits.recordValueMaxBytes + responseBytes(command.link);
   const { link, removal, versions } = command;
   let size = overheadBytes + (link === undefined ? (removal?.expiredUrl?.length ?? 0) : responseBytes(link));
   for (const version of versions) size += overheadBytes + responseBytes(version.link);

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+import { execFile } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { connect } from '@shortlink/client';
+import { newestLevel } from '@shortlink/common/levels.ts';
+import { expect, it } from 'vitest';
+import { cli } from '../e2e/harness/command-line.ts';
+import { shortlink } from '../e2e/harness/program.ts';
+import { TestCluster } from '../e2e/harness/test-cluster.ts';
+import { waitForNewestLevel } from './tools/levels.ts';
+import { releasedTree } from './tools/released-tree.ts';
+import { commitOf } from './tools/releases.ts';
+
+const sheet = `url,owner,max_visits,guest
+https://example.com/menu,sales,,
+https://example.com/ticket,,1,ann@example.com
+https://example.com/ticket,,1,bob@example.com
+`;
+
+it.for(['0.5.0', '0.6.0'] as const)(
+  'a repeated import finds the links of release %s, and separates its shared one-time link',
+  { timeout: 20 * 60_000, tags: ['slow'] },
+  async (version, { skip }) => {
+    const tree = await releasedTree(commitOf(version));
+    if ('missing' in tree) return skip(tree.missing);
+    const program = join(tree.path, 'node', 'bin', 'shortlink');
+    await using cluster = await TestCluster.start({ nodes: 1, shards: 1, program });
+    const node = cluster.node(0);
+    await connect({ nodes: [node.api], timeoutMs: 60_000 }).api.setTeam({ name: 'sales', body: {} });
+    const file = join(cluster.data, 'links.csv');
+    writeFileSync(file, sheet);
+    const { stdout } = await promisify(execFile)(program, ['import', file, '--api', node.api]);
+    expect(stdout).toContain('2 created, 1 exists');
+    expect((await cli(cluster, 'import', file)).out).toContain('0 created, 2 exists, 1 invalid');
+
+    await node.terminate();
+    node.program = shortlink;
+    node.start();
+    await cluster.ready();
+    expect(await cli(cluster, 'level', '--raise', String(newestLevel))).toMatchObject({ exitCode: 0 });
+    await waitForNewestLevel(cluster.nodes);
+    expect((await cli(cluster, 'import', file)).out).toContain('1 created, 2 exists');
+  },
+);
