@@ -4,7 +4,7 @@ import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { userAgents } from '../harness/user-agents.ts';
 import { adminToken, useSite } from './testing/site.ts';
-import { capture, expectCodes, expectText, field, navigate, press, signIn } from './testing/steps.ts';
+import { capture, expectCodes, expectText, field, navigate, openTab, press, signIn } from './testing/steps.ts';
 
 const site = useSite({ authentication: true, set: ['links.publicUrl=https://go.example.com'] });
 const size = Number(process.env['SWITCH_LINKS'] ?? 20_000);
@@ -73,6 +73,7 @@ async function expectAnalytics(page: Page, imported: number): Promise<void> {
   };
   await navigate(page, 'Analytics');
   await expect.poll(rowsOf('Links'), polling).toEqual(['/p00050 10 50%', '/p00051 6 30%', '/p00052 4 20%']);
+  await openTab(page, 'Tags');
   await expect.poll(rowsOf('Tags'), polling).toEqual(['summer 20 100%']);
   const figures = page.getByRole('region', { name: 'Clicks' }).getByRole('definition');
   await expect.poll(async () => figures.allInnerTexts(), polling).toContain((imported + 20).toLocaleString('en'));

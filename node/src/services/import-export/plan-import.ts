@@ -12,7 +12,7 @@ import { currentMap, shardOfCode } from '../shared/find-shard.ts';
 import { isLive } from './import-plan.ts';
 import type { ImportOptions, ImportResult, LiveRow, Plan } from './import-plan.ts';
 import type { Candidate } from './imported-link.ts';
-import { isExclusive, wantedOf } from './row-codes.ts';
+import { wantedOf } from './row-codes.ts';
 import { descriptionOf, RowPlanner } from './row-planner.ts';
 
 export type Row = Candidate | ImportResult;
@@ -28,10 +28,9 @@ export async function planImport(
     (row): row is LiveRow => !('status' in row) && isLive(row) && (row.code === undefined || onConflict === 'rename'),
   );
   const hasSecretCodes = levelOf(currentMap(context.shards)) >= features.secretImportCodes.level;
-  const needsKey = derived.some((row) => reuse || (hasSecretCodes && isExclusive(row)));
   const known = {
     holders: new Map<string, Holder | undefined>(),
-    key: needsKey ? await context.finder.key(options) : undefined,
+    key: reuse && derived.length > 0 ? await context.finder.key(options) : undefined,
     similar: new Map<Candidate, readonly string[]>(),
     descriptions: new Set(reuse ? derived.map(({ link }) => descriptionOf(link)) : []),
   };
@@ -39,6 +38,10 @@ export async function planImport(
     for (;;) {
       const planner = new RowPlanner(context, options, known);
       const plans = rows.map((row) => ('status' in row ? row : planner.plan(row)));
+      if (planner.lacksKey && hasSecretCodes) {
+        known.key = await context.finder.key(options);
+        continue;
+      }
       const used = await lookUp(context, [...planner.unread], options);
       for (const code of planner.unread) known.holders.set(code, used.get(code));
       if (used.size === 0) return plans;

@@ -52,6 +52,8 @@ export function descriptionOf({ url, title, tags, notes }: Link): string {
 export class RowPlanner {
   /** The codes that the plans assume to be unused, because they have not been read. */
   readonly unread = new Set<string>();
+  /** Whether a row would have used the cluster's key. */
+  lacksKey = false;
   readonly #context: CreateContext;
   readonly #options: ImportOptions;
   readonly #known: Knowledge;
@@ -113,6 +115,7 @@ export class RowPlanner {
       ownersOf(row, this.#options).map((owner) => this.#probe(contentCodes(this.#context, row, owner, key)));
     if (!isExclusive(row)) return probe();
     const { key } = this.#known;
+    this.lacksKey = key === undefined;
     // Releases up to 0.6 gave one link to rows that differ only in `source.key`. It stays with the first of them.
     const unkeyed = row.code === undefined && row.given.source?.isRepeat === true ? [] : probe();
     return key === undefined ? unkeyed : [...probe(key), ...unkeyed];
