@@ -6,6 +6,7 @@ import { node, observe, pod, shard } from './testing/examples.ts';
 
 const policyOf = (observed: Observed, replicas = 5) => evictionPolicy(observed, { name: 'links', replicas });
 const lagging = (...lags: readonly number[]) => ({ shards: [shard(1, 'n0', lags)] });
+const stale = { isReady: false, isProbeReady: true };
 const threePods = [pod(0), pod(1), pod(2)];
 
 it.each([
@@ -15,6 +16,7 @@ it.each([
   ['two of five voters lag', observe(5, {}, lagging(0, 0, 0, 5000, 5000)), '4 caught-up voters (it has 3)'],
   ['a pod is terminating', observe(3, { pods: threePods.with(2, pod(2, { isDeleting: true })) }), 'it has 2'],
   ['a voter is in another region', observe(3, {}, { nodes: [node(0), node(1)] }), 'it has 2'],
+  ['all pods serve stale redirects', observe(3, { pods: [0, 1, 2].map((i) => pod(i, stale)) }), 'it has 0'],
   ['a split is running', observe(3, {}, { isResharding: true }), 'split or merge'],
   ['the state is unknown', observe(3, { clusterState: undefined }), 'a node to report'],
 ])('blocks evictions if %s', (_, observed, reason) => {
@@ -25,6 +27,7 @@ it.each([
   ['the cluster is healthy', observe(3)],
   ['one of five voters lags', observe(5, {}, lagging(0, 0, 0, 0, 5000))],
   ['the cluster has only two pods', observe(2, {}, lagging(0, 0))],
+  ['the only replica of a shard is down', observe(3, {}, { ...lagging(0), nodes: [node(0, { liveness: 'down' })] })],
   ['shards are not replicated', observe(3, {}, { ...lagging(0), shardReplicas: 1 })],
 ])('allows an eviction if %s', (_, observed) => {
   expect(policyOf(observed)).toEqual({ downPods: [], expectedDown: 0, needsUnreadyPod: false });

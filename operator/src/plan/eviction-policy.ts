@@ -7,11 +7,11 @@
 // evictions do not wait for every pod, because a pod that stays down would then block all drains.
 import type { EvictionPolicy } from '../desired/cluster-input.ts';
 import { podName } from '../desired/names.ts';
-import { isDispensable, reshardingProblem, shardName, workingVoters } from './disruption-check.ts';
+import { isDispensable, isDown, reshardingProblem, shardName, workingVoters } from './disruption-check.ts';
 import type { Intent } from './intent.ts';
 import { nodesNamed, podOf } from './nodes-of-pods.ts';
 import type { Members } from './nodes-of-pods.ts';
-import type { ClusterShard } from './observed.ts';
+import type { ClusterShard, ClusterState, PodState } from './observed.ts';
 
 /** Returns the policy of a cluster that has formed. */
 export function evictionPolicy(observed: Members, intent: Pick<Intent, 'name' | 'replicas'>): EvictionPolicy {
@@ -19,12 +19,12 @@ export function evictionPolicy(observed: Members, intent: Pick<Intent, 'name' | 
   if (clusterState === undefined) return { waitingFor: 'a node to report the cluster state' };
   const ordinals = Array.from({ length: statefulSet?.replicas ?? 0 }, (_, ordinal) => ordinal);
   const down = ordinals.filter((ordinal) => isOutOfService(observed, intent.name, ordinal));
-  const running = clusterState.nodes.filter(({ name }) => pods.some((pod) => pod.name === name && !pod.isDeleting));
+  const running = clusterState.nodes.filter(({ name }) => pods.some((pod) => pod.name === name && mayVote(pod)));
   const unready = running.filter(({ name }) => pods.some((pod) => pod.name === name && !pod.isReady));
   const wanted = Math.min(clusterState.shardReplicas, ordinals.length);
   const fragile = clusterState.shards
     .map((shard) => ({ shard, working: workingVoters(shard, running), needed: votersNeeded(shard, wanted) }))
-    .filter(({ working, needed }) => working.length > 0 && working.length < needed);
+    .filter(({ shard, working, needed }) => working.length < needed && !isEntirelyDown(shard, clusterState));
   const [first] = fragile;
   return {
     waitingFor:
@@ -36,6 +36,16 @@ export function evictionPolicy(observed: Members, intent: Pick<Intent, 'name' | 
     expectedDown: down.filter((ordinal) => ordinal < intent.replicas).length,
     needsUnreadyPod: fragile.some(({ shard }) => workingVoters(shard, unready).length > 0),
   };
+}
+
+/** A pod that serves only stale redirects has lost a leader, although its heartbeats and lag may not show that yet. */
+function mayVote({ isDeleting, isReady, isProbeReady }: PodState): boolean {
+  return !isDeleting && (isReady || isProbeReady !== true);
+}
+
+/** No eviction can harm such a shard. */
+function isEntirelyDown({ replicas }: ClusterShard, { nodes }: ClusterState): boolean {
+  return replicas.every(({ nodeId }) => nodes.some((node) => node.id === nodeId && isDown(node)));
 }
 
 function isOutOfService(observed: Members, cluster: string, ordinal: number): boolean {
