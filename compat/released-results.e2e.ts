@@ -3,10 +3,10 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { runCli } from '../node/src/cli/testing/fake-io.ts';
-import { changedResults } from './changed-results.ts';
+import { cases, resultsFile, resultsOf } from './testing/cases.ts';
+import type { Results } from './testing/cases.ts';
+import { changedResults } from './testing/changed-results.ts';
 import { releasedVersions } from './tools/releases.ts';
-import { cases, resultsFile, resultsOf } from './tools/results/cases.ts';
-import type { Results } from './tools/results/cases.ts';
 
 const records = releasedVersions.map((version) => ({
   version,

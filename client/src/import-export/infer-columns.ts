@@ -14,17 +14,17 @@ import {
   checkSourceBesideTarget,
   findUnnamedCode,
   readCodeAsStatus,
-} from './column-rules/code-rules.ts';
+} from './column-code-rules.ts';
 import {
   checkNamedDestination,
   findUnnamedDestination,
   noDestination,
   preferTaggedUrl,
   swapVagueUrls,
-} from './column-rules/destination-rules.ts';
-import { draftOf } from './column-rules/draft.ts';
-import type { Draft, Rule } from './column-rules/draft.ts';
-import { checkMergedRows, explainOtherColumns } from './column-rules/remainder-rules.ts';
+} from './column-destination-rules.ts';
+import { draftOf } from './column-draft.ts';
+import type { Draft, Rule } from './column-draft.ts';
+import { checkMergedRows, explainOtherColumns } from './column-remainder-rules.ts';
 import type { Choices, Columns, Mapping } from './columns.ts';
 import { fields, normalizeHeading } from './headings.ts';
 import type { Field } from './headings.ts';

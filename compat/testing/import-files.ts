@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The files whose import is recorded. They share one cluster, so each has codes of its own. Never change a recorded one.
-import { workbookOf } from '../../../client/src/testing/workbooks.ts';
-import type { ReleasedVersion } from '../releases.ts';
+import { workbookOf } from '../../client/src/testing/workbooks.ts';
+import type { ReleasedVersion } from '../tools/releases.ts';
 
 export interface ImportFile {
   readonly content: string | Uint8Array;

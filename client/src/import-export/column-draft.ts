@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // What is known about the columns of a table between two rules, and the questions that several rules ask.
-import { isAudienceHeading, isChannelHeading, utmFieldOf } from '../campaigns.ts';
-import { isAddress } from '../cells.ts';
-import { columnsOf } from '../columns.ts';
-import type { Choices, Columns, Mapping } from '../columns.ts';
-import { nameFields } from '../headings.ts';
-import type { Field } from '../headings.ts';
-import { generateCodes, ignoring, labelOf, readAs } from '../questions.ts';
-import type { Question } from '../questions.ts';
-import type { Sample } from '../sample.ts';
-import type { Answer } from '../source.ts';
-import type { TaggedPair } from '../table-kind.ts';
+import { isAudienceHeading, isChannelHeading, utmFieldOf } from './campaigns.ts';
+import { isAddress } from './cells.ts';
+import { columnsOf } from './columns.ts';
+import type { Choices, Columns, Mapping } from './columns.ts';
+import { nameFields } from './headings.ts';
+import type { Field } from './headings.ts';
+import { generateCodes, ignoring, labelOf, readAs } from './questions.ts';
+import type { Question } from './questions.ts';
+import type { Sample } from './sample.ts';
+import type { Answer } from './source.ts';
+import type { TaggedPair } from './table-kind.ts';
 
 /** A rule assigns columns to fields, asks a question, or both. It returns undefined if it does not apply. */
 export type Finding = { readonly assign?: Mapping; readonly ask?: Question } | undefined;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The rules for the columns that remain once the destination and the code are known.
-import { utmFieldOf, utmFields } from '../campaigns.ts';
-import { isHttpStatus } from '../cells.ts';
-import { fields, isHeadingOf } from '../headings.ts';
-import type { Field } from '../headings.ts';
-import { ignoring, labelOf, readAs, referenceTo } from '../questions.ts';
-import { isDate } from '../sample.ts';
-import { lacksCode } from './code-rules.ts';
-import { draftOf, isChosen, isPlacement } from './draft.ts';
-import type { Draft, Finding } from './draft.ts';
+import { utmFieldOf, utmFields } from './campaigns.ts';
+import { isHttpStatus } from './cells.ts';
+import { lacksCode } from './column-code-rules.ts';
+import { draftOf, isChosen, isPlacement } from './column-draft.ts';
+import type { Draft, Finding } from './column-draft.ts';
+import { fields, isHeadingOf } from './headings.ts';
+import type { Field } from './headings.ts';
+import { ignoring, labelOf, readAs, referenceTo } from './questions.ts';
+import { isDate } from './sample.ts';
 
 /** Rows without a code become one link if they differ only in a column that is not imported, such as their channel. */
 export function checkMergedRows(draft: Draft): Finding {

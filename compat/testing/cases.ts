@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The steps whose results are recorded. They run in this order on one node, and later ones read what earlier ones wrote.
-import { TestCluster } from '../../../e2e/harness/test-cluster.ts';
-import { eventually } from '../../../e2e/harness/wait.ts';
-import type { runCli } from '../../../node/src/cli/testing/fake-io.ts';
-import { releasedVersions } from '../releases.ts';
-import type { ReleasedVersion } from '../releases.ts';
+import { TestCluster } from '../../e2e/harness/test-cluster.ts';
+import { eventually } from '../../e2e/harness/wait.ts';
+import type { runCli } from '../../node/src/cli/testing/fake-io.ts';
+import { releasedVersions } from '../tools/releases.ts';
+import type { ReleasedVersion } from '../tools/releases.ts';
 import { importFiles } from './import-files.ts';
 import { Script } from './script.ts';
 
@@ -138,5 +138,5 @@ export async function resultsOf(
 }
 
 export function resultsFile(version: ReleasedVersion): URL {
-  return new URL(`../../${version.replace(/\.\d+$/, '')}/results.json`, import.meta.url);
+  return new URL(`../${version.replace(/\.\d+$/, '')}/results.json`, import.meta.url);
 }

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The rules that check the column whose heading names the code, or find it by its content.
-import { hasUtm, utmFieldOf, utmFields } from '../campaigns.ts';
-import { cellAt, isAddress, isHttpStatus, isPath, isSet } from '../cells.ts';
-import { isHeadingOf, nameFields } from '../headings.ts';
-import { generateCodes, labelOf, readAs } from '../questions.ts';
-import { isWeb } from '../sample.ts';
+import { hasUtm, utmFieldOf, utmFields } from './campaigns.ts';
+import { cellAt, isAddress, isHttpStatus, isPath, isSet } from './cells.ts';
 import {
   codeOrPath,
   isChosen,
@@ -15,8 +12,11 @@ import {
   shortens,
   whetherCode,
   whichColumn,
-} from './draft.ts';
-import type { Draft, Finding } from './draft.ts';
+} from './column-draft.ts';
+import type { Draft, Finding } from './column-draft.ts';
+import { isHeadingOf, nameFields } from './headings.ts';
+import { generateCodes, labelOf, readAs } from './questions.ts';
+import { isWeb } from './sample.ts';
 
 /** In a list of redirects, `code` is the HTTP status. */
 export function readCodeAsStatus(draft: Draft): Finding {

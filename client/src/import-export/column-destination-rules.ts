@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The rules that find the column of destinations.
-import { hasSameParameters, hasUtm, utmFields, withCampaign } from '../campaigns.ts';
-import { cellAt, isAddress, isPath } from '../cells.ts';
-import { nameFields } from '../headings.ts';
-import { readAs } from '../questions.ts';
-import type { Question } from '../questions.ts';
-import type { TaggedPair } from '../table-kind.ts';
-import { isChosen, isVague, shortens, whichColumn } from './draft.ts';
-import type { Draft, Finding } from './draft.ts';
+import { hasSameParameters, hasUtm, utmFields, withCampaign } from './campaigns.ts';
+import { cellAt, isAddress, isPath } from './cells.ts';
+import { isChosen, isVague, shortens, whichColumn } from './column-draft.ts';
+import type { Draft, Finding } from './column-draft.ts';
+import { nameFields } from './headings.ts';
+import { readAs } from './questions.ts';
+import type { Question } from './questions.ts';
+import type { TaggedPair } from './table-kind.ts';
 
 export const noDestination: Question = { text: 'cannot tell which column is the destination', answers: [] };
 

@@ -3,10 +3,10 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as FakeIo from '../../node/src/cli/testing/fake-io.ts';
-import { releasedTree } from './released-tree.ts';
-import { commitOf, isReleased } from './releases.ts';
-import { resultsFile, resultsOf } from './results/cases.ts';
-import type { Results } from './results/cases.ts';
+import { releasedTree } from '../tools/released-tree.ts';
+import { commitOf, isReleased } from '../tools/releases.ts';
+import { resultsFile, resultsOf } from './cases.ts';
+import type { Results } from './cases.ts';
 
 const version = process.argv[2];
 if (!isReleased(version))

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The cases whose result intentionally differs from that of a release. See "Results" in README.md.
-import type { ReleasedVersion } from './tools/releases.ts';
+// The cases whose result intentionally differs from that of a release. See "Results" in compat/README.md.
+import type { ReleasedVersion } from '../tools/releases.ts';
 
 interface ChangedResult {
   /** A passage of the changelog. */
