@@ -2031,7 +2031,7 @@ export interface ImportResult {
   readonly status: "created" | "exists" | "renamed" | "updated" | "restored" | "conflict" | "skipped" | "invalid";
   readonly code?: string;
   readonly message?: string;
-  /** For a conflict, the fields in which visitors do not get what the row describes. */
+  /** The fields that an update changes, or that cause a conflict. */
   readonly differences?: ReadonlyArray<string>;
   /** The field for which the link is invalid, if it is known. */
   readonly field?: string;

@@ -108,7 +108,7 @@ const importResult = z
     differences: z
       .array(z.string())
       .optional()
-      .describe('For a conflict, the fields in which visitors do not get what the row describes.'),
+      .describe('The fields that an update changes, or that cause a conflict.'),
     field: z.string().optional().describe('The field for which the link is invalid, if it is known.'),
     reason: problem.shape.reason,
   })

@@ -50,6 +50,8 @@ export interface ImportSummary {
   readonly counts: Record<RowStatus, number>;
   /** The number of links for each host of the source that is not a configured domain. */
   readonly hosts: Map<string, number>;
+  /** The number of links in which an update changes each field. */
+  readonly changes: Map<string, number>;
   /** The number of created links whose rows name no owner. */
   unowned: number;
   /** Whether `onConflict: 'fail'` stopped the import. */
@@ -83,8 +85,13 @@ export async function runImport(
   options: ImportOptions,
 ): Promise<ImportSummary> {
   const { onConflict, dryRun, reuse, owner, plannedDomains = [], onBatch, onLink, signal } = options;
-  const counts = { ...noCounts };
-  const summary: ImportSummary = { counts, hosts: new Map(), unowned: 0, isStopped: false };
+  const summary: ImportSummary = {
+    counts: { ...noCounts },
+    hosts: new Map(),
+    changes: new Map(),
+    unowned: 0,
+    isStopped: false,
+  };
   const planned = new Map<string, PlannedLink>();
   const domains = await domainsOf(api, options);
   const aliases = new Aliases(domains);
@@ -116,8 +123,7 @@ export async function runImport(
       if (row.link !== undefined) aliases.record(row.link, result);
       if (row.link !== undefined && result.code !== undefined && isImported(result.status))
         onLink?.(result.code, row.link);
-      counts[result.status]++;
-      if (row.link?.creatorId === undefined && ['created', 'renamed'].includes(result.status)) summary.unowned++;
+      tally(summary, row, result);
       summary.isStopped = result.status === 'conflict' && onConflict === 'fail';
       reports.push(...reportOf(row, result, summary));
     }
@@ -252,6 +258,20 @@ function withHostOfCode(row: Extract<LinkRow, { link: ImportedLink }>, domains: 
     return { ...row, mayStartWithHost: false, isRequestPath: true, host, link };
   const warning = `${host} is not a configured domain, so it became part of the code; if it is a host, pass --columns shortUrl=COLUMN`;
   return { ...row, mayStartWithHost: false, warnings: [...row.warnings, warning] };
+}
+
+function tally(summary: ImportSummary, { link }: LinkRow, { status, differences = [] }: ImportResult): void {
+  const { counts, changes } = summary;
+  counts[status]++;
+  if ((status === 'created' || status === 'renamed') && link?.creatorId === undefined) summary.unowned++;
+  if (status === 'updated' || status === 'restored')
+    for (const field of differences) changes.set(field, (changes.get(field) ?? 0) + 1);
+}
+
+/** Summarizes an update, because one changed restriction is easily overlooked among thousands of rows. */
+export function changeNotices({ changes }: ImportSummary): readonly string[] {
+  const fields = Array.from(changes, ([field, count]) => `${field} (${count})`);
+  return fields.length === 0 ? [] : [`the file changes these fields of existing links: ${fields.join(', ')}`];
 }
 
 /** Returns a sentence for each host whose links went to another domain. */

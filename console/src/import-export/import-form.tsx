@@ -63,7 +63,7 @@ export function ImportForm({ session }: Props): VNode {
         <Actions session={session} />
       </div>
       {run.state !== 'running' && run.links.length > 0 && <ImportedLinks links={run.links} />}
-      {run.reports.length > 0 && <Report reports={run.reports} />}
+      {run.reports.length > 0 && <Report session={session} />}
     </>
   );
 }
@@ -166,10 +166,12 @@ function Actions({ session }: Props): VNode | null {
   );
 }
 
-function Report({ reports }: { readonly reports: readonly RowReport[] }): VNode {
-  // The changes of a large update must not hide the rows that need attention.
-  const rejectedFirst =
-    reports.length > shownReports ? reports.toSorted((a, b) => Number(isRejected(b)) - Number(isRejected(a))) : reports;
+const plannedLabels: Partial<Record<RowReport['status'], string>> = { updated: 'To update', restored: 'To restore' };
+
+function Report({ session: { run } }: Props): VNode {
+  const { reports, isDryRun } = run;
+  // The changes of an update must not hide the rows that need attention.
+  const rejectedFirst = reports.toSorted((a, b) => Number(isRejected(b)) - Number(isRejected(a)));
   return (
     <section class="import-report" aria-label="Report">
       <Table
@@ -185,7 +187,7 @@ function Report({ reports }: { readonly reports: readonly RowReport[] }): VNode 
           ),
           Result: ({ status }) => (
             <span class={`badge ${status === 'invalid' || status === 'conflict' ? 'bad' : 'warn'}`}>
-              {status === 'created' ? 'Warning' : capitalize(status)}
+              {status === 'created' ? 'Warning' : (isDryRun && plannedLabels[status]) || capitalize(status)}
             </span>
           ),
           Details: ({ message }) => forConsole(message),

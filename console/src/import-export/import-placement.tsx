@@ -68,7 +68,7 @@ export function DomainOffer({ hosts }: { readonly hosts: readonly string[] }): V
   const isAdmin = useStore(signedIn).user?.role === 'admin';
   const [chosen, setChosen] = useState<string>();
   return (
-    <>
+    <div class="import-domains">
       <p class="muted">
         If a host becomes a domain after the import, its short URLs stop working.{' '}
         {isAdmin ? 'Add it now to give it its own codes.' : 'An administrator can add it now.'}
@@ -85,6 +85,6 @@ export function DomainOffer({ hosts }: { readonly hosts: readonly string[] }): V
       {chosen !== undefined && (
         <DomainDialog suggestedName={chosen} onSaved={() => changeImport({})} onClose={() => setChosen(undefined)} />
       )}
-    </>
+    </div>
   );
 }

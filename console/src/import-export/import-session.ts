@@ -7,7 +7,7 @@ import { ImportOwners } from '@shortlink/client/import-export/import-owners.ts';
 import type { LinkRow } from '@shortlink/client/import-export/link-rows.ts';
 import type { OpenImport } from '@shortlink/client/import-export/open-import.ts';
 import { isRejected } from '@shortlink/client/import-export/rejected-rows.ts';
-import { hostNotices, noCounts, runImport } from '@shortlink/client/import-export/run-import.ts';
+import { changeNotices, hostNotices, noCounts, runImport } from '@shortlink/client/import-export/run-import.ts';
 import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/client/import-export/run-import.ts';
 import type { ReadOptions } from '@shortlink/client/import-export/source.ts';
 import { defaultHost } from '../addresses/short-url.ts';
@@ -148,6 +148,7 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
   const noticesOf = (summary: ImportSummary): readonly string[] => [
     ...opened.notices(),
     ...owners.notices(),
+    ...changeNotices(summary),
     ...hostNotices(summary, domain),
   ];
   let [bytes, warnings] = [0, 0];

@@ -3,7 +3,7 @@
 import type { ImportOwners } from '@shortlink/client/import-export/import-owners.ts';
 import { openImport } from '@shortlink/client/import-export/open-import.ts';
 import { adviceOf } from '@shortlink/client/import-export/questions.ts';
-import { hostNotices, runImport } from '@shortlink/client/import-export/run-import.ts';
+import { changeNotices, hostNotices, runImport } from '@shortlink/client/import-export/run-import.ts';
 import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/client/import-export/run-import.ts';
 import { ImportError } from '@shortlink/client/import-export/source.ts';
 import type { ImportFile, Parsers, ReadOptions } from '@shortlink/client/import-export/source.ts';
@@ -122,7 +122,13 @@ export async function importOnce(
   });
   const { notices: more = [], written } = (summary.isStopped ? undefined : await commit?.()) ?? {};
   clearProgress(io);
-  const all = [...notices(), ...(owners?.notices() ?? []), ...hostNotices(summary, domain), ...more];
+  const all = [
+    ...notices(),
+    ...(owners?.notices() ?? []),
+    ...changeNotices(summary),
+    ...hostNotices(summary, domain),
+    ...more,
+  ];
   const { updated, restored, ...others } = summary.counts;
   const totals = { ...others, ...(onConflict === 'update' && { updated, restored }) };
   if (isJson)

@@ -69,7 +69,7 @@ function planUpdate(row: LiveRow, before: KnownLink, options: ImportOptions): Pl
     return { status: 'invalid', code, message: 'validFrom must be before expiresAt' };
   const remaining = differencesOf(row, after);
   return withNotes(
-    { status: removal === 'deleted' ? 'restored' : 'updated', code, replace: { before, after } },
+    { status: removal === 'deleted' ? 'restored' : 'updated', code, differences: changed, replace: { before, after } },
     changed.length === 0 ? 'the link leaves the trash unchanged' : `the row changes ${changed.join(', ')}`,
     after.url === link.url ? undefined : `${after.url} replaces ${link.url}`,
     remaining.length === 0 ? undefined : kept(remaining),

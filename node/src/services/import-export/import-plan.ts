@@ -24,7 +24,7 @@ export interface ImportResult {
   readonly status: 'created' | 'exists' | 'renamed' | 'updated' | 'restored' | 'conflict' | 'skipped' | 'invalid';
   readonly code?: string | undefined;
   readonly message?: string | undefined;
-  /** For a conflict, the fields in which visitors do not get what the row describes. */
+  /** The fields that an update changes, or that cause a conflict. */
   readonly differences?: readonly string[];
   readonly field?: string | undefined;
   readonly reason?: ErrorReason | undefined;
