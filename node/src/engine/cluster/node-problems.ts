@@ -9,6 +9,7 @@ import type { QuorumLossDetector } from '../host/quorum-loss-detector.ts';
 export interface NodeProblemsOptions {
   readonly clock: Clock;
   readonly map: () => { readonly shards: readonly { readonly id: ShardId }[] } | undefined;
+  readonly replicas: { readonly byShard: ReadonlyMap<ShardId, unknown> };
   readonly quorumLoss: Pick<QuorumLossDetector, 'has'>;
 }
 
@@ -30,8 +31,10 @@ export class NodeProblems {
   }
 
   get all(): readonly HealthProblem[] {
-    const { clock, map, quorumLoss } = this.#options;
-    const lost = [...(map()?.shards ?? []), { id: metaShardId }].find(({ id }) => quorumLoss.has(id));
+    const { clock, map, replicas, quorumLoss } = this.#options;
+    // The detector follows the meta group only while this node has a replica of it.
+    const meta = replicas.byShard.has(metaShardId) ? [{ id: metaShardId }] : [];
+    const lost = [...(map()?.shards ?? []), ...meta].find(({ id }) => quorumLoss.has(id));
     const stalled = [...this.#reports].find(([, { atMs }]) => clock.monotonicMs() - atMs > reportTtlMs);
     return onePerState([
       ...[...this.#reports.values()].flatMap(({ problems }) => problems),

@@ -30,10 +30,28 @@ test('without the meta group leader, a node still reports its own problems, and 
 
 test('a thread that stops reporting makes its node unknown', async () => {
   const clock = new ManualClock();
-  const problems = new NodeProblems({ clock, map: () => undefined, quorumLoss: { has: () => false } });
+  const problems = new NodeProblems({
+    clock,
+    map: () => undefined,
+    replicas: { byShard: new Map() },
+    quorumLoss: { has: () => false },
+  });
   problems.report('chunk', []);
   await clock.advance(61_000);
   expect(problems.all).toEqual([{ reason: 'NodeUnknown', message: 'the chunk thread has stopped reporting' }]);
   problems.report('chunk', []);
+  expect(problems.all).toEqual([]);
+});
+
+test('a node stops reporting a leaderless meta group once it has no replica of it', () => {
+  const replicas = { byShard: new Map([[0, {}]]) };
+  const problems = new NodeProblems({
+    clock: new ManualClock(),
+    map: () => undefined,
+    replicas,
+    quorumLoss: { has: () => true },
+  });
+  expect(problems.all).toMatchObject([{ reason: 'ShardWithoutLeader' }]);
+  replicas.byShard.clear();
   expect(problems.all).toEqual([]);
 });
