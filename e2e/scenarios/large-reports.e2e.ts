@@ -42,6 +42,8 @@ test('with 100,000 imported links of which 1,000 are clicked, reports are exact'
     await expect
       .poll(async () => api.searchLinks({ limit: 1 }), { timeout: 300_000, interval: 1000 })
       .toMatchObject({ complete: true });
+    // The first query after a restart also starts threads and opens chunks.
+    await api.getClicks({ top: 1 });
     const all = await api.getClicks({ top: 10, includeImported: true });
     expect(all).toMatchObject({
       total: sum(rows) + sum(visits),

@@ -148,14 +148,20 @@ test('a large shared report reveals nothing of blocked links, other owners or ot
   });
 });
 
-test('beyond its limit, a query prefers recently visited links, and says how much is missing', async () => {
+test('beyond its limit, a query prefers recently visited and often clicked links, and says how much is missing', async () => {
   const { clicks } = await imported({ visitedLinks: 4 });
   expect(await clicks.stats({ ...day, tag: 'all' }, options)).toMatchObject({
-    period: { clicks: 42 },
-    allTime: { clicks: 4042 },
-    coverage: { links: 4, complete: false, overLimit: { links: 55, total: 55_134, complete: true } },
+    period: { clicks: 33 },
+    allTime: { clicks: 4133 },
+    coverage: { links: 4, complete: false, overLimit: { links: 55, total: 55_043, complete: true } },
     caveats: ['linksOmitted', 'topLinksIncomplete'],
   });
+});
+
+test('later single visits to many links do not displace the most clicked link', async () => {
+  const { clicks, visit } = await imported({ visitedLinks: 4 });
+  for (let i = 31; i < 50; i += 2) await visit(`z${i}`, 1);
+  expect((await clicks.stats({ ...day, top: 1 }, options)).topLinks).toMatchObject([{ link: { code: 'z11' } }]);
 });
 
 test('reports the top links as incomplete only if a link that was not read could rank among them', async () => {
@@ -179,7 +185,7 @@ test('a query that runs out of time returns the links that it has summed, but ot
     return clicks.stats({ ...day, tag: 'all' }, callWithin(fakeDependencies(shards).clock, 5000));
   };
   await expect(failAfter(0)).rejects.toThrow('no response');
-  expect(await failAfter(3500)).toMatchObject({ period: { clicks: 42 }, coverage: { overLimit: { links: 55 } } });
+  expect(await failAfter(3500)).toMatchObject({ period: { clicks: 33 }, coverage: { overLimit: { links: 55 } } });
 });
 
 test('links beyond the rows of one read are summed by the next, and the top referrers stay exact', async () => {

@@ -3,8 +3,12 @@
 // therefore costs nothing here.
 import { clickPartitions, scanSegment } from '../../../core/statemachine/rows/click-records.ts';
 import { recordKinds, recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
+import { decodeSeriesHead } from '../../../core/statemachine/rows/series-row.ts';
+import type { Sums } from '../../../core/statemachine/rows/series-row.ts';
 import { remainingMs, shortened } from '../../../ports/deadline.ts';
 import type { ReadOptions } from '../../../ports/shards.ts';
+import { kindCounts } from '../../click-storage/click-series.ts';
+import { withVisits } from '../../click-storage/segment-entries.ts';
 import { StoredClicks } from '../../click-storage/stored-clicks.ts';
 import type { KeyRange } from '../../click-storage/stored-clicks.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
@@ -12,12 +16,15 @@ import { currentMap } from '../../shared/find-shard.ts';
 import { linkOfSeries } from '../../shared/link-series.ts';
 
 export interface VisitedSeries {
-  /** The most recently visited links of each shard come first. Deleted links are included. */
+  /** The most recently visited and the most clicked links of each shard come first. Deleted links are included. */
   readonly series: readonly string[];
   readonly isComplete: boolean;
 }
 
 const shardsAtOnce = 2;
+/** A burst of single visits to many links must not displace the most clicked ones. */
+const popularShare = 1 / 4;
+const noSums: Sums = new Map();
 const partitions = Array.from({ length: clickPartitions }, (_, partition) => partition);
 const allHeads: KeyRange = {
   kind: 'seriesHead',
@@ -40,7 +47,7 @@ export async function visitedSeries(
   while (rest.length > 0) {
     const scans = rest.splice(0, shardsAtOnce).map(async (stored) => scanShard(stored, max, hasTime));
     for (const found of await Promise.all(scans)) {
-      for (const [i, series] of found.series.entries()) all.add(series, -i);
+      all.interleave(found.series);
       isComplete &&= found.isComplete;
     }
   }
@@ -49,18 +56,29 @@ export async function visitedSeries(
 
 /** Segments come first, so that a fold cannot hide a series. */
 async function scanShard(stored: StoredClicks, max: number, hasTime: () => boolean): Promise<VisitedSeries> {
-  const found = new TopSeries(max);
-  const add = (series: string, revision: number): void => {
-    if (linkOfSeries(series) !== undefined) found.add(series, revision);
+  const recent = new TopSeries(max);
+  const popular = new TopSeries(Math.ceil(max * popularShare));
+  const add = (series: string, revision: number, sums: Sums): void => {
+    recent.add(series, revision);
+    popular.increase(series, kindCounts(sums).clicks);
   };
   await stored.scanSegments(await stored.floor(), partitions, (segment) =>
-    scanSegment(segment, undefined, (series) => add(series, segment.revision)),
+    scanSegment(segment, undefined, (series, entry) => {
+      if (linkOfSeries(series) !== undefined) add(series, segment.revision, withVisits(noSums, [entry]));
+    }),
   );
+  let isInTime = true;
   for await (const heads of stored.scan(allHeads)) {
-    for (const { id, revision } of heads) add(id, revision);
-    if (!hasTime()) return found.result(false);
+    for (const { id, revision, value } of heads)
+      if (linkOfSeries(id) !== undefined) add(id, revision, decodeSeriesHead(value).totals);
+    isInTime = hasTime();
+    if (!isInTime) break;
   }
-  return found.result(true);
+  const { series, isComplete } = recent.result(isInTime);
+  const both = new TopSeries(max);
+  both.interleave(series);
+  both.interleave(popular.result(isInTime).series);
+  return both.result(isComplete);
 }
 
 /** Keeps the series with the highest scores. */
@@ -76,6 +94,15 @@ class TopSeries {
   add(series: string, score: number): void {
     if (score > (this.#scores.get(series) ?? -Infinity)) this.#scores.set(series, score);
     if (this.#scores.size > 1.5 * this.#max) this.#trim();
+  }
+
+  increase(series: string, amount: number): void {
+    this.add(series, (this.#scores.get(series) ?? 0) + amount);
+  }
+
+  /** Scores each series by its position. */
+  interleave(list: readonly string[]): void {
+    for (const [i, series] of list.entries()) this.add(series, -i);
   }
 
   result(hasSeenAll: boolean): VisitedSeries {
