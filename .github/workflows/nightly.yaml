@@ -20,6 +20,7 @@ jobs:
             kind,
             processes,
             memory-limits,
+            incidents,
             costs,
             mixed-versions,
             package,

@@ -48,7 +48,7 @@ export class Script {
     const text = Buffer.from(await response.arrayBuffer()).toString();
     const body = (await parse(text)) ?? text;
     // The title of a problem is prose too.
-    return { status: response.status, body: response.ok ? body : { ...(body as object), title: undefined } };
+    return { status: response.status, body: response.ok ? body : { ...body, title: undefined } };
   }
 
   /** Imports a file twice, and returns both reports, the new links and the response to a visit of each. */

@@ -6,7 +6,6 @@ import { defined } from '@shortlink/common/assert.ts';
 import { healthReasons, healthStates } from '@shortlink/common/health-states.ts';
 import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import { GetStatusResponseSchema } from '@shortlink/proto/admin.ts';
-import { pino } from 'pino';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { healthNotices } from '../../console/src/cluster/health-notices.ts';
 import { runCli } from '../../node/src/cli/testing/fake-io.ts';
@@ -73,7 +72,8 @@ async function show(problems: readonly HealthProblem[]) {
   api.shards.nowMs += 60_000;
   const metrics = new LocalMetrics();
   const log: string[] = [];
-  const publish = problemPublisher(metrics, pino({ level: 'debug' }, { write: (line) => void log.push(line) }));
+  const write = (...entry: unknown[]) => void log.push(JSON.stringify(entry));
+  const publish = problemPublisher(metrics, { debug: write, info: write, warn: write, error: write });
   publish(problems);
   publish(problems);
   const report = nodeReport(statusMessage(await api.admin.status(options), await api.admin.ring(options)));

@@ -28,7 +28,7 @@ async function start() {
       return during(chunks, node.status({ ...options, ...unlimited }));
     },
     list: async (options) => during(chunks, node.list({ ...options, ...unlimited })),
-    keepHistory: async (request, options) => during(chunks, node.keepHistory({ ...options, ...unlimited })),
+    keepHistory: async (request, options) => during(chunks, node.keepHistory(request, { ...options, ...unlimited })),
     submit: async (request, options) => during(chunks, node.submit(request, { ...options, ...unlimited })),
   };
   const api = await startApi({ backups });

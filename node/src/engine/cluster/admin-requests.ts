@@ -241,7 +241,7 @@ export class Admin {
     const result = await this.#deps.member.driver.propose(command);
     return result?.ok === true && result.historyToken !== undefined
       ? { type: 'historyToken', token: result.historyToken }
-      : toAdminResponse(result);
+      : toAdminResponse(result ?? 'timeout');
   }
 
   /** Proposes a command only if the cluster has reached `level`, because replicas on older releases cannot apply it. */

@@ -35,7 +35,8 @@ it('a listed origin passes the preflight check and can read results and errors, 
   const request = await start({ origins: ['*', named] });
   const allowed = {
     'access-control-allow-origin': named,
-    'access-control-expose-headers': 'age, etag, location, retry-after, x-request-id, x-shortlink-ack, x-shortlink-near',
+    'access-control-expose-headers':
+      'age, etag, location, retry-after, x-request-id, x-shortlink-ack, x-shortlink-near',
     vary: 'Origin',
   };
   expect(await request('OPTIONS', { origin: named, ...preflight })).toEqual({

@@ -2,15 +2,19 @@
 // Publishes a node's health problems as metrics, and logs when each one begins and ends.
 import { healthReasons, healthStates, onePerState } from '@shortlink/common/health-states.ts';
 import type { HealthProblem, HealthReason } from '@shortlink/common/health-states.ts';
-import type { Logger } from 'pino';
 import type { Engine } from '../../engine/engine.ts';
 import { clusterProblems } from '../../services/admin/cluster-health.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 
+type ProblemLog = Readonly<Record<'debug' | 'info' | 'warn' | 'error', (fields: object, message: string) => void>>;
+
 /** Unknown states are normal after every start and election. */
 const logLevels = { critical: 'error', warning: 'warn', unknown: 'debug' } as const;
 
-export function problemPublisher(metrics: MetricsSink, logger: Logger): (problems: readonly HealthProblem[]) => void {
+export function problemPublisher(
+  metrics: MetricsSink,
+  logger: ProblemLog,
+): (problems: readonly HealthProblem[]) => void {
   const active = new Set<HealthReason>();
   return (problems) => {
     for (const reason of healthReasons) {
