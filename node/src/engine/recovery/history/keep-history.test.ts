@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { metaShardId } from '@shortlink/common/ids.ts';
 import { historyTokenLevel } from '@shortlink/common/levels.ts';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { noFaults } from '../../../../sim/object-store/object-faults.ts';
 import type { ObjectFaults } from '../../../../sim/object-store/object-faults.ts';
 import type { AdminRequest } from '../../../ports/admin.ts';
@@ -128,6 +130,28 @@ it('a rollback is detected after the log has been compacted, and again after a r
   expect(namesIn(bucket)).toEqual(before);
 });
 
+it('a meta group replica that catches up from a Raft snapshot has the current token', async () => {
+  const chunks = await clusterWithBackups({ nodes: 3, config: { compactEntries: 5 } });
+  const { cluster } = chunks;
+  const follower = defined(
+    cluster.engines.findLast(({ replicas }) => !replicas.leads(metaShardId)),
+    'a follower',
+  );
+  const replica = () => defined(follower.replicas.byShard.get(metaShardId), 'a replica');
+  const before = replica().log.lastIndex();
+  cluster.network.cut(follower.nodeId);
+  const { history, shards } = nodeOf(chunks).context;
+  const { clusterId } = defined(shards.map(), 'the map');
+  let sequence = 0;
+  for (let i = 0; i < 40; i++) ({ sequence } = await chunks.atRest(history.stamp(clusterId, 0)));
+  await cluster.run(50);
+  const leader = cluster.engines.find(({ replicas }) => replicas.leads(metaShardId))?.replicas.byShard.get(metaShardId);
+  expect(leader?.log.firstIndex()).toBeGreaterThan(before + 1);
+  cluster.network.heal(follower.nodeId);
+  await cluster.until('the snapshot', () => replica().machine.appliedIndex === leader?.machine.appliedIndex);
+  expect(replica().machine).toHaveProperty('state.historyToken.sequence', sequence);
+});
+
 it('a snapshot from before the feature level was raised can be kept', async () => {
   const original = await clusterWithBackups({ nodes: 1, config: { supportedLevel: historyTokenLevel - 1 } });
   await putKey(original, 0, 'kept');
@@ -180,6 +204,24 @@ describe('keeping the running history', () => {
     files.set(name, bytes);
     expect(await keep(original)).toMatchObject({ uploadedChunks: 1, lostChunks: 0 });
     expect(await restoredValues(bucket)).toEqual(['shared']);
+  });
+
+  it('reports an unknown outcome if the meta group fails after objects were deleted (A-I8)', async () => {
+    const { original } = await fork({ nodes: 1 });
+    vi.spyOn(nodeOf(original).context.history, 'overtake').mockRejectedValueOnce(
+      new ServiceError('unavailable', 'no leader'),
+    );
+    await expect(keep(original)).rejects.toMatchObject({ kind: 'timeout' });
+    expect(await keep(original)).toMatchObject({ state: 'kept' });
+  });
+
+  it('fails without inviting a retry if it cannot queue the backup, because a retry would find nothing to do', async () => {
+    const { original } = await fork({ nodes: 1 });
+    vi.spyOn(nodeOf(original).backups, 'submit').mockRejectedValueOnce(new ServiceError('unavailable', 'no leader'));
+    await expect(keep(original)).rejects.toMatchObject({
+      kind: 'preconditionFailed',
+      message: expect.stringContaining('backup create'),
+    });
   });
 
   it.each(['delete checkpoint-rows', 'put history/token', 'put history/timeline'])(

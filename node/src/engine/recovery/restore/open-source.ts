@@ -112,7 +112,7 @@ async function openBackup(context: RebuildContext, name: string, options: Source
 
 /**
  * Verifies the source's chunks, at the cost of reading them once more. This is needed if the old cluster may still be
- * usable, because superseding it cannot be undone when the restore later fails.
+ * usable, because it stays superseded when the restore later fails.
  * @throws RebuildError
  */
 async function verifyBeforeSuperseding(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { checkBackupName, latestBackup } from '@shortlink/common/backup-name.ts';
-import { ServiceError } from '@shortlink/common/errors.ts';
+import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import { backupLevel } from '@shortlink/common/levels.ts';
 import { backupManifestName } from '../../../../core/backup/backup-names.ts';
 import { backupProblem } from '../../../../core/backup/backup-policy.ts';
@@ -114,20 +114,13 @@ export class BackupRequests implements Backups {
   }
 
   async #keep({ skipDamaged }: KeepRequest): Promise<KeptHistory> {
-    const kept = await keepHistory(this.#context, skipDamaged).catch((cause: unknown) => {
-      if (!(cause instanceof ObjectStoreError || isPauseError(cause))) throw cause;
-      throw new ServiceError(
-        'preconditionFailed',
-        `the command did not complete and can be repeated: ${cause.message}`,
-        { cause },
-      );
-    });
+    const kept = await keepHistory(this.#context, skipDamaged).catch(throwIncomplete);
     if (kept.state !== 'kept' || this.#ports === undefined || levelOf(this.#map()) < backupLevel) return kept;
     // The newest backup in the backup store may belong to the other history.
     const { backup } = await this.submit(
       { kind: 'create', backup: undefined },
       callWithin(this.#context.clock, queueTimeoutMs),
-    );
+    ).catch(throwUnqueued);
     return { ...kept, backup };
   }
 
@@ -190,4 +183,21 @@ function backupOf({ kind, backup }: BackupRequest, { last }: BackupState): strin
       `${name} is the newest backup and is always kept; create another one first`,
     );
   return name;
+}
+
+/** Objects may already have been deleted, so the error must not say that the request had no effect (A-I8). */
+function throwIncomplete(cause: unknown): never {
+  const isTemporary = cause instanceof ServiceError && errorKinds[cause.kind].retryable;
+  if (!(isTemporary || cause instanceof ObjectStoreError || isPauseError(cause))) throw cause;
+  const message = `the command did not complete and can be repeated: ${cause.message}`;
+  throw new ServiceError(isTemporary ? 'timeout' : 'preconditionFailed', message, { cause });
+}
+
+/** The error is not retryable, because a retry would find nothing to do, and succeed without a backup. */
+function throwUnqueued(cause: unknown): never {
+  if (!(cause instanceof ServiceError)) throw cause;
+  const message =
+    'the running history was kept, but the newest backup may belong to the other one; ' +
+    `run "shortlink backup create", because queuing a backup failed: ${cause.message}`;
+  throw new ServiceError('preconditionFailed', message, { cause });
 }
