@@ -53,7 +53,11 @@ function clicksOn(cluster: ReshardingCluster) {
     const recorder = new ClickRecorder({ ...tools, metrics: noMetrics, flushMs: 10, maxFlushMs: 0, maxBytes: 2 ** 20 });
     for (const link of links)
       for (const createRevision of [link.createRevision, fallbackRevision])
-        recorder.add({ ...link, createRevision }, { kind: 'person', hasReferrer: false }, visitMs);
+        recorder.add(
+          { ...link, createRevision, destinationId: 1, linkUrlId: 2 },
+          { kind: 'person', hasReferrer: false },
+          visitMs,
+        );
     expect(await chunks.atRest(recorder.close(20_000))).toBe(0);
   };
   const fold = async (shard = 0) => chunks.atRest(foldPartition(tools, shard, partition));
@@ -61,6 +65,11 @@ function clicksOn(cluster: ReshardingCluster) {
     const query = { series, period, filter: {}, firstDay: 0, includePrevious: false, mayBePartial: false };
     const { bySeries, stats } = await chunks.atRest(newClickReader(tools).sum(query, timeout));
     expect(stats.fallbacks, 'one visit to the fallback URL per click').toBe(stats.clicks);
+    for (const { clicks: count, targets } of bySeries.values())
+      expect(
+        targets.find(({ name }) => name === '00000001/00000002')?.clicks ?? 0,
+        'clicks with their link’s URL',
+      ).toBe(count);
     return series.map((one) => [bySeries.get(one)?.clicks, bySeries.get(one)?.allTime.clicks]).flat();
   };
   const inSegments = async (shard: number) => {
