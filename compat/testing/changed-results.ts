@@ -38,7 +38,7 @@ export const changedResults: readonly ChangedResult[] = [
   {
     reason: 'An import reads `Source` and `Campaign` as UTM values',
     releases: ['0.4.0', '0.5.0'],
-    cases: ['import source-campaign.csv'],
+    cases: ['import source-campaign.csv', 'import named-columns.csv'],
   },
   {
     reason: 'The `selection` rows in the CSV of statistics have the count 0',
@@ -64,8 +64,8 @@ export const changedResults: readonly ChangedResult[] = [
     cases: [`GET clicks?utmCampaign=launch&${dayQuery}`],
   },
   {
-    reason: '`link export-clicks --out` writes no byte order mark.',
-    releases: ['0.6.0'],
+    reason: '`link export-clicks --out` starts a CSV file with a byte order mark.',
+    releases: ['0.5.0'],
     cases: [`link export-clicks hello ${day} --out clicks.csv`],
   },
   {
@@ -77,11 +77,6 @@ export const changedResults: readonly ChangedResult[] = [
     reason: 'Lists such as `keyword,url,campaign` and `source,url` keep their codes without a question.',
     releases: ['0.6.0'],
     cases: ['import keyword-campaign.csv', 'import source-url.csv'],
-  },
-  {
-    reason: 'If `--columns` names the code and the URL, `Source` and `Campaign` do not change that URL.',
-    releases: ['0.6.0'],
-    cases: ['import named-columns.csv'],
   },
   {
     reason: 'no longer overwrite the UTM values of a finished URL',

@@ -85,11 +85,13 @@ test.each(['utm_source,utm_medium', 'a,b,c'])('rows that are wider than the head
 });
 
 test.each([
-  ['source,campaign', {}, shop],
-  ['source,campaign', { utmSource: 'source' }, tagged('mail')],
-  ['utm_source,campaign', {}, `${shop}?utm_source=mail`],
-  ['source,medium', {}, `${shop}?utm_source=mail&utm_medium=spring`],
-])('if the user names the code and the URL, the columns %s and %j give %s', async (headings, more, url) => {
-  const columns = { code: 'code', url: 'url', ...more };
-  expect(await read(`code,url,${headings}\nmenu,${shop},mail,spring`, { columns })).toEqual([{ code: 'menu', url }]);
+  ['source,campaign', [], tagged('mail')],
+  ['source,campaign', ['source', 'campaign'], shop],
+  ['utm_source,campaign', ['campaign'], `${shop}?utm_source=mail`],
+  ['source,medium', [], `${shop}?utm_source=mail&utm_medium=spring`],
+])('if the user names the code and the URL, the columns %s without %j give %s', async (headings, ignore, url) => {
+  const columns = { code: 'code', url: 'url' };
+  expect(await read(`code,url,${headings}\nmenu,${shop},mail,spring`, { columns, ignore })).toEqual([
+    { code: 'menu', url },
+  ]);
 });

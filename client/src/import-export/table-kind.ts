@@ -3,11 +3,11 @@
 // same headings different meanings: "Source" and "Keyword" name the link in an export, but describe its visitors in a
 // campaign sheet, and a second URL is the short URL in one and the tagged destination in the other.
 import { partsOf } from '../url-parameters.ts';
-import { hasUtm, impliedUtmColumns, isVagueName, utmFieldOf, utmFields } from './campaigns.ts';
+import { hasUtm, isVagueName, utmFieldOf, utmFields } from './campaigns.ts';
 import { isAddress, isName, isPath } from './cells.ts';
 import { columnsOf } from './columns.ts';
 import type { Choices, Mapping } from './columns.ts';
-import { fields, isHeadingOf, nameFields } from './headings.ts';
+import { fields, isHeadingOf } from './headings.ts';
 import type { Field } from './headings.ts';
 import type { Sample } from './sample.ts';
 
@@ -29,11 +29,7 @@ const exportFields = ['shortUrl', 'createdAt', 'clicks'] as const;
 
 export function kindOf(sample: Sample, { chosen, ignored, isProductExport = false }: Choices): TableKind {
   const names = sample.names.map((name, i) => (ignored.includes(i) ? '' : name));
-  if (
-    isRedirectList(sample, names, chosen) ||
-    isDescribedList(names, chosen) ||
-    (isProductExport && !names.includes('medium'))
-  )
+  if (isRedirectList(sample, names, chosen) || (isProductExport && !names.includes('medium')))
     return { isCampaign: false };
   const explicit = [...names.keys()].filter((i) => utmFields.some((field) => isHeadingOf(field, names[i] ?? '')));
   const words = new Set(names.filter((name) => /^(?:source|medium|campaign(?:name)?)$/.test(name)).map(utmFieldOf));
@@ -47,16 +43,6 @@ export function kindOf(sample: Sample, { chosen, ignored, isProductExport = fals
   const isTagged =
     pair !== undefined && (sample.most(pair.tagged, hasUtm) || !names.some((name) => isHeadingOf('code', name)));
   return hasUtmColumns || isTagged ? { isCampaign: true, pair } : { isCampaign: false };
-}
-
-/** If the user names the code and the destination, only unmistakable UTM columns change that destination. */
-function isDescribedList(names: readonly string[], chosen: Mapping): boolean {
-  const isNamed = (field: Field): boolean => chosen[field] !== undefined && chosen[field] >= 0;
-  if (!isNamed('url') || !nameFields.some(isNamed) || utmFields.some(isNamed)) return false;
-  const implied = impliedUtmColumns(names);
-  const has = (field: Field): boolean => field in implied || names.some((name) => isHeadingOf(field, name));
-  const hasBarePair = has('utmSource') && has('utmMedium') && (names.includes('source') || names.includes('medium'));
-  return Object.keys(implied).length > 0 && !hasBarePair && !names.includes('campaignsource');
 }
 
 const trafficSource =

@@ -95,11 +95,11 @@ test('lifting a ban lists the blocks from before level 7, and reverts them once 
   await run('ban add host example.org');
   api.shards.level = 7;
   const lift = 'ban remove host example.org --unblock';
-  expect(await run(lift)).toMatchObject({
+  expect(await run(`${lift} --fail-unconfirmed`)).toMatchObject({
     exitCode: 4,
     err: expect.stringContaining(`another reason:\n  old  ${url}`),
   });
-  expect(await run(`${lift} --skip-unconfirmed`)).toMatchObject({
+  expect(await run(lift)).toMatchObject({
     exitCode: 0,
     out: expect.stringContaining('unblocked 0 links'),
   });

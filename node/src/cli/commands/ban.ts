@@ -124,10 +124,10 @@ export const banRemove = command({
       default: false,
       help: 'With --unblock, also unblock matching links whose block has an unknown cause, or remains from an earlier ban. Implied below feature level 7.',
     },
-    'skip-unconfirmed': {
+    'fail-unconfirmed': {
       kind: 'bool',
       default: false,
-      help: 'With --unblock, exit with 0 instead of 4 if such links stay blocked.',
+      help: 'With --unblock, exit with 4 if such links stay blocked.',
     },
     'dry-run': { kind: 'bool', default: false, help: 'With --unblock, only list the links that would be unblocked.' },
     ...requestFlags,
@@ -135,7 +135,7 @@ export const banRemove = command({
   run: async ({ flags, args: given, io }) => {
     const client = clientOf(apiOf(flags));
     const ban = checked(given);
-    for (const name of ['dry-run', 'include-unconfirmed', 'skip-unconfirmed'] as const)
+    for (const name of ['dry-run', 'include-unconfirmed', 'fail-unconfirmed'] as const)
       if (flags[name] && !flags.unblock) throw new CliError('usage', `--${name} requires --unblock`);
     const banned = (await client.listBans()).bans.filter(({ kind }) => kind === ban.kind).map(({ value }) => value);
     // If the address itself is banned, the users who have it matter only if they are banned too.
@@ -164,14 +164,14 @@ export const banRemove = command({
     const outcome = lifted.length === 0 ? notBanned : `lifted the ban of the ${namesOf(lifted)}`;
     const effect = flags.unblock ? `unblocked ${counted(result.codes.length, 'link')}` : 'blocked links stay blocked';
     print(result, `${outcome}; ${effect}`);
-    if (!flags['skip-unconfirmed']) requireConfirmed(result);
+    if (flags['fail-unconfirmed']) requireConfirmed(result);
   },
 });
 
-/** A script must not conclude that the links redirect again. @throws CliError */
+/** @throws CliError if unconfirmed links stayed blocked */
 function requireConfirmed({ codes, unconfirmed }: Scanned): void {
   if (unconfirmed[0] === undefined || codes.includes(unconfirmed[0].code)) return;
-  const advice = 'pass --include-unconfirmed or --skip-unconfirmed';
+  const advice = 'pass --include-unconfirmed to revert such blocks';
   throw new CliError('conflict', `${counted(unconfirmed.length, 'link')} stayed blocked; ${advice}`);
 }
 

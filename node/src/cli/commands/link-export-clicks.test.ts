@@ -17,7 +17,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test.each(['export', 'link export-clicks --bom'])(
+test.each(['export', 'link export-clicks'])(
   '%s takes the format from the file name, marks CSV as UTF-8, and includes an expired link',
   async (command) => {
     const run = async (name: string, ...flags: readonly string[]) => {
@@ -33,9 +33,9 @@ test.each(['export', 'link export-clicks --bom'])(
   },
 );
 
-test('by default, a file of clicks starts with its first heading', async () => {
+test('with --no-bom, a file of clicks starts with its first heading', async () => {
   const file = join(folder, 'plain.csv');
-  await runCli(['link', 'export-clicks', '--out', file], environment);
+  await runCli(['link', 'export-clicks', '--no-bom', '--out', file], environment);
   expect(readFileSync(file, 'utf8')).toMatch(/^code,/);
 });
 

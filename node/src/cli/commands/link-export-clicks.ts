@@ -31,7 +31,11 @@ export const linkExportClicks = command({
       help: 'Format of the rows. Without this flag, an --out that ends in .ndjson, .jsonl or .json selects ndjson.',
     },
     out: { kind: 'string', verbatim: true, unit: 'PATH', help: 'Write to this file instead of standard output.' },
-    bom: { kind: 'bool', default: false, help: 'Start CSV with a byte order mark, which Excel needs to read UTF-8.' },
+    'no-bom': {
+      kind: 'bool',
+      default: false,
+      help: 'Leave out the byte order mark of a CSV file, which Excel needs to read UTF-8. Standard output has none.',
+    },
     ...clickFlags,
     api: clientFlags.api,
     token: clientFlags.token,
@@ -41,7 +45,7 @@ export const linkExportClicks = command({
   run: async ({ flags, given, args, io }) => {
     const { rows, out = '-' } = flags;
     const format = given.has('format') ? flags.format : formatOfFile(io, out, 'csv');
-    const mark = format === 'csv' && flags.bom ? '\uFEFF' : '';
+    const mark = format === 'csv' && out !== '-' && !flags['no-bom'] ? '\uFEFF' : '';
     await checkOwners(apiOf(flags), io, [flags['creator-id']]);
     const api = queryClientOf(apiOf(flags), io);
     // Fix the last day, so that all pages cover the same period even if the export passes midnight.
