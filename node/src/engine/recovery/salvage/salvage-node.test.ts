@@ -6,6 +6,7 @@ import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import { markDiverged } from '../../host/mark-diverged.ts';
 import { splitAt, ReshardingCluster } from '../../resharding/testing/resharding-cluster.ts';
 import { create, engineAt, read, write } from '../../testing/engine-client.ts';
+import { pausesOf, runFor, snapshotOf } from '../history/testing/two-histories.ts';
 import { rebuildContext, rebuildInMemory } from '../restore/testing/rebuild-in-memory.ts';
 import { salvageNode } from './salvage-node.ts';
 import type { SalvageContext } from './salvage-node.ts';
@@ -102,6 +103,25 @@ describe('a salvage', () => {
     const [current] = (await salvage(chunks, [follower, leader])).replicas;
     expect(deposed?.index).toBeGreaterThan(current?.index ?? Infinity);
     expect(await restored(chunks, 'u0', 'acknowledged')).toEqual(['acknowledged']);
+  });
+
+  it('is rejected until the checkpoints of another history are gone, because they could replace the survivors’ data', async () => {
+    const chunks = await started();
+    const { cluster, leader } = chunks;
+    const other = await snapshotOf(chunks, { nodes: 3 })();
+    await load(other, 0, 'other');
+    await runFor(other);
+    await load(chunks, leader, 'kept');
+    await runFor(chunks);
+    const message = defined(pausesOf(chunks)[0], 'the reason of the pause');
+    engineAt(cluster, leader).member.problems.report('chunk', [{ reason: 'HistoryDiverged', message }]);
+    loseAllBut(chunks, leader);
+    for (const prefix of ['/checkpoints/', '/manifests/']) {
+      await expect(salvage(chunks, [leader])).rejects.toThrow('another history');
+      for (const name of chunks.objects(prefix)) chunks.bucket.delete(name);
+    }
+    await salvage(chunks, [leader]);
+    expect(await restored(chunks, 'other', 'kept')).toEqual(['kept']);
   });
 
   it('reports whether the cluster ID must be specified for the restore', async () => {

@@ -6,9 +6,9 @@ import { assert, defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type { SalvageRequest, SalvageResult, ShardCopy } from '@shortlink/common/salvage/messages.ts';
-import { checkpointPrefix } from '../../../core/backup/backup-names.ts';
+import { checkpointPrefix, shardManifestPrefix } from '../../../core/backup/backup-names.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
-import type { SalvageState } from '../../../ports/admin.ts';
+import type { AdminResponse, SalvageState } from '../../../ports/admin.ts';
 import { listSequence } from '../../cold/object-store/documents.ts';
 import type { EngineApi } from '../../contract/engine-api.ts';
 import { readDocumentOrError } from '../backup/damage.ts';
@@ -36,6 +36,7 @@ export async function salvageNode(
   if (known === undefined) throw rejection('this node has lost its data; add it to --lost');
   const store = { ...context, clusterId: known.clusterId };
   await context.checkDestination();
+  await assertOneHistory(engine, store, known);
   const checkpoints = await newestCheckpoints(store, known);
   const mark = await getSalvageDocument(store, 'salvage', markerName(store.clusterId));
   // Read the node's state again, because a node listed as lost may have reconnected during the slow object store
@@ -74,6 +75,27 @@ export async function salvageState(
       resolve(response.state);
     });
   });
+}
+
+/** A restore compares the survivors with the stored documents by term and index, which would mix two histories. */
+async function assertOneHistory(
+  engine: SalvageContext['engine'],
+  store: SalvageStore,
+  { clusterId, shards }: ClusterMap,
+): Promise<void> {
+  const response = await new Promise<AdminResponse>((resolve) => {
+    engine.admin({ type: 'status' }, resolve);
+  });
+  assert(response.type === 'status', 'a status request returns a status');
+  if (response.status.problems?.some(({ reason }) => reason === 'HistoryDiverged') !== true) return;
+  const prefixes = shards.flatMap(({ id }) => [checkpointPrefix(clusterId, id), shardManifestPrefix(clusterId, id)]);
+  for (const prefix of prefixes) {
+    if ((await listSequence(store, prefix)).length === 0) continue;
+    throw rejection(
+      'the object store contains another history of this cluster; restore that history instead, or move ' +
+        `${clusterId}/checkpoints/ and ${clusterId}/manifests/ out of the object store to keep only the survivors’ data`,
+    );
+  }
 }
 
 function assertJustified(map: ClusterMap, connected: readonly NodeId[], nodes: Nodes): void {
