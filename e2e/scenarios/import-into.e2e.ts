@@ -77,8 +77,11 @@ it('a later import finds the secret codes of a load, and corrects its cold links
   expect(await destinations()).toEqual(cluster.nodes.map(() => `${url}wrong`));
   write('right');
   const { out } = await cli(cluster, 'import', file, '--on-conflict', 'update', '--token', token);
-  expect(out).toContain('\n0 created, 1000 updated, 1 exists');
+  // A batch that is retried after a timeout reports the links that it has changed as existing.
+  expect(out.split('\n').at(-1)).toMatch(/^0 created, \d+ updated, \d+ exists$/);
   expect(await destinations()).toEqual(cluster.nodes.map(() => `${url}right`));
+  const exported = await cli(cluster, 'export', '--format', 'csv', '--token', token);
+  expect(exported.out.split('\n').filter((line) => line.includes(`${url}right`))).toHaveLength(1000);
 });
 
 it('a cluster that is rebuilt from an import serves its links', { timeout: 300_000 }, async () => {
