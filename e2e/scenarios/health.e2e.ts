@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { Api } from '@shortlink/client';
 import { defined } from '@shortlink/common/assert.ts';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { checkpointed } from '../harness/checkpointed.ts';
 import { cli } from '../harness/command-line.ts';
 import { metric } from '../harness/metric.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
@@ -106,7 +107,10 @@ test('a leader that cannot read the object store does not report a fresh checkpo
   await exported('CheckpointUnknown', leader);
   expect(await (await fetch(`${leader.ops}/metrics`)).text()).toContain('checkpoint_age_seconds{shard="1"} +Inf');
   renameSync(`${folder}/unmounted`, `${folder}/objects`);
-  await healthy();
+  // The former leader does not repeat its failed tasks, so it may report them for three more minutes.
+  const ofLeader = async () => (await problems()).filter(({ nodes }) => nodes.includes(leader.name));
+  await expect.poll(ofLeader, { timeout: waitMs, interval: 250 }).toEqual([]);
+  await checkpointed(cluster);
 });
 
 test('a node without a quorum reports its own state, and the others as unknown', async () => {

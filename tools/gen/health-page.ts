@@ -16,7 +16,10 @@ const places = [
 
 const sections = {
   critical: ['## Critical', 'These states last until an administrator decides which data to keep.'],
-  warning: ['## Warning', 'The work resumes automatically once the cause is fixed.'],
+  warning: [
+    '## Warning',
+    'The work resumes automatically once the cause is fixed. A failure of the object store can be reported for three more minutes.',
+  ],
   unknown: ['## Unknown', 'The work may be running, but the cluster cannot confirm it.'],
 };
 
