@@ -106,7 +106,7 @@ const resources: Row = {
       'The eight nodes that use the most.',
     ),
     highest('Requests waiting for memory', 'short', [
-      `sum by (pod) (shortlink_node_requests_waiting{${c}})`,
+      `sum by (pod) (shortlink_node_requests_waiting{${c}} or 0 * shortlink_node_memory_used_bytes{${c}})`,
       '{{pod}}',
     ]),
     lines('Requests rejected for memory', 'reqps', [
