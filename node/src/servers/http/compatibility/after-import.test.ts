@@ -75,3 +75,24 @@ test('a case-insensitive domain stores new codes in lower case, and keeps existi
   expect((await post('Old')).status).toBe(400);
   expect((await shlink('GET', '/short-urls/Old')).body).toMatchObject({ shortCode: 'Old' });
 });
+
+test('findIfExists finds imported and tagged links on a custom domain', async () => {
+  const { shlink, admin, editor } = await startWith({ code: 'old', url });
+  const domain = 'brand.example';
+  await admin('PUT', `domains/${domain}`, {});
+  await admin('POST', 'links:import', { links: [{ code: 'branded', domain, url, forwardQuery: true }] });
+  const find = async (...tags: string[]) =>
+    (await shlink('POST', '/short-urls', { longUrl: url, domain, findIfExists: true, tags }, editor)).body;
+  expect(await find()).toMatchObject({ shortCode: 'branded', domain });
+  for (const tag of ['a', 'b']) expect(await find(tag)).toEqual(await find(tag));
+});
+
+test('a past validUntil is accepted with findIfExists, however long a search would take', async () => {
+  const { api, shlink } = await startCompatibleApi();
+  vi.spyOn(api.search, 'links').mockImplementation(async () => {
+    api.shards.nowMs += 1100;
+    return { links: [], nextCursor: undefined, complete: false };
+  });
+  const body = { longUrl: url, findIfExists: true, validUntil: '1970-01-01T00:00:00Z' };
+  expect((await shlink('POST', '/short-urls', body)).status).toBe(200);
+});

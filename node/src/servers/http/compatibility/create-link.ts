@@ -33,8 +33,10 @@ export async function createLink(exchange: Exchange, fields: NewFields, reuse: b
   for (const { code, creatorId, redirectStatus, forwardQuery = false } of await candidates(exchange, fields)) {
     // An import sets these two options from the source's behavior, and clients cannot or do not state them.
     const options = { redirectStatus, forwardQuery: fields['forwardQuery'] ?? forwardQuery };
+    // The code of a link includes its domain.
+    const place = { code, domain: undefined, codeLength: undefined, creatorId };
     try {
-      return await create(exchange, { ...fields, ...options, code, codeLength: undefined, creatorId, reuse });
+      return await create(exchange, { ...fields, ...options, ...place, reuse });
     } catch (error) {
       if (!hasKind(error, 'conflict', 'forbidden', 'invalid', 'preconditionFailed')) throw error;
     }

@@ -70,18 +70,20 @@ export async function newLinkOf(
   if (typeof reuse !== 'boolean') throw invalidField('findIfExists', 'must be true or false');
   const changes = changesOf(body);
   const domain = await domainOf(exchange, textOf(fields, 'domain'));
+  const code = slug && (await codeOfSlug(exchange, prefix + slug, domain));
+  const hasEnded = isPast(exchange, changes['expiresAt']);
   const link = {
     ...changes,
     forwardQuery: changes['forwardQuery'] ?? true,
-    expiresAt: isPast(exchange, changes['expiresAt']) ? earliestExpiry(exchange) : changes['expiresAt'],
-    code: slug && (await codeOfSlug(exchange, prefix + slug, domain)),
+    expiresAt: hasEnded ? earliestExpiry(exchange) : changes['expiresAt'],
+    code,
     codeLength: slug === undefined ? scalarOf(fields['shortCodeLength']) : undefined,
     domain: domain === defaultDomain ? undefined : domain,
   };
   return {
     link: Object.fromEntries(Object.entries(link).filter(([, value]) => value !== null)),
-    // The recipients of a limited link must not share its visits.
-    reuse: reuse && !isSet(changes['maxVisits']),
+    // The recipients of a limited link must not share its visits. The earliest expiry would pass during a search.
+    reuse: reuse && !hasEnded && !isSet(changes['maxVisits']),
   };
 }
 
