@@ -122,6 +122,21 @@ async function getQrCode({ origin, token, team = '' }: Caller, { code }: Target)
   return (await response.text()).startsWith('<svg');
 }
 
+/** An import reports a denied row in its results, not as an error. */
+function importUpdate(suffix: string, expected: Api.ImportResult['status']): LinkOperation {
+  const run = async (caller: Caller, target: Target): Promise<boolean> => {
+    let isChanged = false;
+    await http('importLinks', 'write', async (api, { code }) => {
+      const { results } = await api.importLinks({
+        body: { links: [{ code: code + suffix, url }], onConflict: 'update' },
+      });
+      isChanged = results[0]?.status === expected;
+    }).run(caller, target);
+    return isChanged;
+  };
+  return { name: 'importLinks', needs: 'write', run };
+}
+
 const fresh = ({ code, creatorId }: Target) => ({ url, code: `${code}-new`, creatorId });
 const links = LinksService.method;
 const { change } = ChangeService.method;
@@ -153,6 +168,8 @@ export const linkOperations: readonly LinkOperation[] = [
   http('importLinks', 'create', async (api, target) => api.importLinks({ body: { links: [fresh(target)] } })),
   http('change', 'create', async (api, target) => api.change({ body: [{ createLink: fresh(target) }] })),
   http('updateLink', 'write', async (api, { code }) => api.updateLink({ code, body: { url } })),
+  importUpdate('', 'updated'),
+  importUpdate('-gone', 'restored'),
   http('deleteLink', 'write', async (api, { code }) => api.deleteLink({ code })),
   http('change', 'write', async (api, { code }) => api.change({ body: [{ updateLink: { code, url } }] })),
   http('change', 'write', async (api, { code }) => api.change({ body: [{ deleteLink: { code } }] })),

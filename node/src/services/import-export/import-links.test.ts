@@ -179,6 +179,15 @@ describe('an update', () => {
     expect(await links.restore('a', { ...options, revision })).toMatchObject({ url });
   });
 
+  test('does not report a link as restored if its expiry has passed in the trash', async () => {
+    await one({ code: 'a', url, expiresAtMs: shards.nowMs + 1000 });
+    await changes.deleted('a');
+    shards.nowMs += 2000;
+    expect(await one(row, update)).toMatchObject(result('conflict', 'expiry has passed'));
+    expect(await one({ ...row, source: { emptyFields: ['expiresAt'] } }, update)).toMatchObject({ status: 'restored' });
+    expect(await get('a')).toMatchObject(row);
+  });
+
   test('revives an expired link only with a new expiry', async () => {
     await one({ code: 'a', url, expiresAtMs: shards.nowMs + 1000 });
     shards.nowMs += 2000;

@@ -171,7 +171,11 @@ export class RowPlanner {
     if (isClaimed || (!isDerived && row.given.source?.isRepeat === true)) obstacle = 'an earlier row has the same code';
     // An unrelated link could have the derived code by chance.
     else if (isDerived && link?.url !== row.link?.url) obstacle = 'give the row this code to replace the destination';
-    const plan = planExisting(row, used, this.#options, obstacle);
+    let plan = planExisting(row, used, this.#options, obstacle);
+    if (plan.status === 'restored' && (plan.replace?.after.expiresAtMs ?? Infinity) <= this.#context.clock.nowMs()) {
+      const message = 'the link is in the trash, and its expiry has passed; give the row a new or empty expiry';
+      plan = { status: 'conflict', code, message };
+    }
     const holder = plan.replace ? { link: plan.replace.after, removal: undefined, isBlocked: false } : used;
     if (!isClaimed) this.#claims.set(code, { row, holder });
     return plan;
