@@ -2,7 +2,7 @@
 import { sharedReportOperations } from '@shortlink/api/resources/shared-reports.ts';
 import type { Api } from '@shortlink/client';
 import type { Role } from '@shortlink/common/roles.ts';
-import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { readsPerMinute, reportsPerSubjectMax } from '../services/shared-reports/shared-reports.ts';
 import { newAuthenticator } from './auth/authenticator.ts';
 import { adminToken, startApi } from './testing/api-fixture.ts';
@@ -327,4 +327,14 @@ test('the audit log records who shared and revoked a report, without its token',
   const event = { actor: 'ann', outcome: 'ok', target: `report:${id}`, details: { tag: 'spring', creatorId: 'ann' } };
   await expect.poll(events).toMatchObject([event, event]);
   expect(JSON.stringify(await events())).not.toContain(token.slice(-64));
+});
+
+test('a report counts the links that it leaves out, except blocked links and those of other owners', async () => {
+  const report = await share({ tag: 'spring' });
+  for (const code of ['flyer', 'blocked']) await addLink(code, 'ann', 1);
+  await addLink('foreign', 'bob', 1);
+  await api.links.setBlocked('blocked', true, options);
+  expect((await read(report)).body).not.toHaveProperty('omittedLinks');
+  vi.spyOn(api.search, 'links').mockResolvedValue({ links: [], nextCursor: undefined, complete: false });
+  expect((await read(report)).body).toMatchObject({ omittedLinks: 2 });
 });

@@ -77,11 +77,11 @@ async function imported(limits?: Parameters<typeof setUp>[0]) {
   return cluster;
 }
 
-test('ranks links by their clicks in the period, and reads none that has never had a visit', async () => {
+test('ranks links by their clicks in the period, and reads none without a visit in it', async () => {
   const { clicks, search } = await imported();
   const listed = vi.spyOn(search, 'links');
   const read = vi.spyOn(search, 'byCodes');
-  expect(await clicks.stats({ ...day, top: 2 }, options)).toMatchObject({
+  expect(await clicks.stats({ interval: 'day', top: 2 }, options)).toMatchObject({
     topLinks: [
       { link: { code: 'z11' }, clicks: 12 },
       { link: { code: 'a10' }, clicks: 11 },
@@ -100,7 +100,43 @@ test('ranks links by their clicks in the period, and reads none that has never h
     caveats: [],
   });
   expect(listed).not.toHaveBeenCalled();
-  expect(read.mock.calls.flatMap(([codes]) => codes)).toHaveLength(13);
+  expect(read.mock.calls.flatMap(([codes]) => codes)).toHaveLength(12);
+});
+
+test.each([
+  ['before', 40, true],
+  ['after', 0, true],
+  ['after', 0, false],
+])('visits %s the period (%i days ago, folded: %s) do not displace its links', async (_, daysAgo, isFolded) => {
+  const { clicks, search, shards, add, visit, fold } = setUp();
+  await add(times(20, (i) => ({ code: `a${i}`, tags: ['t'] })));
+  await visit('a0', 1, 10);
+  await fold();
+  for (let i = 1; i < 20; i++) await visit(`a${i}`, 2, daysAgo);
+  if (isFolded) await fold();
+  const byCodes = search.byCodes.bind(search);
+  vi.spyOn(search, 'byCodes').mockImplementation(async (codes) => {
+    shards.nowMs += 500 * codes.length;
+    return byCodes(codes, options);
+  });
+  const date = { ms: nowMs - 10 * dayMs, isDate: true };
+  const stats = async (tag?: string) =>
+    clicks.stats({ ...day, from: date, to: date, tag }, callWithin(fakeDependencies(shards).clock, 5000));
+  const exact = { period: { clicks: 1 }, topLinks: [{ link: { code: 'a0' } }], topTags: [{ clicks: 1 }] };
+  expect(await stats()).toMatchObject({ ...exact, caveats: [] });
+  // The all-time total of a tag needs the other links too.
+  expect(await stats('t')).toMatchObject({ ...exact, caveats: ['linksOmitted'] });
+});
+
+test('ranks the links whose visits are in the daily sums of feature level 5, at that level and later', async () => {
+  const { clicks, shards, add } = setUp();
+  shards.level = 5;
+  await add(times(6, (i) => ({ code: `a${i}` })));
+  for (let i = 0; i < 6; i++) await clicks.import(`a${i}`, [{ visitor: person, atMs: nowMs, count: 1 }], options);
+  for (const level of [5, 8]) {
+    shards.level = level;
+    expect((await clicks.stats(day, options)).topLinks).toHaveLength(6);
+  }
 });
 
 test('a large selection has the figures that reading every match gives, for any caller', async () => {

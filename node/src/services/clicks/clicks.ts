@@ -242,7 +242,7 @@ export class ClickService {
   /** Sums the links of a creator or the cluster for `top`. Other figures need no links, so a failure only empties it. */
   async #rank(selector: ClickQuery, sums: Sums, options: ClickOptions): Promise<SelectionTotals | undefined> {
     if (selector.top === undefined) return undefined;
-    const request = { selector, sums: { ...sums, includePrevious: false } };
+    const request = { selector, sums: { ...sums, includePrevious: false }, isPeriodOnly: true };
     const ranking = shortened(this.#dependencies.clock, options, { share: 0.8 });
     const totals = await sumLinks(this.#dependencies, request, ranking).catch(asServiceError);
     return totals instanceof ServiceError ? undefined : totals;

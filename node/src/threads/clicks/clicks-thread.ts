@@ -60,7 +60,8 @@ function withinMemory(reader: ClickReader): ClickReader {
     totals: async (series, options) => run(options, async () => reader.totals(series, options)),
     sum: async (query, options) => run(options, async () => reader.sum(query, options)),
     combinations: async (query, options) => run(options, async () => reader.combinations(query, options)),
-    visited: async (max, options) => run(options, async () => reader.visited(max, options)),
+    visited: async (query, options) => run(options, async () => reader.visited(query, options)),
+    withoutRows: async (query, options) => run(options, async () => reader.withoutRows(query, options)),
     linkSeries: async (query, options) => run(options, async () => reader.linkSeries(query, options)),
   };
 }

@@ -49,7 +49,8 @@ export class ClicksWorker {
     totals: async (series, options) => this.#start().callBefore(options, 'totals', series, options),
     sum: async (query, options) => this.#start().callBefore(options, 'sum', query, options),
     combinations: async (query, options) => this.#start().callBefore(options, 'combinations', query, options),
-    visited: async (max, options) => this.#start().callBefore(options, 'visited', max, options),
+    visited: async (query, options) => this.#start().callBefore(options, 'visited', query, options),
+    withoutRows: async (query, options) => this.#start().callBefore(options, 'withoutRows', query, options),
     linkSeries: async (query, options) => this.#start().callBefore(options, 'linkSeries', query, options),
   };
 

@@ -101,7 +101,7 @@ export function dailySumsOf({ id, value }: RecordEntry): DailySums {
   return { startMs: bucketStartOf(id, 'day'), value };
 }
 
-function visitsInBuckets({ totals, foldedVisits }: ClickHead): number {
+export function visitsInBuckets({ totals, foldedVisits }: Pick<ClickHead, 'totals' | 'foldedVisits'>): number {
   const visits = [...totals.values()].reduce((sum, count) => sum + count, 0);
   return visits - foldedVisits;
 }

@@ -28,9 +28,11 @@ import { listLinkSeries } from '../read/list-link-series.ts';
 import type { SeriesPage, SeriesPageQuery } from '../read/list-link-series.ts';
 import { OrderedTotals } from '../read/ordered-totals.ts';
 import { readSeries } from '../read/read-series.ts';
+import { seriesWithoutRows } from '../read/series-without-rows.ts';
+import type { RowQuery } from '../read/series-without-rows.ts';
 import type { Share } from '../read/shares.ts';
 import { visitedSeries } from '../read/visited-series.ts';
-import type { VisitedSeries } from '../read/visited-series.ts';
+import type { VisitedQuery, VisitedSeries } from '../read/visited-series.ts';
 import { PeriodSums } from './period-sums.ts';
 import type { PeriodCounts, PeriodStats } from './period-sums.ts';
 
@@ -96,7 +98,8 @@ export interface ClickReader {
   combinations(query: SeriesQuery & Span, options: CallOptions): Promise<CombinationPage>;
   /** Lists the series of all links that have visits, including deleted links. */
   linkSeries(query: SeriesPageQuery, options: CallOptions): Promise<SeriesPage>;
-  visited(max: number, options: CallOptions): Promise<VisitedSeries>;
+  visited(query: VisitedQuery, options: CallOptions): Promise<VisitedSeries>;
+  withoutRows(query: RowQuery, options: CallOptions): Promise<ReadonlySet<string>>;
 }
 
 /** A call starts no further series once it has read this much. */
@@ -147,8 +150,11 @@ export function newClickReader({ shards, clock }: Dependencies): ClickReader {
     async combinations(query, options) {
       return retryMoved(async () => combinations(shards, query, confirmed(options)));
     },
-    async visited(max, options) {
-      return retryMoved(async () => visitedSeries({ shards, clock }, max, linearizable(options)));
+    async visited(query, options) {
+      return retryMoved(async () => visitedSeries({ shards, clock }, query, linearizable(options)));
+    },
+    async withoutRows(query, options) {
+      return retryMoved(async () => seriesWithoutRows(shards, query, linearizable(options)));
     },
     async linkSeries(query, options) {
       return retryMoved(async () => listLinkSeries({ shards, clock }, query, linearizable(options)));
@@ -164,6 +170,10 @@ function daysOf({ fromMs, toMs }: Span, firstDay: number): Days {
   return { first: Math.max(0, firstDay, Math.floor(fromMs / dayMs)), end: Math.ceil(toMs / dayMs) };
 }
 
+export function summedDays({ period, includePrevious, firstDay }: Omit<SumQuery, 'series' | 'mayBePartial'>): Days {
+  return daysOf({ ...period, fromMs: (includePrevious ? period.previous : period).fromMs }, firstDay);
+}
+
 async function sum(
   shards: Dependencies['shards'],
   query: SumQuery,
@@ -176,7 +186,7 @@ async function sum(
     const bySeries = new Map<string, SeriesCounts>();
     let rows = 0;
     let bytes = 0;
-    for await (const part of readSeries(shards, series, daysOf({ ...period, fromMs }, query.firstDay), options)) {
+    for await (const part of readSeries(shards, series, summedDays(query), options)) {
       const before = bySeries.get(part.series);
       if (before === undefined && (rows >= readLimits.rows || bytes >= readLimits.bytes)) break;
       const added = sums.add(part, query.targets?.get(part.series));

@@ -2,7 +2,8 @@
 // Adds up the clicks of the links that a query selects. Only links that both match and have had visits contribute, so a
 // query reads whichever of those two sets is smaller: it lists the matches from the search index, or it lists the
 // visited links from the click records and tests each. In the second case, the index supplies the number of matches and
-// their imported totals. Links are summed in batches, until none is left or the query's time is used up.
+// their imported totals. Links are summed in batches, until none is left or the query's time is used up. Visited
+// links that are idle in the period come last, because they add only to all-time totals.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { remainingMs, shortened } from '../../../ports/deadline.ts';
@@ -11,6 +12,7 @@ import { linkSeries } from '../../shared/link-series.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { selectsTargets, targetFilters } from '../read/attribution.ts';
 import type { VisitedSeries } from '../read/visited-series.ts';
+import { summedDays } from './click-reader.ts';
 import type { ClickReader, SumQuery } from './click-reader.ts';
 import { listLinks, matchingLinks, summarizeLinks } from './link-selection.ts';
 import type { ClickOptions, LinkSelector, SelectionDependencies, SelectionSummary } from './link-selection.ts';
@@ -30,10 +32,12 @@ interface SumRequest {
   readonly selector: LinkSelector;
   readonly sums: Sums;
   readonly deleted?: 'only';
+  /** If true, the all-time totals may lack the links that have no visits in the period. */
+  readonly isPeriodOnly?: boolean;
 }
 
 export interface SelectionTotals extends LinkTotals {
-  /** True if no selected link with visits was left out, although links with imported totals may be. */
+  /** True if no selected link with visits in the period was left out, although others may be. */
   readonly hasAllVisits: boolean;
 }
 
@@ -54,13 +58,14 @@ export async function sumLinks(
   const batches = new Batches(dependencies, request, options);
   const matches =
     selector.codes === undefined ? await summarizeLinks(dependencies, selector, { deleted }, options) : undefined;
-  const { shouldList, visited } = await chooseSources(dependencies, matches, options);
+  const { shouldList, visited } = await chooseSources(dependencies, request.sums, matches, options);
   const isListed = shouldList && (await batches.addListed());
   if (isListed || visited === undefined || matches?.summary === undefined)
     return { ...batches.totals, isComplete: isListed, hasAllVisits: isListed };
-  const hasAllVisits = (await batches.addVisited(visited.series, matches)) && visited.isComplete;
+  const hasAllVisits = (await batches.addActive(visited, matches)) && visited.isComplete;
+  const hasIdle = request.isPeriodOnly === true || (await batches.addIdle(matches));
   const { totals } = batches;
-  if (!hasAllVisits) return { ...totals, isComplete: false, hasAllVisits };
+  if (!hasAllVisits || !hasIdle) return { ...totals, isComplete: false, hasAllVisits };
   const { links, imported } = matches.summary;
   return {
     ...totals,
@@ -76,6 +81,7 @@ export async function sumLinks(
 /** If the index is incomplete, the visited links also supply the matches that it lacks. */
 async function chooseSources(
   { reader, clock, sumLimits = defaultLimits }: SumDependencies,
+  sums: Sums,
   matches: SelectionSummary | undefined,
   options: ClickOptions,
 ): Promise<{ readonly shouldList: boolean; readonly visited?: VisitedSeries }> {
@@ -83,7 +89,8 @@ async function chooseSources(
   const { links } = matches.summary;
   if (matches.complete && links <= sumLimits.batchLinks) return { shouldList: true };
   const { deadlineMs } = shortened(clock, options, { share: 1 / 2 });
-  const visited = await reader.visited(sumLimits.visitedLinks, { deadlineMs }).catch(asServiceError);
+  const query = { max: sumLimits.visitedLinks, days: summedDays(sums) };
+  const visited = await reader.visited(query, { deadlineMs }).catch(asServiceError);
   if (visited instanceof ServiceError) return { shouldList: true };
   // Of two sets of similar size, the visited links are in the better order if time runs out.
   const visitedCount = visited.isComplete ? visited.series.length : sumLimits.visitedLinks;
@@ -96,6 +103,7 @@ class Batches {
   readonly #size: number;
   readonly #summing: ClickOptions;
   readonly #addedSeries = new Set<string>();
+  readonly #idleSeries: string[] = [];
   /** The first batch may use all of the query's time, because there is no result without it. */
   #options: ClickOptions;
   #totals: LinkTotals | undefined;
@@ -133,9 +141,27 @@ class Batches {
     return hasFinished && isComplete;
   }
 
-  /** Returns whether it has examined all of the series. */
-  async addVisited(series: readonly string[], matches: SelectionSummary): Promise<boolean> {
+  /** Adds the series with visits in the period, and leaves the others to `addIdle`. Returns false if time ran out. */
+  async addActive({ series, outsideRows }: VisitedSeries, matches: SelectionSummary): Promise<boolean> {
     const rest = [...series];
+    const days = summedDays(this.#request.sums);
+    return this.#addAll(async () => {
+      const batch = rest.splice(0, this.#size);
+      // A single batch is always completed, so its idle links cannot displace any others.
+      const unknown = series.length > this.#size ? batch.filter((one) => !outsideRows.has(one)) : [];
+      const { deadlineMs } = this.#options;
+      const idle = await this.#dependencies.reader.withoutRows({ series: unknown, days }, { deadlineMs });
+      this.#idleSeries.push(...idle);
+      const active = batch.filter((one) => !idle.has(one));
+      const links = await matchingLinks(this.#dependencies, matches, active, this.#options);
+      return { links, isLast: rest.length === 0 };
+    });
+  }
+
+  /** Returns false if time ran out. */
+  async addIdle(matches: SelectionSummary): Promise<boolean> {
+    const rest = this.#idleSeries;
+    if (rest.length === 0) return true;
     return this.#addAll(async () => {
       const links = await matchingLinks(this.#dependencies, matches, rest.splice(0, this.#size), this.#options);
       return { links, isLast: rest.length === 0 };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the links that have had visits, from the click records alone. A link without visits has no record, and
 // therefore costs nothing here.
+import { headerOf } from '../../../core/statemachine/rows/click-cells.ts';
 import { clickPartitions, scanSegment } from '../../../core/statemachine/rows/click-records.ts';
 import { recordKinds, recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
 import { decodeSeriesHead } from '../../../core/statemachine/rows/series-row.ts';
@@ -8,17 +9,30 @@ import type { Sums } from '../../../core/statemachine/rows/series-row.ts';
 import { remainingMs, shortened } from '../../../ports/deadline.ts';
 import type { ReadOptions } from '../../../ports/shards.ts';
 import { kindCounts } from '../../click-storage/click-series.ts';
+import type { Days } from '../../click-storage/click-series.ts';
+import { quartersPerDay } from '../../click-storage/combinations.ts';
 import { withVisits } from '../../click-storage/segment-entries.ts';
 import { StoredClicks } from '../../click-storage/stored-clicks.ts';
 import type { KeyRange } from '../../click-storage/stored-clicks.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import { linkOfSeries } from '../../shared/link-series.ts';
+import { visitsInBuckets } from '../daily/daily-buckets.ts';
 
-export interface VisitedSeries {
+export interface VisitedQuery {
+  readonly max: number;
+  readonly days: Days;
+}
+
+interface SeriesList {
   /** The most recently visited and the most clicked links of each shard come first. Deleted links are included. */
   readonly series: readonly string[];
   readonly isComplete: boolean;
+}
+
+export interface VisitedSeries extends SeriesList {
+  /** The series that may have visits on the days without having rows for them: in segments, or in daily sums. */
+  readonly outsideRows: ReadonlySet<string>;
 }
 
 const shardsAtOnce = 2;
@@ -35,27 +49,34 @@ const allHeads: KeyRange = {
 /** Returns at most `max` series, and stops looking for older ones after half of its time. @throws ServiceError */
 export async function visitedSeries(
   { shards, clock }: Pick<ServiceDependencies, 'shards' | 'clock'>,
-  max: number,
+  query: VisitedQuery,
   options: ReadOptions,
 ): Promise<VisitedSeries> {
   const scanning = shortened(clock, options, { share: 1 / 2 });
   const hasTime = (): boolean => remainingMs(clock, scanning) > 0;
   const rest = currentMap(shards).shards.map(({ id }) => new StoredClicks(shards, id, () => options));
   // The revisions of different shards are not comparable, so their lists are interleaved.
-  const all = new TopSeries(max);
+  const all = new TopSeries(query.max);
+  const outsideRows = new Set<string>();
   let isComplete = true;
   while (rest.length > 0) {
-    const scans = rest.splice(0, shardsAtOnce).map(async (stored) => scanShard(stored, max, hasTime));
+    const scans = rest.splice(0, shardsAtOnce).map(async (stored) => scanShard(stored, query, hasTime));
     for (const found of await Promise.all(scans)) {
       all.interleave(found.series);
+      for (const series of found.series) if (found.outsideRows.has(series)) outsideRows.add(series);
       isComplete &&= found.isComplete;
     }
   }
-  return all.result(isComplete);
+  return { ...all.result(isComplete), outsideRows };
 }
 
 /** Segments come first, so that a fold cannot hide a series. */
-async function scanShard(stored: StoredClicks, max: number, hasTime: () => boolean): Promise<VisitedSeries> {
+async function scanShard(
+  stored: StoredClicks,
+  { max, days }: VisitedQuery,
+  hasTime: () => boolean,
+): Promise<VisitedSeries> {
+  const outsideRows = new Set<string>();
   const recent = new TopSeries(max);
   const popular = new TopSeries(Math.ceil(max * popularShare));
   const add = (series: string, revision: number, sums: Sums): void => {
@@ -64,13 +85,20 @@ async function scanShard(stored: StoredClicks, max: number, hasTime: () => boole
   };
   await stored.scanSegments(await stored.floor(), partitions, (segment) =>
     scanSegment(segment, undefined, (series, entry) => {
-      if (linkOfSeries(series) !== undefined) add(series, segment.revision, withVisits(noSums, [entry]));
+      if (linkOfSeries(series) === undefined) return;
+      add(series, segment.revision, withVisits(noSums, [entry]));
+      const day = headerOf(entry).quarter / quartersPerDay;
+      if (day >= days.first && day < days.end) outsideRows.add(series);
     }),
   );
   let isInTime = true;
   for await (const heads of stored.scan(allHeads)) {
-    for (const { id, revision, value } of heads)
-      if (linkOfSeries(id) !== undefined) add(id, revision, decodeSeriesHead(value).totals);
+    for (const { id, revision, value } of heads) {
+      if (linkOfSeries(id) === undefined) continue;
+      const { totals, folded } = decodeSeriesHead(value);
+      add(id, revision, totals);
+      if (visitsInBuckets({ totals, foldedVisits: folded?.visits ?? 0 }) > 0) outsideRows.add(id);
+    }
     isInTime = hasTime();
     if (!isInTime) break;
   }
@@ -78,7 +106,7 @@ async function scanShard(stored: StoredClicks, max: number, hasTime: () => boole
   const both = new TopSeries(max);
   both.interleave(series);
   both.interleave(popular.result(isInTime).series);
-  return both.result(isComplete);
+  return { ...both.result(isComplete), outsideRows };
 }
 
 /** Keeps the series with the highest scores. */
@@ -105,7 +133,7 @@ class TopSeries {
     for (const [i, series] of list.entries()) this.add(series, -i);
   }
 
-  result(hasSeenAll: boolean): VisitedSeries {
+  result(hasSeenAll: boolean): SeriesList {
     this.#trim();
     return { series: [...this.#scores.keys()], isComplete: hasSeenAll && !this.#hasDropped };
   }
