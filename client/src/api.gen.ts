@@ -2918,6 +2918,8 @@ export interface SearchPage {
   readonly complete: boolean;
   /** True if links may be missing because of search.maxLinks, so that a retry does not help. */
   readonly truncated?: boolean;
+  /** With truncated, the live links that may be missing were created at or before this time. */
+  readonly truncatedAt?: string;
   /** Why a filter value can match nothing. */
   readonly warnings?: ReadonlyArray<string>;
 }

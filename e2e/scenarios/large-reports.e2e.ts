@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { cli } from '../harness/command-line.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import { userAgents } from '../harness/user-agents.ts';
-import { eventually } from '../harness/wait.ts';
+import { eventually, staysTrueFor } from '../harness/wait.ts';
 
 const times = <T>(length: number, make: (i: number) => T): T[] => Array.from({ length }, (_, i) => make(i));
 const byName = (shares: readonly Api.ClickShare[] = []) =>
@@ -78,6 +78,26 @@ test('with 100,000 imported links of which 1,000 are clicked, reports are exact'
   await expectExact();
 });
 
+test('links that were visited only outside the period do not affect its ranking', { timeout: 300_000 }, async () => {
+  await using cluster = await TestCluster.start({ nodes: 1, shards: 2, set: ['clicks.foldMs=10s'] });
+  const { api } = connect({ nodes: [cluster.node(0).api] });
+  const links = times(3000, (i) => ({ code: `${i % 2 === 0 ? 'a' : 'z'}${i}`, url: 'https://example.com/' }));
+  for (let i = 0; i < links.length; i += 500) await api.importLinks({ body: { links: links.slice(i, i + 500) } });
+  const at = new Date(Date.now() - 5 * 86_400_000).toISOString().slice(0, 10);
+  const topLinks = ['a0', 'z1'].map((code, i) => ({ code, clicks: 2 - i }));
+  for (const { code, clicks } of topLinks) await api.importClicks({ body: { code, visits: [{ at, count: clicks }] } });
+  for (const { code } of links.slice(2)) await visit(cluster, code, 1);
+  const isExact = async (): Promise<boolean> => {
+    const stats = await api.getClicks({ top: 10, from: at, to: at });
+    expect(stats.topLinks).toMatchObject(topLinks);
+    return stats.total === 3001 && stats.coverage?.complete === true;
+  };
+  await eventually('an exact ranking', isExact);
+  await staysTrueFor(25_000, 'the ranking is exact while clicks are folded', isExact);
+  expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
+  expect(await isExact()).toBe(true);
+});
+
 test('beyond search.maxLinks, old links are found by code, owner and tag, also through another node', async () => {
   const set = ['search.maxLinks=1000', 'search.nodes=node0'];
   await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set });
@@ -99,8 +119,8 @@ test('beyond search.maxLinks, old links are found by code, owner and tag, also t
   expect(await api.getClicks({ top: 1 })).toMatchObject({ topLinks: [{ code: 'owned2' }], caveats: [] });
   const statusOf = async (path: string) => (await fetch(`${cluster.node(1).api}/api/v1/${path}`)).status;
   for (const path of ['clicks:export?format=csv&', 'links:export?'])
-    expect([await statusOf(`${path}tag=print`), await statusOf(`${path}domain=default`)]).toEqual([200, 412]);
+    expect([await statusOf(`${path}tag=print`), await statusOf(`${path}domain=default`)]).toEqual([200, 503]);
   const { out, err } = await cli(cluster, 'link', 'search', '--sort', 'oldest', '--limit', '1');
   expect(out).toContain('tagged');
-  expect(err).toContain('more links than search.maxLinks');
+  expect(err).toMatch(/created up to \d{4}-.*more links than search.maxLinks/);
 });

@@ -87,6 +87,9 @@ export const searchOperations = {
           nextCursor: z.string().optional().describe('Cursor for the next page; absent on the last page.'),
           complete,
           truncated,
+          truncatedAt: timestamp
+            .optional()
+            .describe('With truncated, the live links that may be missing were created at or before this time.'),
           warnings: filterWarnings,
         })
         .meta({ id: 'SearchPage' }),

@@ -11,6 +11,7 @@ import { route } from '../state/route.ts';
 import { canEdit } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { OtherOwnersHint } from '../teams/switch-offers.tsx';
+import { formatDate } from '../text/format.ts';
 import { Icon } from '../ui/icon.tsx';
 import { PageHeader } from '../ui/layout.tsx';
 import { Menu } from '../ui/menu.tsx';
@@ -25,8 +26,11 @@ import { ListHeader, useSelection } from './selection.tsx';
 import { usePages } from './use-pages.tsx';
 
 const incompleteText = 'The search index is incomplete, so some links may not be listed.';
-const truncatedText =
-  'The search index is full, so older links may not be listed. Find them by their exact code or their owner.';
+
+function truncatedText(at: string | undefined): string {
+  const links = at === undefined ? 'older links' : `links created up to ${formatDate(at)}`;
+  return `The search index is full, so ${links} may not be listed. Find them by their exact code or their owner.`;
+}
 
 /** The home screen: shorten a URL, and search and manage links. */
 export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
@@ -50,9 +54,9 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
       {user.role === 'admin' && <SetupChecklist hasLinks={query.data?.total !== 0 || query.data.isFiltered} />}
       <Filters user={user} domains={domains} />
       <Loaded query={query} subject="links">
-        {({ links, total, complete, truncated, warnings, isFiltered }) => (
+        {({ links, total, complete, truncated, truncatedAt, warnings, isFiltered }) => (
           <div class="stack" aria-busy={query.isLoading}>
-            {!complete && <Notice tone="warn">{truncated ? truncatedText : incompleteText}</Notice>}
+            {!complete && <Notice tone="warn">{truncated ? truncatedText(truncatedAt) : incompleteText}</Notice>}
             {warnings && <Notice tone="warn">A filter matches nothing: {warnings.join('; ')}.</Notice>}
             {links.length === 0 && <OtherOwnersHint />}
             {links.length > 0 ? (

@@ -99,10 +99,10 @@ export interface SearchIndex {
   readonly linkCount: number;
   /** True once old links were evicted to stay within the size limit. */
   readonly isTruncated: boolean;
-  /** True once a link with a tag or a UTM value was evicted. Until then, only other links are. */
-  readonly lacksLabelledLinks: boolean;
   /** True while removed links, which have the same size limit, are being evicted. */
   readonly isTrashFull: boolean;
+  /** Returns the creation time of the newest evicted live link, or of the newest with a tag or UTM value. */
+  evictedUntilMs(labelledOnly: boolean): number | undefined;
   progress(shard: ShardId): ShardProgress | undefined;
   /** Applies an update, which queries see immediately. A crash may undo the latest updates, but never part of one. */
   update(update: IndexUpdate): void;

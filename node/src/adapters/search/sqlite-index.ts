@@ -78,11 +78,12 @@ export class SqliteIndex implements SearchIndex {
   }
 
   get isTruncated(): boolean {
-    return this.#evictedMs.plain !== undefined || this.lacksLabelledLinks;
+    return this.evictedUntilMs(false) !== undefined;
   }
 
-  get lacksLabelledLinks(): boolean {
-    return this.#evictedMs.labelled !== undefined;
+  evictedUntilMs(labelledOnly: boolean): number | undefined {
+    const { plain, labelled } = this.#evictedMs;
+    return labelledOnly || plain === undefined ? labelled : Math.max(plain, labelled ?? 0);
   }
 
   get isTrashFull(): boolean {
@@ -328,7 +329,8 @@ export class SqliteIndex implements SearchIndex {
    */
   #evict(): void {
     const plain = `id >= ${BigInt(this.#evictedMs.plain ?? 0) << BigInt(sequenceBits)} AND NOT is_labelled`;
-    if (!this.lacksLabelledLinks) this.#evictExcess(this.linkCount, `WHERE ${plain} AND NOT ${isRemoved} ORDER BY id`);
+    if (this.#evictedMs.labelled === undefined)
+      this.#evictExcess(this.linkCount, `WHERE ${plain} AND NOT ${isRemoved} ORDER BY id`);
     this.#evictExcess(this.linkCount, `WHERE NOT ${isRemoved} ORDER BY id`);
     this.#evictExcess(this.#removedCount, `INDEXED BY removed WHERE ${isRemoved} ORDER BY until_ms NULLS LAST`);
   }

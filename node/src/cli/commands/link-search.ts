@@ -17,8 +17,11 @@ const creatorFlag = { kind: 'string', verbatim: true, help: 'Only links of this 
 const limitFlag = { kind: 'int', min: 1, max: limits.listMaxLinks } as const;
 const incompleteWarning =
   'warning: results may be incomplete: the search index is being built, is behind, or has exceeded search.maxLinks';
-const truncatedWarning =
-  'warning: results may be incomplete: the cluster has more links than search.maxLinks; raise it, or find an older link by its code, or with link list --creator-id';
+
+function truncatedWarning(at: string | undefined): string {
+  const scope = at === undefined ? '' : ` for links created up to ${at}`;
+  return `warning: results may be incomplete${scope}: the cluster has more links than search.maxLinks; raise it, or find an older link by its code, or with link list --creator-id`;
+}
 
 /** The filters that `link search` and `export` share. */
 export const filterFlags = {
@@ -65,20 +68,22 @@ export const linkSearch = command({
     let { cursor } = flags;
     let complete = true;
     let truncated: boolean | undefined;
+    let truncatedAt: string | undefined;
     do {
       const page = await client.searchLinks({ ...query, cursor });
       links.push(...page.links);
       cursor = page.nextCursor;
       complete &&= page.complete;
       truncated ??= page.truncated;
+      truncatedAt = page.truncatedAt ?? truncatedAt;
       if (flags.all) showProgress(io, `${links.length} links`, 0, 0);
     } while (flags.all && cursor !== undefined);
     clearProgress(io);
-    printResult(io, flags.output, { links, nextCursor: cursor, complete, truncated }, () =>
+    printResult(io, flags.output, { links, nextCursor: cursor, complete, truncated, truncatedAt }, () =>
       resultText(links, cursor, sort === 'clicks'),
     );
     if (links.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);
-    if (!complete) io.err(truncated === true ? truncatedWarning : incompleteWarning);
+    if (!complete) io.err(truncated === true ? truncatedWarning(truncatedAt) : incompleteWarning);
   },
 });
 

@@ -21,10 +21,11 @@ export function searchHandlers(
       const filter = { ...filterOf(given), url: unlessEmpty(url), disabled };
       const [byClicks, byRelevance] = [sort === 'clicks', sort === 'relevance'];
       const query = { ...filter, byClicks, byRelevance, includeTotal, limit, cursor: unlessEmpty(cursor) };
-      const page = await search.links({ ...query, oldestFirst: sort === 'oldest' }, options);
+      const { truncatedAtMs, ...page } = await search.links({ ...query, oldestFirst: sort === 'oldest' }, options);
       const totals = includeClicks && !byClicks ? await clicks.totals(page.links, options) : [];
       return {
         ...page,
+        truncatedAt: truncatedAtMs === undefined ? undefined : formatTimestamp(truncatedAtMs),
         links: page.links.map((link, i) => ({ ...foundJson(link, linksUrl), clicks: link.clicks ?? totals[i] })),
       };
     }),

@@ -30,11 +30,12 @@ export interface EvictedLinks {
 /** Every page of a search reads the owner's links again. */
 const ownerLimits = { links: 5000, bytes: 8 * 1024 * 1024 } as const;
 
-export function mayLackLiveLinks(index: SearchIndex, { type, filter, summarize }: IndexRequest): boolean {
+/** Returns the creation time up to which live matches may have been evicted, or undefined if none can have been. */
+export function truncationMs(index: SearchIndex, { type, filter, summarize }: IndexRequest): number | undefined {
   const { statuses = liveStatuses, tags = [], utm = [] } = filter;
-  if (!statuses.some(isLive)) return false;
+  if (!statuses.some(isLive)) return undefined;
   const needsLabel = type === 'tags' || [...tags, ...utm, ...(summarize?.anyTags ?? [])].length > 0;
-  return needsLabel ? index.lacksLabelledLinks : index.isTruncated;
+  return index.evictedUntilMs(needsLabel);
 }
 
 /** @throws ServiceError */

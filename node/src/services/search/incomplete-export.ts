@@ -5,8 +5,9 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 export function incompleteExport(truncated: boolean | undefined, alternative: string): ServiceError {
   return truncated === true
     ? new ServiceError(
-        'preconditionFailed',
+        'unavailable',
         `the cluster has more links than search.maxLinks, so the export could lack some; raise that option, or ${alternative}`,
+        { reason: 'indexTruncated' },
       )
     : new ServiceError(
         'unavailable',

@@ -51,6 +51,7 @@ export interface IndexResponse {
   readonly complete: boolean;
   /** Set if the size limit makes the result incomplete, so that waiting does not help. */
   readonly truncated?: boolean | undefined;
+  readonly truncatedAtMs?: number | undefined;
 }
 
 export const isHit: Shape<SearchHit> = hasFields<SearchHit>({
@@ -100,6 +101,7 @@ export const isIndexResponse: Shape<IndexResponse> = hasFields<IndexResponse>({
   summary: isOptional(hasFields<LinkSummary>({ links: isCount, imported: isCount, clicks: isOptional(isCount) })),
   complete: isFlag,
   truncated: isOptional(isFlag),
+  truncatedAtMs: isOptional(isCount),
 });
 
 export function encodeIndexMessage(message: IndexRequest | IndexResponse | SearchHit): Uint8Array {

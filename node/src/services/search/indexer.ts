@@ -13,7 +13,7 @@ import { asServiceError } from '../shared/result-errors.ts';
 import { ClickRanking } from './click-ranking.ts';
 import { creationOrderOf, datedBy } from './creation-order.ts';
 import type { CreationOrder } from './creation-order.ts';
-import { mayLackLiveLinks, readEvictedLinks } from './evicted-links.ts';
+import { readEvictedLinks, truncationMs } from './evicted-links.ts';
 import type { EvictedLinks } from './evicted-links.ts';
 import { FeedRunner } from './feed-runner.ts';
 import { decodeIndexMessage, encodeIndexMessage, isIndexRequest } from './index-messages.ts';
@@ -91,7 +91,8 @@ export class Indexer {
     const caughtUp = await Promise.all([...runners.values()].map(async (runner) => runner.catchUp(waitMs)));
     // Rank after catching up, because clicks are recorded only for links that are already indexed.
     if (request.byClicks === true && this.#open === open) caughtUp.push(await this.#rank(index, waitMs / 2));
-    const evicted = mayLackLiveLinks(index, request)
+    const mayLackLinks = truncationMs(index, request) !== undefined;
+    const evicted = mayLackLinks
       ? await retryMoved(async () => readEvictedLinks({ ...this.#dependencies, index }, request, reading)).catch(
           asServiceError,
         )
@@ -194,10 +195,11 @@ type Results = Omit<IndexResponse, 'complete'>;
 function resultsWith({ index, order }: OpenIndex, request: IndexRequest, evicted: EvictedLinks | undefined): Results {
   const { links = [], clicks = [], isComplete = false } = evicted ?? {};
   const lacksRemoved = index.isTrashFull && request.filter.statuses?.every(isLive) === false;
-  const truncated = lacksRemoved || (mayLackLiveLinks(index, request) && !isComplete) || undefined;
+  const truncatedAtMs = isComplete ? undefined : truncationMs(index, request);
+  const truncated = lacksRemoved || truncatedAtMs !== undefined || undefined;
   return index.including(datedBy(order, links), () => {
     if (clicks.length > 0) index.setClicks(clicks);
-    return { ...resultsOf(index, request), truncated };
+    return { ...resultsOf(index, request), truncated, truncatedAtMs };
   });
 }
 

@@ -62,6 +62,8 @@ export interface SearchPage {
   readonly complete: boolean;
   /** Set if the size limit is the cause. */
   readonly truncated?: boolean | undefined;
+  /** The creation time of the newest live link that the size limit may have excluded. */
+  readonly truncatedAtMs?: number | undefined;
 }
 
 export interface SearchSummary {
@@ -124,7 +126,7 @@ export function newSearchService(
       const filter = await storedFilter(fields, options);
       const after = cursor === undefined ? undefined : hitOfCursor(cursor, byClicks);
       const countUpTo = includeTotal === true ? limits.searchMaxTotal : undefined;
-      const { hits, total, complete, truncated } = await queryIndex(
+      const { hits, total, complete, truncated, truncatedAtMs } = await queryIndex(
         { type: 'links', filter, byClicks, byRelevance, oldestFirst, countUpTo, after, limit: limit + 1 },
         options,
       );
@@ -141,6 +143,7 @@ export function newSearchService(
         total,
         complete,
         truncated,
+        truncatedAtMs,
       };
     },
     summarize: async ({ anyTags, absentUtm, excludeBlocked, byClicks, ...fields }, options) => {
