@@ -154,7 +154,7 @@ export function newClickReader({ shards, clock }: Dependencies): ClickReader {
       return retryMoved(async () => visitedSeries({ shards, clock }, query, linearizable(options)));
     },
     async withoutRows(query, options) {
-      return retryMoved(async () => seriesWithoutRows(shards, query, linearizable(options)));
+      return retryMoved(async () => seriesWithoutRows({ shards, clock }, query, linearizable(options)));
     },
     async linkSeries(query, options) {
       return retryMoved(async () => listLinkSeries({ shards, clock }, query, linearizable(options)));

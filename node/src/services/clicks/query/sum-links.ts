@@ -62,8 +62,10 @@ export async function sumLinks(
   const isListed = shouldList && (await batches.addListed());
   if (isListed || visited === undefined || matches?.summary === undefined)
     return { ...batches.totals, isComplete: isListed, hasAllVisits: isListed };
-  const hasAllVisits = (await batches.addActive(visited, matches)) && visited.isComplete;
-  const hasIdle = request.isPeriodOnly === true || (await batches.addIdle(matches));
+  const idle = await idleSeries(dependencies, request.sums, visited, options);
+  const active = visited.series.filter((one) => !idle.has(one));
+  const hasAllVisits = (await batches.addVisited(active, matches)) && visited.isComplete;
+  const hasIdle = request.isPeriodOnly === true || idle.size === 0 || (await batches.addVisited([...idle], matches));
   const { totals } = batches;
   if (!hasAllVisits || !hasIdle) return { ...totals, isComplete: false, hasAllVisits };
   const { links, imported } = matches.summary;
@@ -97,13 +99,26 @@ async function chooseSources(
   return { shouldList: visitedCount > sumLimits.batchLinks && 2 * links <= visitedCount, visited };
 }
 
+/** Returns series that certainly have no visits in the period. This only saves time, so a failure returns none. */
+async function idleSeries(
+  { reader, clock, sumLimits = defaultLimits }: SumDependencies,
+  sums: Sums,
+  { series, outsideRows }: VisitedSeries,
+  options: ClickOptions,
+): Promise<ReadonlySet<string>> {
+  if (series.length <= sumLimits.batchLinks) return new Set();
+  const query = { series: series.filter((one) => !outsideRows.has(one)), days: summedDays(sums) };
+  const { deadlineMs } = shortened(clock, options, { share: 1 / 2 });
+  const idle = await reader.withoutRows(query, { deadlineMs }).catch(asServiceError);
+  return idle instanceof ServiceError ? new Set() : idle;
+}
+
 class Batches {
   readonly #dependencies: SumDependencies;
   readonly #request: SumRequest;
   readonly #size: number;
   readonly #summing: ClickOptions;
   readonly #addedSeries = new Set<string>();
-  readonly #idleSeries: string[] = [];
   /** The first batch may use all of the query's time, because there is no result without it. */
   #options: ClickOptions;
   #totals: LinkTotals | undefined;
@@ -141,27 +156,9 @@ class Batches {
     return hasFinished && isComplete;
   }
 
-  /** Adds the series with visits in the period, and leaves the others to `addIdle`. Returns false if time ran out. */
-  async addActive({ series, outsideRows }: VisitedSeries, matches: SelectionSummary): Promise<boolean> {
+  /** Returns whether it has examined all of the series. */
+  async addVisited(series: readonly string[], matches: SelectionSummary): Promise<boolean> {
     const rest = [...series];
-    const days = summedDays(this.#request.sums);
-    return this.#addAll(async () => {
-      const batch = rest.splice(0, this.#size);
-      // A single batch is always completed, so its idle links cannot displace any others.
-      const unknown = series.length > this.#size ? batch.filter((one) => !outsideRows.has(one)) : [];
-      const { deadlineMs } = this.#options;
-      const idle = await this.#dependencies.reader.withoutRows({ series: unknown, days }, { deadlineMs });
-      this.#idleSeries.push(...idle);
-      const active = batch.filter((one) => !idle.has(one));
-      const links = await matchingLinks(this.#dependencies, matches, active, this.#options);
-      return { links, isLast: rest.length === 0 };
-    });
-  }
-
-  /** Returns false if time ran out. */
-  async addIdle(matches: SelectionSummary): Promise<boolean> {
-    const rest = this.#idleSeries;
-    if (rest.length === 0) return true;
     return this.#addAll(async () => {
       const links = await matchingLinks(this.#dependencies, matches, rest.splice(0, this.#size), this.#options);
       return { links, isLast: rest.length === 0 };

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the series that have no row on some days, with one key lookup each.
-import { defined } from '@shortlink/common/assert.ts';
-import { compareBytes } from '@shortlink/common/bytes.ts';
-import type { ShardId } from '@shortlink/common/ids.ts';
-import { clickRowKey } from '../../../core/statemachine/rows/click-records.ts';
-import { recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
+// Finds series that have no row on some days. It scans the rows of all series, because a page of a chunk costs little
+// more than a single lookup. The scan stops once it saves less time than it takes.
+import { dayOfClickRow } from '../../../core/statemachine/rows/click-records.ts';
+import { recordKinds, recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
 import { seriesRoutingKey } from '../../../core/statemachine/rows/series-row.ts';
-import type { ReadOptions, Shards } from '../../../ports/shards.ts';
+import { remainingMs, shortened } from '../../../ports/deadline.ts';
+import type { ReadOptions } from '../../../ports/shards.ts';
 import type { Days } from '../../click-storage/click-series.ts';
-import { storesSegments } from '../../click-storage/stored-clicks.ts';
-import { recordsOf } from '../../series/stored-series.ts';
+import { StoredClicks, storesSegments } from '../../click-storage/stored-clicks.ts';
+import type { KeyRange } from '../../click-storage/stored-clicks.ts';
+import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap, shardOfKey } from '../../shared/find-shard.ts';
 
 export interface RowQuery {
@@ -17,34 +17,55 @@ export interface RowQuery {
   readonly days: Days;
 }
 
-/** Each lookup returns a row, and a forwarded read must fit into one peer frame. */
-const seriesPerRead = 50;
-const readsAtOnce = 4;
+/** An estimate of the rows that can be scanned in the time that it takes to read one link and its series. */
+const rowsPerLink = 50;
+/** The rows that are scanned even if they reveal no idle series. */
+const trialRows = 10_000;
+const allRows: KeyRange = {
+  kind: 'clickRow',
+  gte: recordSuffix('clickRow', ''),
+  lt: Uint8Array.of(recordKinds.clickRow + 1),
+};
 
-/** @throws ServiceError */
+/** The result lacks the series that the scan has not reached. @throws ServiceError */
 export async function seriesWithoutRows(
-  shards: Pick<Shards, 'map' | 'read'>,
+  { shards, clock }: Pick<ServiceDependencies, 'shards' | 'clock'>,
   { series, days }: RowQuery,
   options: ReadOptions,
 ): Promise<ReadonlySet<string>> {
-  const lacking = new Set(series);
-  if (!storesSegments(shards)) return lacking;
-  const lookUp = async (shard: ShardId, some: readonly string[]): Promise<void> => {
-    const operations = some.map((one) => ({ type: 'records', gte: clickRowKey(one, days.first), limit: 1 }) as const);
-    const results = await shards.read(shard, operations, options);
-    for (const [i, one] of some.entries()) {
-      const { records, next } = recordsOf(defined(results[i], 'result of a read'));
-      // If the first row has expired, only `next` names it, and live rows may follow.
-      const id = records[0]?.id ?? next;
-      if (id !== undefined && compareBytes(recordSuffix('clickRow', id), clickRowKey(one, days.end)) < 0)
-        lacking.delete(one);
-    }
-  };
+  if (!storesSegments(shards)) return new Set(series);
+  const scanning = shortened(clock, options, { share: 2 / 3 });
   const map = currentMap(shards);
-  const reads: { readonly shard: ShardId; readonly some: readonly string[] }[] = [];
-  for (const [shard, own] of Map.groupBy(series.toSorted(), (one) => shardOfKey(map, seriesRoutingKey(one))))
-    while (own.length > 0) reads.push({ shard, some: own.splice(0, seriesPerRead) });
-  while (reads.length > 0)
-    await Promise.all(reads.splice(0, readsAtOnce).map(async ({ shard, some }) => lookUp(shard, some)));
-  return lacking;
+  const idle = new Set<string>();
+  let rows = 0;
+  for (const [shard, own] of Map.groupBy(series, (one) => shardOfKey(map, seriesRoutingKey(one)))) {
+    const stored = new StoredClicks(shards, shard, () => options);
+    for await (const page of scanShard(stored, { series: own, days })) {
+      for (const one of page.idle) idle.add(one);
+      rows += page.rows;
+      if (remainingMs(clock, scanning) <= 0 || rows > trialRows + idle.size * rowsPerLink) return idle;
+    }
+  }
+  return idle;
+}
+
+async function* scanShard(
+  stored: StoredClicks,
+  { series, days }: RowQuery,
+): AsyncGenerator<{ readonly rows: number; readonly idle: readonly string[] }> {
+  const undecided = new Set(series);
+  let current = '';
+  for await (const page of stored.scan(allRows)) {
+    const idle: string[] = [];
+    for (const { id } of page) {
+      const one = id.slice(0, id.lastIndexOf('\0\0'));
+      // The rows of a series are adjacent, and may continue on the next page.
+      if (one !== current && undecided.delete(current)) idle.push(current);
+      current = one;
+      const day = dayOfClickRow(id);
+      if (day >= days.first && day < days.end) undecided.delete(one);
+    }
+    yield { rows: page.length, idle };
+  }
+  yield { rows: 0, idle: [...undecided] };
 }
