@@ -2,7 +2,7 @@
 import { getEventListeners, once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { afterEach, expect, it, vi } from 'vitest';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { forwardAbort, sleep } from './abort.ts';
 import { connect } from './index.ts';
 import { Transport } from './transport.ts';
@@ -120,4 +120,18 @@ it.each([
   ];
   vi.stubGlobal('fetch', async () => responses.shift());
   await expect(new Transport({ nodes: [up] }).ask({ method, path: '/' })).rejects.toMatchObject({ kind });
+});
+
+it('waits for statistics that take the node its whole request timeout', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  vi.stubGlobal('fetch', async (_: string, { signal }: RequestInit) => {
+    await sleep(5000, signal ?? undefined);
+    signal?.throwIfAborted();
+    return Response.json({ total: 1 });
+  });
+  const { api } = connect({ nodes: [up] });
+  const results = Promise.allSettled([api.getClicks({ top: 1 }), api.readSharedReport({ body: { token: 't' } })]);
+  await vi.advanceTimersByTimeAsync(20_000);
+  expect(await results).toMatchObject([{ value: { total: 1 } }, { value: { total: 1 } }]);
 });

@@ -84,8 +84,10 @@ const defaultSilenceMs = 4000;
 const minAttemptMs = 10;
 /** The upload speed assumed for the first attempt: 1 Mbit/s. */
 const uploadBytesPerMs = 125;
-/** The share of `timeoutMs` that the first upload may use. The rest is reserved for failing over. */
-const firstUploadShare = 0.7;
+/** The share of `timeoutMs` that a query of statistics or the first upload may use. The rest is reserved for failing over. */
+const slowShare = 0.7;
+/** For a large selection, a node uses most of its request timeout before it responds. */
+const statisticsPath = /^\/api\/v1\/(?:clicks|shared-reports:read)(?:\?|$)/;
 
 export class Transport {
   readonly api: Methods = apiMethods(async (request) => {
@@ -183,11 +185,13 @@ export class Transport {
   }
 
   /** `fetch` does not report upload progress, so the wait for the headers grows with the body and with each retry. */
-  #headersTimeoutMs({ body = '', isAtMostOnce }: Request, silenceMs: number, attempt: number): number {
+  #headersTimeoutMs({ path, body = '', isAtMostOnce }: Request, silenceMs: number, attempt: number): number {
     // Such a request cannot fail over, so giving up early gains nothing.
     if (isAtMostOnce === true) return Infinity;
+    const slowMs = Math.max(silenceMs, this.timeoutMs * slowShare);
+    if (statisticsPath.test(path)) return slowMs;
     const uploadMs = Math.floor(body.length / uploadBytesPerMs) * (attempt + 1);
-    const limitMs = attempt === 0 ? Math.max(silenceMs, this.timeoutMs * firstUploadShare) : Infinity;
+    const limitMs = attempt === 0 ? slowMs : Infinity;
     return Math.min(silenceMs + uploadMs, limitMs);
   }
 
