@@ -47,6 +47,7 @@ jobs:
         run: sudo apt-get update && sudo apt-get install --yes libzstd-dev
       - if: matrix.stage == 'processes'
         run: sudo apt-get install --yes redis-server tcl
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - name: Choose new seeds
         run: |
           echo "FIRST_SEED=$((GITHUB_RUN_NUMBER * 1000 + 1))" | tee -a "$GITHUB_ENV"

@@ -83,9 +83,7 @@ export const sharedStats = clickStats
       .describe(
         'True if total, bots and previews cover only the period, because those of all time could include other campaigns.',
       ),
-    omittedLinks: z
-      .int()
-      .positive()
+    omittedLinks: positive
       .optional()
       .describe('With the caveat linksOmitted, at least this many links of the report are not included.'),
     isOfOneOwner: z.boolean().optional().describe('True if the links of other owners are not included.'),

@@ -19,9 +19,9 @@ interface Pause {
 function pauseAfter({ router }: Engine, type: MetaCommand['type']): Pause {
   const { promise, resolve } = Promise.withResolvers<undefined>();
   const pause: Pause = { isReached: false, end: () => resolve(undefined) };
-  const call = router.call.bind(router);
-  vi.spyOn(router, 'call').mockImplementation(async (request) => {
-    const response = await call(request);
+  const submit = router.submit.bind(router);
+  vi.spyOn(router, 'submit').mockImplementation(async (request) => {
+    const response = await submit(request);
     if (request.kind === 'write' && fromUtf8(request.payload).includes(`"${type}"`)) {
       pause.isReached = true;
       await promise;

@@ -39,7 +39,7 @@ export interface LinkTotals extends Omit<Summed, 'bySeries'> {
   readonly isComplete: boolean;
 }
 
-/** The referrers, sources and rules that are told apart while totals are added. */
+/** The referrers, sources and rules that are distinguished while totals are added. */
 export const mergedNamesMax = 10_000;
 const rankedMax = 2000;
 

@@ -44,7 +44,8 @@ export function assumedTarget(rule: string): string {
 
 /** Marks the visit of a rule that recorded no link URL with an empty ID. Returns '' if it recorded no destination. */
 export function recordedTarget(destination: string, rule: string): string {
-  const lacksLinkUrl = rule !== '' && destination !== '' && !destination.includes(linkUrlSeparator);
+  if (destination === '' || destination === omitted) return destination;
+  const lacksLinkUrl = rule !== '' && !destination.includes(linkUrlSeparator);
   return lacksLinkUrl ? destination + linkUrlSeparator : destination;
 }
 
