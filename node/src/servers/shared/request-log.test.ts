@@ -59,6 +59,14 @@ test.for([
   },
 );
 
+test('a quoted value is redacted whole if it contains an escaped quote', async () => {
+  const { api, get, lines } = await start();
+  const quoted = JSON.stringify(`${url}?q="secret"`);
+  vi.spyOn(api.links, 'get').mockRejectedValue(new ServiceError('unavailable', `cannot read ${quoted} now`));
+  await get();
+  expect(lines).toMatchObject([{ cause: 'cannot read [redacted] now' }]);
+});
+
 test('a slow request is logged without the message of a client error', async () => {
   const { api, get, lines, clock } = await start();
   vi.spyOn(api.links, 'get').mockImplementation(async () => {

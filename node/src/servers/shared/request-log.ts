@@ -88,5 +88,5 @@ export class RequestLog {
 
 /** Removes quoted values and URLs. */
 function withoutInput(text: string): string {
-  return shorten(text, causeMaxBytes).replaceAll(/"[^"]*"?|\w+:\/\/\S*/g, '[redacted]');
+  return shorten(text, causeMaxBytes).replaceAll(/"(?:\\.|[^"])*"?|\w+:\/\/\S*/g, '[redacted]');
 }
