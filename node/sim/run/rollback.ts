@@ -48,7 +48,7 @@ export async function rollBackVolumes(
   for (const name of before)
     if (!after.has(name)) violations.add('one history', `${name} was deleted from the other history`);
   for (const name of after)
-    if (!before.has(name) && name.endsWith('.json'))
+    if (!before.has(name) && name.endsWith('.json') && !name.includes('/history/fork/'))
       violations.add('one history', `${name} was added to the other history`);
   const problem = await keep(random.pick(live));
   if (problem !== undefined) violations.add('one history', `the running history cannot be kept: ${problem}`);

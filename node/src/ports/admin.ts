@@ -140,6 +140,8 @@ export interface SalvageState {
   readonly nodeId: NodeId;
   readonly map: ClusterMap | undefined;
   readonly hasLeftRaft: boolean;
+  /** The number of the last history token that this node has applied. Undefined if it knows none. */
+  readonly historySequence?: number | undefined;
   /** The members to which this node is connected, and the node itself. */
   readonly connected: readonly NodeId[];
   /** The last log position of each data shard replica that has data and has not diverged. */

@@ -29,9 +29,9 @@ export function historyPrefix(cluster: ClusterId): string {
   return `${clusterPrefix(cluster)}history/`;
 }
 
-export type HistoryKind = 'token' | 'diverged' | 'timeline';
+export type HistoryKind = 'token' | 'fork' | 'diverged' | 'timeline';
 
-/** `number` is the sequence number of a token, and the timeline for the other kinds. */
+/** `number` is the sequence number of a token or fork, and the timeline for the other kinds. */
 export function historyName(cluster: ClusterId, kind: HistoryKind, number: number): string {
   return `${historyPrefix(cluster)}${kind}/${padNumber(number)}.json`;
 }

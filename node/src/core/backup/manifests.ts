@@ -150,7 +150,7 @@ interface DivergedMarker extends DocumentHeader {
 
 /** A document whose only information is the number in its name. */
 interface NumberDocument extends DocumentHeader {
-  readonly kind: 'timeline' | 'interval';
+  readonly kind: 'timeline' | 'fork' | 'interval';
 }
 
 export type BackupDocument =

@@ -17,6 +17,7 @@ import type { SalvageState } from '../../ports/admin.ts';
 import type { KvEngine } from '../../ports/kv-engine.ts';
 import type { Peers } from '../../ports/peers.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
+import { MetaMachine } from '../machines/meta-machine.ts';
 import { departureKey } from '../storage/engine-keys.ts';
 import type { Host } from './host.ts';
 import type { Outbox } from './outbox.ts';
@@ -85,11 +86,13 @@ export class Departure {
   state(): SalvageState {
     const { volume, replicas, peers } = this.#options;
     const { nodeId, map } = volume;
+    const meta = [...replicas.byShard.values()].find(({ isMeta }) => isMeta)?.machine;
     const withRows = [...replicas.byShard.values()].filter(({ isMeta, log }) => !isMeta && log.lastIndex() > 0);
     return {
       nodeId,
       map,
       hasLeftRaft: replicas.departure !== undefined,
+      historySequence: meta instanceof MetaMachine ? meta.state.historyToken?.sequence : undefined,
       connected: (map?.nodes ?? []).map(({ id }) => id).filter((id) => id === nodeId || peers.isConnected(id)),
       replicas: withRows.filter(({ healthy }) => healthy).map(endOfLog),
       divergedShards: withRows.filter(({ healthy }) => !healthy).map(({ shard }) => shard),

@@ -52,6 +52,8 @@ export interface StoredHistory {
   readonly isMarked: boolean;
   /** The sequence numbers of the stored tokens, highest first. */
   readonly tokens: readonly number[];
+  /** The tokens after which a copy of the cluster has found that it diverged. */
+  readonly forks: readonly number[];
 }
 
 const metaTimeoutMs = 5000;
@@ -60,6 +62,24 @@ const nonceBytes = 8;
 const divergedMessage =
   'the object store contains another history of this cluster, because its volumes were rolled back or cloned; ' +
   'uploads and backups are paused: keep the running data with "shortlink cluster keep-history", or restore the other';
+
+/** @throws ObjectStoreError */
+export async function listHistory(store: BackupStore, clusterId: ClusterId): Promise<StoredHistory> {
+  const names: string[] = [];
+  for await (const { name } of listObjects(store, historyPrefix(clusterId))) names.unshift(name);
+  const numbersOf = (kind: HistoryKind): number[] =>
+    names.flatMap((name) => {
+      const number = sequenceOfName(name);
+      return number !== undefined && name === historyName(clusterId, kind, number) ? [number] : [];
+    });
+  const [timeline = 0] = numbersOf('timeline');
+  return {
+    timeline,
+    isMarked: numbersOf('diverged').includes(timeline),
+    tokens: numbersOf('token'),
+    forks: numbersOf('fork'),
+  };
+}
 
 /** Methods throw ObjectStoreError, or ServiceError if the meta group is unavailable. */
 export class HistoryGuard {
@@ -110,8 +130,17 @@ export class HistoryGuard {
     await supersession.assertNot(clusterId);
     const check = ++this.#startedChecks;
     const stored = await this.list(clusterId);
-    const isDiverged = stored.isMarked || (await this.forkOf(clusterId, stored)) !== undefined;
+    const fork = stored.isMarked ? undefined : await this.forkOf(clusterId, stored);
+    const isDiverged = stored.isMarked || fork !== undefined;
     this.#record(check, stored.timeline, isDiverged);
+    if (fork !== undefined && !stored.forks.includes(fork)) {
+      // A salvage has no quorum with which to repeat this check.
+      await putDocument(this.#ports, historyName(clusterId, 'fork', fork), {
+        kind: 'fork',
+        version: documentVersion,
+        clusterId,
+      });
+    }
     if (isDiverged) throw new DivergedError(divergedMessage);
     if (timeline !== undefined && timeline !== stored.timeline)
       throw new DivergedError('"shortlink cluster keep-history" ran in the meantime; try again');
@@ -140,7 +169,7 @@ export class HistoryGuard {
     const next = await this.#advance(current.sequence, current.sequence + 1);
     await this.#store(clusterId, next);
     // A failed deletion must not prevent a checkpoint. The next call repeats it.
-    void Promise.allSettled(older.map(async (sequence) => this.#deleteToken(clusterId, sequence)));
+    void Promise.allSettled(older.map(async (sequence) => this.#delete(historyName(clusterId, 'token', sequence))));
     return { timeline, sequence: next.sequence };
   }
 
@@ -164,15 +193,7 @@ export class HistoryGuard {
   }
 
   async list(clusterId: ClusterId): Promise<StoredHistory> {
-    const names: string[] = [];
-    for await (const { name } of listObjects(this.#ports, historyPrefix(clusterId))) names.unshift(name);
-    const numbersOf = (kind: HistoryKind): number[] =>
-      names.flatMap((name) => {
-        const number = sequenceOfName(name);
-        return number !== undefined && name === historyName(clusterId, kind, number) ? [number] : [];
-      });
-    const [timeline = 0] = numbersOf('timeline');
-    return { timeline, isMarked: numbersOf('diverged').includes(timeline), tokens: numbersOf('token') };
+    return listHistory(this.#ports, clusterId);
   }
 
   /** If another history issued the newest stored token, returns the sequence number of the last shared one. */
@@ -188,12 +209,13 @@ export class HistoryGuard {
 
   /** Makes the other history's tokens obsolete, so that it is the one to pause if it ever runs again. */
   async overtake(clusterId: ClusterId): Promise<void> {
-    const { tokens } = await this.list(clusterId);
+    const { tokens, forks } = await this.list(clusterId);
     if (this.hasTokens) {
       const { sequence } = await this.#callMeta({ type: 'readHistoryToken' });
       await this.#store(clusterId, await this.#advance(sequence, Math.max(sequence, ...tokens) + 1));
     }
-    for (const sequence of tokens) await this.#deleteToken(clusterId, sequence);
+    for (const sequence of tokens) await this.#delete(historyName(clusterId, 'token', sequence));
+    for (const sequence of forks) await this.#delete(historyName(clusterId, 'fork', sequence));
   }
 
   #record(check: number, timeline: number, isDiverged: boolean): void {
@@ -222,8 +244,8 @@ export class HistoryGuard {
     return stored !== undefined && stored.nonce !== nonce;
   }
 
-  async #deleteToken(clusterId: ClusterId, sequence: number): Promise<void> {
-    await this.#ports.objects.delete(historyName(clusterId, 'token', sequence), { timeoutMs: deleteTimeoutMs });
+  async #delete(name: string): Promise<void> {
+    await this.#ports.objects.delete(name, { timeoutMs: deleteTimeoutMs });
   }
 
   async #advance(from: number, sequence: number): Promise<HistoryToken> {

@@ -127,7 +127,7 @@ it('a rollback is detected after the log has been compacted, and again after a r
   const restarted = await snapshotOf(chunks, { nodes: 1, sealAfterBytes: 1e9 })();
   await runFor(restarted);
   expect([...pausesOf(chunks), ...pausesOf(restarted)]).toEqual([anotherHistory, anotherHistory]);
-  expect(namesIn(bucket)).toEqual(before);
+  expect(namesIn(bucket).filter((name) => !name.includes('/history/fork/'))).toEqual(before);
 });
 
 it('a meta group replica that catches up from a Raft snapshot has the current token', async () => {

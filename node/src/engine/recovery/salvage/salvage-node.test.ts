@@ -107,21 +107,34 @@ describe('a salvage', () => {
 
   it('is rejected until the checkpoints of another history are gone, because they could replace the survivors’ data', async () => {
     const chunks = await started();
-    const { cluster, leader } = chunks;
+    const { leader } = chunks;
     const other = await snapshotOf(chunks, { nodes: 3 })();
     await load(other, 0, 'other');
     await runFor(other);
     await load(chunks, leader, 'kept');
     await runFor(chunks);
-    const message = defined(pausesOf(chunks)[0], 'the reason of the pause');
-    engineAt(cluster, leader).member.problems.report('chunk', [{ reason: 'HistoryDiverged', message }]);
     loseAllBut(chunks, leader);
-    for (const prefix of ['/checkpoints/', '/manifests/']) {
+    for (const prefix of ['/checkpoints/', '/manifests/', '/history/']) {
       await expect(salvage(chunks, [leader])).rejects.toThrow('another history');
       for (const name of chunks.objects(prefix)) chunks.bucket.delete(name);
     }
     await salvage(chunks, [leader]);
     expect(await restored(chunks, 'other', 'kept')).toEqual(['kept']);
+  });
+
+  it('is not affected by a clone that has diverged', async () => {
+    const chunks = await started();
+    const startClone = snapshotOf(chunks, { nodes: 3 });
+    for (const code of ['first', 'second']) {
+      await load(chunks, chunks.leader, code);
+      await runFor(chunks);
+    }
+    const clone = await startClone();
+    await runFor(clone);
+    expect(pausesOf(clone)).toHaveLength(3);
+    loseAllBut(chunks, chunks.leader);
+    await salvage(chunks, [chunks.leader]);
+    expect(await restored(chunks, 'second')).toEqual(['second']);
   });
 
   it('reports whether the cluster ID must be specified for the restore', async () => {

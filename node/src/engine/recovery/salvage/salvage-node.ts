@@ -6,10 +6,12 @@ import { assert, defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type { SalvageRequest, SalvageResult, ShardCopy } from '@shortlink/common/salvage/messages.ts';
-import { checkpointPrefix, shardManifestPrefix } from '../../../core/backup/backup-names.ts';
+import { checkpointPrefix } from '../../../core/backup/backup-names.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
-import type { AdminResponse, SalvageState } from '../../../ports/admin.ts';
+import type { SalvageState } from '../../../ports/admin.ts';
 import { listSequence } from '../../cold/object-store/documents.ts';
+import { listHistory } from '../../cold/object-store/history-guard.ts';
+import type { StoredHistory } from '../../cold/object-store/history-guard.ts';
 import type { EngineApi } from '../../contract/engine-api.ts';
 import { readDocumentOrError } from '../backup/damage.ts';
 import { defaultSources } from '../backup/find-clusters.ts';
@@ -36,15 +38,16 @@ export async function salvageNode(
   if (known === undefined) throw rejection('this node has lost its data; add it to --lost');
   const store = { ...context, clusterId: known.clusterId };
   await context.checkDestination();
-  await assertOneHistory(engine, store, known);
   const checkpoints = await newestCheckpoints(store, known);
   const mark = await getSalvageDocument(store, 'salvage', markerName(store.clusterId));
+  const history = await listHistory(store, store.clusterId);
   // Read the node's state again, because a node listed as lost may have reconnected during the slow object store
   // requests above.
   let state = await salvageState(engine);
   if (!request.survivorNodeIds.includes(state.nodeId))
     throw rejection(`the node at this address is ${state.nodeId}, which is not a survivor; add this name to --lost`);
   if (mark === undefined && !state.hasLeftRaft) assertJustified(known, state.connected, request);
+  if (!state.hasLeftRaft) assertOneHistory(known, history, state);
   if (!request.dryRun) {
     const survivors = request.survivorNodeIds.map((id) => ({ id, name: nameOf(known, id) }));
     await putSalvageDocument(store, markerName(store.clusterId), { kind: 'salvage', survivors });
@@ -77,27 +80,6 @@ export async function salvageState(
   });
 }
 
-/** A restore compares the survivors with the stored documents by term and index, which would mix two histories. */
-async function assertOneHistory(
-  engine: SalvageContext['engine'],
-  store: SalvageStore,
-  { clusterId, shards }: ClusterMap,
-): Promise<void> {
-  const response = await new Promise<AdminResponse>((resolve) => {
-    engine.admin({ type: 'status' }, resolve);
-  });
-  assert(response.type === 'status', 'a status request returns a status');
-  if (response.status.problems?.some(({ reason }) => reason === 'HistoryDiverged') !== true) return;
-  const prefixes = shards.flatMap(({ id }) => [checkpointPrefix(clusterId, id), shardManifestPrefix(clusterId, id)]);
-  for (const prefix of prefixes) {
-    if ((await listSequence(store, prefix)).length === 0) continue;
-    throw rejection(
-      'the object store contains another history of this cluster; restore that history instead, or move ' +
-        `${clusterId}/checkpoints/ and ${clusterId}/manifests/ out of the object store to keep only the survivors’ data`,
-    );
-  }
-}
-
 function assertJustified(map: ClusterMap, connected: readonly NodeId[], nodes: Nodes): void {
   const running = nodes.lostNodeIds.filter((id) => connected.includes(id)).map((id) => nameOf(map, id));
   if (running.length > 0)
@@ -108,6 +90,20 @@ function assertJustified(map: ClusterMap, connected: readonly NodeId[], nodes: N
   });
   if (hasQuorum)
     throw rejection('the survivors have a quorum in every shard; replace the lost nodes instead, which loses no data');
+}
+
+/** A restore takes each shard from the survivors or from the stored checkpoints, so both must have one history (M-I13). */
+function assertOneHistory(
+  { clusterId }: ClusterMap,
+  { isMarked, forks }: StoredHistory,
+  { historySequence = 0 }: SalvageState,
+): void {
+  // A diverged cluster has issued at most one token since its fork. A node with a later one is in the stored history.
+  if (!isMarked && forks.every((fork) => historySequence > fork + 1)) return;
+  throw rejection(
+    `the object store may contain another history of cluster ${clusterId}, whose volumes were rolled back or cloned; ` +
+      'restore that history without a salvage, or remove it as "Volume snapshots and Velero" in docs/operations/backup.md describes',
+  );
 }
 
 async function newestCheckpoints(store: SalvageStore, { clusterId, shards }: ClusterMap): Promise<ShardCopy[]> {
