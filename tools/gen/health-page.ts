@@ -20,7 +20,10 @@ const sections = {
     '## Warning',
     'The work resumes automatically once the cause is fixed. A failure of the object store can be reported for three more minutes.',
   ],
-  unknown: ['## Unknown', 'The work may be running, but the cluster cannot confirm it.'],
+  unknown: [
+    '## Unknown',
+    'The work may be running, but the cluster cannot confirm it. An unreachable node’s earlier problems are not reported.',
+  ],
 };
 
 export function healthPage(): string {

@@ -13,6 +13,7 @@ test.each<[string, Partial<RingNode>, string[]]>([
   ['reports no problem', { problems: [] }, []],
   ['reports a problem', { problems: [held] }, ['ClicksHeld']],
   ['has become silent', { state: 'SUSPECT', problems: [] }, ['NodeUnknown']],
+  ['died with a problem', { state: 'DOWN', problems: [{ reason: 'HistoryDiverged', message: '' }] }, ['NodeUnknown']],
   ['is missing from the report', { id: 'c', problems: [] }, ['NodeUnknown']],
   ['runs an older release', { storeProblem: 'denied' }, ['ObjectStoreFailing', 'NodeUnknown']],
   ['reports a state of a later release', { problems: [{ reason: 'New', message: '' }] }, ['NodeUnknown']],

@@ -43,13 +43,12 @@ function reportedBy(id: NodeId, ring: Reports | undefined): readonly HealthProbl
   if (ring === undefined)
     return problemIf('NodeUnknown', 'the meta group leader, which collects the reports, is unreachable');
   const { state, problems, storeProblem } = ring.nodes.find((node) => node.id === id) ?? {};
-  const known = problems?.map(knownProblem) ?? problemIf('ObjectStoreFailing', storeProblem);
-  if (state === 'ALIVE' && problems !== undefined) return known;
+  // The problems in a silent node's last report may have been fixed since.
+  if (state !== 'ALIVE') return problemIf('NodeUnknown', 'the node sends no heartbeats');
+  if (problems !== undefined) return problems.map(knownProblem);
   const message =
-    state === 'ALIVE'
-      ? 'no report has arrived; the node is starting, or it or the meta group leader runs release 0.6 or earlier'
-      : 'the node sends no heartbeats';
-  return [...known, { reason: 'NodeUnknown', message }];
+    'no report has arrived; the node is starting, or it or the meta group leader runs release 0.6 or earlier';
+  return [...problemIf('ObjectStoreFailing', storeProblem), { reason: 'NodeUnknown', message }];
 }
 
 /** Returns the severity of the first problem. */
