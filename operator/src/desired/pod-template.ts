@@ -275,7 +275,8 @@ function rebuildSpec(cluster: ClusterInput): Fields {
         imagePullPolicy: pod.imagePullPolicy,
         command: ['shortlink'],
         args: ['cluster', 'rebuild-volume', ...identityFlags(cluster), ...flags],
-        env: [podNameVariable, ...newerVariables(pod)],
+        // The UID makes a rejection permanent for this resource. Releases before 0.7 ignore it.
+        env: [podNameVariable, { name: 'RESTORE_RESOURCE_UID', value: cluster.uid }, ...newerVariables(pod)],
         resources: withDefaultRequests(pod.resources),
         securityContext: restricted,
         volumeMounts: mounted(cluster).mounts,

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { RocksKvEngine } from '../../adapters/rocksdb/rocks-kv-engine.ts';
+import { livenessIntervalName, livenessProbeName } from '../../core/backup/backup-names.ts';
 import { namesIn } from '../../engine/recovery/backup/testing/keys.ts';
 import { backedUpCluster } from '../../engine/recovery/restore/testing/backed-up-cluster.ts';
 import { runCli } from '../testing/fake-io.ts';
@@ -75,3 +76,28 @@ it('with --replace, moves the previous data aside, even if it is corrupt', async
   expect(nodeId(previous)).toBe(before);
   expect(nodeId()).not.toBe(before);
 });
+
+it.each([
+  { caller: 'operator', first: { RESTORE_RESOURCE_UID: 'a' }, last: { RESTORE_RESOURCE_UID: 'b' } },
+  { caller: 'script', first: {}, last: {} },
+])(
+  'a running source rejects only the same ShortLinkCluster permanently: $caller (M-I14)',
+  async ({ caller, first, last }) => {
+    const objects = join(directory, `${caller}-objects`);
+    const node = ['--node.name=one', `--data.dir=${directory}/${caller}`, '--cluster.initialNodes=one=127.0.0.1:8083'];
+    const stores = [`--objectStore.url=file://${objects}`, `--backup.url=${backupUrl}`, '--backup=first'];
+    const argv = ['cluster', 'rebuild-volume', ...node, ...stores];
+    const interval = join(objects, livenessIntervalName(clusterId, 1000));
+    mkdirSync(dirname(interval), { recursive: true });
+    writeFileSync(interval, '');
+    const source = setInterval(() => rmSync(join(objects, livenessProbeName(clusterId)), { force: true }), 200);
+    const rejected = await runCli(argv, first).finally(() => clearInterval(source));
+    expect(rejected).toMatchObject({ exitCode: 1, err: expect.stringContaining('is still running') });
+    // Without an announced interval, the source counts as stopped at once.
+    rmSync(interval);
+    const retried = await runCli(argv, first);
+    expect(retried.exitCode).toBe(caller === 'operator' ? 1 : 0);
+    expect(retried.err.includes('until you re-create')).toBe(caller === 'operator');
+    expect(await runCli(argv, last)).toMatchObject({ exitCode: 0 });
+  },
+);

@@ -15,6 +15,7 @@ import { withBootstrapFields } from '../object-store/bootstrap-fields.ts';
 import { warnOfMissingProtections } from '../object-store/missing-protections.ts';
 import { objectStoreProblem } from '../object-store/object-store-flags.ts';
 import { rebuildChoice, rebuildFlags } from '../object-store/rebuild-flags.ts';
+import { unlessRejected } from '../object-store/rejected-restore.ts';
 import {
   contentsText,
   outcomeText,
@@ -99,18 +100,18 @@ async function rebuildVolume(argv: readonly string[], io: Io): Promise<void> {
   }
   rmSync(work, { recursive: true, force: true });
   mkdirSync(work, { recursive: true });
-  const report = await runRebuild(
-    {
-      ...choice,
-      nodes: [{ config, dataDir: work }],
-      replaces,
-      // Repeating an earlier restore is safe, because no other volume remains in use. Two clusters therefore cannot
-      // adopt the same chunks.
-      resumes: true,
-      policy: { shardReplicas: config.shards.replicas, reuseDeadCodes: config.links.reuseDeadCodes },
-    },
-    io,
-  );
+  const request = {
+    ...choice,
+    nodes: [{ config, dataDir: work }],
+    replaces,
+    // Repeating an earlier restore is safe, because no other volume remains in use. Two clusters therefore cannot
+    // adopt the same chunks.
+    resumes: true,
+    policy: { shardReplicas: config.shards.replicas, reuseDeadCodes: config.links.reuseDeadCodes },
+  };
+  // Only the operator sets this variable.
+  const resourceUid = io.env['RESTORE_RESOURCE_UID'];
+  const report = await unlessRejected(data.dir, resourceUid, async () => runRebuild(request, io));
   const oldData = await vacate(data.dir, work, replaces);
   moveVolume(work, data.dir);
   printProblems(report, io);

@@ -464,6 +464,8 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: RESTORE_RESOURCE_UID
+              value: 6f1f0f5e-0000-4000-8000-000000000001
           resources:
             requests:
               cpu: 250m

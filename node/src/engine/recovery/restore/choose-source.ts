@@ -13,7 +13,7 @@ import { isRunning } from '../history/liveness.ts';
 import { claimingCluster } from '../load/load-target.ts';
 import { markerName } from '../salvage/salvage-documents.ts';
 import type { NewNode } from './new-volumes.ts';
-import { RebuildError } from './rebuild-context.ts';
+import { RebuildError, SourceRunningError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 
 const listTimeoutMs = 30_000;
@@ -122,7 +122,7 @@ async function assertStopped(context: RebuildContext, clusterId: ClusterId): Pro
   for (const name of [supersededName(clusterId), markerName(clusterId)])
     if ((await context.from.objects.head(name, { timeoutMs: listTimeoutMs })) !== undefined) return;
   if (!(await isRunning(context, clusterId))) return;
-  throw new RebuildError(
+  throw new SourceRunningError(
     `cluster ${clusterId} is still running, and this restore would stop its uploads and backups; stop its nodes ` +
       'first, restore into another object store with --copy, or replace it anyway with --take-over',
   );

@@ -24,3 +24,6 @@ export interface RebuildContext {
 export class RebuildError extends Error {
   override readonly name = 'RebuildError';
 }
+
+/** The restore would supersede a cluster that is running. */
+export class SourceRunningError extends RebuildError {}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// Kubernetes retries a failed init container. A restore that was rejected because its source is running would therefore
+// supersede that cluster during its next outage, so the rejection is recorded on the volume (M-I14).
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { SourceRunningError } from '../../engine/recovery/restore/rebuild-context.ts';
+
+/**
+ * Runs `restore`, unless it has already found its source running for the ShortLinkCluster with this UID. Volumes outlive
+ * their resource, so the record does not apply to a re-created one. Without a UID, nothing is recorded.
+ * @throws CliError
+ */
+export async function unlessRejected<T>(
+  dataDir: string,
+  resourceUid: string | undefined,
+  restore: () => Promise<T>,
+): Promise<T> {
+  if (resourceUid === undefined) return restore();
+  const marker = join(dataDir, `.rejected-restore-${encodeURIComponent(resourceUid)}`);
+  if (!existsSync(marker)) {
+    try {
+      return await restore();
+    } catch (error) {
+      if (!(error instanceof CliError && error.cause instanceof SourceRunningError)) throw error;
+      writeFileSync(marker, error.message, { flush: true });
+    }
+  }
+  throw new CliError(
+    'failed',
+    'the restore stays rejected until you re-create this ShortLinkCluster, even if the source cluster has stopped ' +
+      `since this check: ${readFileSync(marker, 'utf8')}`,
+  );
+}
