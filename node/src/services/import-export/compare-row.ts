@@ -72,10 +72,17 @@ function planUpdate(row: LiveRow, before: KnownLink, options: ImportOptions): Pl
     { status: removal === 'deleted' ? 'restored' : 'updated', code, differences: changed, replace: { before, after } },
     changed.length === 0 ? 'the link leaves the trash unchanged' : `the row changes ${changed.join(', ')}`,
     after.url === link.url ? undefined : `${after.url} replaces ${link.url}`,
+    raisedClicks(importedClicks(link), importedClicks(after)),
     remaining.length === 0 ? undefined : kept(remaining),
     after.creatorId === row.link.creatorId ? undefined : `the owner remains ${after.creatorId}`,
     ...(after.disabled === row.link.disabled ? row.warnings : []),
   );
+}
+
+/** An export from which columns were removed looks like a newer file from the former shortener. */
+function raisedClicks(before: number, after: number): string | undefined {
+  if (after <= before) return undefined;
+  return `the imported total rises from ${before} to ${after}, which counts clicks twice if it was exported from this cluster`;
 }
 
 function unchanged(fields: readonly string[]): string {

@@ -168,6 +168,15 @@ describe('an update', () => {
     expect(await get('a')).toEqual(link);
   });
 
+  test('warns in the preview and the report that a higher total may include the clicks counted here', async () => {
+    await one({ ...row, clicks: 7 });
+    for (const dryRun of [true, false])
+      expect(await one({ ...row, clicks: 9 }, { ...update, dryRun })).toMatchObject(
+        result('updated', 'from 7 to 9, which counts clicks twice'),
+      );
+    expect(await one({ ...row, clicks: 7 }, update)).toMatchObject({ message: 'the row changes clicks' });
+  });
+
   test('restores a deleted link in one version, which can be undone', async () => {
     await one({ code: 'a', url, passwordHash });
     const { createRevision, revision } = await get('a');
