@@ -87,6 +87,42 @@ describe('a row whose code is in use', () => {
   });
 });
 
+describe('a repeated import that renames', () => {
+  const row = { code: 'a', url };
+  const rename = { onConflict: 'rename' } as const;
+
+  test.each(['blocked', 'disabled', 'protected', 'limited', 'redirected', 'deleted'] as const)(
+    'makes no copy of a link that got another destination and was %s',
+    async (name) => {
+      await one(row, rename);
+      await changes.redirected('a');
+      await changes[name]('a');
+      expect(await one(row, rename)).toMatchObject({ status: 'conflict', code: 'a' });
+      expect(await one({ ...row, url: `${url}unrelated` }, rename)).toMatchObject({ status: 'renamed' });
+      expect(await one(row, { ...rename, ...asBob })).toMatchObject({ status: 'renamed' });
+    },
+  );
+
+  test("makes no copy of a member's transferred link", async () => {
+    await one(row, asBob);
+    await links.transfer('a', 'ann', options);
+    expect(await one(row, { ...rename, ...asBob })).toMatchObject({ status: 'conflict', code: undefined });
+  });
+
+  test.each(Object.entries(changes))('makes no copy of a renamed link that was %s', async (_, change) => {
+    await one({ ...row, url: other });
+    const code = await codeOf(row, rename);
+    await change(code);
+    expect(await one(row, rename)).toMatchObject({ status: 'conflict', code });
+  });
+
+  test("warns that a purged link may have been the row's", async () => {
+    await one(row);
+    await changes.purged('a');
+    expect(await one(row, rename)).toMatchObject(result('renamed', 'erased link'));
+  });
+});
+
 describe.each([false, true])('a repeated row without a code (reuse: %s)', (reuse) => {
   test.each(Object.entries(changes))('makes no copy of a %s link', async (_, change) => {
     const code = await codeOf({ url }, { reuse });

@@ -4,7 +4,8 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { features } from '@shortlink/common/features.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
-import { readHolders } from '../links/write/code-holders.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
+import { readHolders, readStates } from '../links/write/code-holders.ts';
 import type { Holder } from '../links/write/code-holders.ts';
 import type { ReuseContext } from '../links/write/reuse-links.ts';
 import { linearizable } from '../shared/dependencies.ts';
@@ -30,6 +31,7 @@ export async function planImport(
   const hasSecretCodes = levelOf(currentMap(context.shards)) >= features.secretImportCodes.level;
   const known = {
     holders: new Map<string, Holder | undefined>(),
+    states: new Map<string, readonly Link[]>(),
     key: reuse && derived.length > 0 ? await context.finder.key(options) : undefined,
     similar: new Map<Candidate, readonly string[]>(),
     descriptions: new Set(reuse ? derived.map(({ link }) => descriptionOf(link)) : []),
@@ -44,7 +46,9 @@ export async function planImport(
       }
       const used = await lookUp(context, [...planner.unread], options);
       for (const code of planner.unread) known.holders.set(code, used.get(code));
-      if (used.size === 0) return plans;
+      const states = await readStates(context, [...planner.unreadStates], options);
+      for (const code of planner.unreadStates) known.states.set(code, states.get(code) ?? []);
+      if (used.size === 0 && states.size === 0) return plans;
     }
   };
   let plans = await planAll();

@@ -21,6 +21,8 @@ import { contentCodes, isExclusive, ownersOf, reuseCodes, wantedOf } from './row
 export interface Knowledge {
   /** The codes that were read. The value is undefined if the code is unused. */
   readonly holders: ReadonlyMap<string, Holder | undefined>;
+  /** The states in the histories that were read. */
+  readonly states: ReadonlyMap<string, readonly Link[]>;
   /** The cluster's key, if a row needs it and the feature level allows it. */
   readonly key: Uint8Array | undefined;
   /** With `reuse`, the codes that the search index has for a row's destination. */
@@ -52,6 +54,8 @@ export function descriptionOf({ url, title, tags, notes }: Link): string {
 export class RowPlanner {
   /** The codes that the plans assume to be unused, because they have not been read. */
   readonly unread = new Set<string>();
+  /** The codes whose histories the plans need, but which have not been read. */
+  readonly unreadStates = new Set<string>();
   /** Whether a row would have used the cluster's key. */
   lacksKey = false;
   readonly #context: CreateContext;
@@ -75,18 +79,23 @@ export class RowPlanner {
     return this.#planDerived(row);
   }
 
-  /** A link with the row's destination is the row's own, and a renamed copy would bypass its restrictions. */
+  /** A link that has or had the row's destination is the row's own, and a renamed copy would bypass its changes. */
   #mayRename(row: LiveRow, used: UsedCode): boolean {
     if (this.#options.onConflict !== 'rename') return false;
-    if (used.link?.url !== row.link.url || isForeign(used, this.#options)) return true;
-    const isRestricted = differencesOf(row, used.link).some((name) => restrictions.has(name));
+    if (used.link?.url !== row.link.url || isForeign(used, this.#options)) {
+      const wasOwn = this.#statesOf(used).some(
+        (link) => link.url === row.link.url && !isForeign({ ...used, link }, this.#options),
+      );
+      // An earlier import may already have renamed the row.
+      return !wasOwn || this.#contentSequences(row).some((all) => all.used.some((one) => this.#belongsTo(row, one)));
+    }
+    const isRestricted = used.isBlocked || differencesOf(row, used.link).some((name) => restrictions.has(name));
     return used.removal === 'deleted' && !isRestricted;
   }
 
   #planDerived(row: LiveRow): Plan {
     const { reuse = false } = this.#options;
-    const note =
-      row.code === undefined ? `the code for ${row.link.url} was generated` : `the code "${row.code}" is in use`;
+    const note = this.#derivationNote(row);
     const sequences = this.#contentSequences(row);
     if (sequences.length === 0)
       return {
@@ -107,6 +116,12 @@ export class RowPlanner {
     const code = reusable?.unused ?? sequences[0]?.unused;
     if (code === undefined) return { status: 'conflict', message: 'other links have all the codes for this row' };
     return this.#create(row, code, note);
+  }
+
+  #derivationNote({ code, link }: LiveRow): string {
+    if (code === undefined) return `the code for ${link.url} was generated`;
+    const note = `the code "${code}" is in use`;
+    return this.#at(code)?.link === undefined ? `${note} by an erased link, which may have been this row's` : note;
   }
 
   /** New links use the first sequence. */
@@ -203,6 +218,13 @@ export class RowPlanner {
       used.push(one);
     }
     return { used, unused: undefined };
+  }
+
+  #statesOf({ code, link }: UsedCode): readonly Link[] {
+    if (link === undefined || !wasChanged(link)) return [];
+    const states = this.#known.states.get(code);
+    if (states === undefined) this.unreadStates.add(code);
+    return states ?? [];
   }
 
   #at(code: string): UsedCode | undefined {

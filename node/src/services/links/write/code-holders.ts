@@ -46,6 +46,19 @@ export async function readHolders(
   return holders;
 }
 
+/** Returns the states in each link's history. @throws ServiceError */
+export async function readStates(
+  { shards }: ServiceDependencies,
+  codes: readonly string[],
+  { deadlineMs }: CallOptions,
+): Promise<ReadonlyMap<string, readonly Link[]>> {
+  const operations = codes.map((code) => ({ type: 'linkHistory', code }) as const);
+  const states = new Map<string, readonly Link[]>();
+  for (const [code, result] of await readAll(shards, operations, { deadlineMs }))
+    states.set(code, result.kind === 'linkHistory' ? result.versions.map(({ link }) => link) : []);
+  return states;
+}
+
 function withResult(known: Holder | undefined, result: ReadResult): Holder | undefined {
   switch (result.kind) {
     case 'link':
