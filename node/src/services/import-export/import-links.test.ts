@@ -152,6 +152,20 @@ test('reuse makes no copy of a link that it found through search', async () => {
   expect(await one({ url }, { reuse: true })).toMatchObject({ status: 'conflict', code });
 });
 
+test.each([
+  ['deleted', changes.deleted],
+  ['transferred', async (code: string) => links.transfer(code, 'ann', options)],
+])('reuse makes no copy of a link that it found through search, and that was then %s', async (_, change) => {
+  const reusing = { ...asBob, reuse: true };
+  await one({ code: 'a', url }, asBob);
+  expect(await codeOf({ url }, reusing)).toBe('a');
+  await change('a');
+  expect(await one({ url }, reusing)).toMatchObject({ status: 'conflict' });
+  expect(await one({ url, creatorId: 'eve' }, { reuse: true })).toMatchObject({ status: 'created' });
+  await one({ code: 'b', url }, asBob);
+  expect(await one({ url }, reusing)).toMatchObject({ status: 'exists', code: 'b' });
+});
+
 test('with reuse, placements keep their links when rows are inserted and reordered', async () => {
   const rows = (...titles: string[]) => titles.map((title) => ({ url, title }));
   const [a, b] = await all(rows('A', 'B'), { reuse: true });

@@ -3,6 +3,7 @@
 // code that was not read.
 import { defined } from '@shortlink/common/assert.ts';
 import { features } from '@shortlink/common/features.ts';
+import { linkStatuses } from '@shortlink/common/link-status.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import { readHolders, readStates } from '../links/write/code-holders.ts';
@@ -17,6 +18,9 @@ import { wantedOf } from './row-codes.ts';
 import { descriptionOf, RowPlanner } from './row-planner.ts';
 
 export type Row = Candidate | ImportResult;
+
+/** The owner's live links take precedence over those that were transferred or removed. */
+const searches = [{}, { creatorId: undefined, statuses: linkStatuses }];
 
 /** With `onConflict: 'fail'`, the plans end at the first conflict. @throws ServiceError */
 export async function planImport(
@@ -52,14 +56,14 @@ export async function planImport(
     }
   };
   let plans = await planAll();
-  if (reuse) {
+  for (const filter of reuse ? searches : []) {
     const missing = plans.flatMap(({ create, code }) =>
       create && isLive(create) && code !== create.code ? create : [],
     );
-    const lists = await context.finder.similarCodes(missing.map(wantedOf), {}, options);
+    const lists = await context.finder.similarCodes(missing.map(wantedOf), filter, options);
     for (const [i, codes] of lists.entries())
       if (codes.length > 0) known.similar.set(defined(missing[i], 'row'), codes);
-    if (known.similar.size > 0) plans = await planAll();
+    if (lists.some((codes) => codes.length > 0)) plans = await planAll();
   }
   const stop = onConflict === 'fail' ? plans.findIndex(({ status }) => status === 'conflict') : -1;
   return stop === -1 ? plans : plans.slice(0, stop + 1);

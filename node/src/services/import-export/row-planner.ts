@@ -154,7 +154,10 @@ export class RowPlanner {
     const probe = (owner: string): Probed => this.#probe(reuseCodes(this.#context, row, owner, key));
     const { used, unused } = probe(row.link.creatorId);
     const similar = (this.#known.similar.get(row) ?? []).flatMap((code) => this.#at(code) ?? []);
-    const all = [...used.filter((one) => this.#belongsTo(row, one)), ...similar.filter((one) => wasReusable(row, one))];
+    const matching = similar.filter(
+      (one) => wasReusable(row, one) || this.#statesOf(one).some((link) => wasReusable(row, { ...one, link })),
+    );
+    const all = [...used.filter((one) => this.#belongsTo(row, one)), ...matching];
     const formerOwners = ownersOf(row, this.#options).filter((owner) => owner !== row.link.creatorId);
     const description = descriptionOf(row.link);
     const exact = [...all, ...formerOwners.flatMap((owner) => probe(owner).used)].filter(

@@ -101,11 +101,11 @@ export class LinkFinder {
 
   /**
    * Returns the codes of links with the same owner, domain and destination, as far as the search index responds in time.
-   * The oldest link comes first, so that a later duplicate does not change the result.
+   * The oldest link comes first, so that a later duplicate does not change the result. `filter` can override the owner.
    */
   async similarCodes(
     all: readonly WantedLink[],
-    filter: Pick<LinkFilter, 'disabled'>,
+    filter: Pick<LinkFilter, 'disabled' | 'creatorId' | 'statuses'>,
     call: CallOptions,
   ): Promise<readonly (readonly string[])[]> {
     const { search, clock } = this.#dependencies;
