@@ -6,7 +6,7 @@ import { isText } from '@shortlink/common/shape.ts';
 import { describe, expect, it, vi } from 'vitest';
 import { MemoryBucket } from '../../../sim/object-store/memory-bucket.ts';
 import { decodeCommand } from '../../core/statemachine/command-codec.ts';
-import { createLink, deleteLink, updateLink } from '../../core/statemachine/testing/commands.ts';
+import { createLink, dedup, deleteLink, updateLink } from '../../core/statemachine/testing/commands.ts';
 import { auditStatus } from '../../services/events/audit-status.ts';
 import { EventService } from '../../services/events/events.ts';
 import type { EventPage, EventQuery } from '../../services/events/events.ts';
@@ -93,7 +93,7 @@ describe.each([
   });
 });
 
-it('a split also copies events that are recorded after the old shard has been scanned', async () => {
+it('a split also copies events and replacements that are recorded after the old shard has been scanned', async () => {
   const cluster = await ReshardingCluster.start(hot);
   await cluster.write(createLink('a'));
   const { router } = cluster.node.engine;
@@ -109,12 +109,19 @@ it('a split also copies events that are recorded after the old shard has been sc
   };
   await cluster.begin(splitAt(1, 'm'));
   await cluster.chunks.untilAtRest('the scan', () => held.length > 0);
-  await cluster.write(deleteLink('a'), createLink('z'));
+  const originals = [await cluster.read({ type: 'link', code: 'a' }), ...(await cluster.write(createLink('z')))];
+  await cluster.write(deleteLink('a'));
+  const url = 'https://example.com/replaced';
+  for (const link of originals.flatMap((result) => (result?.kind === 'link' ? [result.link] : []))) {
+    const conditions = { code: link.code, restores: link.code === 'a', ifCreator: link.creatorId };
+    await cluster.write({ type: 'replaceLink', dedup: dedup(), link: { ...link, url }, ...conditions });
+  }
   const { events } = await list(cluster);
   router.route = route;
   for (const send of held) send();
   await cluster.untilEnded();
-  expect([cluster.ids, events.length]).toEqual([[2, 3], 3]);
+  expect([cluster.ids, events.length]).toEqual([[2, 3], 5]);
+  for (const code of ['a', 'z']) expect(await cluster.read({ type: 'link', code })).toMatchObject({ link: { url } });
   expect((await list(cluster)).events).toEqual(events);
 });
 
