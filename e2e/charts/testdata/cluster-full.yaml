@@ -116,6 +116,7 @@ spec:
       copy: true
       mode: Copy
       skipDamaged: true
+      takeOver: false
       url: s3://bucket/old
   caches:
     - database: 0
