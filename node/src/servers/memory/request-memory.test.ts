@@ -97,6 +97,21 @@ test('a request waits for a release, or for garbage to be collected', async () =
   expect(admitted).toEqual([10, 30]);
 });
 
+test('two half-read requests do not wait for each other if they fit one after the other', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const memory = new RequestMemory(64 * mib, () => 300 * mib);
+  const upload = async (arrivedMib: number, parsedMib: number): Promise<void> => {
+    const reservation = memory.reserve('write', { timeoutMs: 5000, hasBody: true });
+    await reservation.acquire(arrivedMib * mib);
+    await reservation.acquire(parsedMib * mib);
+    reservation.release();
+  };
+  const results = Promise.allSettled([upload(120, 130), upload(40, 200)]);
+  await vi.advanceTimersByTimeAsync(5000);
+  expect(await results).toMatchObject([{ status: 'fulfilled' }, { status: 'fulfilled' }]);
+});
+
 test('the queue is bounded, and a lasting shortage is reported as overloaded before the deadline', async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());

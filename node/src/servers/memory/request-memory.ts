@@ -204,7 +204,10 @@ export class RequestMemory {
         entry.waiting = undefined;
         resolve();
       } else {
-        if (entry.waitedMs >= reclaimAfterMs) this.#options.reclaim();
+        if (entry.waitedMs < reclaimAfterMs) return false;
+        this.#options.reclaim();
+        // The memory that it waits for may be held by a request that can finish only as the oversized one.
+        if (this.#oversized === entry) this.#oversized = undefined;
         return false;
       }
       return true;
