@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Requests the state of other nodes while a cluster forms, or while this node joins one.
 import { create } from '@bufbuild/protobuf';
+import { status } from '@grpc/grpc-js';
 import type { Client } from '@grpc/grpc-js';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
@@ -80,8 +81,9 @@ export class FormationClient {
 
 /** Extracts the cause from a grpc-js error. Timestamps are omitted, so that a repeated failure has the same message. */
 function reasonOf(error: unknown): string {
+  if (error instanceof Error && 'code' in error && error.code === status.DEADLINE_EXCEEDED)
+    return 'the request timed out';
   const message = error instanceof Error ? error.message : String(error);
-  if (message.includes('DEADLINE_EXCEEDED')) return 'the request timed out';
   const cause = /Last error: (?:Error: )?(.*?)\s*\. Resolution note/s.exec(message)?.[1] ?? message;
   // With TLS 1.3, a server rejects a client certificate only after the client has completed its handshake.
   return cause.startsWith('Failed to connect (')
