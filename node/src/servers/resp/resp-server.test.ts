@@ -15,6 +15,7 @@ import type { RespCaches } from './resp-command.ts';
 import { RespServer } from './resp-server.ts';
 
 interface Setup {
+  readonly authenticationTimeoutMs?: number;
   readonly isOwner?: boolean;
   readonly outputBudget?: BufferBudget;
   readonly authenticator?: Authenticator;
@@ -29,6 +30,7 @@ async function start({
   authenticator = newAuthenticator(tokens),
   onForward,
   outputBudget = new BufferBudget(128 * 2 ** 20),
+  authenticationTimeoutMs = 60_000,
 }: Setup = {}) {
   const { meta, executeNow } = memoryCaches();
   for (const [name, database] of [
@@ -49,12 +51,14 @@ async function start({
     },
   };
   const errors: unknown[] = [];
+  const dropped: string[] = [];
   const server = new RespServer({
     caches,
     commands: connectionCommands(caches),
     authenticator,
-    authenticationTimeoutMs: 60_000,
+    authenticationTimeoutMs,
     outputBudget,
+    onDropped: (reason) => dropped.push(reason),
     onError: (error) => errors.push(error),
   });
   const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
@@ -62,7 +66,7 @@ async function start({
     await server.close();
     expect(errors).toEqual([]);
   });
-  return { server, client: await RespClient.connect(port) };
+  return { server, dropped, client: await RespClient.connect(port) };
 }
 
 const error = (pattern: RegExp): unknown => expect.stringMatching(pattern);
@@ -281,6 +285,12 @@ describe('RESP authentication', () => {
       expect(await client.pipeline(commands)).toEqual(replies);
     },
   );
+
+  it('closes and counts a connection that does not authenticate in time', async () => {
+    const { client, dropped } = await start({ tokens: () => testTokens, authenticationTimeoutMs: 50 });
+    await expect(client.read()).rejects.toThrow('connection closed');
+    expect(dropped).toEqual(['timeout']);
+  });
 
   it('closes the connection when its token is revoked', async () => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });

@@ -128,7 +128,11 @@ export class RespServer {
     this.#connections.add(connection);
     connection.onClose(() => this.#connections.delete(connection));
     if (connection.isAuthenticated) return;
-    const expire = (): void => void (connection.isAuthenticated || socket.destroy());
+    const expire = (): void => {
+      if (connection.isAuthenticated) return;
+      socket.destroy();
+      this.#options.onDropped?.('timeout');
+    };
     const timer = setTimeout(expire, this.#options.authenticationTimeoutMs);
     connection.onClose(() => clearTimeout(timer));
   }
