@@ -4,6 +4,7 @@ import type { Metadata } from '@grpc/grpc-js';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Acks } from '../../services/acks/acks.ts';
+import type { OnDropped } from '../../telemetry/overload-metrics.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import { requestIdHeader, requestIdOf } from '../shared/request-log.ts';
@@ -18,6 +19,7 @@ export interface GrpcContext {
   readonly acks: Acks;
   readonly metrics: MetricsSink;
   readonly requestLog?: RequestLog | undefined;
+  readonly onDropped?: OnDropped | undefined;
   readonly clock: Clock;
   readonly limits: GrpcLimits;
   /** The `links.publicUrl` option. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { mkdtempSync, rmSync } from 'node:fs';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { create } from '@bufbuild/protobuf';
@@ -77,6 +78,16 @@ describe.skipIf(!hasOpenssl())('TLS (requires openssl to generate certificates)'
     const later = new Client(`127.0.0.1:${fixture?.port}`, channel);
     expect(await codeOf(serviceClient(AdminService, later).getStatus(statusRequest))).toBe(status.OK);
     later.close();
+  });
+
+  test('a failed handshake is counted', async () => {
+    const dropped: string[] = [];
+    fixture = await startGrpc({ tls: { cert: node.cert, key: node.key }, onDropped: (reason) => dropped.push(reason) });
+    connect(fixture.port, '127.0.0.1')
+      .on('error', () => {})
+      .resume()
+      .write('this is not a TLS handshake');
+    await expect.poll(() => dropped).toEqual(['malformed']);
   });
 
   test('a certificate from another CA is rejected', async () => {

@@ -52,6 +52,7 @@ import type { MetricsSink } from '../../telemetry/sink.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import { Http2Limits } from '../memory/http2-limits.ts';
 import type { RequestMemory } from '../memory/request-memory.ts';
+import { countClientError } from '../shared/dropped-connections.ts';
 import { waitUntilQuiet } from '../shared/late-clients.ts';
 import { boundAddress, handshakeTimeoutMs, listen, openConnections } from '../shared/listen.ts';
 import type { RemovalWatch } from '../shared/removal-watch.ts';
@@ -225,7 +226,7 @@ export class GrpcServer {
       socket.setNoDelay(true);
       this.#injector.injectConnection(socket);
     };
-    this.#listener = tls === undefined ? createServer(inject) : newTlsListener(tls, inject);
+    this.#listener = tls === undefined ? createServer(inject) : newTlsListener(tls, inject, options.onDropped);
     this.#listener.maxConnections = limits.maxConnections;
     this.#connections = openConnections(this.#listener);
     admitConnections(this.#listener, options);
@@ -297,11 +298,14 @@ function admitConnections(listener: NetServer, { memory, onDropped = () => {} }:
   listener.once('close', () => limits.stop());
 }
 
-function newTlsListener(tls: TlsOptions, onConnection: (socket: Socket) => void): TlsServer {
+function newTlsListener(tls: TlsOptions, onConnection: (socket: Socket) => void, onDropped?: OnDropped): TlsServer {
   const settings = { handshakeTimeout: handshakeTimeoutMs, ...tls, ALPNProtocols: ['h2'] };
   const listener = createTlsServer(settings, onConnection);
   // Unlike an HTTPS server, a TLS server leaves the connection open after a handshake timeout.
-  listener.on('tlsClientError', (_error, socket) => socket.destroy());
+  listener.on('tlsClientError', (error, socket) => {
+    countClientError(error, onDropped);
+    socket.destroy();
+  });
   return listener;
 }
 

@@ -11,6 +11,7 @@ import * as kvProto from '@shortlink/proto/kv.ts';
 import * as linksProto from '@shortlink/proto/links.ts';
 import { afterEach, describe, expect, test } from 'vitest';
 import { apiToken } from '../testing/api-fixture.ts';
+import { recordedRequests } from '../testing/recorded-requests.ts';
 import { kindTrailer } from './grpc-errors.ts';
 import { asApp, collectResponses, startGrpc } from './testing/grpc-fixture.ts';
 import type { FixtureOptions, GrpcFixture } from './testing/grpc-fixture.ts';
@@ -245,7 +246,8 @@ describe('stream termination', () => {
   );
 
   test('a malformed message closes the stream with INVALID_ARGUMENT', async () => {
-    const server = await start();
+    const { requestLog, counts } = recordedRequests();
+    const server = await start({ requestLog });
     const path = `/${kvProto.KvService.typeName}/Mutate`;
     const asIs = (bytes: Buffer): Buffer => bytes;
     const call = server.client.makeBidiStreamRequest(path, asIs, asIs, asApp.metadata);
@@ -254,6 +256,7 @@ describe('stream termination', () => {
     const error = await ended;
     expect(error?.code).toBe(status.INVALID_ARGUMENT);
     expect(error?.metadata.get(kindTrailer)).toEqual(['malformed']);
+    expect(counts).toEqual(['request_errors_total grpc malformed']);
   });
 
   test('an oversized message closes the stream, and is not executed', async () => {

@@ -154,8 +154,12 @@ class PipelineStream<Request extends { readonly requestId: bigint }, Outcome> im
       chargeMessage(this.#call);
       this.#method.start(request, exchange);
     } catch (error) {
-      if (exchange === undefined) this.#abort(publicError(context, error));
-      else exchange.fail(error);
+      if (exchange === undefined) {
+        const failure = publicError(context, error);
+        countResponse(context, this.#call, { startedMs: context.clock.monotonicMs(), error: failure });
+        return this.#abort(failure);
+      }
+      exchange.fail(error);
     }
     this.#sweeper ??= setInterval(() => this.#sweep(), sweepIntervalMs);
     if (this.#isFull(1)) this.#pause();

@@ -303,7 +303,8 @@ describe('a client that stops reading', () => {
   );
 
   test('is disconnected, while an idle client stays connected', async () => {
-    const { open, put, watches } = await start();
+    const dropped: string[] = [];
+    const { open, put, watches } = await start({ onDropped: (reason) => dropped.push(reason) });
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
     onTestFinished(() => void vi.useRealTimers());
     for (let i = 0; i < 60; i++) await put(`k${i}`, value(i));
@@ -320,6 +321,7 @@ describe('a client that stops reading', () => {
       return watches.count;
     };
     await expect.poll(countLater).toBe(1);
+    expect(dropped).toEqual(['timeout']);
     expect(await collectResponses(stuck).ended).toMatchObject({
       code: status.UNAVAILABLE,
       details: expect.stringContaining('not read any data'),

@@ -158,6 +158,7 @@ class WatchStream implements OpenStream {
     if (this.#unsent > 0) this.#stuckMs += recheckMs;
     if (this.#stuckMs < stuckAfterMs) return;
     this.#context.metrics.add('shortlink_node_watches_dropped_total', this.#open.size, { transport, result: 'stuck' });
+    this.#context.onDropped?.('timeout');
     this.#abort('the client has not read any data for ten minutes');
   }
 

@@ -128,6 +128,7 @@ export class ApiServer {
     let result: ApiResponse;
     try {
       result = await this.#respond(served, cors !== undefined);
+      if (result.failure !== undefined) served.fail(result.failure);
     } catch (error) {
       served.fail(error);
       const { body, ...head } = problemResponse(error);

@@ -2,6 +2,7 @@
 // The contract between the API server and the functions that implement its operations.
 import type { IncomingMessage } from 'node:http';
 import type { InputOf, Operations, OutputOf } from '@shortlink/api/operation.ts';
+import type { ServiceError } from '@shortlink/common/errors.ts';
 import type { EventDetails } from '@shortlink/common/events.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { CallOptions } from '../../ports/shards.ts';
@@ -72,12 +73,15 @@ export class RawResponse {
   readonly headers: Readonly<Record<string, string | string[]>>;
   readonly text: string | undefined;
   readonly bytes: Uint8Array | undefined;
+  /** The cause of an error page, for the request log. */
+  readonly failure: ServiceError | undefined;
 
-  constructor(status: number, headers: RawResponse['headers'], body?: string | Uint8Array) {
+  constructor(status: number, headers: RawResponse['headers'], body?: string | Uint8Array, failure?: ServiceError) {
     this.status = status;
     this.headers = headers;
     this.text = typeof body === 'string' ? body : undefined;
     this.bytes = typeof body === 'string' ? undefined : body;
+    this.failure = failure;
   }
 }
 

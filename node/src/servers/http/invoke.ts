@@ -48,6 +48,7 @@ export interface ApiResponse {
   readonly bytes?: Uint8Array | undefined;
   /** A body of unknown length, instead of `text`. */
   readonly pieces?: AsyncIterable<string>;
+  readonly failure?: RawResponse['failure'];
 }
 
 /** `handle` must be the handler of `request.operation`. @throws ServiceError, HttpError */
@@ -124,8 +125,10 @@ async function* whileAdmitted(request: ApiRequest, pieces: AsyncIterable<string>
 
 /** @throws ServiceError preconditionFailed */
 function responseOf(request: ApiRequest, value: unknown, headers: Record<string, string>): ApiResponse {
-  if (value instanceof RawResponse)
-    return { status: value.status, headers: { ...headers, ...value.headers }, text: value.text, bytes: value.bytes };
+  if (value instanceof RawResponse) {
+    const { text, bytes, failure } = value;
+    return { status: value.status, headers: { ...headers, ...value.headers }, text, bytes, failure };
+  }
   const { operation, message } = request;
   if (operation.response.headers?.['ETag'] !== undefined)
     headers['etag'] = `"${(value as { readonly revision: number }).revision}"`;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
+import { dropStalled } from '../shared/dropped-connections.ts';
 
 /**
  * Sends a response body as fast as the client reads it. If a piece fails, the client stops reading for `idleTimeoutMs`
@@ -13,7 +14,7 @@ export async function sendPieces(
   idleTimeoutMs: number,
   draining: AbortSignal,
 ): Promise<void> {
-  const idle = setTimeout(() => response.destroy(), idleTimeoutMs);
+  const idle = setTimeout(() => dropStalled(response), idleTimeoutMs);
   let failure: unknown;
   async function* watched(): AsyncGenerator<string> {
     try {

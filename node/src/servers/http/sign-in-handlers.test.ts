@@ -15,6 +15,7 @@ import { noMetrics } from '../../telemetry/sink.ts';
 import { logUnusableOidcFiles, singleSignOnOf } from '../../threads/gateway/single-sign-on.ts';
 import { newAuthenticator } from '../auth/authenticator.ts';
 import { fakeServices, userPolicy } from '../testing/api-fixture.ts';
+import { recordedRequests } from '../testing/recorded-requests.ts';
 import { ApiServer } from './api-server.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'shortlink-sign-in-'));
@@ -57,8 +58,10 @@ async function start(change: (issuer: string) => Partial<Config['oidc']> = () =>
   };
   const logged: unknown[] = [];
   const logger = { error: (fields: unknown) => void logged.push(fields) };
+  const { requestLog, lines } = recordedRequests();
   const server = new ApiServer({
     ...services,
+    requestLog,
     authenticator: newAuthenticator(
       () => [],
       false,
@@ -73,7 +76,7 @@ async function start(change: (issuer: string) => Partial<Config['oidc']> = () =>
   });
   await server.listen({ host: '127.0.0.1', port });
   onTestFinished(async () => void (await Promise.all([server.close(), provider[Symbol.asyncDispose]()])));
-  return { ...services, provider, accounts, oidc, logger, logged, browser: () => new SignInClient(publicUrl) };
+  return { ...services, provider, accounts, oidc, logger, logged, lines, browser: () => new SignInClient(publicUrl) };
 }
 
 /** Checks that the response is an HTML page with the given status and texts, and that the browser has no session. */
@@ -199,11 +202,14 @@ describe('signing in', { tags: ['slow'] }, () => {
   });
 
   test('during a provider outage, new sign-ins fail but existing sessions remain valid', async () => {
-    const { provider, browser } = await start();
+    const { provider, browser, lines } = await start();
     const first = browser();
     const second = browser();
     provider.isAvailable = false;
     await expectFailure(first, await first.login(), 503, 'is unavailable (ECONNRESET)', 'sign in with a key');
+    expect(lines).toMatchObject([
+      { operation: 'startSignIn', status: 503, cause: 'The provider at [redacted] is unavailable (ECONNRESET).' },
+    ]);
     provider.isAvailable = true;
     await first.signIn('ann');
     const url = await second.callbackUrl('ann');

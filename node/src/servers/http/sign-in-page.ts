@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The page that explains a failed sign-in. Its URLs are relative to /api/v1/, so it works under any path prefix.
+import { ServiceError } from '@shortlink/common/errors.ts';
 import type { SignInError } from '../../ports/identity-provider.ts';
 import { RawResponse } from './handler.ts';
 
@@ -41,7 +42,13 @@ ${proceed === undefined ? '' : `<a class="button" href="${escaped(proceed.url)}"
 </main>
 </html>
 `;
-  return new RawResponse(statuses[kind], { ...headers, ...(proceed && { 'set-cookie': proceed.cookie }) }, text);
+  const failure = kind === 'provider' ? new ServiceError('unavailable', message) : undefined;
+  return new RawResponse(
+    statuses[kind],
+    { ...headers, ...(proceed && { 'set-cookie': proceed.cookie }) },
+    text,
+    failure,
+  );
 }
 
 function escaped(text: string): string {

@@ -7,6 +7,7 @@ import type { Permission } from '@shortlink/api/permissions.ts';
 import { cacheLimits } from '@shortlink/common/cache-limits.ts';
 import type { ServiceError } from '@shortlink/common/errors.ts';
 import type { ByteString } from '../../ports/cache-peers.ts';
+import type { OnDropped } from '../../telemetry/overload-metrics.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import { missingToken, requirePermissions } from '../auth/authorization.ts';
 import type { Credentials } from '../auth/credentials.ts';
@@ -36,8 +37,7 @@ const flushBytes = 64 * 1024;
 const lingerMs = 2000;
 
 export interface ConnectionOptions {
-  /** Called when a subscriber is disconnected because it reads too slowly. */
-  readonly onOverflow: () => void;
+  readonly onDropped?: OnDropped;
   readonly table: CommandTable;
   readonly caches: RespCaches;
   readonly authenticator: Authenticator;
@@ -157,7 +157,7 @@ export class RespConnection implements RespSession {
 
   push(reply: Reply): void {
     if (this.#socket.writableLength > outputMaxBytes) {
-      if (!this.#socket.destroyed) this.#options.onOverflow();
+      if (!this.#socket.destroyed) this.#options.onDropped?.('buffers');
       return void this.#socket.destroy();
     }
     if (this.#output === '') queueMicrotask(() => this.#flush());
@@ -231,6 +231,7 @@ export class RespConnection implements RespSession {
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       this.#protocolError = error;
+      this.#options.onDropped?.('malformed');
       return undefined;
     }
   }

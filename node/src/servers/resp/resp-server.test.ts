@@ -123,10 +123,11 @@ describe.each([
   });
 
   it('replies to the commands that precede a protocol error, and then closes the connection', async () => {
-    const { client } = await start({ isOwner });
+    const { client, dropped } = await start({ isOwner });
     client.socket.write('SET a "b c"\r\nGET a\r\n*1\r\n$x\r\nPING\r\n');
     const replies = await Promise.all([client.read(), client.read(), client.read()]);
     expect(replies).toEqual(['+OK', 'b c', '-ERR Protocol error: invalid bulk length']);
+    expect(dropped).toEqual(['malformed']);
     await expect(client.read()).rejects.toThrow('connection closed');
   });
 

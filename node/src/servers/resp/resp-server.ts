@@ -11,6 +11,7 @@ import type { OnDropped } from '../../telemetry/overload-metrics.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import { recheckMs } from '../auth/authenticator.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
+import { countClientError } from '../shared/dropped-connections.ts';
 import { boundAddress, handshakeTimeoutMs, listen, openConnections } from '../shared/listen.ts';
 import { CommandTable } from './command-table.ts';
 import type { RespCaches, RespCommands } from './resp-command.ts';
@@ -53,7 +54,6 @@ export class RespServer {
       ...options,
       table: new CommandTable(commands),
       onReply,
-      onOverflow: () => options.onDropped?.('buffers'),
       onOutput: (bytes) => options.outputBudget.charge(bytes),
       onInput: (bytes) => options.inputBudget?.charge(bytes),
       countClients: () => this.connectionCount,
@@ -65,7 +65,10 @@ export class RespServer {
         ? createServer(settings, accept)
         : createTlsServer({ ...settings, handshakeTimeout: handshakeTimeoutMs, ...tls }, accept).on(
             'tlsClientError',
-            (_error, socket) => socket.destroy(),
+            (error, socket) => {
+              countClientError(error, options.onDropped);
+              socket.destroy();
+            },
           );
     const holders = (sizeOf: (connection: RespConnection) => number) => () =>
       [...this.#connections].map((one) => ({ bytes: sizeOf(one), close: () => one.destroy() }));

@@ -10,6 +10,7 @@ import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
 import { hasOpenssl, makePair } from '@shortlink/common/testing/certificates.ts';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { dropStalled } from './dropped-connections.ts';
 import { HttpListener } from './http-listener.ts';
 
 const host = '127.0.0.1';
@@ -38,7 +39,12 @@ describe.for(['plain', 'TLS'])('with a %s connection', (kind) => {
 
   async function start(idleTimeoutMs: number, handle: RequestListener) {
     const tls = kind === 'TLS' ? newPair() : undefined;
-    const listener = new HttpListener({ headMaxBytes: 16_384, maxConnections: 10, idleTimeoutMs, tls }, handle);
+    const dropped: string[] = [];
+    const onDropped = (reason: string): void => void dropped.push(reason);
+    const listener = new HttpListener(
+      { headMaxBytes: 16_384, maxConnections: 10, idleTimeoutMs, tls, onDropped },
+      handle,
+    );
     onTestFinished(async () => listener.close());
     const { port } = await listener.listen({ host, port: 0 });
     const open = async (): Promise<Socket> => {
@@ -47,7 +53,7 @@ describe.for(['plain', 'TLS'])('with a %s connection', (kind) => {
       await once(socket, tls ? 'secureConnect' : 'connect');
       return socket.setNoDelay();
     };
-    return { listener, open };
+    return { listener, open, port, dropped };
   }
 
   /**
@@ -121,6 +127,21 @@ describe.for(['plain', 'TLS'])('with a %s connection', (kind) => {
     socket.on('error', () => {}).write(request);
     await closed.promise;
     expect(socket.bytesRead).toBeLessThan(2 ** 20);
+  });
+
+  it('counts a stalled client that a handler disconnects', async () => {
+    const { open, dropped } = await start(600_000, (_, response) => dropStalled(response));
+    (await open()).on('error', () => {}).write(request);
+    await expect.poll(() => dropped).toEqual(['timeout']);
+  });
+
+  it('counts a client that uses another protocol', async () => {
+    const { port, dropped } = await start(600_000, (_, response) => response.end());
+    connect({ host, port })
+      .on('error', () => {})
+      .resume()
+      .write('neither HTTP nor TLS');
+    await expect.poll(() => dropped).toEqual(['malformed']);
   });
 
   it("the connection stays open when the handler's own response timeout expires", async () => {

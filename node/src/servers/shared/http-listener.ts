@@ -9,6 +9,7 @@ import type { SecureContextOptions, TlsOptions } from 'node:tls';
 import type { HostPort } from '@shortlink/common/host-port.ts';
 import type { OnDropped } from '../../telemetry/overload-metrics.ts';
 import type { RequestMemory } from '../memory/request-memory.ts';
+import { countClientError, wasStalled } from './dropped-connections.ts';
 import { firstRequestGraceMs, waitUntilQuiet } from './late-clients.ts';
 import { backlog, boundAddress, handshakeTimeoutMs, listen, openConnections } from './listen.ts';
 import { createServer, setMaxIdleHTTPParsers, STATUS_CODES } from './node-http.ts';
@@ -66,15 +67,17 @@ export class HttpListener {
     this.#server.on(options.tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) => {
       memory?.http.addConnection(socket);
       this.#unused.add(socket);
-      socket.once('close', () => this.#unused.delete(socket));
+      socket.once('close', () => {
+        this.#unused.delete(socket);
+        if (wasStalled(socket)) onDropped?.('timeout');
+      });
     });
     this.#server.on('checkContinue', (message: IncomingMessage, response: ServerResponse) => {
       continueOnRead(message, response);
       this.#server.emit('request', message, response);
     });
     this.#server.on('clientError', (error: NodeJS.ErrnoException, socket: Socket) => {
-      if (error.code === 'ERR_HTTP_REQUEST_TIMEOUT') onDropped?.('timeout');
-      else if (error.code?.startsWith('HPE_') === true) onDropped?.('malformed');
+      countClientError(error, onDropped);
       if (socket.writable && this.#activeResponses.get(socket)?.headersSent !== true)
         socket.write(clientErrorResponse(error, options.headMaxBytes));
       socket.destroy();
@@ -165,7 +168,7 @@ export class HttpListener {
  */
 function destroyAfterReading(socket: Socket, isStillDue: () => boolean, onDropped?: OnDropped): void {
   setImmediate(() => {
-    if (!isStillDue()) return;
+    if (socket.destroyed || !isStillDue()) return;
     socket.destroy();
     onDropped?.('timeout');
   });

@@ -10,6 +10,7 @@ import { EventQueue } from '../../../services/rooms/event-queue.ts';
 import type { QueueBudget } from '../../../services/rooms/event-queue.ts';
 import { recheckMs } from '../../auth/authenticator.ts';
 import { subscriptionPermissions } from '../../auth/room-permissions.ts';
+import { dropStalled } from '../../shared/dropped-connections.ts';
 import { decodeRoomName } from '../../shared/room-names.ts';
 import { respondWithRetry, eventStreamHeaders, isEventSource, lastEventIdOf } from '../event-source.ts';
 import type { LiveRequest } from '../live-route.ts';
@@ -51,6 +52,7 @@ export class RoomSubscribers {
     } catch (error) {
       const isTemporary = error instanceof ServiceError && errorKinds[error.kind].retryable;
       if (!isTemporary || !isEventSource(request.message)) throw error;
+      request.onFailure(error);
       respondWithRetry(request.response, { reason: error.message, retryMs: this.#retryMs() });
     }
   }
@@ -94,7 +96,7 @@ export class RoomSubscribers {
       if (response.writableLength === 0 && !response.writableEnded) response.write(':\n\n');
     }, heartbeatMs);
     response.setTimeout(this.#options.stuckAfterMs, () => {
-      if (response.writableLength > 0) response.destroy();
+      if (response.writableLength > 0) dropStalled(response);
     });
     return () => {
       clearInterval(permission);

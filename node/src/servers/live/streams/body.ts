@@ -5,6 +5,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Timers } from '../../../ports/clock.ts';
 import type { LargeMessages } from '../../../services/streams/large/large-messages.ts';
 import type { Pieces } from '../../../services/streams/large/split-parts.ts';
+import { dropStalled } from '../../shared/dropped-connections.ts';
 import type { RequestBody } from '../../shared/request-body.ts';
 
 /** A response body that is streamed instead of buffered. */
@@ -21,7 +22,7 @@ export async function* piecesOf(message: IncomingMessage, timers: Timers): Async
   // Keep the socket open if iteration stops early, because an error response may still have to be sent on it.
   const pieces = message.iterator({ destroyOnReturn: false });
   const next = async (): Promise<IteratorResult<Uint8Array>> => {
-    const cancel = timers.after(silenceMs, () => message.destroy());
+    const cancel = timers.after(silenceMs, () => dropStalled(message));
     try {
       return (await pieces.next()) as IteratorResult<Uint8Array>;
     } catch {
@@ -46,7 +47,7 @@ function endedEarly(): ServiceError {
 export async function sendPiece(response: ServerResponse, piece: string | Uint8Array, timers: Timers): Promise<void> {
   if (response.destroyed || response.write(piece)) return;
   const { promise, resolve } = Promise.withResolvers<void>();
-  const cancel = timers.after(silenceMs, () => response.destroy());
+  const cancel = timers.after(silenceMs, () => dropStalled(response));
   response.once('drain', resolve);
   response.once('close', resolve);
   await promise;

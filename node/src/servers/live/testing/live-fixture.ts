@@ -5,6 +5,7 @@ import { newAuthenticator } from '../../auth/authenticator.ts';
 import type { TokenEntry } from '../../auth/credentials.ts';
 import { TokenRevoker } from '../../auth/token-revoker.ts';
 import { apiToken, fakeServices, forApp, testTokens } from '../../testing/api-fixture.ts';
+import { recordedRequests } from '../../testing/recorded-requests.ts';
 import { LiveServer } from '../live-server.ts';
 import { signOutRoute, tokenRoute } from '../token-route.ts';
 import { watchPath, watchRoute } from '../watch/watch-route.ts';
@@ -38,6 +39,8 @@ export async function startLive(options: LiveFixtureOptions = {}) {
   const authenticator = newAuthenticator(tokens, false, signed, () => services);
   const origins = options.origins ?? ['*'];
   const access = { authenticator, signed, origins, revoker: new TokenRevoker(services.admin, signed.clock) };
+  const { requestLog, counts } = recordedRequests();
+  const dropped: string[] = [];
   const server = new LiveServer({
     routes: [route, tokenRoute(access), signOutRoute({ ...access, events: services.events }, 5000)],
     authenticator,
@@ -46,6 +49,8 @@ export async function startLive(options: LiveFixtureOptions = {}) {
     clock: services.clock,
     timeoutMs: 5000,
     idleTimeoutMs: 60_000,
+    requestLog,
+    onDropped: (reason) => dropped.push(reason),
     onError,
   });
   const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
@@ -56,6 +61,8 @@ export async function startLive(options: LiveFixtureOptions = {}) {
     server,
     route,
     errors,
+    errorCounts: counts,
+    dropped,
     metrics,
     url,
     /** Returns a signed token for these grants. */

@@ -165,6 +165,7 @@ describe('the event stream of a watch', () => {
     await restart({ maxWatches: 1 });
     using _ = await live.watch('key=k');
     await expectTransient();
+    expect(live.errorCounts).toContain('request_errors_total live overloaded');
     expect(live.metrics.report()).toContainEqual(
       expect.objectContaining({ name: 'shortlink_node_watches_dropped_total' }),
     );
@@ -228,6 +229,7 @@ it('a client that stops reading is disconnected, and the others continue', { tag
   // Bookmarks may arrive before the change.
   while ((await other.next())?.type !== 'change');
   while ((await stuck.next()) !== undefined);
+  expect(live.dropped).toEqual(['timeout']);
 });
 
 it('the token may be passed in the query, because an EventSource cannot set headers', async () => {

@@ -10,6 +10,7 @@ import type { Watch, WatchEvent } from '../../../services/watch/watch.ts';
 import type { WatchService } from '../../../services/watch/watches.ts';
 import type { MetricsSink } from '../../../telemetry/sink.ts';
 import { recheckMs } from '../../auth/authenticator.ts';
+import { dropStalled } from '../../shared/dropped-connections.ts';
 import { eventStreamHeaders, lastEventIdOf } from '../event-source.ts';
 import type { LiveRequest, LiveRoute } from '../live-route.ts';
 import { EventWriter } from './event-text.ts';
@@ -71,6 +72,7 @@ class WatchStreams {
       watch = this.#options.watches.open(interest, token);
     } catch (error) {
       if (error instanceof ServiceError && !errorKinds[error.kind].retryable) throw error;
+      if (error instanceof ServiceError) request.onFailure(error);
       this.#endWithRetry(response, error);
       return;
     }
@@ -82,6 +84,7 @@ class WatchStreams {
       const writer = new EventWriter(token, lastEventId);
       while (await this.#sendNext(watch, writer, response));
     } catch (error) {
+      if (error instanceof ServiceError) request.onFailure(error);
       this.#endWithRetry(response, error);
     } finally {
       watch.close();
@@ -124,7 +127,7 @@ class WatchStreams {
       // With no unsent output, the connection is idle rather than stuck. The next write restarts the timer.
       if (response.writableLength === 0) return;
       metrics.add('shortlink_node_watches_dropped_total', 1, { transport, result: 'stuck' });
-      response.destroy();
+      dropStalled(response);
     });
   }
 
