@@ -225,8 +225,12 @@ test('even an admin cannot change or transfer a blocked link through any API', a
   const target = await newTarget('ann');
   await links.setBlocked(target.code, true, options);
   const before = await links.get(target.code, options);
-  for (const { name, needs, run } of linkOperations)
-    if (needs === 'write' || needs === 'transfer')
-      await expect(run(caller, target), name).rejects.toThrow(/is blocked|failed with 9$/);
+  const changes = linkOperations.filter(({ needs }) => needs === 'write' || needs === 'transfer');
+  for (const { name, run } of changes.filter((one) => one.name !== 'importLinks'))
+    await expect(run(caller, target), name).rejects.toThrow(/is blocked|failed with 9$/);
+  // An import reports a conflict in its results. One of them restores the deleted link.
+  await links.setBlocked(`${target.code}-gone`, true, options);
+  for (const { run } of changes.filter((one) => one.name === 'importLinks'))
+    expect(await run(caller, target)).toBe(false);
   expect(await links.get(target.code, options)).toEqual(before);
 });
