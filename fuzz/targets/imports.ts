@@ -2,22 +2,22 @@
 // Fuzz targets for the files that users import.
 import { parse as parseToml } from 'smol-toml';
 import * as yaml from 'yaml';
-import { apacheRows } from '../../client/src/import-export/apache.ts';
-import { bookmarkEntries } from '../../client/src/import-export/bookmarks.ts';
-import { Budget } from '../../client/src/import-export/bounds.ts';
-import { cellsOf } from '../../client/src/import-export/csv.ts';
-import { formatOf } from '../../client/src/import-export/detect-format.ts';
-import { listsOf, parseJson, parseYaml } from '../../client/src/import-export/documents.ts';
-import { detailsOf } from '../../client/src/import-export/hyperlinks.ts';
-import { entriesOfLine, jsonLayout, jsonRows } from '../../client/src/import-export/json-rows.ts';
-import { linksOf } from '../../client/src/import-export/link-rows.ts';
-import { nginxRows } from '../../client/src/import-export/nginx.ts';
-import { matcherOf } from '../../client/src/import-export/patterns.ts';
-import { netlifyRows, redirectLines, siteRows } from '../../client/src/import-export/site-redirects.ts';
-import { Notices } from '../../client/src/import-export/source.ts';
-import type { Entry, SourceRow } from '../../client/src/import-export/source.ts';
-import { Dump } from '../../client/src/import-export/sql-dump.ts';
-import { findLayout, rowsOfTable } from '../../client/src/import-export/table.ts';
+import { bookmarkEntries } from '../../client/src/import-export/formats/bookmarks.ts';
+import { cellsOf } from '../../client/src/import-export/formats/csv.ts';
+import { formatOf } from '../../client/src/import-export/formats/detect-format.ts';
+import { listsOf, parseJson, parseYaml } from '../../client/src/import-export/formats/documents.ts';
+import { detailsOf } from '../../client/src/import-export/formats/hyperlinks.ts';
+import { entriesOfLine, jsonLayout, jsonRows } from '../../client/src/import-export/formats/json-rows.ts';
+import { Dump } from '../../client/src/import-export/formats/sql-dump.ts';
+import { findLayout, rowsOfTable } from '../../client/src/import-export/formats/table.ts';
+import { Budget } from '../../client/src/import-export/model/bounds.ts';
+import { Notices } from '../../client/src/import-export/model/source.ts';
+import type { Entry, SourceRow } from '../../client/src/import-export/model/source.ts';
+import { linksOf } from '../../client/src/import-export/rows/link-rows.ts';
+import { matcherOf } from '../../client/src/import-export/rules/patterns.ts';
+import { apacheRows } from '../../client/src/import-export/web-servers/apache.ts';
+import { nginxRows } from '../../client/src/import-export/web-servers/nginx.ts';
+import { netlifyRows, redirectLines, siteRows } from '../../client/src/import-export/web-servers/site-redirects.ts';
 import { textTarget } from '../base/target.ts';
 import type { Target } from '../base/target.ts';
 

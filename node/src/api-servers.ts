@@ -12,7 +12,7 @@ import type { GrpcServerOptions } from './servers/grpc/grpc-server.ts';
 import { ApiServer } from './servers/http/api-server.ts';
 import type { ApiServerOptions } from './servers/http/api-server.ts';
 import { compatibleApis } from './servers/http/compatibility/compatible-apis.ts';
-import type { LiveTarget } from './servers/http/live-location.ts';
+import type { LiveTarget } from './servers/http/store/live-location.ts';
 import type { ClientAccess } from './threads/gateway/client-access.ts';
 
 interface ApiAddress {

@@ -145,7 +145,7 @@ export const allowed: Readonly<
 /** Individual imports that are exempt from the rules above, each with its reason. */
 const exceptions: readonly { readonly from: string; readonly to: string; readonly reason: string }[] = [
   {
-    from: 'node/src/cli/commands/dev.ts',
+    from: 'node/src/cli/commands/cluster/dev.ts',
     to: 'node/src/threads/engine/formation-guard.ts',
     reason:
       'the dev command runs the same check as the nodes, so that it can fail immediately instead of leaving the nodes waiting',

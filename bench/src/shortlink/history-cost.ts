@@ -4,7 +4,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { assert } from '@shortlink/common/assert.ts';
 import type { Link } from '../../../node/src/core/statemachine/rows/link.ts';
-import { statsJson } from '../../../node/src/servers/http/click-handlers.ts';
+import { statsJson } from '../../../node/src/servers/http/analytics/click-handlers.ts';
 import { dayMs } from '../../../node/src/services/click-storage/click-series.ts';
 import { ClickService } from '../../../node/src/services/clicks/clicks.ts';
 import { newClickReader } from '../../../node/src/services/clicks/query/click-reader.ts';

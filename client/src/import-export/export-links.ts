@@ -3,7 +3,7 @@
 import type { ExportedLink, Methods } from '../api.gen.ts';
 import { booleanOptionNames, hasBooleanRestriction } from '../boolean-options.gen.ts';
 import { splitCode } from '../codes.ts';
-import { csvLine, guarded } from './csv.ts';
+import { csvLine, guarded } from './formats/csv.ts';
 
 export const exportFormats = ['ndjson', 'csv', 'shlink-csv'] as const;
 export type ExportFormat = (typeof exportFormats)[number];

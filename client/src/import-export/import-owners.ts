@@ -3,8 +3,8 @@
 import type { Methods } from '../api.gen.ts';
 import { OwnerDirectory } from '../owner-directory.ts';
 import type { NameMatching, OwnerMatch } from '../owner-directory.ts';
-import type { LinkRow } from './link-rows.ts';
-import { excerpt } from './source.ts';
+import { excerpt } from './model/source.ts';
+import type { LinkRow } from './rows/link-rows.ts';
 
 /** Checking an unknown owner takes a request, and a file can have a different owner in every row. */
 const unknownMax = 20;

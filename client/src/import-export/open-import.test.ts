@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { read } from '../testing/read-import.ts';
-import { csvLine } from './csv.ts';
+import { csvLine } from './formats/csv.ts';
 
 const url = 'https://example.com/a?b=1,2';
 const matching = (text: string) => expect.stringContaining(text) as string;

@@ -1,27 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 // Detects the encoding, format and columns of a file, and reads its links. Formats with one link per line are streamed.
-import { apacheRows } from './apache.ts';
-import { bookmarkEntries } from './bookmarks.ts';
-import { checkTextSize } from './bounds.ts';
-import { readCsv } from './csv.ts';
-import type { TableRow } from './csv.ts';
-import { orderOf, parseDate } from './dates.ts';
-import type { DateOrder } from './dates.ts';
-import { formatOf } from './detect-format.ts';
-import { listsOf, parseJson, parseYaml, yamlMaxBytes } from './documents.ts';
-import { checkColumns, inferenceNotices } from './infer-columns.ts';
-import type { InferredColumns } from './infer-columns.ts';
-import { entriesOfLine, jsonLayout, jsonRows } from './json-rows.ts';
-import type { LinkRow, RowContext } from './link-rows.ts';
-import { nginxRows } from './nginx.ts';
-import { Pages, pagesAdvice } from './pages.ts';
-import { linksWithFallback } from './path-fallback.ts';
-import { ghostRow, withSubpaths } from './path-matching.ts';
-import { productOf } from './products.ts';
-import { tableWildcards } from './rule-list.ts';
-import { isVercelList, netlifyRows, redirectLines, siteRows } from './site-redirects.ts';
-import { statusNotices } from './source-status.ts';
-import { excerpt, ImportError, jsonLineMaxLength, Notices, rowMaxLength, separators } from './source.ts';
+import { checkColumns, inferenceNotices } from './columns/infer-columns.ts';
+import type { InferredColumns } from './columns/infer-columns.ts';
+import { orderOf, parseDate } from './fields/dates.ts';
+import type { DateOrder } from './fields/dates.ts';
+import { statusNotices } from './fields/source-status.ts';
+import { TimeZone } from './fields/time-zone.ts';
+import { bookmarkEntries } from './formats/bookmarks.ts';
+import { readCsv } from './formats/csv.ts';
+import type { TableRow } from './formats/csv.ts';
+import { formatOf } from './formats/detect-format.ts';
+import { listsOf, parseJson, parseYaml, yamlMaxBytes } from './formats/documents.ts';
+import { entriesOfLine, jsonLayout, jsonRows } from './formats/json-rows.ts';
+import { Pages, pagesAdvice } from './formats/pages.ts';
+import { readSqlDump } from './formats/sql-dump.ts';
+import { chooseSeparator, findLayout, headRows, rowsOfTable, score } from './formats/table.ts';
+import type { Layout, Reading } from './formats/table.ts';
+import { readSheets } from './formats/workbook.ts';
+import { checkTextSize } from './model/bounds.ts';
+import { excerpt, ImportError, jsonLineMaxLength, Notices, rowMaxLength, separators } from './model/source.ts';
 import type {
   Entry,
   FileFormat,
@@ -31,14 +28,17 @@ import type {
   ReadOptions,
   Separator,
   SourceRow,
-} from './source.ts';
-import { readSqlDump } from './sql-dump.ts';
-import { chooseSeparator, findLayout, headRows, rowsOfTable, score } from './table.ts';
-import type { Layout, Reading } from './table.ts';
-import { detectEncoding, readLines, readText, readWholeText, tooLong } from './text.ts';
-import type { Line } from './text.ts';
-import { TimeZone } from './time-zone.ts';
-import { readSheets } from './workbook.ts';
+} from './model/source.ts';
+import { detectEncoding, readLines, readText, readWholeText, tooLong } from './model/text.ts';
+import type { Line } from './model/text.ts';
+import { productOf } from './products/products.ts';
+import type { LinkRow, RowContext } from './rows/link-rows.ts';
+import { linksWithFallback } from './rows/path-fallback.ts';
+import { ghostRow, withSubpaths } from './rules/path-matching.ts';
+import { tableWildcards } from './rules/rule-list.ts';
+import { apacheRows } from './web-servers/apache.ts';
+import { nginxRows } from './web-servers/nginx.ts';
+import { isVercelList, netlifyRows, redirectLines, siteRows } from './web-servers/site-redirects.ts';
 
 interface Parsed {
   readonly format: FileFormat;

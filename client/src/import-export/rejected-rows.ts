@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes the rows that an import rejected as CSV. The rows of a table keep their cells, so that the file can be
 // corrected and imported. Other formats have no cells, and are listed by line.
-import { cellText, csvLine } from './csv.ts';
+import { cellText, csvLine } from './formats/csv.ts';
+import type { ImportFile } from './model/source.ts';
 import type { OpenImport } from './open-import.ts';
 import type { RowReport } from './run-import.ts';
-import type { ImportFile } from './source.ts';
 
 export function isRejected({ status }: RowReport): boolean {
   return status === 'invalid' || status === 'conflict' || status === 'skipped';

@@ -6,14 +6,14 @@ import { defaultDomain, percentDecoded } from '../codes.ts';
 import type { ResponseError } from '../errors.ts';
 import { responseErrorOf } from '../errors.ts';
 import { forbiddenCreatorOf, reasonOf, rejectedFieldOf } from '../older-nodes.gen.ts';
-import { Aliases, linkFinder, targetOf } from './aliases.ts';
-import type { Target } from './aliases.ts';
-import { sendAll } from './batches.ts';
-import { DomainChoice } from './link-domains.ts';
-import type { LinkRow } from './link-rows.ts';
-import { sendWithFallback } from './path-fallback.ts';
-import { behaviorOf, isExclusive, RowSources } from './row-sources.ts';
-import type { ReadOptions } from './source.ts';
+import type { ReadOptions } from './model/source.ts';
+import { Aliases, linkFinder, targetOf } from './rows/aliases.ts';
+import type { Target } from './rows/aliases.ts';
+import { sendAll } from './rows/batches.ts';
+import { DomainChoice } from './rows/link-domains.ts';
+import type { LinkRow } from './rows/link-rows.ts';
+import { sendWithFallback } from './rows/path-fallback.ts';
+import { behaviorOf, isExclusive, RowSources } from './rows/row-sources.ts';
 
 export type RowStatus = ImportResult['status'];
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import readXlsxFile from 'read-excel-file/universal';
-import type { LinkRow } from '../import-export/link-rows.ts';
+import type { ReadOptions } from '../import-export/model/source.ts';
 import { openImport } from '../import-export/open-import.ts';
-import type { ReadOptions } from '../import-export/source.ts';
+import type { LinkRow } from '../import-export/rows/link-rows.ts';
 
 type Options = ReadOptions & { readonly name?: string };
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows how a file is read and what importing it does, then the progress and the report.
+import { ImportError } from '@shortlink/client/import-export/model/source.ts';
 import { isRejected } from '@shortlink/client/import-export/rejected-rows.ts';
 import type { RowReport } from '@shortlink/client/import-export/run-import.ts';
-import { ImportError } from '@shortlink/client/import-export/source.ts';
 import type { VNode } from 'preact';
 import { capitalize, plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';

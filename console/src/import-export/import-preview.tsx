@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The first links of a file. Above each field, the user chooses the column that it is read from.
 import type { Api } from '@shortlink/client';
-import { utmFields, utmParameters } from '@shortlink/client/import-export/campaigns.ts';
-import type { Field } from '@shortlink/client/import-export/headings.ts';
+import { utmFields, utmParameters } from '@shortlink/client/import-export/fields/campaigns.ts';
+import type { Field } from '@shortlink/client/import-export/model/headings.ts';
 import { parameterOf, withParameter } from '@shortlink/client/url-parameters.ts';
 import type { ComponentChildren, VNode } from 'preact';
 import { OwnerName } from '../owners/owner-name.tsx';

@@ -4,12 +4,12 @@
 import type { Api } from '@shortlink/client';
 import { defaultDomain } from '@shortlink/client/codes.ts';
 import { ImportOwners } from '@shortlink/client/import-export/import-owners.ts';
-import type { LinkRow } from '@shortlink/client/import-export/link-rows.ts';
+import type { ReadOptions } from '@shortlink/client/import-export/model/source.ts';
 import type { OpenImport } from '@shortlink/client/import-export/open-import.ts';
 import { isRejected } from '@shortlink/client/import-export/rejected-rows.ts';
+import type { LinkRow } from '@shortlink/client/import-export/rows/link-rows.ts';
 import { changeNotices, hostNotices, noCounts, runImport } from '@shortlink/client/import-export/run-import.ts';
 import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/client/import-export/run-import.ts';
-import type { ReadOptions } from '@shortlink/client/import-export/source.ts';
 import { defaultHost } from '../addresses/short-url.ts';
 import { setJob } from '../jobs/jobs.ts';
 import { api } from '../state/api.ts';

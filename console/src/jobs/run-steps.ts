@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs writes to many links, a few at a time. A small change ends in a toast. A large one is a job, which shows its
 // progress, can be stopped, and keeps its outcome and Undo until it is dismissed.
-import { csvLine } from '@shortlink/client/import-export/csv.ts';
+import { csvLine } from '@shortlink/client/import-export/formats/csv.ts';
 import { hasStatus } from '../state/api.ts';
 import { saveFile } from '../state/save-file.ts';
 import { detectSignOut } from '../state/session.ts';

@@ -2,7 +2,6 @@
 // Lists all `shortlink` commands.
 import { fileURLToPath } from 'node:url';
 import type { Program } from '@shortlink/common/cli/program-description.ts';
-import { addNodeCommand } from './commands/add-node.ts';
 import {
   apiKeyCreate,
   apiKeyExpire,
@@ -10,55 +9,63 @@ import {
   apiKeyList,
   apiKeyRevoke,
   whoamiCommand,
-} from './commands/api-key.ts';
-import { backupCreate, backupDelete, backupList, backupStatus, backupVerify } from './commands/backup.ts';
-import { banAdd, banList, banRemove } from './commands/ban.ts';
-import { cacheCreate, cacheDelete, cacheList } from './commands/cache.ts';
-import { changeCommand } from './commands/change.ts';
-import { chunkDump, chunkInspect, chunkVerify } from './commands/chunk-file.ts';
-import { chunkGcCommand } from './commands/chunk-gc.ts';
-import { chunkListCommand } from './commands/chunk-list.ts';
-import { chunkScrubCommand } from './commands/chunk-scrub.ts';
-import { clusterKeepHistoryCommand } from './commands/cluster-keep-history.ts';
-import { clusterRebuildVolumeCommand } from './commands/cluster-rebuild-volume.ts';
-import { clusterRebuildCommand } from './commands/cluster-rebuild.ts';
-import { clusterSalvageCommand } from './commands/cluster-salvage.ts';
-import { infoCommand, pingCommand, transferCommand } from './commands/cluster.ts';
-import { devCommand } from './commands/dev.ts';
-import { domainAdd, domainList, domainRemove, domainUpdate } from './commands/domain.ts';
-import { eventsCommand } from './commands/events.ts';
-import { exportCommand } from './commands/export.ts';
-import { groupConsume, groupDelete, groupReset, groupShow } from './commands/group.ts';
-import { importCommand } from './commands/import.ts';
-import { deleteCommand, getCommand, scanCommand, setCommand } from './commands/kv.ts';
-import { levelCommand } from './commands/level.ts';
-import { linkCheck } from './commands/link-check.ts';
-import { linkBlock, linkTransfer, linkUnblock } from './commands/link-control.ts';
-import { linkExportClicks } from './commands/link-export-clicks.ts';
-import { linkHistory, linkPurge, linkRestore, linkTrash } from './commands/link-history.ts';
-import { linkQr } from './commands/link-qr.ts';
-import { linkSearch, linkTags } from './commands/link-search.ts';
-import { linkStats } from './commands/link-stats.ts';
-import { linkCreate, linkDelete, linkGet, linkList, linkUpdate } from './commands/link.ts';
-import { nodeCommand } from './commands/node.ts';
-import { objectStoreCheckCommand } from './commands/object-store.ts';
-import { regionList, regionSet, shardHome } from './commands/region.ts';
-import { removeNodeCommand } from './commands/remove-node.ts';
-import { reportList, reportRevoke, reportShare } from './commands/report.ts';
-import { ringHasten, ringHold, ringRelease, ringStatus } from './commands/ring.ts';
-import { roomFollow, roomMembers, roomPublish } from './commands/room.ts';
-import { seriesAdd, seriesConfigure, seriesGet } from './commands/series.ts';
-import { shardTrustCommand } from './commands/shard-trust.ts';
-import { shardUploadCommand } from './commands/shard-upload.ts';
-import { shardCancel, shardList, shardMerge, shardSplit } from './commands/shard.ts';
-import { streamFollow } from './commands/stream-follow.ts';
-import { streamRead } from './commands/stream-read.ts';
-import { streamAppend, streamConfigure, streamDelete, streamGet, streamList, streamTrim } from './commands/stream.ts';
-import { teamDelete, teamList, teamSet } from './commands/team.ts';
-import { topicAppend, topicCreate, topicDelete, topicList } from './commands/topic.ts';
-import { userDelete, userDisable, userEnable, userIntegrations, userList } from './commands/user.ts';
-import { watchCommand } from './commands/watch.ts';
-import { webhookCommands } from './commands/webhook.ts';
+} from './commands/access/api-key.ts';
+import { teamDelete, teamList, teamSet } from './commands/access/team.ts';
+import { userDelete, userDisable, userEnable, userIntegrations, userList } from './commands/access/user.ts';
+import { linkExportClicks } from './commands/analytics/link-export-clicks.ts';
+import { linkStats } from './commands/analytics/link-stats.ts';
+import { reportList, reportRevoke, reportShare } from './commands/analytics/report.ts';
+import { seriesAdd, seriesConfigure, seriesGet } from './commands/analytics/series.ts';
+import { chunkDump, chunkInspect, chunkVerify } from './commands/chunks/chunk-file.ts';
+import { chunkGcCommand } from './commands/chunks/chunk-gc.ts';
+import { chunkListCommand } from './commands/chunks/chunk-list.ts';
+import { chunkScrubCommand } from './commands/chunks/chunk-scrub.ts';
+import { objectStoreCheckCommand } from './commands/chunks/object-store.ts';
+import { shardUploadCommand } from './commands/chunks/shard-upload.ts';
+import { addNodeCommand } from './commands/cluster/add-node.ts';
+import { infoCommand, pingCommand, transferCommand } from './commands/cluster/cluster.ts';
+import { devCommand } from './commands/cluster/dev.ts';
+import { levelCommand } from './commands/cluster/level.ts';
+import { nodeCommand } from './commands/cluster/node.ts';
+import { regionList, regionSet, shardHome } from './commands/cluster/region.ts';
+import { removeNodeCommand } from './commands/cluster/remove-node.ts';
+import { ringHasten, ringHold, ringRelease, ringStatus } from './commands/cluster/ring.ts';
+import { shardCancel, shardList, shardMerge, shardSplit } from './commands/cluster/shard.ts';
+import { eventsCommand } from './commands/events/events.ts';
+import { webhookCommands } from './commands/events/webhook.ts';
+import { exportCommand } from './commands/import-export/export.ts';
+import { importCommand } from './commands/import-export/import.ts';
+import { banAdd, banList, banRemove } from './commands/links/ban.ts';
+import { domainAdd, domainList, domainRemove, domainUpdate } from './commands/links/domain.ts';
+import { linkCheck } from './commands/links/link-check.ts';
+import { linkBlock, linkTransfer, linkUnblock } from './commands/links/link-control.ts';
+import { linkHistory, linkPurge, linkRestore, linkTrash } from './commands/links/link-history.ts';
+import { linkQr } from './commands/links/link-qr.ts';
+import { linkSearch, linkTags } from './commands/links/link-search.ts';
+import { linkCreate, linkDelete, linkGet, linkList, linkUpdate } from './commands/links/link.ts';
+import { backupCreate, backupDelete, backupList, backupStatus, backupVerify } from './commands/recovery/backup.ts';
+import { clusterKeepHistoryCommand } from './commands/recovery/cluster-keep-history.ts';
+import { clusterRebuildVolumeCommand } from './commands/recovery/cluster-rebuild-volume.ts';
+import { clusterRebuildCommand } from './commands/recovery/cluster-rebuild.ts';
+import { clusterSalvageCommand } from './commands/recovery/cluster-salvage.ts';
+import { shardTrustCommand } from './commands/recovery/shard-trust.ts';
+import { cacheCreate, cacheDelete, cacheList } from './commands/store/cache.ts';
+import { changeCommand } from './commands/store/change.ts';
+import { groupConsume, groupDelete, groupReset, groupShow } from './commands/store/group.ts';
+import { deleteCommand, getCommand, scanCommand, setCommand } from './commands/store/kv.ts';
+import { roomFollow, roomMembers, roomPublish } from './commands/store/room.ts';
+import { streamFollow } from './commands/store/stream-follow.ts';
+import { streamRead } from './commands/store/stream-read.ts';
+import {
+  streamAppend,
+  streamConfigure,
+  streamDelete,
+  streamGet,
+  streamList,
+  streamTrim,
+} from './commands/store/stream.ts';
+import { topicAppend, topicCreate, topicDelete, topicList } from './commands/store/topic.ts';
+import { watchCommand } from './commands/store/watch.ts';
 import { programHeader } from './program-header.ts';
 
 const main = fileURLToPath(new URL('./main.ts', import.meta.url));

@@ -48,7 +48,7 @@ if (wrong === undefined) {
  */
 async function loadProgram(): Promise<Program> {
   if (argv[0] !== 'node') return (await import('./commands.ts')).shortlink;
-  const { nodeCommand } = await import('./commands/node.ts');
+  const { nodeCommand } = await import('./commands/cluster/node.ts');
   return { ...programHeader, commands: [nodeCommand] };
 }
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs `shortlink import`. The report is printed incrementally, so that memory use does not grow with the file.
 import type { ImportOwners } from '@shortlink/client/import-export/import-owners.ts';
+import { adviceOf } from '@shortlink/client/import-export/model/questions.ts';
+import { ImportError } from '@shortlink/client/import-export/model/source.ts';
+import type { ImportFile, Parsers, ReadOptions } from '@shortlink/client/import-export/model/source.ts';
 import { openImport } from '@shortlink/client/import-export/open-import.ts';
-import { adviceOf } from '@shortlink/client/import-export/questions.ts';
 import { changeNotices, hostNotices, runImport } from '@shortlink/client/import-export/run-import.ts';
 import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/client/import-export/run-import.ts';
-import { ImportError } from '@shortlink/client/import-export/source.ts';
-import type { ImportFile, Parsers, ReadOptions } from '@shortlink/client/import-export/source.ts';
 import { CliError, systemFailure } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { adminToken, startApi } from '../testing/api-fixture.ts';
 import type { ApiFixture } from '../testing/api-fixture.ts';
 import { signedIn } from '../testing/signed-in.ts';
-import type { SingleSignOn } from './sign-in-handlers.ts';
+import type { SingleSignOn } from './access/sign-in-handlers.ts';
 
 const admin = { token: adminToken };
 const singleSignOn = { publicUrl: 'https://links.example.com' } as SingleSignOn;

@@ -12,8 +12,8 @@ import { fakeDependencies } from '../../services/testing/fake-shards.ts';
 import { adminToken, apiToken, startApi, userPolicy } from '../testing/api-fixture.ts';
 import type { ApiFixture, RequestOptions } from '../testing/api-fixture.ts';
 import { signedIn } from '../testing/signed-in.ts';
+import type { SingleSignOn } from './access/sign-in-handlers.ts';
 import { userSchema } from './scim/schemas.ts';
-import type { SingleSignOn } from './sign-in-handlers.ts';
 
 const admin = { token: adminToken };
 const options = { deadlineMs: Infinity };

@@ -9,7 +9,7 @@ import { errorOfRejection, keepLoaded } from '../auth/authenticator.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import { bearerTokenOf } from '../auth/credentials.ts';
 import type { Credentials } from '../auth/credentials.ts';
-import { credentialsOf } from '../http/request-credentials.ts';
+import { credentialsOf } from '../http/request/request-credentials.ts';
 import { mayUseCookies } from '../shared/cors.ts';
 import { tokenOfCookie } from '../shared/token-cookie.ts';
 

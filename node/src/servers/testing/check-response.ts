@@ -3,7 +3,7 @@ import { toJsonSchema } from '@shortlink/api/json-schema.ts';
 import { openApiDocument } from '@shortlink/api/openapi.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
 import { defined } from '@shortlink/common/assert.ts';
-import { newRouter } from '../http/router.ts';
+import { newRouter } from '../http/request/router.ts';
 import { requestTarget } from '../shared/request-target.ts';
 import { newSchemaChecker } from './json-schema.ts';
 

@@ -15,8 +15,8 @@ import type { StoredCredentials } from '../../servers/auth/principal-resolver.ts
 import type { SignedTokens } from '../../servers/auth/principals.ts';
 import { TokenKeys } from '../../servers/auth/token-keys.ts';
 import { parseAdminToken, parseTokens } from '../../servers/auth/tokens-file.ts';
+import type { SingleSignOn } from '../../servers/http/access/sign-in-handlers.ts';
 import { parseSignatures } from '../../servers/http/compatibility/yourls-signatures.ts';
-import type { SingleSignOn } from '../../servers/http/sign-in-handlers.ts';
 import { watchTls } from '../shared/tls-files.ts';
 import type { Services } from './services.ts';
 import { singleSignOnOf } from './single-sign-on.ts';

@@ -5,7 +5,7 @@ import { readOption } from '../../adapters/oidc/option-files.ts';
 import type { Config } from '../../config/options.ts';
 import { SignInError } from '../../ports/identity-provider.ts';
 import type { IdentityProvider } from '../../ports/identity-provider.ts';
-import type { SingleSignOn } from '../../servers/http/sign-in-handlers.ts';
+import type { SingleSignOn } from '../../servers/http/access/sign-in-handlers.ts';
 
 interface SignInConfig {
   readonly api: Pick<Config['api'], 'publicUrl'>;

@@ -6,7 +6,7 @@ import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ioOf } from '@shortlink/common/cli/io.ts';
 import { runProgram } from '@shortlink/common/cli/run.ts';
-import { devCommand } from '../../commands/dev.ts';
+import { devCommand } from '../../commands/cluster/dev.ts';
 import { joinShutdown } from '../../node-process/joint-shutdown.ts';
 
 const slowFlushMs = 200;

@@ -8,7 +8,7 @@ import { bodyCost } from '../../memory/body-cost.ts';
 import { noReservation } from '../../memory/request-memory.ts';
 import { contentEncodingProblem, decodeBody } from '../../shared/body-encoding.ts';
 import { HttpError } from '../../shared/error-body.ts';
-import { checkQueryEncoding } from '../router.ts';
+import { checkQueryEncoding } from '../request/router.ts';
 import { bodyMaxBytes } from './exchange.ts';
 import type { Exchange } from './exchange.ts';
 

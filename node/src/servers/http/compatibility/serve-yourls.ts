@@ -4,7 +4,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { shorten } from '@shortlink/common/shorten.ts';
 import { HttpError, problemResponse } from '../../shared/error-body.ts';
 import { requestTarget } from '../../shared/request-target.ts';
-import type { ApiResponse } from '../invoke.ts';
+import type { ApiResponse } from '../request/invoke.ts';
 import type { Exchange } from './exchange.ts';
 import { isForm, parseFields, readForm } from './form-reader.ts';
 import { hasKind } from './link-calls.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the fields of a Shlink request. Like Shlink, it accepts a form, and parses any other body as JSON.
-import { parseJsonBody, readBodyText } from '../body.ts';
+import { parseJsonBody, readBodyText } from '../request/body.ts';
 import { bodyMaxBytes } from './exchange.ts';
 import type { Exchange } from './exchange.ts';
 import { formText, isForm, parseFields } from './form-reader.ts';

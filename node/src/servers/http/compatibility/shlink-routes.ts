@@ -2,8 +2,8 @@
 // The routes of Shlink's REST API, below /rest/v1 to /rest/v3.
 import { defined } from '@shortlink/common/assert.ts';
 import { defaultDomain, joinCode } from '@shortlink/common/domains.ts';
-import type { ApiResponse } from '../invoke.ts';
-import type { Route } from '../router.ts';
+import type { ApiResponse } from '../request/invoke.ts';
+import type { Route } from '../request/router.ts';
 import { createLink } from './create-link.ts';
 import type { Exchange } from './exchange.ts';
 import { clicksOf, countedLink, hasKind, shortUrl, storedCode, totalClicks } from './link-calls.ts';

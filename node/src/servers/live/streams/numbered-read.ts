@@ -6,7 +6,7 @@ import { readWithin } from '../../../ports/deadline.ts';
 import { positionOf } from '../../../services/streams/stream-position.ts';
 import { followUpdates, shouldDeliver, readUpdate } from '../../../services/streams/stream-update.ts';
 import type { ReadStart, StreamUpdate } from '../../../services/streams/stream-update.ts';
-import { messagePageJson } from '../../http/message-json.ts';
+import { messagePageJson } from '../../http/store/message-json.ts';
 import { endOf } from './live-pages.ts';
 import { headOf } from './read-stream.ts';
 import { Rejection } from './response.ts';

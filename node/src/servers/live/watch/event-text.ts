@@ -6,7 +6,7 @@ import type { StreamHead } from '../../../core/statemachine/rows/stream-head.ts'
 import type { Change } from '../../../services/watch/changes.ts';
 import { resetToken } from '../../../services/watch/watch-token.ts';
 import type { WatchEvent } from '../../../services/watch/watch.ts';
-import { linkJson } from '../../http/link-json.ts';
+import { linkJson } from '../../http/links/link-json.ts';
 
 const pieceMaxBytes = 64 * 1024;
 

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { adminToken, startApi } from '../../../servers/testing/api-fixture.ts';
+import { runCli } from '../../testing/fake-io.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'shortlink-export-'));
+const api = await startApi();
+const environment = { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken };
+const link = { code: 'sale', creatorId: 'ann', url: 'https://example.com/', title: 'Frühjahr' };
+await api.links.create({ ...link, expiresAtMs: api.shards.nowMs + 1000 }, { deadlineMs: Infinity });
+api.shards.nowMs += 2000;
+afterAll(async () => {
+  await api.server.close();
+  rmSync(folder, { recursive: true });
+});
+
+test.each(['export', 'link export-clicks'])(
+  '%s takes the format from the file name, marks CSV as UTF-8, and includes an expired link',
+  async (command) => {
+    const run = async (name: string, ...flags: readonly string[]) => {
+      const file = join(folder, name);
+      const { err } = await runCli([...command.split(' '), '--out', file, ...flags], environment);
+      return { err, text: readFileSync(file, 'utf8') };
+    };
+    expect((await run('a.CSV')).text).toMatch(/^\uFEFFcode,.*\r?\nsale,.*Frühjahr/);
+    for (const name of ['a.ndjson', 'a.jsonl'])
+      expect(JSON.parse((await run(name)).text)).toMatchObject({ code: 'sale' });
+    expect((await run('a.ndjson', '--format', 'csv')).text).toMatch(/^\uFEFFcode,/);
+    expect((await run('a.xlsx')).err).toContain('use a name that ends in .csv');
+  },
+);
+
+test('with --no-bom, a file of clicks starts with its first heading', async () => {
+  const file = join(folder, 'plain.csv');
+  await runCli(['link', 'export-clicks', '--no-bom', '--out', file], environment);
+  expect(readFileSync(file, 'utf8')).toMatch(/^code,/);
+});
+
+test.each(['export', 'link export-clicks', 'link stats', 'link search'])(
+  '%s succeeds with one warning if a filter can match nothing',
+  async (command) => {
+    const { exitCode, err } = await runCli([...command.split(' '), '--domain', 'unknown.example'], environment);
+    expect(exitCode).toBe(0);
+    expect(err.match(/warning: the domain unknown.example is not configured/g)).toHaveLength(1);
+  },
+);
+
+test.each([
+  ['export --format csv', '--omit-expired', '\nsale,'],
+  ['link stats --output csv', '--omit-selection', '\nselection,'],
+])('%s leaves out rows with %s', async (command, flag, row) => {
+  const csvWith = async (...flags: readonly string[]): Promise<string> => {
+    const { exitCode, out, outBytes } = await runCli([...command.split(' '), ...flags], environment);
+    expect(exitCode).toBe(0);
+    return out + Buffer.from(outBytes).toString();
+  };
+  expect(await csvWith()).toContain(row);
+  expect(await csvWith(flag)).not.toContain(row);
+});

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+// Writes click statistics as CSV or NDJSON (`shortlink link export-clicks`).
+import { command } from '@shortlink/common/cli/command.ts';
+import { caveatTexts } from '@shortlink/common/click-caveats.ts';
+import type { Caveat } from '@shortlink/common/click-caveats.ts';
+import { exportText } from '../../../services/clicks/export/click-csv.ts';
+import { queryClientOf } from '../../client/api-client.ts';
+import { checkOwners } from '../../client/check-owners.ts';
+import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
+import { formatOfFile, write } from '../import-export/export.ts';
+import { clickFlags, selectionOf } from './click-flags.ts';
+
+export const linkExportClicks = command({
+  path: ['link', 'export-clicks'],
+  summary: 'Export the clicks of a period as one row per link, or as the stored combinations',
+  details: [
+    'Without a code, the export covers all links that match the flags, including expired ones. That of a creator or of the cluster also includes deleted links.',
+  ],
+  args: [{ name: 'code', optional: true, help: 'the code of the link' }],
+  flags: {
+    rows: {
+      kind: 'enum',
+      values: ['links', 'combinations'],
+      default: 'links',
+      help: 'One row per link, or one per link, quarter hour and combination.',
+    },
+    format: {
+      kind: 'enum',
+      values: ['csv', 'ndjson'],
+      default: 'csv',
+      help: 'Format of the rows. Without this flag, an --out that ends in .ndjson, .jsonl or .json selects ndjson.',
+    },
+    out: { kind: 'string', verbatim: true, unit: 'PATH', help: 'Write to this file instead of standard output.' },
+    'no-bom': {
+      kind: 'bool',
+      default: false,
+      help: 'Leave out the byte order mark of a CSV file, which Excel needs to read UTF-8. Standard output has none.',
+    },
+    ...clickFlags,
+    api: clientFlags.api,
+    token: clientFlags.token,
+    ...teamFlags,
+    timeout: { ...clientFlags.timeout, default: 60_000, help: 'Timeout for each page, including retries.' },
+  },
+  run: async ({ flags, given, args, io }) => {
+    const { rows, out = '-' } = flags;
+    const format = given.has('format') ? flags.format : formatOfFile(io, out, 'csv');
+    const mark = format === 'csv' && out !== '-' && !flags['no-bom'] ? '\uFEFF' : '';
+    await checkOwners(apiOf(flags), io, [flags['creator-id']]);
+    const api = queryClientOf(apiOf(flags), io);
+    // Fix the last day, so that all pages cover the same period even if the export passes midnight.
+    const query = { ...selectionOf(flags), to: flags.to ?? new Date().toISOString(), code: args.code, rows };
+    const { header, linesOf } = exportText(rows, format);
+    const caveats = new Set<Caveat>();
+    async function* texts(): AsyncGenerator<string> {
+      let cursor: string | undefined;
+      do {
+        const page = await api.exportClicks({ ...query, cursor });
+        yield (cursor === undefined ? mark + header : '') + linesOf(page[rows] ?? []);
+        for (const caveat of page.caveats ?? []) caveats.add(caveat);
+        cursor = page.nextCursor;
+      } while (cursor !== undefined);
+    }
+    await write(io, out, texts());
+    for (const caveat of caveats) io.err(`warning: ${caveatTexts[caveat] ?? caveat}`);
+  },
+});

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+import { exitCodes } from '@shortlink/common/cli/exit-codes.ts';
+import { expect, onTestFinished, test } from 'vitest';
+import { adminToken, startApi } from '../../../servers/testing/api-fixture.ts';
+import { runCli } from '../../testing/fake-io.ts';
+
+test('report share prints a URL, which report revoke accepts in place of the ID', async () => {
+  const api = await startApi();
+  onTestFinished(async () => api.server.close());
+  const run = async (line: string) =>
+    runCli(line.split(' '), { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken });
+  const { out: url, err } = await run('report share --tag Spring --creator-id ann');
+  expect([url.split('slr_')[0], err]).toEqual([
+    `${api.origin}/console/#/shared/`,
+    expect.stringContaining('api.publicUrl'),
+  ]);
+  expect((await run('report list --tag spring')).out).toMatch(/^[0-9a-f]{16} +spring +ann +active +root/m);
+  expect((await run(`report revoke ${url}`)).exitCode).toBe(0);
+  expect((await run(`report revoke ${url}`)).exitCode).toBe(exitCodes.notFound.code);
+});
+
+test('report share puts the period in the URL, warns about an empty report, and creates none for a wrong period', async () => {
+  const api = await startApi();
+  onTestFinished(async () => api.server.close());
+  const link = { code: 'a', creatorId: 'bob', url: 'https://example.com/?utm_campaign=sale' };
+  await api.links.create(link, { deadlineMs: Infinity });
+  const run = async (line: string) =>
+    runCli(line.split(' '), { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken });
+  const share = 'report share --utm-campaign Sale --creator-id ann --from 2026-03-01 --to 2026-03-31';
+  expect((await run(`${share} --title Wrong --time-zone Berlin`)).err).toContain('IANA');
+  const { out, err } = await run(`${share} --title March --time-zone Europe/Berlin`);
+  expect(out.split('?')[1]).toBe('days=custom&from=2026-03-01&to=2026-03-31&tz=Europe%2FBerlin');
+  expect(err).toContain('warning: the report covers 0 of 1 matching link');
+  expect((await run('report list --utm-campaign sale')).out).toMatch(/^.*\n.* sale +March$/);
+});

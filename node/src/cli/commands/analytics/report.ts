@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+// Shares the click statistics of a link, tag or campaign with someone who has no account (`shortlink report …`).
+import type { Methods, SharedReport } from '@shortlink/client/api.gen.ts';
+import { command } from '@shortlink/common/cli/command.ts';
+import { renderTable } from '@shortlink/common/cli/table.ts';
+import { counted } from '@shortlink/common/plural.ts';
+import { datesOf } from '../../../services/clicks/export/export-context.ts';
+import { clientOf, queryClientOf } from '../../client/api-client.ts';
+import { checkOwners } from '../../client/check-owners.ts';
+import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
+import { expiryFlags, expiryOf } from '../../client/expiry-flags.ts';
+import { cells } from '../../output/cells.ts';
+import { ownerNames } from '../../output/owner-names.ts';
+import { printResult } from '../../output/print-result.ts';
+
+const codeArgument = { name: 'code', optional: true, help: 'the code of the link' } as const;
+const requestFlags = { ...teamFlags, ...clientFlags };
+
+export const reportShare = command({
+  path: ['report', 'share'],
+  summary: 'Create a read-only URL for the statistics of a link, tag or campaign',
+  details: ['The URL is printed only once. It works for as long as your key or token may change the links.'],
+  args: [codeArgument],
+  flags: {
+    tag: { kind: 'string', unit: 'TAG', help: 'Share the links with this tag instead of one link.' },
+    'utm-campaign': { kind: 'string', unit: 'VALUE', help: 'Share this utm_campaign instead of one link.' },
+    title: { kind: 'string', unit: 'TEXT', help: 'The heading of the page.' },
+    from: { kind: 'string', unit: 'DATE', help: 'The first day that the page opens with, as YYYY-MM-DD.' },
+    to: { kind: 'string', unit: 'DATE', help: 'The last day. Defaults to the day on which the page is read.' },
+    'time-zone': {
+      kind: 'string',
+      unit: 'ZONE',
+      help: 'The IANA time zone that the page opens in. Defaults to that of the reader.',
+    },
+    'creator-id': { kind: 'string', verbatim: true, unit: 'ID', help: 'Only links of this owner, such as team:NAME.' },
+    ...expiryFlags,
+    ...requestFlags,
+  },
+  run: async ({ flags, args, io }) => {
+    const api = apiOf(flags);
+    await checkOwners(api, io, [flags['creator-id']]);
+    const client = clientOf(api);
+    const period = { from: flags.from, to: flags.to, timeZone: flags['time-zone'] };
+    const view = await viewOf(client, period);
+    const subject = { code: args.code, tag: flags.tag, utmCampaign: flags['utm-campaign'] };
+    const body = { ...subject, title: flags.title, creatorId: flags['creator-id'], expiresAt: expiryOf(flags) };
+    const report = await client.createSharedReport({ body });
+    const url = (report.url ?? `${api.endpoints[0]?.replace(/\/+$/, '')}/console/#/shared/${report.token}`) + view;
+    printResult(io, flags.output, { ...report, url }, () => url);
+    if (report.url === undefined)
+      io.err('warning: this URL has the address that you connected to; set api.publicUrl if readers need another');
+    if (report.signInBy !== undefined)
+      io.err(`note: the report is suspended unless you sign in again by ${report.signInBy}; a team's report is not`);
+    // The report exists, so a failure to describe it must not fail the command.
+    const coverage = report.code === undefined && (await coverageOf(client, report).catch(() => false as const));
+    if (coverage) io.err(coverage);
+  },
+});
+
+/** Returns the parameters of the console that open a period. The node validates it before the report is created. */
+async function viewOf(
+  client: Methods,
+  given: Readonly<Record<'from' | 'to' | 'timeZone', string | undefined>>,
+): Promise<string> {
+  if ((given.from ?? given.to ?? given.timeZone) === undefined) return '';
+  const { from, to, timeZone = 'UTC' } = (await client.getClicks(given)).period;
+  const dates = datesOf({ fromMs: Date.parse(from), toMs: Date.parse(to), timeZone });
+  const view = new URLSearchParams({
+    ...((given.from ?? given.to) && { days: 'custom', from: dates.from }),
+    ...(given.to && { to: dates.to }),
+    ...(given.timeZone && { tz: timeZone }),
+  });
+  return `?${view.toString()}`;
+}
+
+async function coverageOf(client: Methods, { tag, utmCampaign, creatorId }: SharedReport): Promise<string> {
+  const [visible, shared] = await Promise.all([
+    client.getClicks({ tag, utmCampaign }),
+    client.getClicks({ tag, utmCampaign, creatorId, excludeBlocked: true }),
+  ]);
+  const links = shared.coverage?.links ?? 0;
+  const matching = counted(visible.coverage?.links ?? 0, 'matching link');
+  const owner = creatorId === undefined ? '' : `, and only those of ${creatorId}`;
+  return `${links === 0 ? 'warning' : 'note'}: the report covers ${links} of ${matching}${owner}`;
+}
+
+export const reportList = command({
+  path: ['report', 'list'],
+  summary: 'List shared reports',
+  args: [codeArgument],
+  flags: {
+    tag: { kind: 'string', unit: 'TAG', help: 'Only reports of this tag.' },
+    'utm-campaign': { kind: 'string', unit: 'VALUE', help: 'Only reports of this campaign.' },
+    ...requestFlags,
+  },
+  run: async ({ flags, args, io }) => {
+    const client = queryClientOf(apiOf(flags), io);
+    const reports: SharedReport[] = [];
+    let cursor: string | undefined;
+    do {
+      const page = await client.listSharedReports({
+        code: args.code,
+        tag: flags.tag,
+        utmCampaign: flags['utm-campaign'],
+        cursor,
+      });
+      reports.push(...page.reports);
+      cursor = page.nextCursor;
+    } while (cursor !== undefined);
+    const nameOf = await ownerNames(
+      client,
+      reports.flatMap(({ creatorId = '', createdBy }) => [creatorId, createdBy]),
+    );
+    const rows = reports.map(
+      ({ id, code, tag, creatorId, status, needsSignIn, createdBy, expiresAt, utmCampaign, title }) =>
+        cells(
+          id,
+          code,
+          tag,
+          creatorId === undefined ? 'all' : nameOf(creatorId),
+          needsSignIn ? 'needsSignIn' : status,
+          nameOf(createdBy),
+          expiresAt,
+          utmCampaign,
+          title,
+        ),
+    );
+    const headings = ['id', 'code', 'tag', 'owner', 'status', 'created by', 'expires', 'campaign', 'title'];
+    printResult(io, flags.output, { reports }, () => renderTable(headings, rows));
+  },
+});
+
+export const reportRevoke = command({
+  path: ['report', 'revoke'],
+  summary: 'Revoke a shared report',
+  args: [{ name: 'id', help: 'the ID or URL of the report' }],
+  flags: requestFlags,
+  run: async ({ flags, args, io }) => {
+    // Only the ID is sent, because proxies log the path.
+    const id = /slr_([0-9a-f]{16})_/.exec(args.id)?.[1] ?? args.id.trim();
+    await clientOf(apiOf(flags)).revokeSharedReport({ id });
+    printResult(io, flags.output, { id }, () => `revoked the report ${id}`);
+  },
+});

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+// `shortlink export`: writes all links to a file, to standard output or as a static site.
+import { createWriteStream } from 'node:fs';
+import { rename, rm, stat } from 'node:fs/promises';
+import { pipeline } from 'node:stream/promises';
+import { exportFormats, exportLinks } from '@shortlink/client/import-export/export-links.ts';
+import { utf8 } from '@shortlink/common/bytes.ts';
+import { command } from '@shortlink/common/cli/command.ts';
+import { CliError, systemFailure } from '@shortlink/common/cli/exit-codes.ts';
+import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
+import type { Io } from '@shortlink/common/cli/io.ts';
+import { counted } from '@shortlink/common/plural.ts';
+import { queryClientOf } from '../../client/api-client.ts';
+import { checkOwners } from '../../client/check-owners.ts';
+import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
+import { keepHeapSmall } from '../../client/small-heap.ts';
+import { StaticExport, staticFormats } from '../../static-export/static-export.ts';
+import { filterFlags } from '../links/link-search.ts';
+
+export const exportCommand = command({
+  path: ['export'],
+  summary: 'Export all links',
+  details: [
+    'shortlink import reads ndjson, csv and shlink-csv. shlink-csv omits restricted links, such as disabled or password-protected ones, because Shlink would import them as public.',
+    'Only ndjson includes history and deleted links. Password hashes are exported only with an admin token.',
+    'site and nginx write the redirects of one domain for a static host or for nginx, and omit restricted links. site replaces the subdirectories of an earlier export in --out.',
+  ],
+  args: [],
+  flags: {
+    format: {
+      kind: 'enum',
+      values: ['auto', ...exportFormats, ...staticFormats],
+      default: 'auto',
+      help: 'auto is csv if --out ends in .csv, and otherwise ndjson.',
+    },
+    'omit-expired': {
+      kind: 'bool',
+      default: false,
+      help: 'In CSV, leave out expired links that have no fallback URL.',
+    },
+    out: {
+      kind: 'string',
+      verbatim: true,
+      unit: 'PATH',
+      help: 'Write to this file instead of standard output. For site, a directory.',
+    },
+    ...filterFlags,
+    api: clientFlags.api,
+    token: clientFlags.token,
+    ...teamFlags,
+    timeout: {
+      ...clientFlags.timeout,
+      default: 60_000,
+      help: 'Timeout for each page, including retries.',
+    },
+  },
+  run: async ({ flags, io }) => {
+    keepHeapSmall();
+    const { out = '-' } = flags;
+    const format = flags.format === 'auto' ? formatOfFile(io, out, 'ndjson') : flags.format;
+    const status = flags.status === 'any' ? [] : [flags.status];
+    const filter = { tag: flags.tag, creatorId: flags['creator-id'], domain: flags.domain, status };
+    const api = queryClientOf(apiOf(flags), io);
+    if (format === 'site' && out === '-') throw new CliError('usage', '--format site requires --out DIRECTORY');
+    await checkOwners(apiOf(flags), io, [flags['creator-id']]);
+    if (format === 'site' || format === 'nginx') {
+      const source = await StaticExport.open(api, filter, io);
+      if (format === 'nginx') await write(io, out, source.nginxTexts());
+      else await source.writeSite(out).catch((error: unknown) => throwWriteFailure(out, error));
+      return report(io, out, source.count);
+    }
+    const pages = exportLinks(api, format, { ...filter, omitExpired: flags['omit-expired'] });
+    let [count, locked, plain] = [0, 0, 0];
+    async function* texts(): AsyncGenerator<string> {
+      for await (const { text, links, omitted, withoutHash, simplified } of pages) {
+        clearProgress(io);
+        for (const code of omitted)
+          io.err(`shortlink: omitted ${code}, because Shlink would alter it or import it without its restriction`);
+        locked += withoutHash;
+        plain += simplified;
+        yield text;
+        showProgress(io, `${(count += links)} links`, 0, 0);
+      }
+      clearProgress(io);
+      if (plain > 0) io.err(`shortlink: omitted the rules, template or forwarding of ${counted(plain, 'link')}`);
+      if (locked > 0)
+        io.err(
+          `shortlink: omitted the password of ${counted(locked, 'link')}, which will be imported as disabled; export with an admin token to keep the passwords`,
+        );
+    }
+    await write(io, out, texts());
+    report(io, out, count);
+  },
+});
+
+/** Returns the format that the extension of a file names, or else `usual`. */
+export function formatOfFile(io: Io, path: string, usual: 'csv' | 'ndjson'): 'csv' | 'ndjson' {
+  if (/\.csv$/i.test(path)) return 'csv';
+  if (/\.(?:ndjson|jsonl?)$/i.test(path)) return 'ndjson';
+  if (/\.(?:xlsx?|ods|tsv)$/i.test(path))
+    io.err(`warning: ${path} will contain ${usual.toUpperCase()}; for a spreadsheet, use a name that ends in .csv`);
+  return usual;
+}
+
+function report(io: Io, out: string, count: number): void {
+  if (out !== '-') io.err(`exported ${counted(count, 'link')} to ${out}`);
+}
+
+export async function write(io: Io, out: string, texts: AsyncIterable<string>): Promise<void> {
+  if (out !== '-') return writeWhole(out, texts);
+  for await (const text of texts) {
+    io.outBytes(utf8(text));
+    await io.outDrained?.();
+    if (io.isOutputGone()) return;
+  }
+}
+
+/**
+ * Writes to a temporary file and renames it, so that a failed export neither leaves a partial file nor damages an
+ * existing one. Devices and pipes are written directly.
+ */
+async function writeWhole(path: string, texts: AsyncIterable<string>): Promise<void> {
+  const isRegular = (await stat(path).catch(() => undefined))?.isFile() ?? true;
+  const part = isRegular ? `${path}.${process.pid}.part` : path;
+  try {
+    await pipeline(texts, createWriteStream(part, { flush: isRegular, mode: 0o600 }));
+    if (isRegular) await rename(part, path);
+  } catch (error) {
+    if (isRegular) await rm(part, { force: true });
+    throwWriteFailure(path, error);
+  }
+}
+
+function throwWriteFailure(path: string, error: unknown): never {
+  const reason = error instanceof CliError ? undefined : systemFailure(error);
+  throw reason === undefined ? error : new CliError('failed', `${path} cannot be written: ${reason}`, { cause: error });
+}

@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: Apache-2.0
+// Adds, changes, lists and removes domains (`shortlink domain …`).
+import type { Domain, Methods } from '@shortlink/client/api.gen.ts';
+import { command } from '@shortlink/common/cli/command.ts';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { renderTable } from '@shortlink/common/cli/table.ts';
+import { domainLimits, restrictionsMax } from '@shortlink/common/domains.ts';
+import { normalizeHost } from '../../../services/links/fields/link-codes.ts';
+import { clientOf } from '../../client/api-client.ts';
+import { checkOwners } from '../../client/check-owners.ts';
+import { apiOf, clientFlags } from '../../client/client-flags.ts';
+import { findOwner } from '../../client/find-owner.ts';
+import { cells } from '../../output/cells.ts';
+import { printResult } from '../../output/print-result.ts';
+import { switchOf } from './switch-flags.ts';
+
+const hostArgument = { name: 'host', help: 'the host name, such as go.example.com' } as const;
+const listFlag = {
+  kind: 'list',
+  default: [],
+  oneItemPerFlag: true,
+  verbatim: true,
+  maxItems: restrictionsMax,
+} as const;
+const settingFlags = {
+  alias: {
+    kind: 'list',
+    default: [],
+    oneItemPerFlag: true,
+    verbatim: true,
+    maxItems: domainLimits.aliases,
+    unit: 'HOST',
+    help: "Further hosts that serve the same links. The list is replaced as a whole; pass '' to empty it.",
+  },
+  'root-url': { kind: 'string', unit: 'URL', help: "Destination of the path /. Pass '' to remove." },
+  'not-found-url': { kind: 'string', unit: 'URL', help: "Destination of paths without a link. Pass '' to remove." },
+  creator: {
+    ...listFlag,
+    unit: 'ID',
+    help: "Owners who may create links, such as team:marketing. The list is replaced as a whole; pass '' to allow everyone.",
+  },
+  reserve: {
+    ...listFlag,
+    unit: 'CODE',
+    help: "Codes that only administrators can use. The list is replaced as a whole; pass '' to empty it.",
+  },
+  'case-insensitive': { kind: 'bool', default: false, help: 'Match lower-case codes in any letter case.' },
+  'preview-page': { kind: 'bool', default: false, help: 'Show the destination of an unrestricted link at /CODE+.' },
+  ...clientFlags,
+} as const;
+const removalFlags = {
+  'no-case-insensitive': { kind: 'bool', default: false, help: 'Turn off --case-insensitive.' },
+  'no-preview-page': { kind: 'bool', default: false, help: 'Turn off --preview-page.' },
+} as const;
+
+interface Settings {
+  readonly alias: readonly string[];
+  readonly creator: readonly string[];
+  readonly reserve: readonly string[];
+  readonly 'root-url': string | undefined;
+  readonly 'not-found-url': string | undefined;
+  readonly 'case-insensitive': boolean;
+  readonly 'preview-page': boolean;
+}
+
+export const domainAdd = command({
+  path: ['domain', 'add'],
+  summary: 'Add a domain with its own codes',
+  details: ['Links of the default domain no longer resolve on this host or its aliases.'],
+  args: [hostArgument],
+  flags: settingFlags,
+  run: async ({ flags, args, io }) => {
+    const client = clientOf(apiOf(flags));
+    const name = nameOf(args);
+    if ((await findDomain(client, name)) !== undefined)
+      throw new CliError(
+        'conflict',
+        `the domain ${name} already exists; change it with: shortlink domain update ${name}`,
+      );
+    const domain = await putDomain(client, { name, aliases: [] }, flags);
+    if (flags.creator.length > 0) await checkOwners(apiOf(flags), io, exactCreatorsOf(domain));
+    printResult(io, flags.output, domain, () => domainTable([domain]));
+    io.err(
+      `${name} now serves only links created with --domain ${name}; links of the default domain no longer resolve on this host`,
+    );
+  },
+});
+
+export const domainUpdate = command({
+  path: ['domain', 'update'],
+  summary: 'Change the settings of a domain',
+  args: [{ name: 'host', help: 'the name of the domain, or default' }],
+  flags: { ...settingFlags, ...removalFlags },
+  run: async ({ flags, args, io }) => {
+    const client = clientOf(apiOf(flags));
+    const before = await existingDomain(client, nameOf(args));
+    const domain = await putDomain(client, before, flags);
+    if (flags.creator.length > 0) await checkOwners(apiOf(flags), io, exactCreatorsOf(domain));
+    printResult(io, flags.output, domain, () => domainTable([domain]));
+    if (before.managed === true) io.err(managedWarning(domain.name));
+  },
+});
+
+export const domainList = command({
+  path: ['domain', 'list'],
+  summary: 'List domains',
+  args: [],
+  flags: clientFlags,
+  run: async ({ flags, io }) => {
+    const list = await clientOf(apiOf(flags)).listDomains();
+    printResult(io, flags.output, list, () => domainTable(list.domains));
+  },
+});
+
+export const domainRemove = command({
+  path: ['domain', 'remove'],
+  summary: 'Remove a domain; its links are kept',
+  details: ['Its hosts then serve the default domain. Its links resolve again if the domain is added again.'],
+  args: [hostArgument],
+  flags: clientFlags,
+  run: async ({ flags, args, io }) => {
+    const client = clientOf(apiOf(flags));
+    const { name, managed } = await existingDomain(client, nameOf(args));
+    await client.deleteDomain({ domain: name });
+    printResult(io, flags.output, { name }, () => `removed domain ${name}`);
+    if (managed === true) io.err(managedWarning(name));
+  },
+});
+
+/** Omits the prefixes. */
+function exactCreatorsOf({ creators = [] }: Domain): readonly string[] {
+  return creators.filter((creator) => !creator.endsWith('*'));
+}
+
+function managedWarning(name: string): string {
+  return `shortlink: warning: ${name} is managed by Kubernetes, so this change will be reverted; change spec.domains in the ShortLinkCluster instead`;
+}
+
+function nameOf({ host }: { readonly host: string }): string {
+  const name = normalizeHost(host);
+  if (name !== undefined) return name;
+  throw new CliError('usage', `"${host}" is not a host name without a port or path, such as go.example.com`);
+}
+
+async function findDomain(client: Methods, name: string): Promise<Domain | undefined> {
+  return (await client.listDomains()).domains.find((domain) => domain.name === name);
+}
+
+async function existingDomain(client: Methods, name: string): Promise<Domain> {
+  const domain = await findDomain(client, name);
+  if (domain === undefined) throw new CliError('notFound', `domain ${name} not found`);
+  return domain;
+}
+
+async function putDomain(client: Methods, before: Domain, flags: Settings): Promise<Domain> {
+  const creators = itemsOf(flags.creator);
+  const body = {
+    aliases: itemsOf(flags.alias) ?? before.aliases,
+    creators: creators && (await Promise.all(creators.map(async (text) => findOwner(client, text.trim())))),
+    reservedCodes: itemsOf(flags.reserve),
+    rootUrl: (flags['root-url'] ?? before.rootUrl) || undefined,
+    notFoundUrl: (flags['not-found-url'] ?? before.notFoundUrl) || undefined,
+    caseInsensitive: switchOf(flags, 'case-insensitive'),
+    previewPage: switchOf(flags, 'preview-page'),
+  };
+  return client.putDomain({ domain: before.name, body });
+}
+
+/** Returns undefined if the flag was not given. */
+function itemsOf(given: readonly string[]): readonly string[] | undefined {
+  return given.length === 0 ? undefined : given.flatMap((item) => item.split(',')).filter((item) => item.trim() !== '');
+}
+
+function domainTable(domains: readonly Domain[]): string {
+  const list = (items: readonly string[] = []): string | undefined => items.join(', ') || undefined;
+  return renderTable(
+    ['domain', 'aliases', 'root url', 'not-found url', 'creators', 'reserved', 'options'],
+    domains.map((one) =>
+      cells(
+        one.name,
+        list(one.aliases),
+        one.rootUrl,
+        one.notFoundUrl,
+        list(one.creators),
+        list(one.reservedCodes),
+        list(switchesOf(one)),
+      ),
+    ),
+  );
+}
+
+function switchesOf({ caseInsensitive = false, previewPage = false }: Domain): readonly string[] {
+  return [...(caseInsensitive ? ['case-insensitive'] : []), ...(previewPage ? ['preview-page'] : [])];
+}

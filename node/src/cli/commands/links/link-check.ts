@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+// `shortlink link check`: finds links whose destinations are dead or blocked.
+import type { Methods } from '@shortlink/client/api.gen.ts';
+import { command } from '@shortlink/common/cli/command.ts';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { clearProgress } from '@shortlink/common/cli/io.ts';
+import type { Io } from '@shortlink/common/cli/io.ts';
+import { renderTable } from '@shortlink/common/cli/table.ts';
+import { attributeProblem, normalizeTag } from '@shortlink/common/link-attributes.ts';
+import { destinationsOf } from '@shortlink/common/link-destinations.ts';
+import type { Destination } from '@shortlink/common/link-destinations.ts';
+import { checkAddressRange } from '../../../config/addresses.ts';
+import { checkFromHere } from '../../../offline/check-from-here.ts';
+import { blockedVerdict } from '../../../services/link-check/check-destinations.ts';
+import type { Verdict } from '../../../services/link-check/check-destinations.ts';
+import { HostLists } from '../../../services/links/fields/host-lists.ts';
+import { version } from '../../../telemetry/version.ts';
+import { clientOf } from '../../client/api-client.ts';
+import { checkOwners } from '../../client/check-owners.ts';
+import { apiOf, clientFlags } from '../../client/client-flags.ts';
+import { longProgress } from '../../output/long-progress.ts';
+import { printResult } from '../../output/print-result.ts';
+
+interface Candidate {
+  readonly code: string;
+  readonly destinations: readonly Destination[];
+  /** Undefined for an expired link whose fields were discarded. */
+  readonly tags: readonly string[] | undefined;
+}
+
+interface Checked extends Candidate {
+  readonly status: Exclude<Verdict['status'], 'skipped'>;
+  readonly problems: readonly (Destination & Verdict & { readonly code: string })[];
+}
+
+export const linkCheck = command({
+  path: ['link', 'check'],
+  summary: 'Find links whose destinations are dead or blocked',
+  details: [
+    'Requests every destination from this machine, one request at a time for each host. Disabled, blocked and deleted links are skipped.',
+    'A destination is dead if it returns 404 or 410, or its host name does not exist, twice. Other failures are reported as unknown.',
+    'Exits with 1 if a destination is dead or blocked.',
+  ],
+  args: [],
+  flags: {
+    'creator-id': { kind: 'string', verbatim: true, unit: 'ID', help: 'Check only the links of this creator.' },
+    'tag-broken': {
+      kind: 'string',
+      unit: 'TAG',
+      help: 'Add this tag to links with a dead or blocked destination, and remove it from links that work.',
+    },
+    'allow-network': {
+      kind: 'list',
+      default: [],
+      maxItems: 64,
+      unit: 'CIDR',
+      check: checkAddressRange,
+      help: 'Private networks that may be contacted. By default, only public addresses are.',
+    },
+    concurrency: { kind: 'int', default: 16, min: 1, max: 256, help: 'Number of hosts to check at once.' },
+    'host-delay': {
+      kind: 'durationMs',
+      default: 250,
+      min: 0,
+      max: 60_000,
+      needsUnit: true,
+      help: 'Delay between two requests to the same host.',
+    },
+    ...clientFlags,
+    timeout: { ...clientFlags.timeout, help: 'Timeout for each request.' },
+  },
+  run: async ({ flags, io }) => {
+    const tag = tagOf(flags['tag-broken']);
+    const client = clientOf(apiOf(flags));
+    const progress = longProgress(io);
+    const hosts = new HostLists(await client.getDestinationPolicy());
+    const links = await readCandidates(client, flags['creator-id'], (count) => progress(`${count} links read`, 0, 0));
+    if (links.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);
+    const requested = links.flatMap(({ destinations }) => destinations.filter(({ field }) => field !== 'urlTemplate'));
+    const verdicts = await checkFromHere(new Set(requested.map(({ url }) => url)), flags['allow-network'], {
+      hosts,
+      userAgent: `shortlink-link-check/${version}`,
+      concurrency: flags.concurrency,
+      hostDelayMs: flags['host-delay'],
+      timeoutMs: flags.timeout,
+      onProgress: (phase, done, total) => progress(`${phase} destinations`, done, total),
+    });
+    clearProgress(io);
+    const checked = links.map((link) => judge(link, (url) => verdicts.get(url) ?? blockedVerdict(url, hosts)));
+    const count = (status: Checked['status']): number => checked.filter((link) => link.status === status).length;
+    const totals = { ok: count('ok'), dead: count('dead'), blocked: count('blocked'), unknown: count('unknown') };
+    const problems = checked.flatMap((link) => link.problems);
+    if (flags.output === 'json' || problems.length > 0)
+      printResult(io, flags.output, { links: links.length, ...totals, problems }, () =>
+        renderTable(
+          ['code', 'status', 'field', 'url', 'detail'],
+          problems.map(({ code, status, field, url, detail }) => [code, status, field, url, detail]),
+        ),
+      );
+    if (tag !== undefined) await updateTags(client, io, checked, tag);
+    const counts = Object.entries(totals).map(([status, total]) => `${total} ${status}`);
+    const summary = `checked ${links.length} ${links.length === 1 ? 'link' : 'links'}: ${counts.join(', ')}`;
+    if (totals.dead + totals.blocked > 0) throw new CliError('failed', summary);
+    io.err(summary);
+  },
+});
+
+function tagOf(given: string | undefined): string | undefined {
+  if (given === undefined) return undefined;
+  const tag = normalizeTag(given);
+  const problem = tag === '' ? 'the tag must not be empty' : attributeProblem('tags', [tag]);
+  if (problem !== undefined) throw new CliError('usage', `--tag-broken: ${problem}`);
+  return tag;
+}
+
+async function readCandidates(
+  client: Methods,
+  creatorId: string | undefined,
+  onCount: (count: number) => void,
+): Promise<readonly Candidate[]> {
+  const candidates: Candidate[] = [];
+  let cursor: string | undefined;
+  do {
+    const page = await client.exportLinks({ cursor });
+    for (const link of page.links) {
+      const destinations = destinationsOf(link);
+      const redirects = link.disabled !== true && link.blocked !== true && destinations.length > 0;
+      if (!redirects || (creatorId !== undefined && creatorId !== link.creatorId)) continue;
+      const state = link.url === undefined ? link.history?.[0] : link;
+      candidates.push({ code: link.code, destinations, tags: state && (state.tags ?? []) });
+    }
+    onCount(candidates.length);
+    cursor = page.nextCursor;
+  } while (cursor !== undefined);
+  return candidates;
+}
+
+/** A link has the status of its worst destination. */
+function judge(link: Candidate, verdictOf: (url: string) => Verdict | undefined): Checked {
+  const problems = link.destinations.flatMap((destination) => {
+    const verdict = verdictOf(destination.url);
+    const isFine = verdict === undefined || verdict.status === 'ok' || verdict.status === 'skipped';
+    return isFine ? [] : [{ code: link.code, ...destination, ...verdict }];
+  });
+  const worst = (['blocked', 'dead', 'unknown'] as const).find((one) => problems.some(({ status }) => status === one));
+  return { ...link, problems, status: worst ?? 'ok' };
+}
+
+/** Writes only the links whose tag is wrong, and leaves alone those whose destinations changed during the check. */
+async function updateTags(client: Methods, io: Io, links: readonly Checked[], tag: string): Promise<void> {
+  let [added, removed] = [0, 0];
+  for (const { code, status, tags, destinations } of links) {
+    const isBroken = status !== 'ok';
+    if (status === 'unknown' || tags === undefined || tags.includes(tag) === isBroken) continue;
+    try {
+      const [latest] = (await client.linkHistory({ code })).versions;
+      if (latest === undefined || latest.action === 'deleted') continue;
+      const { link, action } = latest;
+      const current = destinationsOf(action === 'expired' ? { expiredUrl: link.expiredUrl } : link);
+      if (JSON.stringify(current) !== JSON.stringify(destinations)) continue;
+      const others = (link.tags ?? []).filter((one) => one !== tag);
+      await client.updateLink({
+        code,
+        ifRevision: link.revision,
+        body: { tags: isBroken ? [...others, tag] : others },
+      });
+      if (isBroken) added++;
+      else removed++;
+    } catch (error) {
+      if (!(error instanceof CliError) || error.exit === 'unavailable') throw error;
+      io.err(`shortlink: cannot update the tags of ${code}: ${error.message}`);
+    }
+  }
+  io.err(`tag "${tag}": ${added} added, ${removed} removed`);
+}

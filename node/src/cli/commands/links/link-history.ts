@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+// Shows the history of a link and the trash, and restores links (`shortlink link history|restore|trash`).
+import { command } from '@shortlink/common/cli/command.ts';
+import { renderTable } from '@shortlink/common/cli/table.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { clientOf } from '../../client/api-client.ts';
+import { checkOwners } from '../../client/check-owners.ts';
+import { ackFlags, apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
+import { cells } from '../../output/cells.ts';
+import { linkText } from '../../output/link-text.ts';
+import { actorNames } from '../../output/owner-names.ts';
+import { printResult } from '../../output/print-result.ts';
+import { printWarnings } from '../../output/print-warnings.ts';
+import { codeArgument, mutationFlags } from './link.ts';
+
+export const linkHistory = command({
+  path: ['link', 'history'],
+  summary: 'Show who changed a link, and when',
+  args: [codeArgument],
+  flags: { ...teamFlags, ...clientFlags },
+  run: async ({ flags, args, io }) => {
+    const client = clientOf(apiOf(flags));
+    const history = await client.linkHistory({ code: args.code });
+    const nameOf = await actorNames(
+      client,
+      history.versions.flatMap(({ actor, link }) => [actor, link.creatorId]),
+    );
+    const rows = history.versions.map(({ revision, at, action, actor, changed, link }) =>
+      cells(
+        revision,
+        at,
+        action,
+        // Editors can create a link for any owner, so the owner is not necessarily who created it.
+        actor === undefined && action === 'created' ? `owner: ${nameOf(link.creatorId)}` : actor && nameOf(actor),
+        changed.join(','),
+        link.url,
+      ),
+    );
+    printResult(io, flags.output, history, () =>
+      renderTable(['revision', 'time', 'action', 'by', 'changed', 'url'], rows),
+    );
+  },
+});
+
+const revisionFlag = { kind: 'int', min: 0, max: Number.MAX_SAFE_INTEGER } as const;
+
+export const linkRestore = command({
+  path: ['link', 'restore'],
+  summary: 'Restore a deleted link or an earlier version',
+  args: [codeArgument],
+  flags: {
+    revision: {
+      ...revisionFlag,
+      help: 'Version to restore, from `link history`. By default, the last change is undone.',
+    },
+    'if-revision': {
+      ...revisionFlag,
+      help: 'Fail unless the latest version has this revision. 0 requires a deleted or expired link.',
+    },
+    ...mutationFlags,
+    ...teamFlags,
+    ...clientFlags,
+  },
+  run: async ({ flags, args, io }) => {
+    const body = { code: args.code, revision: flags.revision, ifRevision: flags['if-revision'] };
+    const link = await clientOf(apiOf(flags)).restoreLink({ body, idempotencyKey: flags['idempotency-key'] });
+    printWarnings(io, link);
+    printResult(io, flags.output, link, () => linkText(link));
+  },
+});
+
+export const linkPurge = command({
+  path: ['link', 'purge'],
+  summary: 'Permanently erase a link with its history and clicks',
+  details: [
+    'Works on live, deleted and expired links, and cannot be undone. Requires the admin scope.',
+    'The code stays reserved: no restore or import can bring the link back.',
+  ],
+  args: [codeArgument],
+  flags: { ...ackFlags, ...clientFlags },
+  run: async ({ flags, args, io }) => {
+    const purged = await clientOf(apiOf(flags)).purgeLink({ body: { code: args.code } });
+    const { objectStoreUntil, backupsUntil } = purged;
+    const lines = [
+      `purged ${args.code}`,
+      objectStoreUntil === undefined
+        ? 'The cluster has no object store.'
+        : `The object store keeps its data until ${objectStoreUntil} at the latest.`,
+      backupsUntil === undefined
+        ? 'The cluster has no backup bucket.'
+        : `Backups keep its data until ${backupsUntil}, and at least until a newer backup exists.`,
+      ...(objectStoreUntil === undefined ? [] : ['A versioned bucket keeps it until its noncurrent versions expire.']),
+      'Restoring the cluster to an earlier time brings the link back.',
+    ];
+    printResult(io, flags.output, purged, () => lines.join('\n'));
+  },
+});
+
+export const linkTrash = command({
+  path: ['link', 'trash'],
+  summary: 'List deleted and expired links that can be restored',
+  args: [],
+  flags: {
+    'creator-id': { kind: 'string', verbatim: true, help: 'List only the links of this creator.' },
+    'include-retained': {
+      kind: 'bool',
+      default: false,
+      help: 'Also list links that expired more than links.historyDays ago.',
+    },
+    limit: { kind: 'int', default: 100, min: 1, max: limits.listMaxLinks, help: 'Maximum number of links per page.' },
+    cursor: { kind: 'string', help: 'Cursor from the previous page.' },
+    ...teamFlags,
+    ...clientFlags,
+  },
+  run: async ({ flags, io }) => {
+    const client = clientOf(apiOf(flags));
+    const page = await client.listTrash({
+      creatorId: flags['creator-id'],
+      includeRetained: flags['include-retained'] || undefined,
+      limit: flags.limit,
+      cursor: flags.cursor,
+    });
+    const nameOf = await actorNames(
+      client,
+      page.links.map(({ removedBy }) => removedBy),
+    );
+    const rows = page.links.map(({ code, removedAt, reason, removedBy, url }) =>
+      cells(code, removedAt, reason, removedBy && nameOf(removedBy), url),
+    );
+    if (rows.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);
+    const more = page.nextCursor === undefined ? '' : `\nmore: --cursor ${page.nextCursor}`;
+    printResult(io, flags.output, page, () => renderTable(['code', 'removed', 'reason', 'by', 'url'], rows) + more);
+  },
+});

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+// Searches links and counts tags (`shortlink link search`, `shortlink link tags`).
+import type { FoundLink } from '@shortlink/client/api.gen.ts';
+import { command } from '@shortlink/common/cli/command.ts';
+import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
+import { renderTable } from '@shortlink/common/cli/table.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { maxLabels } from '@shortlink/common/link-attributes.ts';
+import { linkStatuses } from '@shortlink/common/link-status.ts';
+import { queryClientOf } from '../../client/api-client.ts';
+import { checkOwners } from '../../client/check-owners.ts';
+import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
+import { cells } from '../../output/cells.ts';
+import { printResult } from '../../output/print-result.ts';
+
+const creatorFlag = { kind: 'string', verbatim: true, help: 'Only links of this creator.' } as const;
+const limitFlag = { kind: 'int', min: 1, max: limits.listMaxLinks } as const;
+const incompleteWarning =
+  'warning: results may be incomplete: the search index is being built, is behind, or has exceeded search.maxLinks';
+
+function truncatedWarning(at: string | undefined): string {
+  const scope = at === undefined ? '' : ` for links created up to ${at}`;
+  return `warning: results may be incomplete${scope}: the cluster has more links than search.maxLinks; raise it, or find an older link by its code, or with link list --creator-id`;
+}
+
+/** The filters that `link search` and `export` share. */
+export const filterFlags = {
+  tag: { kind: 'list', default: [], maxItems: maxLabels, help: 'Only links with all of these tags.' },
+  'creator-id': creatorFlag,
+  domain: { kind: 'string', help: 'Only links of this domain, which may be "default".' },
+  status: { kind: 'enum', values: ['any', ...linkStatuses], default: 'any', help: 'Only links with this status.' },
+} as const;
+
+export const linkSearch = command({
+  path: ['link', 'search'],
+  summary: 'Search or list all links',
+  args: [
+    { name: 'word', repeated: true, help: 'a word or word prefix to find in the code, URL, title, tags or notes' },
+  ],
+  flags: {
+    ...filterFlags,
+    url: { kind: 'string', help: 'Only links with exactly this destination.' },
+    disabled: {
+      kind: 'enum',
+      values: ['true', 'false', 'any'],
+      default: 'any',
+      help: 'Only disabled links, or only enabled ones.',
+    },
+    sort: {
+      kind: 'enum',
+      values: ['newest', 'oldest', 'clicks', 'relevance'],
+      default: 'newest',
+      help: 'Order of the links.',
+    },
+    limit: { ...limitFlag, default: 50, help: 'Maximum number of links.' },
+    cursor: { kind: 'string', help: 'Cursor from the previous page.' },
+    all: { kind: 'bool', default: false, help: 'Fetch all matches, in pages of --limit.' },
+    ...teamFlags,
+    ...clientFlags,
+  },
+  run: async ({ flags, args, io }) => {
+    const { tag, url, domain, sort, limit, 'creator-id': creatorId } = flags;
+    const disabled = flags.disabled === 'any' ? undefined : flags.disabled === 'true';
+    const status = flags.status === 'any' ? [] : [flags.status];
+    const query = { q: args.word.join(' '), tag, creatorId, domain, status, url, disabled, sort, limit };
+    const client = queryClientOf(apiOf(flags), io);
+    const links: FoundLink[] = [];
+    let { cursor } = flags;
+    let complete = true;
+    let truncated: boolean | undefined;
+    let truncatedAt: string | undefined;
+    do {
+      const page = await client.searchLinks({ ...query, cursor });
+      links.push(...page.links);
+      cursor = page.nextCursor;
+      complete &&= page.complete;
+      truncated ??= page.truncated;
+      truncatedAt = page.truncatedAt ?? truncatedAt;
+      if (flags.all) showProgress(io, `${links.length} links`, 0, 0);
+    } while (flags.all && cursor !== undefined);
+    clearProgress(io);
+    printResult(io, flags.output, { links, nextCursor: cursor, complete, truncated, truncatedAt }, () =>
+      resultText(links, cursor, sort === 'clicks'),
+    );
+    if (links.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);
+    if (!complete) io.err(truncated === true ? truncatedWarning(truncatedAt) : incompleteWarning);
+  },
+});
+
+export const linkTags = command({
+  path: ['link', 'tags'],
+  summary: 'Count links by tag',
+  args: [],
+  flags: {
+    'creator-id': creatorFlag,
+    limit: { ...limitFlag, default: 100, help: 'Maximum number of tags.' },
+    ...teamFlags,
+    ...clientFlags,
+  },
+  run: async ({ flags, io }) => {
+    const result = await queryClientOf(apiOf(flags), io).listTags({
+      creatorId: flags['creator-id'],
+      limit: flags.limit,
+    });
+    const rows = result.tags.map(({ tag, count }) => cells(tag, count));
+    printResult(io, flags.output, result, () => renderTable(['tag', 'links'], rows));
+    if (rows.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);
+    if (!result.complete) io.err(incompleteWarning);
+  },
+});
+
+function resultText(links: readonly FoundLink[], cursor: string | undefined, byClicks: boolean): string {
+  const rows = links.map(({ code, createdAt, clicks, title, tags, url }) =>
+    cells(code, byClicks ? clicks : createdAt, title, tags?.join(','), url),
+  );
+  const table = renderTable(['code', byClicks ? 'clicks' : 'created', 'title', 'tags', 'url'], rows);
+  return cursor === undefined ? table : `${table}\nmore: --cursor ${cursor}`;
+}

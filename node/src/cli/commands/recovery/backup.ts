@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: Apache-2.0
+// Creates, lists, verifies and deletes backups (`shortlink backup …`).
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Backup, BackupJob, BackupStatus } from '@shortlink/client/api.gen.ts';
+import { checkBackupName, latestBackup } from '@shortlink/common/backup-name.ts';
+import { command } from '@shortlink/common/cli/command.ts';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { clearProgress } from '@shortlink/common/cli/io.ts';
+import type { Io } from '@shortlink/common/cli/io.ts';
+import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
+import { formatOption } from '@shortlink/common/option-values.ts';
+import type { RawValues } from '@shortlink/common/options.ts';
+import { clientOf } from '../../client/api-client.ts';
+import { apiOf, clientFlags, pollingApiOf } from '../../client/client-flags.ts';
+import { cells } from '../../output/cells.ts';
+import { longProgress } from '../../output/long-progress.ts';
+import { printResult } from '../../output/print-result.ts';
+
+const dayMs = 24 * 60 * 60_000;
+const pollMs = 250;
+/** After this many polls without a response, the cluster is considered unreachable. */
+const failuresMax = 10;
+
+const jobFlags = {
+  ...clientFlags,
+  timeout: { ...clientFlags.timeout, default: dayMs, max: 30 * dayMs },
+} as const;
+
+const waitingJobFlags = {
+  wait: { kind: 'bool', default: false, help: 'Has no effect, because the command always waits.' },
+  ...jobFlags,
+} as const;
+
+export const backupCreate = command({
+  path: ['backup', 'create'],
+  summary: 'Copy the cluster’s data to the backup store',
+  details: [
+    'The backup has every write that was acknowledged before the command. Only objects that are not yet in backup.url are ' +
+      'copied. Data that is deleted later stays in the backup until the backup expires, regardless of streams.eraseWithinMs.',
+    'Interrupting the command does not stop the job, and the job survives the failure of its node. While the job is ' +
+      'pending, repeating the command with the same NAME resumes waiting for the job.',
+  ],
+  args: [{ name: 'name', optional: true, help: 'name of the backup; by default it is named after the time' }],
+  flags: { wait: { kind: 'bool', default: false, help: 'Wait until the backup is complete.' }, ...jobFlags },
+  run: async ({ flags, args, io }) => {
+    const name = args.name === undefined ? undefined : nameOf(args.name);
+    const queued = await clientOf(pollingApiOf(flags)).createBackup({ body: { name } });
+    if (!flags.wait) {
+      const text = `backup ${queued.backup} is queued; follow it with: shortlink backup status`;
+      return printResult(io, flags.output, { job: queued }, () => text);
+    }
+    const { job, status } = await waitForJob(queued, flags, io);
+    throwIfFailed(job);
+    const backup = status.last?.name === job.backup ? status.last : undefined;
+    const sizes = backup === undefined ? '' : `: ${backup.bytes} bytes, of which ${backup.copiedBytes} were copied`;
+    if (status.problem?.reason === 'BackupUnlocked') io.err(`shortlink: warning: ${status.problem.message}`);
+    return printResult(io, flags.output, { job, backup }, () =>
+      [
+        `backup ${job.backup} is complete${sizes}`,
+        `Data that you delete from now on stays in it for ${formatDuration(status.keepMs)}, and at least until a newer backup exists.`,
+      ].join('\n'),
+    );
+  },
+});
+
+export const backupList = command({
+  path: ['backup', 'list'],
+  summary: 'List the backups in the backup store',
+  args: [],
+  flags: clientFlags,
+  run: async ({ flags, io }) => {
+    const list = await clientOf(apiOf(flags)).listBackups();
+    const row = (one: Backup) => cells(one.name, one.startedAt, one.shards, one.bytes, one.copiedBytes, one.clusterId);
+    printResult(io, flags.output, list, () =>
+      renderTable(['name', 'as of', 'shards', 'bytes', 'copied', 'cluster'], list.backups.map(row)),
+    );
+    for (const { name, problem } of list.unreadable) io.err(`shortlink: backup ${name} is damaged: ${problem}`);
+  },
+});
+
+export const backupStatus = command({
+  path: ['backup', 'status'],
+  summary: 'Show the retention window, the last backup and verification, and pending jobs',
+  details: [
+    'Exits with code 1 if a backup is damaged or could not be locked, or a scheduled backup or verification is overdue.',
+    'It also warns of the health states that affect backups, and exits with code 1 if one of them is critical.',
+  ],
+  args: [],
+  flags: clientFlags,
+  run: async ({ flags, io }) => {
+    const client = clientOf(apiOf(flags));
+    const [status, { health }] = await Promise.all([client.getBackupStatus(), client.getCluster()]);
+    printResult(io, flags.output, status, () => statusText(status));
+    for (const { reason, severity, affects, meaning, message = meaning } of health?.problems ?? []) {
+      if (!affects.includes('backups') || reason === status.problem?.reason) continue;
+      if (severity === 'critical') throw new CliError('failed', message);
+      io.err(`warning: ${reason}: ${message}`);
+    }
+    if (status.problem !== undefined) throw new CliError('failed', status.problem.message);
+  },
+});
+
+export const backupVerify = command({
+  path: ['backup', 'verify'],
+  summary: 'Read every row of a backup as a restore would',
+  details: [
+    'Exits with code 1 and names the objects if any are missing or corrupt. Interrupting the command does not stop the job.',
+  ],
+  args: [{ name: 'name', optional: true, help: 'name of the backup; by default the newest one' }],
+  flags: waitingJobFlags,
+  run: async ({ flags, args, io }) => {
+    const queued = await clientOf(pollingApiOf(flags)).verifyBackup({ name: nameOf(args.name ?? latestBackup) });
+    const { job, status } = await waitForJob(queued, flags, io);
+    const { verification } = status;
+    const damaged = job.state === 'failed' && verification?.backup === job.backup ? verification.damaged : [];
+    if (damaged.length === 0) throwIfFailed(job);
+    printResult(io, flags.output, { job, damaged }, () =>
+      damaged.length === 0
+        ? `backup ${job.backup} is intact: every row in ${job.bytes} bytes was read`
+        : renderTable(
+            ['damaged object', 'problem'],
+            damaged.map(({ name, problem }) => cells(name, problem)),
+          ),
+    );
+    throwIfFailed(job);
+  },
+});
+
+export const backupDelete = command({
+  path: ['backup', 'delete'],
+  summary: 'Delete a backup, and the objects that no other backup needs',
+  details: ['The cluster’s newest backup cannot be deleted.'],
+  args: [{ name: 'name', help: 'name of the backup' }],
+  flags: waitingJobFlags,
+  run: async ({ flags, args, io }) => {
+    const queued = await clientOf(pollingApiOf(flags)).deleteBackup({ name: nameOf(args.name) });
+    const { job } = await waitForJob(queued, flags, io);
+    throwIfFailed(job);
+    printResult(io, flags.output, { job }, () => `backup ${job.backup} was deleted`);
+  },
+});
+
+function nameOf(text: string): string {
+  const name = text.trim();
+  const problem = checkBackupName(name);
+  if (problem !== undefined) throw new CliError('usage', `${JSON.stringify(text)} is ${problem}`);
+  return name;
+}
+
+/** Polls any node, so that waiting continues even if the node that runs the job fails. */
+async function waitForJob(
+  queued: BackupJob,
+  flags: RawValues<typeof jobFlags>,
+  io: Io,
+): Promise<{ readonly job: BackupJob; readonly status: BackupStatus }> {
+  const client = clientOf(pollingApiOf(flags));
+  const deadline = AbortSignal.timeout(flags.timeout);
+  const show = longProgress(io);
+  let failures = 0;
+  try {
+    while (!deadline.aborted) {
+      await sleep(pollMs);
+      const status = await client.getBackupStatus().catch((error: unknown) => {
+        if (!(error instanceof CliError) || error.exit !== 'unavailable' || ++failures > failuresMax) throw error;
+      });
+      if (status === undefined) continue;
+      failures = 0;
+      const job = status.jobs.find(({ id }) => id === queued.id);
+      if (job === undefined)
+        throw new CliError('failed', 'the result of the job has expired; see shortlink backup list');
+      if (job.state === 'done' || job.state === 'failed') return { job, status };
+      show(job.state === 'queued' ? 'queued' : `${job.kind} ${job.backup}, bytes read`, job.bytesDone, job.bytes);
+    }
+  } finally {
+    clearProgress(io);
+  }
+  throw new CliError('unavailable', 'timed out; the job continues, see shortlink backup status');
+}
+
+function formatDuration(ms: number): string {
+  return formatOption(clientFlags.timeout, ms);
+}
+
+function throwIfFailed({ state, message = 'the job failed' }: BackupJob): void {
+  if (state === 'failed') throw new CliError('failed', message);
+}
+
+function statusText(status: BackupStatus): string {
+  const { windowMs, earliest, url, intervalMs, keepMs, last, lockedUntil, verification, jobs } = status;
+  const range = earliest === undefined ? 'start not known yet' : `restorable from ${earliest}`;
+  const stores = {
+    'retention window': windowMs === 0 ? 'none' : `${formatDuration(windowMs)}, ${range}`,
+    'backup store': url ?? 'none',
+  };
+  if (url === undefined) return renderPairs(stores);
+  const schedule = intervalMs === 0 ? 'on request' : `every ${formatDuration(intervalMs)}`;
+  const result = verification?.damagedCount === 0 ? 'intact' : 'damaged';
+  const summary = renderPairs({
+    ...stores,
+    schedule: `${schedule}, kept for ${formatDuration(keepMs)}`,
+    'last backup': last === undefined ? 'none' : `${last.name}, as of ${last.startedAt}`,
+    ...(lockedUntil !== undefined && { 'locked until': lockedUntil }),
+    'last verification':
+      verification === undefined ? 'none' : `${verification.backup} at ${verification.at}: ${result}`,
+  });
+  if (jobs.length === 0) return summary;
+  const rows = jobs.map((job) =>
+    cells(job.id, job.kind, job.backup, job.state, `${job.bytesDone}/${job.bytes}`, job.message),
+  );
+  return `${summary}\n\n${renderTable(['job', 'kind', 'backup', 'state', 'bytes', 'message'], rows)}`;
+}

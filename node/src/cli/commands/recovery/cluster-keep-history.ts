@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+import { command } from '@shortlink/common/cli/command.ts';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { keepHistoryFlags, keepHistoryHelp, keepOutcomeText, untilKept } from '@shortlink/common/cli/keep-history.ts';
+import { clientOf } from '../../client/api-client.ts';
+import { clientFlags, pollingApiOf } from '../../client/client-flags.ts';
+import { printResult } from '../../output/print-result.ts';
+
+const dayMs = 24 * 60 * 60_000;
+
+export const clusterKeepHistoryCommand = command({
+  path: ['cluster', 'keep-history'],
+  ...keepHistoryHelp,
+  args: [],
+  flags: { ...keepHistoryFlags, ...clientFlags, timeout: { ...clientFlags.timeout, default: dayMs, max: dayMs } },
+  run: async ({ flags, io }) => {
+    const client = clientOf(pollingApiOf(flags));
+    const deadline = AbortSignal.timeout(flags.timeout);
+    const outcome = await untilKept(async () => {
+      if (deadline.aborted) throw new CliError('unavailable', 'timed out; the node continues, so repeat the command');
+      return client.keepHistory({ body: { skipDamaged: flags['skip-damaged'] } });
+    });
+    printResult(io, flags.output, outcome, () => keepOutcomeText(outcome));
+  },
+});

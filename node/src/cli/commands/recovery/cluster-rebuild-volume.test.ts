@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { defined } from '@shortlink/common/assert.ts';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { RocksKvEngine } from '../../../adapters/rocksdb/rocks-kv-engine.ts';
+import { livenessIntervalName, livenessProbeName } from '../../../core/backup/backup-names.ts';
+import { namesIn } from '../../../engine/recovery/backup/testing/keys.ts';
+import { backedUpCluster } from '../../../engine/recovery/restore/testing/backed-up-cluster.ts';
+import { runCli } from '../../testing/fake-io.ts';
+
+// The tests share one volume, and run in order.
+const directory = mkdtempSync(join(tmpdir(), 'shortlink-replace-'));
+const data = join(directory, 'data');
+const backupUrl = `file://${directory}/backups`;
+let clusterId: string;
+
+beforeAll(async () => {
+  const source = await backedUpCluster();
+  clusterId = source.clusterId;
+  for (const name of namesIn(source.backups)) {
+    const path = join(directory, 'backups', name);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, defined(source.backups.get(name), name));
+  }
+});
+afterAll(() => rmSync(directory, { recursive: true }));
+
+async function restore(...flags: readonly string[]): ReturnType<typeof runCli> {
+  const node = ['--node.name=one', `--data.dir=${data}`, '--cluster.initialNodes=one=127.0.0.1:8083'];
+  const stores = [`--objectStore.url=file://${directory}/objects`, `--backup.url=${backupUrl}`];
+  return runCli(['cluster', 'rebuild-volume', ...node, ...stores, ...flags]);
+}
+
+function nodeId(place: string = data): string {
+  return readFileSync(join(place, 'node-id'), 'utf8');
+}
+
+it('an empty cluster does not form beside the backups', async () => {
+  const flags = ['--data', join(directory, 'dev'), '--set', `backup.url=${backupUrl}`];
+  const { exitCode, err } = await runCli(['dev', '--nodes', '1', ...flags]);
+  expect(exitCode).toBe(4);
+  expect(err).toContain(`formation is refused: the backup store ${backupUrl} contains backups of cluster ${clusterId}`);
+});
+
+it('reports the cluster, the time and the number of links, and warns once', async () => {
+  const { exitCode, out, err } = await restore('--backup=latest', '--replace');
+  expect(exitCode).toBe(0);
+  expect(out).toContain(`backup first of cluster ${clusterId} was rebuilt`);
+  expect(out).toMatch(/It has 12 links, as of \d{4}-[\d:.T-]+Z\./);
+  expect(`${out}${err}`.match(/one-time links/gi)).toHaveLength(1);
+});
+
+it('leaves the volume unchanged without --replace, if the source is unusable, or while the node runs', async () => {
+  const before = nodeId();
+  expect(await restore('--backup=first')).toMatchObject({ exitCode: 0, err: expect.stringContaining('add --replace') });
+  const unknown = await restore('--backup=nosuch', '--replace');
+  expect(unknown).toMatchObject({ exitCode: 1, err: expect.stringContaining('there is no backup nosuch') });
+  expect(await restore('--adopt', '--replace')).toMatchObject({ exitCode: 2 });
+  const store = await RocksKvEngine.open({ path: join(data, 'store'), mustExist: true });
+  const whileOpen = await restore('--backup=first', '--replace');
+  await store.close();
+  expect(whileOpen).toMatchObject({ exitCode: 4, err: expect.stringContaining('locked by another process') });
+  expect(nodeId()).toBe(before);
+  expect(readdirSync(data).filter((name) => name.startsWith('replaced-'))).toEqual([]);
+});
+
+it('with --replace, moves the previous data aside, even if it is corrupt', async () => {
+  const before = nodeId();
+  writeFileSync(join(data, 'store', 'CURRENT'), 'damaged');
+  const { exitCode, out } = await restore('--backup=first', '--replace');
+  expect(exitCode).toBe(0);
+  const previous = defined(/The previous data is in (\S+)\. /.exec(out)?.[1], 'directory of the previous data');
+  expect(readdirSync(previous).toSorted()).toEqual(['node-id', 'store']);
+  expect(nodeId(previous)).toBe(before);
+  expect(nodeId()).not.toBe(before);
+});
+
+it.each([
+  { caller: 'operator', first: { RESTORE_RESOURCE_UID: 'a' }, last: { RESTORE_RESOURCE_UID: 'b' } },
+  { caller: 'script', first: {}, last: {} },
+])(
+  'a running source rejects only the same ShortLinkCluster permanently: $caller (M-I14)',
+  async ({ caller, first, last }) => {
+    const objects = join(directory, `${caller}-objects`);
+    const node = ['--node.name=one', `--data.dir=${directory}/${caller}`, '--cluster.initialNodes=one=127.0.0.1:8083'];
+    const stores = [`--objectStore.url=file://${objects}`, `--backup.url=${backupUrl}`, '--backup=first'];
+    const argv = ['cluster', 'rebuild-volume', ...node, ...stores];
+    const interval = join(objects, livenessIntervalName(clusterId, 1000));
+    mkdirSync(dirname(interval), { recursive: true });
+    writeFileSync(interval, '');
+    const source = setInterval(() => rmSync(join(objects, livenessProbeName(clusterId)), { force: true }), 200);
+    const rejected = await runCli(argv, first).finally(() => clearInterval(source));
+    expect(rejected).toMatchObject({ exitCode: 1, err: expect.stringContaining('is still running') });
+    // Without an announced interval, the source counts as stopped at once.
+    rmSync(interval);
+    const retried = await runCli(argv, first);
+    expect(retried.exitCode).toBe(caller === 'operator' ? 1 : 0);
+    expect(retried.err.includes('until you re-create')).toBe(caller === 'operator');
+    expect(await runCli(argv, last)).toMatchObject({ exitCode: 0 });
+  },
+);

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+import { mkdirSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { defined } from '@shortlink/common/assert.ts';
+import { command } from '@shortlink/common/cli/command.ts';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { checkObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
+import type { RawValues } from '@shortlink/common/options.ts';
+import { variableOf } from '../../../config/load.ts';
+import type { RebuildReport } from '../../../engine/recovery/restore/rebuild-cluster.ts';
+import type { RebuildRequest } from '../../../offline/cluster-rebuild.ts';
+import { devMaxNodes, sharesObjects } from '../../dev/layout.ts';
+import type { GivenOptions } from '../../dev/layout.ts';
+import { existingNodes, planNodes, savedConfig, writeNode } from '../../dev/node-directories.ts';
+import type { PlannedNode } from '../../dev/node-directories.ts';
+import { readSettings, settingsFlag } from '../../dev/settings-flag.ts';
+import { warnOfMissingProtections } from '../../object-store/missing-protections.ts';
+import { rebuildChoice, rebuildFlags } from '../../object-store/rebuild-flags.ts';
+import {
+  contentsText,
+  outcomeText,
+  printProblems,
+  runRebuild,
+  shardTable,
+  warnOfRollback,
+} from '../../object-store/run-rebuild.ts';
+import { outputFlags, printResult } from '../../output/print-result.ts';
+
+const flags = {
+  from: {
+    kind: 'string',
+    unit: 'URL',
+    required: true,
+    check: checkObjectStoreUrl,
+    help:
+      'The objectStore.url of the source cluster, or its backup.url with --backup: file:///FOLDER or s3://BUCKET/PREFIX. Pass objectStore.* and backup.* options ' +
+      'with --set, and credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.',
+  },
+  data: {
+    kind: 'string',
+    path: true,
+    required: true,
+    help: 'Directory for the new nodes, laid out as for shortlink dev.',
+  },
+  nodes: { kind: 'int', default: 3, min: 1, max: devMaxNodes, help: 'Number of nodes in the new cluster.' },
+  'base-port': {
+    kind: 'int',
+    default: 7400,
+    min: 1024,
+    max: 65_035,
+    help: 'Base port for the new nodes, as for shortlink dev.',
+  },
+  ...rebuildFlags,
+  set: settingsFlag(
+    'Set an option on the new nodes. Can be repeated. Set objectStore.url to give the new cluster a different object store.',
+  ),
+  ...outputFlags,
+} as const;
+
+/** Volumes are built in this directory and moved into place when complete. */
+const workDirectory = '.rebuild';
+
+export const clusterRebuildCommand = command({
+  path: ['cluster', 'rebuild'],
+  summary: 'Restore a cluster from its object store or from a backup',
+  details: [
+    'Reads the manifests and checkpoints under URL, copies the chunks to the new cluster’s prefix, and creates ' +
+      'the node directories DIR/node0, DIR/node1, …. Start the nodes with shortlink dev --data DIR. All links ' +
+      'and keys in chunks or checkpoints are restored; later writes are lost. The output shows the time of each ' +
+      'shard’s last checkpoint. Node options are not restored: pass them with --set, especially auth.* and backup.*.',
+    'With --at, the cluster is restored to a time in its retention window. With --backup, only the backup store ' +
+      'is read, and the new cluster keeps its objects in DIR unless objectStore.url is set. Both options undo later ' +
+      'deletions and revocations, and make the codes of links created later available again.',
+    'Unless you pass --copy, shut down the old cluster first. If the old cluster is still running, a marker that this command writes under its prefix stops that cluster from ' +
+      'uploading and deleting objects, but not from serving requests. Nothing else under that prefix changes. If the command ' +
+      'is interrupted, run it again to resume.',
+  ],
+  args: [],
+  flags,
+  run: async ({ flags: values, io }) => {
+    const existing = existingNodes(values.data, io);
+    if (existing.length > 0)
+      throw new CliError(
+        'conflict',
+        `${values.data} already contains nodes; choose another directory or move them elsewhere`,
+      );
+    const given = readSettings(values.set, io);
+    const settings = settingsOf(values, given);
+    // Flags take precedence over the environment, as they do for a node.
+    const overridden = Array.from(given.keys(), variableOf);
+    const env = Object.fromEntries(Object.entries(io.env).filter(([name]) => !overridden.includes(name)));
+    const indexes = Array.from({ length: values.nodes }, (_, i) => i);
+    const planned = planNodes(
+      [],
+      { data: values.data, indexes, basePort: values['base-port'], settings },
+      { ...io, env },
+    );
+    const first = defined(planned[0], 'first node');
+    const choice = rebuildChoice(values, values.from, first.config);
+    const work = join(values.data, workDirectory);
+    rmSync(work, { recursive: true, force: true });
+    mkdirSync(work, { recursive: true });
+    const nodes = planned.map(({ name, config }) => ({ config, dataDir: join(work, name) }));
+    const report = await runRebuild({ ...choice, nodes, resumes: false, policy: policyOf(planned, settings) }, io);
+    for (const node of planned) {
+      renameSync(join(work, node.name), node.directory);
+      writeNode(node);
+    }
+    rmSync(work, { recursive: true, force: true });
+    printProblems(report, io);
+    const warnings = warnOfRollback(choice, report, io);
+    warnOfMissingProtections(savedConfig(first, first.text), 'in each config.yaml before you start the nodes', io);
+    const result = {
+      data: values.data,
+      nodes: planned.map(({ name, directory }) => ({ name, folder: directory })),
+      ...report,
+    };
+    printResult(io, values.output, result, () => reportText(report, warnings, values));
+  },
+});
+
+type Values = RawValues<typeof flags>;
+
+/** @throws CliError */
+function settingsOf({ from, data, adopt, backup }: Values, given: GivenOptions): GivenOptions {
+  const target = given.get('objectStore.url');
+  if (adopt && target !== undefined && target !== from)
+    throw new CliError('usage', '--adopt uses the chunks in place, so objectStore.url must match --from');
+  // If the object store directory is next to the node directories, leave `objectStore.url` at its default, which is a
+  // relative path. All the directories can then be moved together.
+  return target !== undefined || backup !== undefined || sharesObjects(from, data)
+    ? given
+    : new Map([...given, ['objectStore.url', from]]);
+}
+
+/** Returns the policy settings that the user specified. The rest are inherited from the old cluster. */
+function policyOf([first]: readonly PlannedNode[], settings: GivenOptions): RebuildRequest['policy'] {
+  if (first === undefined) return {};
+  const { shards, links } = first.config;
+  return {
+    ...(settings.has('shards.replicas') ? { shardReplicas: shards.replicas } : {}),
+    ...(settings.has('links.reuseDeadCodes') ? { reuseDeadCodes: links.reuseDeadCodes } : {}),
+  };
+}
+
+function reportText(
+  report: RebuildReport,
+  warnings: readonly string[],
+  { data, nodes, at, backup, copy }: Values,
+): string {
+  const hasAll = report.shards.every(({ asOfMs }) => asOfMs !== null);
+  const later =
+    copy || at !== undefined || backup !== undefined
+      ? 'The new cluster has no changes from after these times.'
+      : 'Changes after these times are lost: they were only on the old nodes.';
+  const losses = [
+    `${later}${hasAll ? '' : ' Shards without a checkpoint have lost all rows that were not yet in a chunk.'}`,
+    ...warnings,
+  ];
+  return [
+    `${outcomeText(report, copy)} of ${nodes} nodes in ${data}`,
+    contentsText(report),
+    shardTable(report),
+    ...(report.imported === true && hasAll ? [] : losses),
+    `Start it: shortlink dev --data ${data}`,
+  ].join('\n\n');
+}

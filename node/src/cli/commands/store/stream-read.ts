@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// `shortlink stream read`: prints existing messages, page by page.
+import { command } from '@shortlink/common/cli/command.ts';
+import type { Message } from '@shortlink/proto/streams.ts';
+import { plaintextWarning } from '../../client/client-flags.ts';
+import { listPrinter } from '../../output/list-printer.ts';
+import { fromFlag, nameArgument, streamFlags } from './stream.ts';
+
+export const streamRead = command({
+  path: ['stream', 'read'],
+  summary: 'Print messages of a stream',
+  details: ['Reports on standard error if requested messages were deleted, and how to continue after --limit.'],
+  args: [nameArgument],
+  flags: {
+    from: { ...fromFlag, help: 'Number of the first message. By default, the oldest retained message.' },
+    limit: { kind: 'int', default: 1000, min: 1, max: 1_000_000, help: 'Maximum number of messages.' },
+    ...streamFlags,
+  },
+  warning: plaintextWarning,
+  run: async ({ flags, args, io }) => {
+    const { withStreams, newStreamRequest } = await import('../../client/stream-client.ts');
+    const { goneLines, messageCells, messageJson } = await import('../../output/stream-text.ts');
+    const head = ['number', 'time', 'message'];
+    const list = listPrinter<Message>(io, flags.output, { head, cells: messageCells, json: messageJson });
+    let left = flags.limit;
+    let position = '';
+    /** The number of the first message that was not printed; undefined at the end of the stream. */
+    let next: bigint | undefined;
+    do {
+      const request = newStreamRequest.read({ stream: args.name, fromNumber: BigInt(flags.from ?? 0), position });
+      const page = await withStreams(flags, ({ client, options }) => client.read(request, options));
+      for (const line of goneLines(page.gone)) io.err(line);
+      const messages = page.messages.slice(0, left);
+      list.add(messages);
+      next = page.messages[left]?.number ?? (page.isAtEnd ? undefined : page.nextNumber);
+      left -= messages.length;
+      position = page.position;
+      await io.outDrained?.();
+      if (io.isOutputGone()) return;
+    } while (next !== undefined && left > 0);
+    list.end();
+    if (next !== undefined) io.err(`shortlink: stopped at --limit ${flags.limit}; continue with --from ${next}`);
+  },
+});

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+// Implements the operations on API keys.
+import type { Json } from '@shortlink/api/operation.ts';
+import type { apiKey, apiKeyOperations, newApiKey } from '@shortlink/api/resources/access.ts';
+import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { looksLikeUser } from '@shortlink/common/user-ids.ts';
+import type { ApiKey, ApiKeys, NewApiKey } from '../../../services/access/api-keys.ts';
+import { anonymousCreatorId } from '../../../services/links/fields/link-fields.ts';
+import type { Authenticator } from '../../auth/authenticator.ts';
+import { authenticationDisabled } from '../../auth/authorization.ts';
+import { checkGrants, grantWarning, ownerOf } from '../../auth/grants.ts';
+import { apiKeyPrefix } from '../../auth/roles.ts';
+import { describeKey } from '../../shared/describe-change.ts';
+import type { Handlers } from '../request/handler.ts';
+
+export function apiKeyJson(apiKeys: ApiKeys, key: ApiKey): Json<typeof apiKey> {
+  return {
+    id: key.id,
+    name: key.name,
+    role: key.role,
+    grants: key.grants,
+    creatorId: key.creatorId,
+    userId: key.userId,
+    status: apiKeys.statusOf(key),
+    createdAt: formatTimestamp(key.createdAtMs),
+    createdBy: key.createdBy,
+    expiresAt: optionalTimestamp(key.expiresAtMs),
+    requestsPerMinute: key.requestsPerMinute,
+    revokedAt: optionalTimestamp(key.revokedAtMs),
+    lastUsedAt: optionalTimestamp(key.lastUsedAtMs),
+  };
+}
+
+export function apiKeyHandlers(apiKeys: ApiKeys, authenticator: Authenticator): Handlers<typeof apiKeyOperations> {
+  const toJson = (key: ApiKey): Json<typeof apiKey> => apiKeyJson(apiKeys, key);
+  return {
+    createApiKey: async ({ body }, { options, describeChange }) => {
+      // Without this check, anyone could create an admin key while authentication is disabled, and the key would remain
+      // valid after authentication is enabled.
+      if (!authenticator.isConfigured) throw authenticationDisabled('API keys');
+      const { key, token } = await apiKeys.create(newKeyOf(body), options);
+      describeKey(describeChange, key);
+      return { ...toJson(key), token };
+    },
+    listApiKeys: async ({ limit, cursor }, { options }) => {
+      const { keys, next } = await apiKeys.list({ limit, after: cursor }, options);
+      return { apiKeys: keys.map(toJson), nextCursor: next };
+    },
+    getApiKey: async ({ id }, { options }) => toJson(await apiKeys.get(id, options)),
+    updateApiKey: async ({ id, body: { expiresAt, requestsPerMinute } }, { options, describeChange }) => {
+      describeChange(`${apiKeyPrefix}${id}`);
+      const key = await apiKeys.update(id, { expiresAtMs: expiresAt, requestsPerMinute }, options);
+      describeKey(describeChange, key);
+      return toJson(key);
+    },
+    revokeApiKey: async ({ id }, { options, describeChange }) => {
+      describeChange(`${apiKeyPrefix}${id}`);
+      describeKey(describeChange, await apiKeys.revoke(id, options));
+    },
+  };
+}
+
+function newKeyOf(body: Json<typeof newApiKey>): NewApiKey {
+  const { name, role, grants, creatorId, expiresAt, requestsPerMinute } = body;
+  if (looksLikeUser(name))
+    throw new ServiceError('invalid', `the name "${name}" looks like a person's; choose one without "user:"`, {
+      field: 'name',
+    });
+  const owner = ownerOf(checkGrants(grants ?? []));
+  for (const [i, warning] of (grants ?? []).map(grantWarning).entries())
+    if (warning !== undefined) throw new ServiceError('invalid', warning, { field: `grants[${i}]` });
+  if (owner !== undefined && creatorId !== undefined && creatorId !== owner)
+    throw new ServiceError('invalid', `creatorId must match the owner in the grants, "${owner}"`, {
+      field: 'creatorId',
+    });
+  if ((role === 'member' || role === 'contributor') && creatorId === undefined && name === anonymousCreatorId) {
+    const message = `a ${role} named "${name}" would own every link that has no creator; choose another name or set creatorId`;
+    throw new ServiceError('invalid', message, { field: 'creatorId' });
+  }
+  return {
+    name,
+    role: role ?? 'custom',
+    grants,
+    creatorId: creatorId ?? owner ?? name,
+    expiresAtMs: expiresAt ?? undefined,
+    requestsPerMinute,
+  };
+}
+
+function optionalTimestamp(ms: number | undefined): string | undefined {
+  return ms === undefined ? undefined : formatTimestamp(ms);
+}

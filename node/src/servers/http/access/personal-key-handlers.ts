@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// Implements the operations with which users manage their own API keys.
+import type { Json } from '@shortlink/api/operation.ts';
+import type { personalKey, personalKeyOperations } from '@shortlink/api/resources/people.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { teamNameOf, teamPrefix } from '@shortlink/common/team-names.ts';
+import { userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
+import type { ApiKey } from '../../../services/access/api-keys.ts';
+import { notMember } from '../../auth/authorization.ts';
+import type { StoredCredentials } from '../../auth/principal-resolver.ts';
+import type { Principal } from '../../auth/principals.ts';
+import { apiKeyPrefix } from '../../auth/roles.ts';
+import { describeKey } from '../../shared/describe-change.ts';
+import type { Context, Handlers } from '../request/handler.ts';
+import { apiKeyJson } from './api-key-handlers.ts';
+
+export function personalKeyHandlers({ apiKeys, teams }: StoredCredentials): Handlers<typeof personalKeyOperations> {
+  const toJson = (key: ApiKey): Json<typeof personalKey> => {
+    const { id, name, creatorId, status, createdAt, expiresAt, lastUsedAt } = apiKeyJson(apiKeys, key);
+    return { id, name, creatorId, status, createdAt, expiresAt, lastUsedAt };
+  };
+  const visibleKeys = async ({ options, principal }: Context): Promise<readonly ApiKey[]> => {
+    const keys = await apiKeys.listPersonal(requireUser(principal), options);
+    // A key that is bound to a team is often shared with that team, so it must not reach its user's other keys.
+    const isTeamBound = teamNameOf(principal?.memberId ?? principal?.creatorId ?? '') !== undefined;
+    return isTeamBound ? keys.filter(({ id }) => `${apiKeyPrefix}${id}` === principal?.id) : keys;
+  };
+  return {
+    createPersonalKey: async ({ body: { name, team, expiresAt } }, { options, principal, describeChange }) => {
+      // If a key could create keys, revoking a leaked one would not end the access that it gave.
+      const userId = userIdOf(principal?.id);
+      if (userId === undefined)
+        throw new ServiceError('forbidden', 'only a single sign-on session can create a personal key; use the console');
+      const member = { creatorId: `${userPrefix}${userId}`, groups: principal?.user?.groups ?? [] };
+      if (team !== undefined) {
+        await teams.load(team);
+        if (!teams.has(team, member)) throw notMember(team);
+      }
+      const creatorId = team === undefined ? member.creatorId : `${teamPrefix}${team}`;
+      const request = { name, userId, creatorId, expiresAtMs: expiresAt ?? undefined };
+      const { key, token } = await apiKeys.createPersonal(request, options);
+      describeKey(describeChange, key);
+      return { ...toJson(key), token };
+    },
+    listPersonalKeys: async (_input, context) => {
+      const keys = await visibleKeys(context);
+      return { personalKeys: keys.toSorted((a, b) => b.createdAtMs - a.createdAtMs).map(toJson) };
+    },
+    revokePersonalKey: async ({ id }, context) => {
+      const key = (await visibleKeys(context)).find((one) => one.id === id);
+      if (key === undefined) throw new ServiceError('notFound', `you have no personal key ${id}`);
+      describeKey(context.describeChange, key);
+      await apiKeys.delete(id, context.options);
+    },
+  };
+}
+
+function requireUser(principal: Principal | undefined): string {
+  if (principal?.user !== undefined && principal.signedId === undefined) return principal.user.id;
+  throw new ServiceError('forbidden', 'this operation requires a single sign-on session or a personal key');
+}

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+// Implements browser sign-in and sign-out, and returns the caller's identity.
+import type { Json } from '@shortlink/api/operation.ts';
+import type { session, sessionOperations } from '@shortlink/api/resources/access.ts';
+import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import { defined } from '@shortlink/common/assert.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { sessionTtlMs } from '../../../services/access/sessions.ts';
+import type { FailedSignIns } from '../../../services/events/failed-sign-ins.ts';
+import type { Authenticator } from '../../auth/authenticator.ts';
+import { authenticationDisabled, callerOf } from '../../auth/authorization.ts';
+import type { StoredCredentials } from '../../auth/principal-resolver.ts';
+import type { Principal } from '../../auth/principals.ts';
+import { roleOf } from '../../auth/roles.ts';
+import type { Handlers, RequestMessage } from '../request/handler.ts';
+import { mayUseSession, sessionCookie, sessionTokenOf } from './session-cookie.ts';
+
+export function sessionHandlers(
+  { sessions, users }: StoredCredentials,
+  authenticator: Authenticator,
+  failures: FailedSignIns,
+): Handlers<typeof sessionOperations> {
+  const toJson = (principal: Principal): Json<typeof session> => ({
+    authentication: authenticator.isConfigured,
+    name: (principal.user && users.peek(principal.user.id)?.name) ?? principal.name,
+    userId: principal.user?.id,
+    role: roleOf(principal),
+    scope: principal.scope,
+    creatorId: principal.creatorId,
+    expiresAt: Number.isFinite(principal.expiresAtMs) ? formatTimestamp(principal.expiresAtMs) : undefined,
+  });
+  return {
+    getSession: async (_input, { principal }) => toJson(defined(principal, 'principal')),
+    createSession: async ({ body: { token } }, { message, options, setHeader }) => {
+      requireSameOrigin(message);
+      if (!authenticator.isConfigured) throw authenticationDisabled('sessions');
+      const credentials = { authorization: `Bearer ${token}`, hasClientCertificate: false };
+      await authenticator.load(credentials);
+      const parent = authenticator.principalOf(credentials);
+      if (parent === undefined || parent.signedId !== undefined) failures.add('token');
+      if (parent === undefined)
+        throw new ServiceError('unauthenticated', 'the token is invalid, expired or revoked', { field: 'token' });
+      if (parent.signedId !== undefined)
+        throw new ServiceError('forbidden', 'a signed token cannot sign in; use an API key', { field: 'token' });
+      const created = await sessions.create(
+        { id: parent.id, token, role: roleOf(parent) },
+        { ...options, actor: callerOf(parent) },
+      );
+      setHeader('set-cookie', sessionCookie(created.token, sessionTtlMs, message));
+      return toJson({ ...parent, expiresAtMs: Math.min(parent.expiresAtMs, created.expiresAtMs) });
+    },
+    deleteSession: async (_input, { message, options, setHeader }) => {
+      requireSameOrigin(message);
+      await sessions.delete(sessionTokenOf(message.headers) ?? '', options);
+      setHeader('set-cookie', sessionCookie('', 0, message));
+    },
+  };
+}
+
+function requireSameOrigin({ headers }: RequestMessage): void {
+  if (mayUseSession(headers)) return;
+  throw new ServiceError(
+    'forbidden',
+    'session requests must be same-origin and send "X-Shortlink-Session: 1"; a proxy must preserve the Host header',
+  );
+}

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+// Implements the operations on teams.
+import type { Json } from '@shortlink/api/operation.ts';
+import { read } from '@shortlink/api/permissions.ts';
+import type { Permission } from '@shortlink/api/permissions.ts';
+import type { team as teamSchema, teamOperations } from '@shortlink/api/resources/teams.ts';
+import { defined } from '@shortlink/common/assert.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { teamPrefix } from '@shortlink/common/team-names.ts';
+import { userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
+import type { ApiKeys } from '../../../services/access/api-keys.ts';
+import { isMember } from '../../../services/access/teams.ts';
+import type { Team, Teams } from '../../../services/access/teams.ts';
+import type { Users } from '../../../services/access/users.ts';
+import { missingFrom } from '../../../services/events/event-details.ts';
+import type { LinksService } from '../../../services/links/links.ts';
+import type { Presets } from '../../../services/presets/presets.ts';
+import type { QueryOptions } from '../../../services/shared/dependencies.ts';
+import type { Authenticator } from '../../auth/authenticator.ts';
+import { parseGrant } from '../../auth/grants.ts';
+import type { Principal } from '../../auth/principals.ts';
+import { memberOf } from '../../auth/team-principals.ts';
+import type { Context, Handlers } from '../request/handler.ts';
+
+interface Services {
+  readonly teams: Teams;
+  readonly presets: Presets;
+  readonly users: Users;
+  readonly links: LinksService;
+  readonly apiKeys: ApiKeys;
+  readonly authenticator: Authenticator;
+}
+
+const pageLimit = 100;
+
+export function teamHandlers(services: Services): Handlers<typeof teamOperations> {
+  const { teams } = services;
+  return {
+    listTeams: async (_input, { options, ...context }) => {
+      const principal = defined(context.principal, 'principal');
+      if (principal.signedId !== undefined) throw new ServiceError('forbidden', 'a signed token cannot list teams');
+      const all = (await teams.list(options)).map((team) => teamJson(team, principal));
+      const seesAll = principal.may(read('links', 'all'));
+      return { teams: all.filter((team) => seesAll || team.isMember), memberId: memberOf(principal)?.creatorId };
+    },
+    setTeam: async (
+      { name, body: { groups = [], members = [], adopt = false } },
+      { options, principal, describeChange },
+    ) => {
+      const checkNew = async (): Promise<void> => {
+        const creatorId = `${teamPrefix}${name}`;
+        const use = adopt ? undefined : await findUse(services, creatorId, options);
+        if (use === undefined) return;
+        const message = `the creator ID ${creatorId} is already used by ${use}, which would belong to the team; confirm with adopt, or choose another name`;
+        throw new ServiceError('conflict', message, { field: 'adopt' });
+      };
+      const ids = await Promise.all(members.map(async (text) => memberIdOf(services.users, text, options)));
+      await describeTeam(teams, { name, groups, members: ids }, { options, describeChange });
+      const team = await teams.put({ name, groups, members: ids }, { ...options, checkNew });
+      return teamJson(team, defined(principal, 'principal'));
+    },
+    deleteTeam: async ({ name }, context) => {
+      await describeTeam(teams, { name, groups: [], members: [] }, context);
+      // The team goes last, so that repeating a failed request removes the rest.
+      await services.presets.deleteAll(name, context.options);
+      await teams.delete(name, context.options);
+    },
+  };
+}
+
+/** Records who belongs to the team after the change, and who joins or leaves it. */
+async function describeTeam(
+  teams: Teams,
+  { name, groups, members }: Team,
+  { options, describeChange }: Pick<Context, 'options' | 'describeChange'>,
+): Promise<void> {
+  const before = await teams.find(name, { deadlineMs: options.deadlineMs, consistency: 'linearizable' });
+  describeChange(`${teamPrefix}${name}`, {
+    addedMembers: missingFrom(before?.members, members),
+    removedMembers: missingFrom(members, before?.members),
+    addedGroups: missingFrom(before?.groups, groups),
+    removedGroups: missingFrom(groups, before?.groups),
+    members,
+    groups,
+  });
+}
+
+/** Adds the prefix to the ID of an existing user. Other text of that form can be a key's creator ID. */
+async function memberIdOf(users: Users, text: string, options: QueryOptions): Promise<string> {
+  const prefixed = `${userPrefix}${text}`;
+  return userIdOf(prefixed) !== undefined && (await users.find(text, options)) !== undefined ? prefixed : text;
+}
+
+function teamJson(team: Team & { readonly revision: number }, principal: Principal): Json<typeof teamSchema> {
+  const { name, groups, members, revision } = team;
+  const creatorId = `${teamPrefix}${name}`;
+  const member = memberOf(principal);
+  return {
+    name,
+    creatorId,
+    isMember: member !== undefined && (member.creatorId === creatorId || isMember(team, member)),
+    ...((principal.scope === 'admin' || principal.isAuditor === true) && { groups, members }),
+    revision,
+  };
+}
+
+/** Describes a link, key or token that uses a creator ID. Creator IDs are free text, so they may predate a team. */
+async function findUse(
+  { links, apiKeys, authenticator }: Services,
+  creatorId: string,
+  { deadlineMs }: QueryOptions,
+): Promise<string | undefined> {
+  const options = { deadlineMs, consistency: 'linearizable' } as const;
+  const namesIt = (grant: Permission | undefined): boolean =>
+    (grant?.item === 'owner' || grant?.item === 'creatorId') && grant.value === creatorId;
+  if (authenticator.staticGrants().some(namesIt)) return 'a static token';
+  const findKey = async (after: string | undefined): Promise<Page> => {
+    const { keys, next } = await apiKeys.list({ after, limit: pageLimit }, options);
+    const key = keys.find(
+      (one) =>
+        one.revokedAtMs === undefined && (one.creatorId === creatorId || one.grants?.map(parseGrant).some(namesIt)),
+    );
+    return [key && `the API key "${key.name}"`, next];
+  };
+  const findLink = async (cursor: string | undefined): Promise<Page> => {
+    const page = await links.list({ creatorId, limit: pageLimit, cursor }, options);
+    return [page.links[0] && `the link ${page.links[0].code}`, page.cursor];
+  };
+  const findRemoved = async (cursor: string | undefined): Promise<Page> => {
+    const page = await links.trash({ creatorId, limit: pageLimit, cursor }, options);
+    return [page.removals[0] && `the link ${page.removals[0].link.code} in the trash`, page.cursor];
+  };
+  return (await firstMatch(findKey)) ?? (await firstMatch(findLink)) ?? firstMatch(findRemoved);
+}
+
+type Page = readonly [match: string | undefined, next: string | undefined];
+
+async function firstMatch(search: (cursor: string | undefined) => Promise<Page>): Promise<string | undefined> {
+  let [match, cursor] = await search(undefined);
+  while (match === undefined && cursor !== undefined) [match, cursor] = await search(cursor);
+  return match;
+}

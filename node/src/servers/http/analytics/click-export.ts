@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+// Renders an export of click statistics as one page of JSON, or as a file with all pages.
+import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import { defined } from '@shortlink/common/assert.ts';
+import type { ClickQuery, ClickService } from '../../../services/clicks/clicks.ts';
+import { exportText } from '../../../services/clicks/export/click-csv.ts';
+import type { CombinationRow, LinkRow } from '../../../services/clicks/export/export-clicks.ts';
+import { datesOf, filterTexts } from '../../../services/clicks/export/export-context.ts';
+import type { ExportedLink } from '../../../services/clicks/export/export-links.ts';
+import type { ClickOptions, LinkSelector } from '../../../services/clicks/query/link-selection.ts';
+import { periodOf } from '../../../services/clicks/read/click-period.ts';
+import { incompleteExport } from '../../../services/search/incomplete-export.ts';
+import { shortUrlOf } from '../../shared/short-url.ts';
+
+interface ExportRequest {
+  readonly clicks: ClickService;
+  readonly shortUrlBase: string;
+  readonly rows: 'links' | 'combinations';
+  readonly query: ClickQuery;
+  /** Returns the options of a page that starts now. */
+  readonly options: () => ClickOptions;
+}
+
+const contentTypes = { csv: 'text/csv; charset=utf-8', ndjson: 'application/x-ndjson' } as const;
+const nameMaxLength = 200;
+
+export async function exportPage({ clicks, shortUrlBase, rows: kind, query, options }: ExportRequest, cursor?: string) {
+  if (kind === 'links') {
+    const { rows, ...page } = await clicks.exportLinks(query, cursor, options());
+    const dates = datesOf(periodOf(query, defined(query.to, 'the last day of an export').ms));
+    const filters =
+      filterTexts({ ...query, creatorId: query.creatorId ?? options().ifCreator }).join('; ') || undefined;
+    return { links: rows.map((row) => ({ ...linkRowJson(row, shortUrlBase), ...dates, filters })), ...page };
+  }
+  const { rows, ...page } = await clicks.exportCombinations(query, cursor, options());
+  return { combinations: rows.map(combinationJson), ...page };
+}
+
+/** Resolves once the first page has been read, so that most errors become error responses. @throws ServiceError */
+export async function exportPieces(
+  request: ExportRequest,
+  format: keyof typeof contentTypes,
+  cursor: string | undefined,
+): Promise<AsyncIterable<string>> {
+  const { header, linesOf } = exportText(request.rows, format);
+  const read = async (after: string | undefined) => {
+    const json = await exportPage(request, after);
+    // A file has no place for a caveat, and must not look complete if it is not.
+    if (json.caveats.includes('linksOmitted')) throw incompleteExport(json.truncated, 'use format=json');
+    return { text: linesOf('links' in json ? json.links : json.combinations), nextCursor: json.nextCursor };
+  };
+  let page = await read(cursor);
+  async function* pieces(): AsyncGenerator<string> {
+    yield header + page.text;
+    while (page.nextCursor !== undefined) {
+      page = await read(page.nextCursor);
+      yield page.text;
+    }
+  }
+  return pieces();
+}
+
+/** The file is named after the selection. */
+export function downloadHeaders(prefix: string, selector: LinkSelector, format: keyof typeof contentTypes) {
+  const { code, tag, tags = [], domain, creatorId, utmSource, utmMedium, utmCampaign } = selector;
+  const parts = [prefix, code, tag, ...tags, domain, creatorId, utmSource, utmMedium, utmCampaign];
+  const name = parts
+    .filter((part) => part !== undefined)
+    .join('-')
+    .replaceAll(/[^\w.-]/g, '-')
+    .slice(0, nameMaxLength);
+  return [
+    ['content-type', contentTypes[format]],
+    ['content-disposition', `attachment; filename="${name}.${format}"`],
+  ] as const;
+}
+
+function linkRowJson({ link, clicks, scans, bots, previews, allTime, utm }: LinkRow, shortUrlBase: string) {
+  const { code, fields } = link;
+  return {
+    code,
+    shortUrl: shortUrlOf(code, shortUrlBase),
+    ...(fields && {
+      title: fields.title,
+      url: fields.url,
+      tags: fields.tags ?? [],
+      creatorId: fields.creatorId,
+      ...utm,
+    }),
+    deleted: isDeleted(link),
+    clicks,
+    scans,
+    bots,
+    previews,
+    total: allTime,
+  };
+}
+
+function combinationJson({ link, startMs, lengthMs, kind, isScan, omitted, count, ...details }: CombinationRow) {
+  return {
+    code: link.code,
+    deleted: isDeleted(link),
+    start: formatTimestamp(startMs),
+    minutes: lengthMs / 60_000,
+    kind: kind === 'person' ? ('click' as const) : kind,
+    ...Object.fromEntries(Object.entries(details).filter(([, value]) => value !== '')),
+    scan: isScan,
+    omitted,
+    count,
+  };
+}
+
+function isDeleted({ fields }: ExportedLink): boolean {
+  return fields === undefined || fields.status === 'deleted';
+}

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+import { read } from '@shortlink/api/permissions.ts';
+import type { clickOperations } from '@shortlink/api/resources/clicks.ts';
+import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import { ruleIdOf } from '../../../services/click-storage/combinations.ts';
+import type { ClickService, ClickStats } from '../../../services/clicks/clicks.ts';
+import { clickCsv } from '../../../services/clicks/export/click-csv.ts';
+import { withStoredNames } from '../../../services/clicks/query/filter-values.ts';
+import type { ClickOptions } from '../../../services/clicks/query/link-selection.ts';
+import { referrerHost } from '../../../services/visitors/referrer.ts';
+import { hasScope, missingPermission } from '../../auth/authorization.ts';
+import { withFilterWarnings } from '../links/filter-warnings.ts';
+import { JsonText, StreamedText } from '../request/handler.ts';
+import type { Context, Handlers } from '../request/handler.ts';
+import { downloadHeaders, exportPage, exportPieces } from './click-export.ts';
+
+export function clickHandlers(clicks: ClickService, shortUrlBase = ''): Handlers<typeof clickOperations> {
+  return {
+    getClicks: withFilterWarnings(async ({ format, omitSelection, excludeBlocked = false, ...given }, context) => {
+      const currentLinks = excludeBlocked || given.currentLinks;
+      const query = await withStoredNames({ ...given, currentLinks }, context.options);
+      const service = excludeBlocked ? clicks.within(({ block }) => block === undefined) : clicks;
+      const stats = statsJson(await service.stats(query, optionsOf(context)));
+      const isCsv =
+        format === undefined ? /^text\/csv\b/i.test(context.message.headers.accept ?? '') : format === 'csv';
+      if (!isCsv) return stats;
+      for (const [name, value] of downloadHeaders('clicks', query, 'csv')) context.setHeader(name, value);
+      return new JsonText(clickCsv(stats, omitSelection === true ? undefined : query));
+    }),
+    exportClicks: withFilterWarnings(async ({ rows, format, cursor, ...selection }, context) => {
+      const stored = await withStoredNames(selection, context.options);
+      const query = clicks.withLastDay({ ...stored, interval: 'day' } as const);
+      const options = () => ({ ...optionsOf(context), ...context.newDeadline() });
+      const request = { clicks, shortUrlBase, rows, query, options };
+      if (format === 'json') return exportPage(request, cursor);
+      const pieces = await exportPieces(request, format, cursor);
+      const prefix = rows === 'links' ? 'link-clicks' : 'click-combinations';
+      for (const [name, value] of downloadHeaders(prefix, query, format)) context.setHeader(name, value);
+      return new StreamedText(pieces);
+    }),
+    importClicks: async ({ body }, { options }) => {
+      // Loaded on demand, because the parsers are large and this thread has no other use for them.
+      const { classifyUserAgent } = await import('../../../services/visitors/user-agent.ts');
+      const visits = body.visits.map(({ at, count, userAgent, referrer, country, scan, rule }) => ({
+        ruleId: rule === undefined ? undefined : ruleIdOf(URL.parse(rule)?.href ?? rule),
+        atMs: at.ms,
+        count,
+        visitor: {
+          ...classifyUserAgent(userAgent.trim()),
+          country: country?.toUpperCase().replace('UK', 'GB'),
+          isScan: scan,
+          hasReferrer: referrer.trim() !== '',
+          referrerHost: referrerHost(referrer.trim()),
+        },
+      }));
+      await clicks.import(body.code, visits, options);
+      return { accepted: visits.length };
+    },
+  };
+}
+
+function optionsOf({ options, principal }: Context): ClickOptions {
+  const mayReadHistory =
+    principal !== undefined &&
+    (hasScope(principal, 'api') || missingPermission(principal, [read('links', 'all')]) === undefined);
+  return { ...options, mayReadHistory };
+}
+
+function pointJson({ startMs, clicks }: ClickStats['period']['series'][number]) {
+  return { start: formatTimestamp(startMs), clicks };
+}
+
+export function statsJson(stats: ClickStats) {
+  const { allTime, period, previous, topLinks, topTags, utm, coverage, caveats, counting, partial } = stats;
+  const { fromMs, toMs, series, countries, devices, browsers, referrers, interval, timeZone } = period;
+  const counts = {
+    clicks: period.clicks,
+    bots: period.bots,
+    previews: period.previews,
+    scans: period.scans,
+    fallbacks: period.fallbacks || undefined,
+  };
+  return {
+    total: allTime.clicks,
+    importedClicks: stats.imported || undefined,
+    bots: allTime.bots,
+    previews: allTime.previews,
+    period: { from: formatTimestamp(fromMs), to: formatTimestamp(toMs), interval, timeZone, ...counts },
+    previous: previous && {
+      from: formatTimestamp(previous.fromMs),
+      to: formatTimestamp(previous.toMs),
+      clicks: previous.clicks,
+      series: previous.series.map(pointJson),
+    },
+    series: series.map(pointJson),
+    countries,
+    devices,
+    browsers,
+    referrers,
+    operatingSystems: period.operatingSystems,
+    apps: period.apps,
+    sources: period.sources,
+    rules: period.rules,
+    destinations: stats.destinations,
+    assumedClicks: stats.assumedClicks || undefined,
+    utmSources: utm?.utmSource,
+    utmMediums: utm?.utmMedium,
+    utmCampaigns: utm?.utmCampaign,
+    omitted: period.omitted,
+    topLinks: topLinks?.map(({ link: { code, title }, clicks }) => ({ code, title, clicks })),
+    topTags,
+    coverage,
+    caveats,
+    counting,
+    partial,
+    clicksHeld: stats.clicksHeld,
+  };
+}

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+// Implements the operations on shared reports. Like a signed token, a report depends on its issuer: it works only while
+// that user, key or token could create it again. A personal report also needs its user to sign in now and then, like a
+// personal key, because the identity provider may have removed them. A team's report outlasts such an absence.
+import type { Json } from '@shortlink/api/operation.ts';
+import { sharedStats, sharingPermissions } from '@shortlink/api/resources/shared-reports.ts';
+import type { sharedReport, sharedReportOperations } from '@shortlink/api/resources/shared-reports.ts';
+import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import { defined } from '@shortlink/common/assert.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { teamNameOf } from '@shortlink/common/team-names.ts';
+import type { Teams } from '../../../services/access/teams.ts';
+import type { Users } from '../../../services/access/users.ts';
+import { withStoredNames } from '../../../services/clicks/query/filter-values.ts';
+import { noReport } from '../../../services/shared-reports/shared-reports.ts';
+import type { SharedReports } from '../../../services/shared-reports/shared-reports.ts';
+import type { Report, StoredReport } from '../../../services/shared-reports/storage/report-records.ts';
+import type { Authenticator } from '../../auth/authenticator.ts';
+import { authenticationDisabled, missingPermission } from '../../auth/authorization.ts';
+import { apiKeyIdOf } from '../../auth/principal-resolver.ts';
+import { actingFor } from '../../auth/team-principals.ts';
+import { withFilterWarnings } from '../links/filter-warnings.ts';
+import type { Context, Handlers } from '../request/handler.ts';
+import { statsJson } from './click-handlers.ts';
+
+/** The `redirect` options of these names. */
+export type ReportBrand = Readonly<Record<'organization' | 'logo', string>>;
+
+interface Services {
+  readonly sharedReports: SharedReports;
+  readonly authenticator: Authenticator;
+  readonly teams: Teams;
+  readonly users: Users;
+  readonly brand?: ReportBrand | undefined;
+  /** The `api.publicUrl` option. */
+  readonly apiUrl?: string | undefined;
+}
+
+type ReportJson = Json<typeof sharedReport>;
+type State = Pick<ReportJson, 'status' | 'signInBy' | 'needsSignIn'>;
+
+export function sharedReportHandlers(services: Services): Handlers<typeof sharedReportOperations> {
+  const { sharedReports: reports, authenticator, apiUrl, brand } = services;
+  const stateOf = async (report: Report, { options }: Context): Promise<State> => {
+    const state = await issuerState(services, report);
+    if (state.status !== 'active' || report.code === undefined) return state;
+    return (await reports.linkOf(report, options)) === undefined ? { status: 'linkUnavailable' } : state;
+  };
+  return {
+    createSharedReport: async ({ body: { expiresAt, title, ...selection } }, context) => {
+      // A caller who could open the report could also administer the cluster.
+      if (!authenticator.isConfigured) throw authenticationDisabled('shared reports');
+      const { id: issuerId, signedId } = defined(context.principal, 'the caller');
+      // A report would outlive the short-lived token that created it.
+      if (signedId !== undefined) throw new ServiceError('forbidden', 'a signed token cannot share a report');
+      const request = { ...selection, title: title || undefined, issuerId, expiresAtMs: expiresAt ?? undefined };
+      const { report, token } = await reports.create(request, context.options);
+      describe(context, report);
+      const url = apiUrl ? `${apiUrl.replace(/\/+$/, '')}/console/#/shared/${token}` : undefined;
+      return { ...reportJson(report), ...(await issuerState(services, report.value)), token, url };
+    },
+    listSharedReports: withFilterWarnings(async (query, context) => {
+      const { reports: found, nextCursor } = await reports.list(query, context.options);
+      const listed = found.map(async (one) => ({ ...reportJson(one), ...(await stateOf(one.value, context)) }));
+      return { reports: await Promise.all(listed), nextCursor };
+    }),
+    revokeSharedReport: async ({ id }, context) => {
+      const report = await reports.get(id, context.options);
+      describe(context, report);
+      await reports.revoke(report, context.options);
+    },
+    readSharedReport: withFilterWarnings(async ({ body: { token }, ...query }, { options }) => {
+      const report = await reports.open(token, options);
+      const { code, tag, utmCampaign } = report;
+      const link = await reports.linkOf(report, options);
+      if ((tag ?? utmCampaign ?? link) === undefined || (await issuerState(services, report)).status !== 'active')
+        throw noReport();
+      const stats = await reports.stats(report, await withStoredNames(query, options), options);
+      // Parsing drops the fields that the schema does not list.
+      return sharedStats.parse({
+        ...statsJson(stats),
+        omittedLinks: stats.coverage.overLimit?.links || undefined,
+        hidesTotals: stats.hidesTotals,
+        code,
+        tag,
+        utmCampaign,
+        title: report.title ?? link?.title,
+        isOfOneOwner: report.creatorId !== undefined,
+        organization: brand?.organization || undefined,
+        logo: brand?.logo || undefined,
+      });
+    }),
+  };
+}
+
+async function issuerState({ authenticator, teams, users }: Services, { issuerId, creatorId }: Report): Promise<State> {
+  const team = teamNameOf(creatorId ?? '');
+  const [issuers] = await Promise.all([authenticator.issuersOf(issuerId), team && teams.load(team)]);
+  const authorized = issuers.find((issuer) => {
+    const acting = (team === undefined ? undefined : actingFor(teams, team, issuer)) ?? issuer;
+    return (
+      (acting.writeOwner ?? creatorId) === creatorId && missingPermission(acting, sharingPermissions) === undefined
+    );
+  });
+  if (authorized === undefined) return { status: 'issuerUnauthorized' };
+  if (team !== undefined || authorized.user === undefined) return { status: 'active' };
+  const user = users.peek(authorized.user.id);
+  const untilMs = user && users.keysValidUntilMs(user);
+  return untilMs === undefined
+    ? { status: 'issuerUnauthorized', needsSignIn: true }
+    : { status: 'active', signInBy: formatTimestamp(untilMs) };
+}
+
+export function reportJson({ id, value, expiresAtMs }: StoredReport): Omit<ReportJson, keyof State> {
+  const { code, tag, utmCampaign, title, creatorId, createdBy, createdAtMs } = value;
+  const expiresAt = expiresAtMs === undefined ? undefined : formatTimestamp(expiresAtMs);
+  return {
+    id,
+    code,
+    tag,
+    utmCampaign,
+    title,
+    creatorId,
+    createdAt: formatTimestamp(createdAtMs),
+    createdBy,
+    keyId: apiKeyIdOf(value.issuerId),
+    expiresAt,
+  };
+}
+
+/** Omits the title and the owner of a link, because a purge could not erase them from this event. */
+function describe({ describeChange }: Context, report: StoredReport): void {
+  const { id, code, tag, utmCampaign, creatorId, expiresAt } = reportJson(report);
+  describeChange(`report:${id}`, { code, tag, utmCampaign, creatorId: (tag ?? utmCampaign) && creatorId, expiresAt });
+}

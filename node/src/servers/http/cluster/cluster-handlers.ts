@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// Implements the cluster status and the administration of nodes and shards.
+import type { clusterOperations } from '@shortlink/api/resources/cluster.ts';
+import { clusterProblems } from '../../../services/admin/cluster-health.ts';
+import type { AdminService } from '../../../services/admin/nodes.ts';
+import { auditStatus } from '../../../services/events/audit-status.ts';
+import type { EventService } from '../../../services/events/events.ts';
+import type { Handlers } from '../request/handler.ts';
+import { clusterJson } from './cluster-json.ts';
+import { healthJson } from './health-json.ts';
+
+export function clusterHandlers(admin: AdminService, events: EventService): Handlers<typeof clusterOperations> {
+  return {
+    getCluster: async (_input, { options, principal }) => {
+      const [status, ring] = await Promise.all([admin.status(options), admin.ring(options)]);
+      const health = healthJson(clusterProblems(status, ring), principal?.scope === 'admin');
+      return { ...clusterJson(status, ring), audit: auditStatus(events.keepMs, status, ring), health };
+    },
+    getAvailability: async (_input, { options }) => admin.availability(options),
+    raiseLevel: async ({ body }, { options }) => admin.raiseLevel(body.level, options),
+    removeNode: async ({ id }, { options }) => admin.removeNode(id, options),
+    cancelRemoveNode: async ({ id }, { options }) => admin.cancelRemoveNode(id, options),
+    transferLeadership: async ({ id, body }, { options }) =>
+      admin.transferLeadership(id, body.toNodeId, { deadlineMs: options.deadlineMs }),
+    setRegions: async ({ body }, { options }) => admin.setRegions(body, options),
+    setShardHome: async ({ id, body }, { options }) => admin.setShardHome(id, body.region, options),
+    takeOperatorEpoch: async (_input, { options }) => ({ operatorEpoch: await admin.takeOperatorEpoch(options) }),
+    holdNode: async ({ id, body }, { options }) =>
+      admin.order({ type: 'hold', nodeId: id, durationMs: body.durationMs }, body.operatorEpoch, options),
+    releaseNode: async ({ id, body }, { options }) =>
+      admin.order({ type: 'release', nodeId: id }, body.operatorEpoch, options),
+    hastenNode: async ({ id, body }, { options }) =>
+      admin.order({ type: 'hasten', nodeId: id }, body.operatorEpoch, options),
+  };
+}

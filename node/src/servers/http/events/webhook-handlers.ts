@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// Implements the operations on webhooks.
+import type { Json } from '@shortlink/api/operation.ts';
+import type { webhook, webhookOperations, webhookResult } from '@shortlink/api/resources/webhooks.ts';
+import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import type { EventDetails } from '@shortlink/common/events.ts';
+import { isSuccess } from '../../../services/webhooks/webhook-records.ts';
+import type { Attempt } from '../../../services/webhooks/webhook-records.ts';
+import type { Webhooks, WebhookStatus } from '../../../services/webhooks/webhooks.ts';
+import type { Handlers } from '../request/handler.ts';
+
+export function webhookHandlers(webhooks: Webhooks): Handlers<typeof webhookOperations> {
+  return {
+    createWebhook: async ({ body }, { options, describeChange }) => {
+      const created = await webhooks.create(body, options);
+      describeChange(webhookTarget(created.id), webhookDetails(created));
+      return { ...webhookJson(created), secret: created.secret };
+    },
+    listWebhooks: async (_input, { options }) => ({
+      webhooks: (await webhooks.list(options)).map(webhookJson),
+      enabled: webhooks.isEnabled,
+    }),
+    getWebhook: async ({ id }, { options }) => webhookJson(await webhooks.get(id, options)),
+    updateWebhook: async ({ id, body }, { options, describeChange }) => {
+      describeChange(webhookTarget(id));
+      const updated = await webhooks.update(id, body, options);
+      describeChange(webhookTarget(id), webhookDetails(updated));
+      return webhookJson(updated);
+    },
+    rotateWebhookSecret: async ({ id, body: { overlapSeconds } }, { options, describeChange }) => {
+      describeChange(webhookTarget(id), { overlapSeconds });
+      const rotated = await webhooks.rotate(id, overlapSeconds * 1000, options);
+      return { ...webhookJson(rotated), secret: rotated.secret };
+    },
+    deleteWebhook: async ({ id }, { options, describeChange }) => {
+      describeChange(webhookTarget(id));
+      await webhooks.delete(id, options);
+    },
+    testWebhook: async ({ id }, { options }) => resultJson(await webhooks.test(id, options)),
+  };
+}
+
+function webhookTarget(id: string): string {
+  return `webhook:${id}`;
+}
+
+/** The path and query of a receiver's URL are often its secret. */
+function webhookDetails({ url, types, pauseReason }: WebhookStatus): EventDetails {
+  return { receiver: new URL(url).origin, types, paused: pauseReason !== undefined };
+}
+
+export function webhookJson(found: WebhookStatus): Json<typeof webhook> {
+  const { id, url, types, pauseReason, retryAtMs, lastAttempt, createdBy, lagMs, overlapUntilMs } = found;
+  const running = retryAtMs === undefined ? 'active' : 'failing';
+  return {
+    id,
+    url,
+    types,
+    status: pauseReason === undefined ? running : 'paused',
+    pauseReason,
+    lagSeconds: Math.ceil((lagMs ?? 0) / 1000),
+    partial: lagMs === undefined || undefined,
+    previousSecretExpiresAt: overlapUntilMs === undefined ? undefined : formatTimestamp(overlapUntilMs),
+    lastResult: lastAttempt && resultJson(lastAttempt),
+    nextAttemptAt: retryAtMs === undefined ? undefined : formatTimestamp(retryAtMs),
+    createdAt: formatTimestamp(found.createdAtMs),
+    createdBy,
+  };
+}
+
+function resultJson(attempt: Attempt): Json<typeof webhookResult> {
+  const { timeMs, type, status, message } = attempt;
+  return { time: formatTimestamp(timeMs), type, ok: isSuccess(attempt), status, message };
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// Implements transfers and blocks of links.
+import type { linkControlOperations } from '@shortlink/api/resources/link-control.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { teamNameOf } from '@shortlink/common/team-names.ts';
+import type { Teams } from '../../../services/access/teams.ts';
+import type { LinksService } from '../../../services/links/links.ts';
+import { asServiceError, foreignLink, notFound } from '../../../services/shared/result-errors.ts';
+import type { Principal } from '../../auth/principals.ts';
+import { memberOf } from '../../auth/team-principals.ts';
+import type { Handlers, RequestOptions } from '../request/handler.ts';
+import { linkJson } from './link-json.ts';
+
+export function linkControlHandlers(
+  links: LinksService,
+  teams: Teams,
+  linksUrl: string,
+): Handlers<typeof linkControlOperations> {
+  return {
+    transferLink: async ({ body: { code, creatorId, ifCreatorId } }, { options, principal }) => {
+      if (principal?.writeOwner === undefined)
+        return linkJson(await links.transfer(code, creatorId, { ...options, ifCreator: ifCreatorId }), linksUrl);
+      if (!(await mayActAs(teams, principal, creatorId)))
+        throw new ServiceError('forbidden', 'you can transfer links only to yourself and your teams');
+      // The link may belong to any of the caller's identities. The command checks that its owner is still the same.
+      const owner = ifCreatorId ?? (await ownerOf(links, code, options));
+      if (owner === undefined) throw notFound();
+      if (!(await mayActAs(teams, principal, owner))) throw principal.owner === undefined ? foreignLink() : notFound();
+      return linkJson(await links.transfer(code, creatorId, { ...options, ifCreator: owner }), linksUrl);
+    },
+    blockLink: async ({ body: { code } }, { options }) => {
+      await links.setBlocked(code, true, options);
+      return { blocked: true };
+    },
+    unblockLink: async ({ body: { code } }, { options }) => {
+      const warnings = await links.setBlocked(code, false, options);
+      return { blocked: false, warnings: warnings.length === 0 ? undefined : warnings };
+    },
+  };
+}
+
+/** Whether a creator ID is the principal's own, or that of one of its teams. */
+async function mayActAs(teams: Teams, principal: Principal, creatorId: string): Promise<boolean> {
+  const member = memberOf(principal);
+  if (creatorId === principal.writeOwner || creatorId === member?.creatorId) return true;
+  const name = teamNameOf(creatorId);
+  if (name === undefined || member === undefined) return false;
+  await teams.load(name);
+  return teams.has(name, member);
+}
+
+/** Returns undefined for a deleted link, whose existence the caller may not be allowed to know. */
+async function ownerOf(links: LinksService, code: string, { deadlineMs }: RequestOptions): Promise<string | undefined> {
+  try {
+    const [latest] = await links.history(code, { deadlineMs, consistency: 'linearizable' });
+    return latest?.action === 'deleted' ? undefined : latest?.link.creatorId;
+  } catch (error) {
+    if (asServiceError(error).kind === 'gone') return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+// Implements the operations on links.
+import type { Json } from '@shortlink/api/operation.ts';
+import type { linkChanges, linkOperations, newLink } from '@shortlink/api/resources/links.ts';
+import type { NewLink } from '../../../services/links/fields/link-fields.ts';
+import type { LinksService } from '../../../services/links/links.ts';
+import type { LinkChanges } from '../../../services/links/write/change-links.ts';
+import type { CreateOutcome } from '../../../services/links/write/create-request.ts';
+import { problemOfError } from '../../shared/error-body.ts';
+import { publicPrefix, requestHead } from '../../shared/public-url.ts';
+import { shortUrlFor, shortUrlOf } from '../../shared/short-url.ts';
+import { prefersPlainText } from '../request/accept.ts';
+import { RawResponse } from '../request/handler.ts';
+import type { Handlers } from '../request/handler.ts';
+import { linkJson } from './link-json.ts';
+import { qrResponse } from './qr-image.ts';
+
+export function linkHandlers(
+  links: LinksService,
+  linksUrl: string,
+  shortUrlBase = '',
+): Handlers<typeof linkOperations> {
+  return {
+    createLink: async ({ body }, { options, message, setHeader }) => {
+      const link = await links.create(newLinkOf(body), options);
+      const path = link.code.split('/').map(encodeURIComponent).join('/');
+      setHeader('location', `${publicPrefix(requestHead(message))}/api/v1/links/${path}`);
+      const json = linkJson(link, linksUrl);
+      const shortUrl = json.shortUrl ?? shortUrlOf(link.code, shortUrlBase);
+      if (shortUrl !== undefined) setHeader('link', `<${shortUrl}>; rel="shortlink"`);
+      const isText = prefersPlainText(message.headers.accept);
+      if (!isText && link.reused !== true) return json;
+      const headers = { etag: `"${link.revision}"`, ...(isText && { 'content-type': 'text/plain; charset=utf-8' }) };
+      const text = isText ? shortUrlFor(link.code, shortUrlBase, message.headers.host) : JSON.stringify(json);
+      return new RawResponse(link.reused ? 200 : 201, headers, text);
+    },
+    createLinks: async ({ body }, { options }) => {
+      const outcomes = await links.createBatch(body.links.map(newLinkOf), options);
+      return { results: outcomes.map((outcome) => batchResult(outcome, linksUrl)) };
+    },
+    listLinks: async (query, { options }) => {
+      const page = await links.list(query, options);
+      return { links: page.links.map((link) => linkJson(link, linksUrl)), cursor: page.cursor ?? null };
+    },
+    getLink: async ({ code }, { options }) => {
+      const link = await links.get(code, options);
+      // Visits are read from a quorum, which a stale read must not need.
+      const used = options.consistency === 'linearizable' ? await links.usedVisits(link, options) : 0;
+      return { ...linkJson(link, linksUrl), usedVisits: used || undefined };
+    },
+    getQrCode: async ({ code, ...image }, { options }) =>
+      qrResponse(shortUrlOf((await links.get(code, options)).code, shortUrlBase), image),
+    updateLink: async ({ code, body }, { options }) =>
+      linkJson(await links.update(code, { ...linkChangesOf(body), ifRevision: options.ifRevision }, options), linksUrl),
+    deleteLink: async ({ code }, { options }) => {
+      await links.delete(code, options);
+    },
+  };
+}
+
+export function newLinkOf({ expiresAt, validFrom, ...fields }: Json<typeof newLink>): NewLink {
+  return { ...fields, expiresAtMs: expiresAt ?? undefined, validFromMs: validFrom };
+}
+
+export function linkChangesOf({ expiresAt, validFrom, ...fields }: Json<typeof linkChanges>): LinkChanges {
+  return { ...fields, expiresAtMs: expiresAt, validFromMs: validFrom };
+}
+
+function batchResult(outcome: CreateOutcome, linksUrl: string) {
+  if (outcome.ok) {
+    const link = linkJson(outcome.link, linksUrl);
+    return link.reused === true ? ({ status: 200, link } as const) : ({ status: 201, link } as const);
+  }
+  const error = problemOfError(outcome.error);
+  return { status: error.status, error };
+}

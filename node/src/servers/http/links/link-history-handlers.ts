@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// Implements the operations on link history and the trash.
+import type { linkHistoryOperations } from '@shortlink/api/resources/link-history.ts';
+import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import type { LinkVersion } from '../../../core/statemachine/rows/link-history.ts';
+import type { LinksService } from '../../../services/links/links.ts';
+import type { Handlers } from '../request/handler.ts';
+import { linkJson } from './link-json.ts';
+
+const dayMs = 86_400_000;
+
+export function linkHistoryHandlers(links: LinksService, linksUrl: string): Handlers<typeof linkHistoryOperations> {
+  const keptUntil = (latest: LinkVersion | undefined): string | undefined => {
+    const timeMs = latest && links.keptUntilMs(latest);
+    return timeMs === undefined ? undefined : formatTimestamp(timeMs);
+  };
+  return {
+    linkHistory: async ({ code }, { options }) => {
+      const versions = await links.history(code, options);
+      return {
+        versions: versions.map(({ timeMs, link, ...change }) => ({
+          ...change,
+          at: formatTimestamp(timeMs),
+          link: linkJson(link, linksUrl),
+        })),
+        keptUntil: keptUntil(versions[0]),
+      };
+    },
+    restoreLink: async ({ body: { code, revision, ifRevision } }, { options }) =>
+      linkJson(
+        await links.restore(code, { ...options, revision, ifRevision: ifRevision ?? options.ifRevision }),
+        linksUrl,
+      ),
+    purgeLink: async ({ body: { code } }, { options }) => {
+      const { objectStoreUntilMs, backupsUntilMs } = await links.purge(code, options);
+      return {
+        objectStoreUntil: objectStoreUntilMs === undefined ? undefined : formatTimestamp(objectStoreUntilMs),
+        backupsUntil: backupsUntilMs === undefined ? undefined : formatTimestamp(backupsUntilMs),
+      };
+    },
+    getExpiryPolicy: async () => {
+      const keepMs = links.expiredKeepMs();
+      return { keepDays: keepMs === undefined ? undefined : keepMs / dayMs };
+    },
+    listTrash: async (query, { options }) => {
+      const { removals, cursor } = await links.trash(query, options);
+      return {
+        links: removals.map((removal) => ({
+          ...linkJson(removal.link, linksUrl),
+          removedAt: formatTimestamp(removal.timeMs),
+          reason: removal.action === 'expired' ? removal.action : ('deleted' as const),
+          removedBy: removal.actor,
+          keptUntil: keptUntil(removal),
+        })),
+        nextCursor: cursor,
+      };
+    },
+  };
+}

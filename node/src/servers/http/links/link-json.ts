@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import { splitCode } from '@shortlink/common/domains.ts';
+import { publicAttributesOf } from '@shortlink/common/link-attributes.ts';
+import { originalCreationMs, originalUpdateMs } from '@shortlink/common/link-origin.ts';
+import type { SavedLink } from '../../../services/links/write/link-warnings.ts';
+import { shortUrlOf } from '../../shared/short-url.ts';
+import { optionsJson } from './options-json.ts';
+
+/**
+ * The JSON representation of a link in responses and watch events.
+ * @param linksUrl the `links.publicUrl` option. A node's own address is no substitute, because every node must return
+ * the same link. Watch events omit the argument, and have no `shortUrl`.
+ */
+export function linkJson(link: SavedLink, linksUrl?: string) {
+  return {
+    code: link.code,
+    shortUrl: linksUrl === undefined ? undefined : shortUrlOf(link.code, linksUrl),
+    domain: splitCode(link.code).domain,
+    url: link.url,
+    creatorId: link.creatorId,
+    createdAt: formatTimestamp(originalCreationMs(link)),
+    updatedAt: formatTimestamp(originalUpdateMs(link)),
+    expiresAt: link.expiresAtMs === undefined ? null : formatTimestamp(link.expiresAtMs),
+    disabled: link.disabled,
+    blocked: link.block === undefined ? undefined : true,
+    revision: link.revision,
+    ...publicAttributesOf(link),
+    ...optionsJson(link),
+    ...(link.reused && { reused: true }),
+    ...(link.warnings && { warnings: link.warnings }),
+  };
+}

@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs one operation: checks the caller's scope, validates the input, checks the grants that the input requires, calls
+// the handler and builds the response. A caller who cannot use the operation is rejected before the body is read.
+import { isPathParameter } from '@shortlink/api/operation.ts';
+import type { InputOf, Operation } from '@shortlink/api/operation.ts';
+import { lenientOperations } from '@shortlink/api/released.ts';
+import { compiled, dropAfterFirstError, validate, validateParameter } from '@shortlink/api/validate.ts';
+import { ackHeader } from '@shortlink/common/ack-level.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { Acks } from '../../../services/acks/acks.ts';
+import type { Caller } from '../../../services/shared/dependencies.ts';
+import { trackingWrites } from '../../../services/shared/request-writes.ts';
+import { callerOf, hasScope, missingScope, notMember, requirePermissions } from '../../auth/authorization.ts';
+import type { Principal } from '../../auth/principals.ts';
+import { ageHeader, problemOfError } from '../../shared/error-body.ts';
+import { ReadAge } from '../../shared/read-age.ts';
+import type { JsonBody } from './body.ts';
+import { JsonText, RawResponse, StreamedText } from './handler.ts';
+import type { Context, DescribeChange, RequestMessage } from './handler.ts';
+import type { RequestAuthentication } from './request-authentication.ts';
+import { headerOptionsOf, isNotModified, nearHeader } from './request-headers.ts';
+import { checkQueryEncoding } from './router.ts';
+import type { RouteMatch } from './router.ts';
+
+/** Up to this many values, the issues of a body in which every value is invalid need only a few megabytes. */
+const manyValues = 10_000;
+
+export interface ApiRequest extends RouteMatch {
+  readonly message: RequestMessage;
+  readonly query: string;
+  readonly authentication: RequestAuthentication;
+  readonly newDeadline: Context['newDeadline'];
+  readonly acks: Acks;
+  readonly routingHint: string | undefined;
+  /** Its deadline is final once the body has arrived. */
+  readonly served: { readonly deadlineMs: number };
+  /** Reserves the request's memory, and returns its body if the operation has one. @throws ServiceError, HttpError */
+  readonly receive: () => Promise<JsonBody | undefined>;
+  readonly reserveValues: Context['reserveValues'];
+}
+
+export interface ApiResponse {
+  readonly status: number;
+  readonly headers?: RawResponse['headers'];
+  /** JSON, unless `headers` sets another content type. */
+  readonly text?: string | undefined;
+  /** A binary body, instead of `text`. */
+  readonly bytes?: Uint8Array | undefined;
+  /** A body of unknown length, instead of `text`. */
+  readonly pieces?: AsyncIterable<string>;
+  readonly failure?: RawResponse['failure'];
+}
+
+/** `handle` must be the handler of `request.operation`. @throws ServiceError, HttpError */
+export async function invoke(
+  request: ApiRequest,
+  handle: (input: never, context: Context) => Promise<unknown>,
+  describeChange: DescribeChange,
+): Promise<ApiResponse> {
+  const { operation, message, newDeadline, authentication, routingHint } = request;
+  const isPublic = operation.access === 'public';
+  if (!isPublic) await authentication.load();
+  const admitted = admit(request);
+  const body = await request.receive();
+  const { deadlineMs } = request.served;
+  // Authenticate again, because the token may have been revoked while the body was arriving.
+  if (body !== undefined && !isPublic) await authentication.load();
+  const { principal, limited } = body === undefined ? admitted : admit(request);
+  const input = inputOf(request, body);
+  if (limited !== undefined) requirePermissions(limited, operation.permissions?.(input as InputOf<Operation>) ?? []);
+
+  const requested = headerOptionsOf(operation, message.headers);
+  const { ack, consistency, idempotencyKey, ifRevision } = requested;
+  const headers: Record<string, string> = {};
+  if (routingHint !== undefined) headers[nearHeader] = routingHint;
+  if (requested.near === 'ask' && routingHint !== undefined) return hintRequired(headers);
+  const near = requested.near === 'ask' ? undefined : requested.near;
+  const caller = principal && callerOf(principal);
+  const ifCreator = operation.method === 'GET' ? principal?.owner : principal?.writeOwner;
+  const setHeader = (name: string, value: string): void => void (headers[name] = value);
+  const age = new ReadAge();
+  const run = (actor: Caller | undefined): Promise<unknown> => {
+    const options = { deadlineMs, consistency, onAge: age.onAge, idempotencyKey, ifRevision, near, actor, ifCreator };
+    return handle(input as never, {
+      options,
+      newDeadline,
+      principal,
+      message,
+      bodyText: body?.text ?? '',
+      reserveValues: request.reserveValues,
+      setHeader,
+      describeChange,
+    });
+  };
+  try {
+    const value = await (caller === undefined || operation.method === 'GET'
+      ? run(caller)
+      : trackingWrites(caller, async (actor) => request.acks.run(ack, { actor, deadlineMs }, run)));
+    if (ack !== undefined) setHeader(ackHeader, String(ack));
+    if (age.ms !== undefined) Object.assign(headers, ageHeader(age.ms));
+    return responseOf(request, value, headers);
+  } catch (error) {
+    throw age.attachTo(error);
+  }
+}
+
+/** @throws ServiceError invalid or malformed */
+function inputOf(request: ApiRequest, body: JsonBody | undefined): Record<string, unknown> {
+  const { body: schema, bodyName } = request.operation;
+  const input = parametersOf(request);
+  if (schema !== undefined && body !== undefined && body.valueCount > manyValues)
+    dropAfterFirstError(schema, body.value);
+  input['body'] = schema && validate(compiled(schema), body?.value, bodyName);
+  return input;
+}
+
+/** Ends a long response once its caller's credentials have expired or were revoked. */
+async function* whileAdmitted(request: ApiRequest, pieces: AsyncIterable<string>): AsyncGenerator<string> {
+  for await (const piece of pieces) {
+    await request.authentication.load();
+    admit(request);
+    yield piece;
+  }
+}
+
+/** @throws ServiceError preconditionFailed */
+function responseOf(request: ApiRequest, value: unknown, headers: Record<string, string>): ApiResponse {
+  if (value instanceof RawResponse) {
+    const { text, bytes, failure } = value;
+    return { status: value.status, headers: { ...headers, ...value.headers }, text, bytes, failure };
+  }
+  const { operation, message } = request;
+  if (operation.response.headers?.['ETag'] !== undefined)
+    headers['etag'] = `"${(value as { readonly revision: number }).revision}"`;
+  const { status, schema } = operation.response;
+  if (schema === undefined) return { status, headers };
+  if (value instanceof StreamedText) return { status, headers, pieces: whileAdmitted(request, value.pieces) };
+  if (operation.method === 'GET' && isNotModified(message.headers, headers['etag'])) return { status: 304, headers };
+  return { status, headers, text: value instanceof JsonText ? value.text : JSON.stringify(value) };
+}
+
+function hintRequired(offer: Readonly<Record<string, string>>): ApiResponse {
+  const error = new ServiceError('preconditionFailed', 'repeat the request with the X-Shortlink-Near of this response');
+  const problem = problemOfError(error);
+  const headers = { ...offer, 'content-type': 'application/problem+json' };
+  return { status: problem.status, headers, text: JSON.stringify(problem) };
+}
+
+/**
+ * Authenticates the caller. `limited` is set if the principal lacks the operation's scope, in which case its grants
+ * must be checked.
+ */
+function admit({ operation, authentication }: ApiRequest): {
+  readonly principal?: Principal;
+  readonly limited?: Principal;
+} {
+  const { access } = operation;
+  if (access === 'public') return {};
+  const principal = authentication.authenticate();
+  if (principal.deniedTeam !== undefined) throw notMember(principal.deniedTeam);
+  if (access === 'authenticated' || hasScope(principal, access)) return { principal };
+  if (operation.allowsAuditors === true && principal.isAuditor === true) return { principal };
+  if (operation.permissions === undefined) throw missingScope(access);
+  return { principal, limited: principal };
+}
+
+function parametersOf({ id, operation, pathValues, query }: ApiRequest): Record<string, unknown> {
+  // Operations that redirect read the query themselves. It is either passed on to the live listener, or comes from an
+  // identity provider, which may add parameters of its own.
+  if (operation.response.status >= 300) return {};
+  if (operation.parameters === undefined && query === '') return {};
+  const { parameters = {} } = operation;
+  if (!lenientOperations.has(id)) checkQueryEncoding(query);
+  const queryValues = new URLSearchParams(query);
+  const known = Object.keys(parameters).filter((name) => !isPathParameter(operation, name));
+  const field = [...queryValues.keys()].find((name) => !known.includes(name));
+  if (field !== undefined && (known.length > 0 || !lenientOperations.has(id))) {
+    const expected = known.length === 0 ? 'this operation has none' : `expected one of: ${known.join(', ')}`;
+    throw new ServiceError('invalid', `${field} is not a known query parameter; ${expected}`, {
+      field,
+      reason: 'unknownField',
+    });
+  }
+  const entries = Object.entries(parameters).map(([name, schema]) => {
+    const inPath = pathValues.get(name);
+    return [name, validateParameter(schema, inPath === undefined ? queryValues.getAll(name) : [inPath], name)] as const;
+  });
+  return Object.fromEntries(entries);
+}
