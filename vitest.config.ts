@@ -12,7 +12,10 @@ function scenariosOf(last: string, folder = 'scenarios'): string[] {
   return wanted.map((each) => `e2e/kubernetes/${folder}/${each}/*.k8s.ts`);
 }
 
-const tags = [{ name: 'slow', description: 'Runs in `make test-full` only.', timeout: 900_000 }];
+const tags = [
+  { name: 'integration', description: 'Runs in `make test-integration` instead of `make test`.' },
+  { name: 'slow', description: 'Runs in `make test-full` only.', timeout: 900_000 },
+];
 const smoke = {
   name: 'smoke',
   description: 'The scenario of a major feature that runs in `make test-integration`.',
