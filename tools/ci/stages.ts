@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The stages of each test tier. CONTRIBUTING.md describes the tiers and their time budgets.
+// The stages of each test tier. docs/testing.md describes the tiers and their time budgets.
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { conformanceData } from '@shortlink/common/testing/conformance-data.ts';

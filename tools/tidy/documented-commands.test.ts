@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks that the commands, flags and CRD fields mentioned in the docs exist.
 import { expect, test } from 'vitest';
+import { isGeneratedPage } from '../gen/base/markdown.ts';
 import { keyCrdPath, readCrd, readSchema } from '../gen/crd-source.ts';
 import { hasField } from './crd-fields.ts';
 import { readSource, root, sourceFiles } from './tree.ts';
 
-const pages = sourceFiles().filter((path) => path.endsWith('.md') && !path.startsWith('docs/reference/'));
+const pages = sourceFiles()
+  .filter((path) => path.endsWith('.md'))
+  .filter((path) => !(path.startsWith('docs/reference/') && isGeneratedPage(readSource(path))));
 
 /** Maps each command on a reference page to its flags. For example, `ring status` maps to `--output` and `-o`. */
 function flagsByCommand(page: string): ReadonlyMap<string, ReadonlySet<string>> {

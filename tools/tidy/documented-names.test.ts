@@ -4,11 +4,14 @@
 import { describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { readCluster } from '../../operator/src/crd/read-cluster.ts';
+import { isGeneratedPage } from '../gen/base/markdown.ts';
 import { readCrd } from '../gen/crd-source.ts';
 import { hasField } from './crd-fields.ts';
 import { readSource, root, sourceFiles } from './tree.ts';
 
-const pages = sourceFiles().filter((path) => path.endsWith('.md') && !path.startsWith('docs/reference/'));
+const pages = sourceFiles()
+  .filter((path) => path.endsWith('.md'))
+  .filter((path) => !(path.startsWith('docs/reference/') && isGeneratedPage(readSource(path))));
 const crd = readCrd(root);
 
 interface Mention {

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { isGeneratedPage } from './markdown.ts';
 
 /** A file that is generated from other files. */
 export interface Generated {
@@ -42,15 +43,18 @@ export function generateProto(root: string): Generated[] {
 
 /** Returns the paths of leftover generated files, which exist on disk but are no longer produced by any generator. */
 export function orphanFiles(root: string, files: readonly Generated[]): string[] {
-  const writtenPages = ['docs/reference/compatible-apis.md'];
-  const keptPaths = new Set([...files.map((file) => file.path), ...writtenPages]);
+  const keptPaths = new Set(files.map((file) => file.path));
+  const isWrittenPage = (path: string): boolean =>
+    path.endsWith('.md') && !isGeneratedPage(readFileSync(join(root, path), 'utf8'));
   const patterns = [
     'proto/gen/**/*.ts',
     'operator/src/**/*.gen.ts',
     'docs/reference/*.md',
     'charts/*/dashboards/*.json',
   ];
-  return patterns.flatMap((pattern) => globSync(pattern, { cwd: root })).filter((path) => !keptPaths.has(path));
+  return patterns
+    .flatMap((pattern) => globSync(pattern, { cwd: root }))
+    .filter((path) => !keptPaths.has(path) && !isWrittenPage(path));
 }
 
 function readText(path: string): string | undefined {

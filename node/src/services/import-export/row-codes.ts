@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Derives the codes of a row that has none, or that must be renamed (docs/spec/links.md#imports). Repeated imports find
+// Derives the codes of a row that has none, or that must be renamed (docs/spec/derived-codes.md). Repeated imports find
 // their links by these codes, so the hashes must never change.
 import { concatBytes, utf8 } from '@shortlink/common/bytes.ts';
 import { joinCode, splitCode } from '@shortlink/common/domains.ts';

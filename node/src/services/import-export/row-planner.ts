@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the link of each row, or else the code under which to create it (docs/spec/links.md#imports).
+// Finds the link of each row, or else the code under which to create it (docs/reference/import-rules.md).
 //
 // A row without a usable code has short sequences of derived codes. Used codes keep their tombstones forever, so the link
 // of an earlier import is always before the first unused code. It still belongs to the row after it was edited,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures the error rates in docs/spec/visitors.md against public data, which is not part of this repository.
+// Measures the error rates in docs/reference/visitors.md against public data, which is not in this repository.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { conformanceData } from '@shortlink/common/testing/conformance-data.ts';

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Defines which links are interchangeable, and derives the codes at which identical requests meet (docs/spec/links.md).
+// Defines which links are interchangeable, and derives the codes at which identical requests meet
+// (docs/spec/derived-codes.md).
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { concatBytes, equalBytes, toHex } from '@shortlink/common/bytes.ts';
 import { defaultDomain, joinCode, splitCode } from '@shortlink/common/domains.ts';
