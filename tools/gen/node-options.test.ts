@@ -36,9 +36,6 @@ const optionsWithoutField = [
   // These options tune the buffering of counts, and can be set through the pod template.
   /^counters\./,
   /^clicks\.foldMs$/,
-  // Few clusters change these options, which can be set through the pod template.
-  /^redirect\.statusWithQuery$/,
-  /^log\.slowRequestMs$/,
   // Watches require a token, so it is safe to allow any origin.
   /^live\.origins$/,
   // The Ingress and HTTPRoute templates route by path, so watches are not redirected.

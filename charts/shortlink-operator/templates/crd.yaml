@@ -1240,6 +1240,10 @@ spec:
                       type: string
                       description: 'Replaces texts of the pages that visitors see, with one line such as `de.continue: Los` for each. Requires release 0.5 or later.'
                       maxLength: 16384
+                    statusWithQuery:
+                      type: boolean
+                      description: Whether `status` and `maxAgeSeconds` also apply to links whose only option is `forwardQuery`, instead of an uncached 302. Requires release 0.7 or later.
+                      default: false
                     hideScheduledLinks:
                       type: boolean
                       description: Whether a link before its start time looks like an unknown code, instead of showing "Not available yet". Requires release 0.5 or later.
@@ -1508,6 +1512,15 @@ spec:
                   description: Minimum severity of the messages that nodes log.
                   enum: [trace, debug, info, warn, error, fatal, silent]
                   default: info
+                logSlowRequestsAfter:
+                  type: string
+                  description: API requests that take at least this long are logged. With 0s, only server errors are. Requires release 0.7 or later.
+                  default: 1s
+                  maxLength: 20
+                  pattern: ^([0-9]+(ms|s|m|h))+$
+                  x-kubernetes-validations:
+                    - rule: duration(self) <= duration('10m')
+                      message: must be at most 10m
                 resources:
                   type: object
                   description: >-

@@ -217,6 +217,7 @@ spec:
     titleNetworks:
       - 10.1.0.0/16
   logLevel: debug
+  logSlowRequestsAfter: 500ms
   monitoring:
     podMonitor:
       enabled: true
@@ -316,6 +317,7 @@ spec:
     organization: Example Inc.
     serveWithoutQuorum: true
     status: 307
+    statusWithQuery: true
     texts: de.continue=Los
     threads: 2
     trustedProxies:

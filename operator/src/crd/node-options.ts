@@ -94,6 +94,7 @@ export const nodeOptions = {
   'spec.redirect.texts': 'redirect.texts',
   'spec.redirect.hideScheduledLinks': 'redirect.hideScheduledLinks',
   'spec.redirect.status': 'redirect.status',
+  'spec.redirect.statusWithQuery': 'redirect.statusWithQuery',
   'spec.redirect.maxAgeSeconds': 'redirect.maxAgeSeconds',
   'spec.redirect.threads': 'redirect.threads',
   'spec.redirect.cacheSize': 'redirect.cacheBytes',
@@ -116,6 +117,7 @@ export const nodeOptions = {
   'spec.shutdown.lameDuck': 'shutdown.lameDuckMs',
   'spec.shutdown.timeout': 'shutdown.timeoutMs',
   'spec.logLevel': 'log.level',
+  'spec.logSlowRequestsAfter': 'log.slowRequestMs',
 } as const;
 
 /**
@@ -156,6 +158,7 @@ export const optionReleases: Readonly<Partial<Record<string, string>>> = {
   'links.keepExpiredDays': '0.5',
   'links.publicUrl': '0.3',
   'links.titleNetworks': '0.5',
+  'log.slowRequestMs': '0.7',
   'node.region': '0.3',
   'oidc.caFile': '0.4',
   'oidc.clientAuthentication': '0.5',
@@ -180,6 +183,7 @@ export const optionReleases: Readonly<Partial<Record<string, string>>> = {
   'redirect.hideScheduledLinks': '0.5',
   'redirect.leases': '0.2',
   'redirect.missesPerMinute': '0.3',
+  'redirect.statusWithQuery': '0.7',
   'redirect.trustedProxies': '0.3',
   'search.enabled': '0.3',
   'search.maxLinks': '0.3',

@@ -960,6 +960,10 @@ export const shortLinkClusterSchema: Schema = {
               "type": "string",
               "maxLength": 16384
             },
+            "statusWithQuery": {
+              "type": "boolean",
+              "default": false
+            },
             "hideScheduledLinks": {
               "type": "boolean",
               "default": false
@@ -1167,6 +1171,12 @@ export const shortLinkClusterSchema: Schema = {
             "fatal",
             "silent"
           ]
+        },
+        "logSlowRequestsAfter": {
+          "type": "string",
+          "default": "1s",
+          "pattern": "^([0-9]+(ms|s|m|h))+$",
+          "maxLength": 20
         },
         "resources": {
           "type": "object",

@@ -99,6 +99,11 @@ export interface ShortLinkClusterSpec {
   /** Minimum severity of the messages that nodes log. */
   readonly logLevel: 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent';
   /**
+   * API requests that take at least this long are logged. With 0s, only server errors are. Requires release 0.7 or
+   * later.
+   */
+  readonly logSlowRequestsAfter: string;
+  /**
    * Compute resources of the node container. A node needs at least 512Mi of memory, and sizes its caches from the
    * limit. Pods request 250m of CPU and 1Gi of memory, except for a resource that has its own request or limit. A limit
    * that is added later lowers a default request that exceeds it. With `{}`, pods request nothing.
@@ -646,6 +651,11 @@ export interface RedirectSpec {
    * 0.5 or later.
    */
   readonly texts?: string;
+  /**
+   * Whether `status` and `maxAgeSeconds` also apply to links whose only option is `forwardQuery`, instead of an
+   * uncached 302. Requires release 0.7 or later.
+   */
+  readonly statusWithQuery: boolean;
   /**
    * Whether a link before its start time looks like an unknown code, instead of showing "Not available yet". Requires
    * release 0.5 or later.
