@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { serveStreams } from '../../node/src/servers/live/streams/testing/stream-server.ts';
 import { connect } from './index.ts';

@@ -5,8 +5,6 @@
 const allowedSkips: readonly RegExp[] = [
   // This case runs on MinIO.
   /\/s3-store\.s3\.test\.ts: on versitygw > .* the documented bucket policy$/,
-  // RocksDB cannot crash inside the test's process. The process scenarios kill it instead.
-  /\/rocks-kv-engine\.rocksdb\.test\.ts: .* \(this fixture cannot simulate a crash\)$/,
 ];
 
 export function isAllowedSkip(test: string): boolean {

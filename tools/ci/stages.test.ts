@@ -26,6 +26,14 @@ test('CI runs every static check and every unit test', () => {
   expect(inCi).toEqual(expect.arrayContaining(namesOf(verifyStages())));
 });
 
+test('the integration tier runs every unit test file that the quick tier omits', () => {
+  const commandOf = (stage: string) => verifyStages().find(({ name }) => name === stage)?.command;
+  const quick = new Set(commandOf('unit'));
+  const omitted = sourceFiles().filter((path) => path.endsWith('.test.ts') && !quick.has(path));
+  expect(omitted).toContain('operator/src/reconcile/reconciler.test.ts');
+  expect(commandOf('unit-integration')).toEqual(expect.arrayContaining(omitted));
+});
+
 test('every platform test belongs to a stage', () => {
   const names = sourceFiles().flatMap((path) => (path.endsWith('.platform.ts') ? [basename(path)] : []));
   expect(names).toContain('arm64.platform.ts');

@@ -13,6 +13,7 @@ const bin = (name: string): string => join('node_modules', '.bin', name);
 /** A directory of scripts that provide Docker and kind on a machine without them. */
 const kindLab = process.env['KIND_LAB'] ?? '';
 
+const unitProjects = ['unit', 'unit-isolated', 'operator'];
 const fast = '--tagsFilter=!slow';
 const slow = '--tagsFilter=slow';
 /** Process scenarios spend much of their time waiting. `freeBasePort` gives each of the two workers its own ports. */
@@ -54,7 +55,7 @@ export function lintStages(): Stage[] {
 
 /** The stages of `make verify`. */
 export function verifyStages(): Stage[] {
-  return [...lintStages(), types(), unit(), tooling()];
+  return [...lintStages(), types(), unit(), integrationUnit(), tooling()];
 }
 
 /** The stages of `make test`, which need only Node.js, npm and make. */
@@ -85,6 +86,7 @@ export function integrationStages(): Stage[] {
     vitest('s3', ['object-store']),
     vitest('charts', ['charts']),
     tooling(),
+    integrationUnit(),
     vitest(
       'compatibility',
       ['bundles'],
@@ -173,7 +175,13 @@ function types(): Stage {
 }
 
 function unit(): Stage {
-  return vitest('unit', ['unit', 'unit-isolated', 'operator'], fast);
+  const quick = filesWhere('**/*.test.ts', (source) => !source.includes('@module-tag integration'));
+  return vitest('unit', unitProjects, fast, '--tagsFilter=!integration', ...quick);
+}
+
+function integrationUnit(): Stage {
+  const tagged = taggedFiles('**/*.test.ts', 'integration');
+  return vitest('unit-integration', unitProjects, fast, '--tagsFilter=integration', ...tagged);
 }
 
 function tooling(): Stage {
@@ -207,8 +215,11 @@ function simulations(): Stage[] {
 
 /** Finds the files that mention a tag. Vitest filters by tag only after importing every file, which takes minutes. */
 function taggedFiles(pattern: string, tag: string): string[] {
-  const isTagged = (path: string): boolean => readFileSync(path, 'utf8').includes(`'${tag}'`);
-  return globSync(pattern, { exclude: ['**/node_modules/**'] }).filter(isTagged);
+  return filesWhere(pattern, (source) => source.includes(`'${tag}'`) || source.includes(`@module-tag ${tag}`));
+}
+
+function filesWhere(pattern: string, matches: (source: string) => boolean): string[] {
+  return globSync(pattern, { exclude: ['**/node_modules/**'] }).filter((path) => matches(readFileSync(path, 'utf8')));
 }
 
 /** Creates a stage. The timeout only stops a stage that hangs; it is not a time budget. */

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { expect, test, vi } from 'vitest';
 import { renderPairs, renderTable } from './table.ts';
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { beforeEach, expect, test } from 'vitest';
 import { dedup } from '../core/statemachine/testing/commands.ts';
 import { appendStream, changeStream } from '../core/statemachine/testing/stream-commands.ts';

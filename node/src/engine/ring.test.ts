@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { machineLevel } from '@shortlink/common/levels.ts';
 import { describe, expect, it, vi } from 'vitest';

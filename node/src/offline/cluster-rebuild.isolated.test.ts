@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { expect, it, vi } from 'vitest';
 import { MemoryBucket } from '../../sim/object-store/memory-bucket.ts';
 import { loadConfig } from '../config/load.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 // Sends small versions of costly requests to every route, on servers that allow a request very little memory.
 // e2e/memory/requests.e2e.ts sends them in full size to a node in a cgroup.
 import { connect } from 'node:http2';

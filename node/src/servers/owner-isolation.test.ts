@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 // Calls every read of the operation table with every pair of optional parameters as Bob, and searches the responses for
 // the marked values of another owner. Bob knows that owner's ID, some codes, a tag and the cursors of their lists.
 import type { Operation } from '@shortlink/api/operation.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { sharedReportOperations } from '@shortlink/api/resources/shared-reports.ts';
 import type { Api } from '@shortlink/client';
 import type { Role } from '@shortlink/common/roles.ts';

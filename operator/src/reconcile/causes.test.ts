@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { beforeEach, describe, expect, it } from 'vitest';
 import { absentProvisioner } from '../../testing/controllers/volume-controller.ts';
 import { errors } from '../../testing/gateway/faults.ts';

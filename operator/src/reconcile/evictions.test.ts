@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { expect, it } from 'vitest';
 import { resources } from '../desired/resources.ts';
 import type { MapShard, NodeReport } from '../ports/cluster-api.ts';

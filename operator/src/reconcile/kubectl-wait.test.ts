@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
 import { podHashAnnotation } from '../desired/names.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { expect, test } from 'vitest';
 import { CoreClient } from '../../testing/controllers/core-client.ts';
 import { nodes } from '../../testing/kinds/infrastructure.ts';

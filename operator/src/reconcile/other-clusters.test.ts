@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { NodeReport } from '../ports/cluster-api.ts';
 import { Scene } from './testing/scene.ts';

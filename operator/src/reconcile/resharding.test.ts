@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { beforeEach, describe, expect, it } from 'vitest';
 import { PluginRig } from '../cli/testing/plugin-rig.ts';
 import { nodeOptionValues } from '../crd/node-option-values.ts';

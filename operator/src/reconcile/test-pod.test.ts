@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { PodObject } from './kube/kube-views.ts';
 import { pods } from './kube/watched.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { beforeEach, describe, expect, it, test } from 'vitest';
 import { claims, storageClasses, volumes } from '../../testing/kinds/infrastructure.ts';
 import type { PersistentVolumeClaim } from '../../testing/kinds/infrastructure.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 // Renders known links in many layouts. Each file must either yield the same links or be rejected. A password-protected
 // link must never be imported as public.
 import fc from 'fast-check';

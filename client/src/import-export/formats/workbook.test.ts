@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { describe, expect, test } from 'vitest';
 import { read, readRows } from '../../testing/read-import.ts';
 import { workbookOf, zip } from '../../testing/workbooks.ts';

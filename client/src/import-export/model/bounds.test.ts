@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { expect, test } from 'vitest';
 import { read } from '../../testing/read-import.ts';
 import { zip } from '../../testing/workbooks.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { describePeersContract } from '../../ports/testing/peers-contract.ts';
 import { GrpcFixture } from './testing/grpc-fixture.ts';
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { promises } from 'node:dns';
 import type { LookupAddress } from 'node:dns';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';

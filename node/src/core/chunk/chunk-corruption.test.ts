@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { InvariantError } from '@shortlink/common/assert.ts';
 import { equalBytes } from '@shortlink/common/bytes.ts';
 import { describe, expect, it } from 'vitest';

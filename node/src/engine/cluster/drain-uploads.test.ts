@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { describe, expect, it } from 'vitest';
 import { confChangeV2 } from '../../core/raft/model/conf-change.ts';
 import { ChunkCluster } from '../cold/testing/chunk-cluster.ts';

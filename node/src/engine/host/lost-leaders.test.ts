@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { expect, it } from 'vitest';
 import { create, engineAt, formedCluster, write } from '../testing/engine-client.ts';
 

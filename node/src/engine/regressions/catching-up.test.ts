@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { describe, expect, it } from 'vitest';
 import { encodeCommand } from '../../core/statemachine/command-codec.ts';
 import type { PeerFrame } from '../../ports/peers.ts';

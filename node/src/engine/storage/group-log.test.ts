@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { describe, expect, it, vi } from 'vitest';
 import { FakeDisk, FakePlatter } from '../../../sim/disk/disk.ts';
 import type { Entry } from '../../core/raft/model/types.ts';

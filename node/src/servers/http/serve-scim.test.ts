@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 // The requests have the forms in the documentation of Okta, Entra ID and OneLogin, and in the source code of Pocket ID
 // and authentik.
 import { ServiceError } from '@shortlink/common/errors.ts';

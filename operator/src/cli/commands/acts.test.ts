@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { once } from 'node:events';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { kubeApiWith } from '../../../testing/kube-api-with.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import type { SalvageRequest } from '@shortlink/common/salvage/messages.ts';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';

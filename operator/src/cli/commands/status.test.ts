@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { KubeError } from '../../ports/kube-api.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { assert, defined } from '@shortlink/common/assert.ts';
 import { describe, expect, it } from 'vitest';
 import { nodePki } from '../../adapters/node-pki.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { assert } from '@shortlink/common/assert.ts';
 import { describe, expect, it } from 'vitest';
 import { allCrashPoints, CrashedError, CrashPoints } from '../../../testing/gateway/crash-points.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { errors } from '../../../testing/gateway/faults.ts';
 import { resources } from '../../desired/resources.ts';

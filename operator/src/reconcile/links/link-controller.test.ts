@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { namespacesOf } from '../../../testing/kinds/infrastructure.ts';
 import { ClusterError } from '../../ports/cluster-api.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { HookedKubeApi } from '../../../testing/hooked-kube-api.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import type { RowReport } from '@shortlink/client/import-export/run-import.ts';
 import { expect, test } from 'vitest';
 import { adminToken } from '../../../servers/testing/api-fixture.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import fc from 'fast-check';

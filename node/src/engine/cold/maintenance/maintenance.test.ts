@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { describe, expect, it, vi } from 'vitest';
 import { chunkName } from '../../../core/lifecycle/chunk-names.ts';
 import type { LifecycleRecords } from '../../../core/lifecycle/view.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { describe, expect, it, vi } from 'vitest';
 import { SeededFaults } from '../../../../sim/object-store/object-faults.ts';
 import { SimRandom } from '../../../../sim/world/sim-random.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { defined } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
 import { checkpointGarbageMinAgeMs } from '../../../core/backup/checkpoint-plan.ts';

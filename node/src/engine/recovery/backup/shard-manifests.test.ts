@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { defined } from '@shortlink/common/assert.ts';
 import { describe, expect, it, vi } from 'vitest';
 import { ObjectStoreError } from '../../../ports/object-store.ts';

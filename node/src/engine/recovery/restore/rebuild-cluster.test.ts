@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { defined } from '@shortlink/common/assert.ts';
 import { newestLevel } from '@shortlink/common/levels.ts';
 import { describe, expect, it } from 'vitest';

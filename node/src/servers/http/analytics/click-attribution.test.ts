@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import type { Api } from '@shortlink/client';
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, test } from 'vitest';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { serveStreams } from './testing/stream-server.ts';
 import type { RequestOptions, StreamFixture } from './testing/stream-server.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, test, vi } from 'vitest';
 import { StoredClicks } from '../../click-storage/stored-clicks.ts';

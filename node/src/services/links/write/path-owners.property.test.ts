@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { ServiceError } from '@shortlink/common/errors.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { createHash } from 'node:crypto';
 import { assert } from '@shortlink/common/assert.ts';
 import { concatBytes } from '@shortlink/common/bytes.ts';
