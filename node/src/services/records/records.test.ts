@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { recordKindLevels } from '../../core/statemachine/rows/record-row.ts';
@@ -97,4 +98,35 @@ it('does not copy a cursor that is longer than any ID to every shard', async () 
   expect(records.map(({ id }) => id)).toEqual(['b', 'z']);
   const sizes = read.mock.calls.map(([, [operation]]) => (operation?.type === 'records' ? operation.gte.length : NaN));
   expect(Math.max(...sizes)).toBeLessThan(2 * limits.recordIdMaxBytes);
+});
+
+it('lists 64 shards in three round trips, and stops early if the page is full', async () => {
+  const ids = Array.from({ length: 63 }, (_, i) => `b${10 + i}`);
+  shards = new FakeShards(ids);
+  keys = newRecordStore(fakeDependencies(shards), { kind: 'apiKey', encode: utf8, decode: fromUtf8 });
+  for (const id of ids) await keys.put(id, '', options);
+  const read = shards.read.bind(shards);
+  const waiting: (() => void)[] = [];
+  const delayed = vi.spyOn(shards, 'read').mockImplementation(async (...args) => {
+    await new Promise<void>((resolve) => void waiting.push(resolve));
+    return read(...args);
+  });
+  const page = keys.list({ limit: 100 }, options);
+  for (const reads of [1, 8, 55]) {
+    await new Promise((resolve) => setImmediate(resolve));
+    expect(waiting).toHaveLength(reads);
+    for (const respond of waiting.splice(0).reverse()) respond();
+  }
+  expect((await page).records.map(({ id }) => id)).toEqual(ids);
+  delayed.mockRestore();
+  shards.calls.length = 0;
+  await keys.list({ limit: 4 }, options);
+  expect(shards.calls).toHaveLength(9);
+});
+
+it('a list fails only if it needs the shard that is unavailable', async () => {
+  await keys.put('i', '', options);
+  shards.failures.set(3, new ServiceError('unavailable', 'no quorum'));
+  expect((await keys.list({ limit: 1 }, options)).records).toMatchObject([{ id: 'i' }]);
+  await expect(keys.list({ limit: 2 }, options)).rejects.toThrow('no quorum');
 });

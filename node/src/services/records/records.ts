@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores typed internal records, such as API keys, in the shards. They are replicated and backed up like links.
-import { assert } from '@shortlink/common/assert.ts';
+import { assert, defined } from '@shortlink/common/assert.ts';
 import { compareBytes, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { Revision } from '@shortlink/common/ids.ts';
+import type { Revision, ShardId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { topicLimits } from '@shortlink/common/topic-limits.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { encodeCommand } from '../../core/statemachine/command-codec.ts';
 import { commandProblem } from '../../core/statemachine/commands/table.ts';
-import type { RecordEntry } from '../../core/statemachine/reads/reads.ts';
+import type { ReadResultOf, RecordEntry } from '../../core/statemachine/reads/reads.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
 import {
   recordKeyProblem,
@@ -141,6 +141,9 @@ export async function unlessChanged(put: Promise<Revision>): Promise<Revision | 
 
 /** The minimum number of rows per read, so that a run of tombstones takes few round trips. */
 const scanMinRows = 256;
+/** One empty shard says little about the others, so a list of 64 shards reads 1, 8 and then 55. */
+const readAheadGrowth = 8;
+const concurrentShardsMax = 64;
 
 export async function listRecords(
   { shards }: Pick<ServiceDependencies, 'shards'>,
@@ -165,22 +168,36 @@ async function readRecords(
     return map.shards.findIndex(({ id }) => id === shard);
   };
   const isInRange = (id: string): boolean => before === undefined || compareBytes(utf8(id), utf8(before)) < 0;
+  const readPage = async (shard: ShardId, last: string): Promise<ReadResultOf<'records'>> => {
+    const gte = keyAfter(recordSuffix(kind, last));
+    const [page] = await shards.read(shard, [{ type: 'records', gte, limit: Math.max(limit, scanMinRows) }], options);
+    assert(page?.kind === 'records', 'a record read returns records');
+    return page;
+  };
+  if (!isInRange(after)) return [];
+  const listed = map.shards.slice(indexOf(after), before === undefined ? undefined : indexOf(before) + 1);
+  const firstPages: Promise<ReadResultOf<'records'>>[] = [];
   const entries: RecordEntry[] = [];
-  for (const shard of map.shards.slice(indexOf(after), before === undefined ? undefined : indexOf(before) + 1)) {
-    let next: string | undefined = after;
-    while (next !== undefined && isInRange(next) && entries.length < limit) {
-      const gte = keyAfter(recordSuffix(kind, next));
-      const [page] = await shards.read(
-        shard.id,
-        [{ type: 'records', gte, limit: Math.max(limit, scanMinRows) }],
-        options,
-      );
-      assert(page?.kind === 'records', 'a record read returns records');
+  for (const [i, shard] of listed.entries()) {
+    if (entries.length >= limit) break;
+    for (const { id } of listed.slice(firstPages.length, i + shardsToRead(i, entries.length, limit))) {
+      const page = readPage(id, after);
+      // A shard's failure matters only if the list reaches that shard.
+      page.catch(() => {});
+      firstPages.push(page);
+    }
+    for (let page = await defined(firstPages[i], 'the first page'); ; page = await readPage(shard.id, page.next)) {
       entries.push(...page.records.filter(({ id }) => isInRange(id)));
-      next = page.next;
+      if (page.next === undefined || !isInRange(page.next) || entries.length >= limit) break;
     }
   }
   return entries.slice(0, limit);
+}
+
+/** Estimates from the shards read so far how many more will fill the page. These are read concurrently. */
+function shardsToRead(shardsRead: number, found: number, limit: number): number {
+  const needed = found === 0 ? Infinity : Math.ceil((shardsRead * (limit - found)) / found);
+  return Math.max(1, Math.min(needed, readAheadGrowth * shardsRead, concurrentShardsMax));
 }
 
 async function write(
