@@ -25,6 +25,7 @@ import { requireLevel } from '../shared/require-level.ts';
 import { decodeCursor, encodeCursor, unreadRanges } from './event-cursor.ts';
 import { detailsText } from './event-details.ts';
 import { newestPosition } from './link-events.ts';
+import type { NewestEvents } from './newest-events.ts';
 import { readRound } from './read-round.ts';
 
 export interface EventQuery extends EventFilter {
@@ -35,6 +36,8 @@ export interface EventQuery extends EventFilter {
   /** If undefined, the list starts with the oldest or the newest event. */
   readonly cursor?: string | undefined;
   readonly limit: number;
+  /** Skips the shards that had no unread event at its last refresh. A later page returns what they have added since. */
+  readonly newest?: NewestEvents | undefined;
 }
 
 export interface EventPage {
@@ -82,7 +85,7 @@ export class EventService {
     await this.#requireLevel(options, types);
     const keptSinceMs = this.keepMs === 0 ? 0 : Math.max(0, Math.floor(clock.nowMs() - this.keepMs));
     const sinceMs = Math.max(keptSinceMs, query.sinceMs ?? 0);
-    const filter = { actor, types, isNewestFirst, sinceMs, code };
+    const filter = { actor, types, isNewestFirst, sinceMs, code, newest: query.newest };
     const events: AuditEvent[] = [];
     let [ranges, readUntilMs, more] = [given?.ranges ?? unreadRanges, this.#currentHourMs(), true];
     const startedMs = readUntilMs;

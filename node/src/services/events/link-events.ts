@@ -11,7 +11,7 @@ import type { RecordEntry } from '../../core/statemachine/reads/reads.ts';
 import { decodeEvent, encodeEvent, eventPosition, eventSuffix } from '../../core/statemachine/rows/event-row.ts';
 import type { AuditEvent } from '../../core/statemachine/rows/event-row.ts';
 import { recordSuffix } from '../../core/statemachine/rows/record-row.ts';
-import type { CallOptions, Shards } from '../../ports/shards.ts';
+import type { CallOptions, Consistency, Shards } from '../../ports/shards.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap, retryMoved, shardOfCode } from '../shared/find-shard.ts';
 import { ownDedup } from '../shared/idempotency-keys.ts';
@@ -45,10 +45,15 @@ export async function readLinkEvents(
 }
 
 /** Returns the position of the shard's newest event, or empty bytes if it has none. */
-export async function newestPosition(shards: Shards, shard: ShardId, options: CallOptions): Promise<Uint8Array> {
+export async function newestPosition(
+  shards: Shards,
+  shard: ShardId,
+  options: CallOptions,
+  consistency: Consistency = 'linearizable',
+): Promise<Uint8Array> {
   for (let lt: Uint8Array | undefined; ;) {
     const operation = { type: 'events', gte: emptyBytes, lt, reverse: true, limit: 16 } as const;
-    const [page] = await shards.read(shard, [operation], { ...options, consistency: 'linearizable' });
+    const [page] = await shards.read(shard, [operation], { ...options, consistency });
     assert(page?.kind === 'events', 'an events read returns events');
     if (page.first !== undefined || !page.more) return page.first ?? emptyBytes;
     // The page had only events that were applied during the read.

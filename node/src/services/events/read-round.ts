@@ -13,6 +13,7 @@ import { currentMap, shardOfCode } from '../shared/find-shard.ts';
 import { positionAt, rangesIn } from './event-cursor.ts';
 import type { CursorRange } from './event-cursor.ts';
 import { readLinkEvents } from './link-events.ts';
+import type { NewestEvents } from './newest-events.ts';
 
 export interface RoundQuery extends EventFilter {
   readonly code: string | undefined;
@@ -23,6 +24,7 @@ export interface RoundQuery extends EventFilter {
   readonly limit: number;
   /** The number of rows to examine in all shards together. */
   readonly scanRows: number;
+  readonly newest: NewestEvents | undefined;
 }
 
 export interface Round {
@@ -82,6 +84,8 @@ async function readShard(
     actor,
     types,
   } as const;
+  const newest = query.newest?.positionIn(shard.id);
+  if (newest !== undefined && compareBytes(newest, operation.gte) < 0) return noEvents;
   if (code !== undefined)
     return shardOfCode(map, code) === shard.id ? readLinkEvents(shards, code, operation, options) : noEvents;
   const [page] = await shards.read(shard.id, [operation], { ...options, consistency: 'linearizable' });

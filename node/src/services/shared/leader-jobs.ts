@@ -5,6 +5,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
+import type { ReplicaStatus } from '../../ports/admin.ts';
 import type { CancelTimer, Clock, Timers } from '../../ports/clock.ts';
 import { callWithin } from '../../ports/deadline.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
@@ -88,17 +89,24 @@ export async function ledShards(
 ): Promise<readonly ShardId[]> {
   const map = shards.map();
   if (map === undefined || levelOf(map) < level) return [];
-  const led = await ledGroups(shards, callWithin(clock, statusTimeoutMs));
+  const led = ledGroups(await localReplicas(shards, callWithin(clock, statusTimeoutMs)));
   return map.shards.map(({ id }) => id).filter((id) => led.includes(id));
 }
 
 /** Whether this node leads the meta group, and so runs the jobs that a cluster needs only once. @throws ServiceError */
 export async function isMetaLeader(shards: Pick<Shards, 'admin'>, options: CallOptions): Promise<boolean> {
-  return (await ledGroups(shards, options)).includes(metaShardId);
+  return ledGroups(await localReplicas(shards, options)).includes(metaShardId);
 }
 
-async function ledGroups(shards: Pick<Shards, 'admin'>, options: CallOptions): Promise<readonly ShardId[]> {
+/** @throws ServiceError */
+export async function localReplicas(
+  shards: Pick<Shards, 'admin'>,
+  options: CallOptions,
+): Promise<readonly ReplicaStatus[]> {
   const response = await shards.admin({ type: 'status' }, options);
-  const replicas = response.type === 'status' ? response.status.replicas : [];
+  return response.type === 'status' ? response.status.replicas : [];
+}
+
+export function ledGroups(replicas: readonly ReplicaStatus[]): readonly ShardId[] {
   return replicas.flatMap(({ shard, role }) => (role === 'leader' ? [shard] : []));
 }

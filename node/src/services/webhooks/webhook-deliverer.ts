@@ -4,11 +4,13 @@
 // them one by one, and stores its progress by compare-and-set. All state is in that record, so a new leader continues
 // from it and repeats only what was sent since the last write. A former leader stops at its next write.
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { metaShardId } from '@shortlink/common/ids.ts';
 import type { PauseReason } from '@shortlink/common/webhooks.ts';
 import type { CancelTimer, Timers } from '../../ports/clock.ts';
 import { readWithin } from '../../ports/deadline.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
-import { isMetaLeader } from '../shared/leader-jobs.ts';
+import { NewestEvents } from '../events/newest-events.ts';
+import { ledGroups, localReplicas } from '../shared/leader-jobs.ts';
 import { attemptTimeoutMs, readBacklog, sendMessage } from './webhook-messages.ts';
 import type { Backlog, WebhookTools } from './webhook-messages.ts';
 import { WebhookRecords, backoffOf, isSuccess } from './webhook-records.ts';
@@ -40,7 +42,7 @@ const pauseAfterMs = 24 * 3_600_000;
 const timeoutMs = 5000;
 
 export class WebhookDeliverer {
-  readonly #tools: DelivererTools;
+  readonly #tools: DelivererTools & { readonly newest: NewestEvents };
   readonly #records: WebhookRecords;
   /** The webhooks that this node delivers, as of the last poll. */
   #webhooks: readonly Webhook[] = [];
@@ -53,7 +55,7 @@ export class WebhookDeliverer {
   #isStopped = false;
 
   constructor(tools: DelivererTools) {
-    this.#tools = tools;
+    this.#tools = { ...tools, newest: new NewestEvents(tools) };
     this.#records = new WebhookRecords(tools);
     if (tools.events.keepMs > 0) void this.#poll();
   }
@@ -77,8 +79,11 @@ export class WebhookDeliverer {
     this.#cancel = undefined;
     let webhooks: readonly Webhook[] = [];
     try {
-      if (await isMetaLeader(this.#tools.shards, readWithin(this.#tools.clock, timeoutMs)))
-        webhooks = await this.#records.list(readWithin(this.#tools.clock, timeoutMs));
+      const { shards, clock } = this.#tools;
+      const replicas = await localReplicas(shards, readWithin(clock, timeoutMs));
+      if (ledGroups(replicas).includes(metaShardId)) webhooks = await this.#records.list(readWithin(clock, timeoutMs));
+      if (webhooks.some(({ paused }) => paused !== 'manual'))
+        await this.#tools.newest.refresh(replicas, readWithin(clock, pollMs));
     } catch (error) {
       this.#report(error);
     }

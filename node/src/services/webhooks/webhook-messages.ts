@@ -5,7 +5,7 @@ import type { AuditEvent } from '../../core/statemachine/rows/event-row.ts';
 import type { HttpSender } from '../../ports/http-sender.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { newId } from '../access/secrets.ts';
-import type { EventPage, EventService } from '../events/events.ts';
+import type { EventPage, EventQuery, EventService } from '../events/events.ts';
 import { toBase64Url } from '../shared/base64url.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { overlapOf } from './webhook-records.ts';
@@ -39,12 +39,15 @@ const pageEvents = 100;
 
 /** @throws ServiceError */
 export async function readBacklog(
-  tools: WebhookTools,
+  tools: WebhookTools & Pick<EventQuery, 'newest'>,
   { id: webhookId, types }: Webhook,
   progress: Progress,
   options: CallOptions,
 ): Promise<Backlog> {
-  const page = await tools.events.list({ cursor: progress.cursor, types, limit: pageEvents }, options);
+  const page = await tools.events.list(
+    { cursor: progress.cursor, types, limit: pageEvents, newest: tools.newest },
+    options,
+  );
   const nowMs = tools.clock.nowMs();
   const all: Message[] = page.events.map((event) => {
     const { id, type, timeMs } = event;
