@@ -44,7 +44,7 @@ export const balancingOptions = {
     default: 64,
     min: 1,
     max: 1024,
-    help: 'Stop splitting automatically at this number of shards, or at 8 shards per node if that is fewer.',
+    help: 'Stop splitting automatically at this number of shards, or at 8 shards per node if that is fewer. It also limits the shards of import --into.',
   },
   'balancing.windowMs': {
     kind: 'durationMs',

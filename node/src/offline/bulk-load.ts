@@ -93,7 +93,7 @@ async function commit(load: Load): Promise<LoadReport | undefined> {
   const { clusterId } = map;
   const totals = await staging.totals();
   if (totals.revision === 0) return undefined;
-  const shards = loadedShards(totals, { ...config.shards, splitSizeBytes: config.balancing.splitSizeBytes });
+  const shards = loadedShards(totals, { ...config.shards, ...config.balancing });
   const failed = new AbortController();
   const signal = AbortSignal.any([load.signal, failed.signal]);
   await using resources = new AsyncDisposableStack();

@@ -14,11 +14,11 @@ export interface ShardSettings {
   readonly initial: number;
   readonly streams: number;
   readonly splitSizeBytes: number;
+  readonly maxShards: number;
 }
 
 /** The size of link rows, divided by the size of the chunks that hold them and their index rows. */
 const compression = 3;
-const shardsMax = 1024;
 
 /** Returns the map of a new cluster with one shard. It has no nodes, because a rebuild adds them. */
 export function loadedMap(
@@ -42,15 +42,16 @@ export function loadedMap(
 
 /**
  * Returns shards of equal size that can grow to twice that size before they are split. If one shard can hold all links,
- * the ranges are those of a new cluster, which divide future codes evenly.
+ * the ranges are those of a new cluster, which divide future codes evenly. As for automatic splits, stream shards count
+ * towards `maxShards`, and `initial` may exceed it.
  */
 export function loadedShards(
   { bytes, sample }: Pick<StagedTotals, 'bytes' | 'sample'>,
-  { initial, streams, splitSizeBytes }: ShardSettings,
+  { initial, streams, splitSizeBytes, maxShards }: ShardSettings,
 ): readonly ShardInfo[] {
-  const needed = Math.min(shardsMax, Math.ceil(bytes / compression / (splitSizeBytes / 2)));
+  const needed = Math.ceil(bytes / compression / (splitSizeBytes / 2));
   if (needed <= 1) return initialRanges({ links: initial, streams }).map(withoutReplicas);
-  const cuts = cutsOf(sample.toSorted(compareBytes), Math.max(needed, initial));
+  const cuts = cutsOf(sample.toSorted(compareBytes), Math.max(Math.min(needed, maxShards - streams), initial));
   const ranges = initialRanges({ links: cuts.length + 1, streams });
   // The first `streams` ranges hold streams, and the next one starts below all codes.
   const starts = ranges.map(({ start }, i) => cuts[i - streams - 1] ?? start);
