@@ -16,13 +16,13 @@ import { zlibChunkCodec } from '../../../node/src/adapters/system/zlib-chunk-cod
 import { ChunkWriter } from '../../../node/src/core/chunk/chunk-writer.ts';
 import type { ChunkSummary } from '../../../node/src/core/chunk/chunk-writer.ts';
 import { describeStateRow } from '../../../node/src/core/chunk/rows/describe-state-row.ts';
-import { clickPartitions, partitionOf } from '../../../node/src/core/statemachine/rows/click-records.ts';
+import { allPartitions, clickPartitions, partitionOf } from '../../../node/src/core/statemachine/rows/click-records.ts';
 import { namespaces } from '../../../node/src/core/statemachine/rows/keys.ts';
 import { encodeRecordRow, recordKinds, recordSuffix } from '../../../node/src/core/statemachine/rows/record-row.ts';
 import { dayMs, hourMs, overviewSeries } from '../../../node/src/services/click-storage/click-series.ts';
 import { ruleIdOf } from '../../../node/src/services/click-storage/combinations.ts';
 import { StoredClicks } from '../../../node/src/services/click-storage/stored-clicks.ts';
-import { foldOptions, foldPartition } from '../../../node/src/services/clicks/fold/fold-partition.ts';
+import { foldOptions, foldPartitions } from '../../../node/src/services/clicks/fold/fold-partitions.ts';
 import { newClickReader } from '../../../node/src/services/clicks/query/click-reader.ts';
 import { periodOf } from '../../../node/src/services/clicks/read/click-period.ts';
 import { newClickBuffer } from '../../../node/src/services/clicks/record/click-buffer.ts';
@@ -149,7 +149,7 @@ async function replayDay({ shards, tools, tally, visitor }: Replay, allLinks: nu
       await setImmediate();
     }
     shards.nowMs += flushSeconds * 1000;
-    if (shards.nowMs % hourMs === 0) assert(await foldPartition(tools, 1, 0), 'a fold completes');
+    if (shards.nowMs % hourMs === 0) assert(await foldPartitions(tools, 1, [0]), 'a fold completes');
     cpuMs += threadCpuMs() - startMs;
   }
   const series = [...links.values()].map(linkSeries);
@@ -192,7 +192,7 @@ async function queryCampaign({ shards, tools, tally, visitor }: Replay): Promise
     tally.drain();
     await setImmediate();
   }
-  for (let partition = 0; partition < clickPartitions; partition++) await foldPartition(tools, 1, partition);
+  await foldPartitions(tools, 1, allPartitions);
   const period = periodOf({ interval: 'day' }, shards.nowMs + campaign.days * dayMs - 1);
   const query = { series: links.map(linkSeries), period, firstDay: 0, includePrevious: false, mayBePartial: false };
   const rows = [];

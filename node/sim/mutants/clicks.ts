@@ -43,9 +43,9 @@ export const clickMutants: readonly Mutant[] = [
     breaks: 'clicks kept',
     source: [
       {
-        file: 'services/clicks/fold/fold-partition.ts',
-        from: '  const keys = segments.map(',
-        to: '  await stored.scanSegments(floor, [partition], (one) => segments.push(one));\n  const keys = segments.map(',
+        file: 'services/clicks/fold/fold-partitions.ts',
+        from: '  const purged = heads.filter(',
+        to: '  await stored.scanSegments(floor, partitions, (one) => segments.push(one));\n  const purged = heads.filter(',
       },
     ],
     mutation: { profile },

@@ -5,7 +5,7 @@ import { partitionOf } from '../../src/core/statemachine/rows/click-records.ts';
 import { seriesRoutingKey } from '../../src/core/statemachine/rows/series-row.ts';
 import { overviewSeries } from '../../src/services/click-storage/click-series.ts';
 import { ClickFolder } from '../../src/services/clicks/fold/click-folder.ts';
-import { foldPartition } from '../../src/services/clicks/fold/fold-partition.ts';
+import { foldPartitions } from '../../src/services/clicks/fold/fold-partitions.ts';
 import { newClickReader } from '../../src/services/clicks/query/click-reader.ts';
 import { periodOf } from '../../src/services/clicks/read/click-period.ts';
 import { ClickRecorder } from '../../src/services/clicks/record/click-recorder.ts';
@@ -136,9 +136,8 @@ export class ClickUsers {
   #fold({ tools }: Gateway, series: string): void {
     if (levelOf(tools.shards.map()) < clickLevel) return;
     const shard = shardOfKey(currentMap(tools.shards), seriesRoutingKey(series));
-    void foldPartition({ ...tools, keepDays: 0, pace: async () => {} }, shard, partitionOf(series)).catch(
-      asServiceError,
-    );
+    const partitions = [...new Set([series, ...this.#ledgers.keys()].map(partitionOf))];
+    void foldPartitions({ ...tools, keepDays: 0, pace: async () => {} }, shard, partitions).catch(asServiceError);
   }
 
   async #read({ tools, deadlineMs }: Gateway, ledger: ClickLedger): Promise<true> {

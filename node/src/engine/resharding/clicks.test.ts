@@ -6,7 +6,7 @@ import { fallbackRevision } from '../../services/click-storage/click-series.ts';
 import { eraseClicks } from '../../services/click-storage/erase-clicks.ts';
 import { withFormerUrls } from '../../services/click-storage/former-urls.ts';
 import { StoredClicks } from '../../services/click-storage/stored-clicks.ts';
-import { foldOptions, foldPartition } from '../../services/clicks/fold/fold-partition.ts';
+import { foldOptions, foldPartitions } from '../../services/clicks/fold/fold-partitions.ts';
 import { newClickReader } from '../../services/clicks/query/click-reader.ts';
 import { periodOf } from '../../services/clicks/read/click-period.ts';
 import { recentTotals } from '../../services/clicks/read/read-series.ts';
@@ -60,7 +60,7 @@ function clicksOn(cluster: ReshardingCluster) {
         );
     expect(await chunks.atRest(recorder.close(20_000))).toBe(0);
   };
-  const fold = async (shard = 0) => chunks.atRest(foldPartition(tools, shard, partition));
+  const fold = async (shard = 0) => chunks.atRest(foldPartitions(tools, shard, [partition]));
   const clicks = async () => {
     const query = { series, period, filter: {}, firstDay: 0, includePrevious: false, mayBePartial: false };
     const { bySeries, stats } = await chunks.atRest(newClickReader(tools).sum(query, timeout));

@@ -37,7 +37,7 @@ export interface KeyRange {
 
 const keysPerRead = 1000;
 /** A page has about 1 MiB at most, and a forwarded read must fit into one peer frame. */
-const rangesPerRead = 4;
+export const rangesPerRead = 4;
 
 /**
  * Whether the cluster stores clicks in segments and rows. Until it does, visits are written as daily sums, and nodes of

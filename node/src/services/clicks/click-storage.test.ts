@@ -13,11 +13,12 @@ import { newCountBuffer } from '../series/count-buffer.ts';
 import { recordsOf } from '../series/stored-series.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import { linkSeries } from '../shared/link-series.ts';
+import { asServiceError } from '../shared/result-errors.ts';
 import { fakeDependencies } from '../testing/fake-shards.ts';
 import type { FakeShards } from '../testing/fake-shards.ts';
 import type { Visitor } from '../visitors/visitors.ts';
 import { ClickFolder, needsFolder } from './fold/click-folder.ts';
-import { foldPartition } from './fold/fold-partition.ts';
+import { foldPartitions } from './fold/fold-partitions.ts';
 import { oldestSegments } from './fold/oldest-segments.ts';
 import { sweepOldClicks } from './fold/sweep-old-clicks.ts';
 import { importVisits } from './record/import-visits.ts';
@@ -53,10 +54,11 @@ test('counts each visit once, whichever call of a fold fails, overlaps another f
         return result;
       };
       const disturbed = Object.assign(Object.create(null) as FakeShards, {
+        map: () => shards.map(),
         read: async (...args: Parameters<FakeShards['read']>) => after(await shards.read(...args)),
         write: async (...args: Parameters<FakeShards['write']>) => after(await shards.write(...args)),
       });
-      await foldPartition({ ...tools, shards: disturbed }, 1, partitionOf(linkSeries(link))).catch(() => false);
+      await foldPartitions({ ...tools, shards: disturbed }, 1, [partitionOf(linkSeries(link))]).catch(asServiceError);
       expect(await clicks()).toBe(expected);
       await fold();
       expect([await clicks(), await records('clickSegment')]).toEqual([expected, []]);
@@ -92,11 +94,9 @@ test('scans skip deleted segments, but find one from a node whose clock is behin
   await late();
   expect(await clicks()).toBe(13);
   let isFirst = true;
-  await foldPartition(
-    { ...tools, pace: async () => void (isFirst && ((isFirst = false), await late())) },
-    1,
+  await foldPartitions({ ...tools, pace: async () => void (isFirst && ((isFirst = false), await late())) }, 1, [
     partitionOf(linkSeries(link)),
-  );
+  ]);
   expect(await clicks()).toBe(23);
 });
 
@@ -117,7 +117,7 @@ test.each([1, 2, 3, 4])('a fold keeps a late segment that arrives after its read
     await click();
     return results;
   });
-  await foldPartition(tools, 1, partitionOf(linkSeries(link)));
+  await foldPartitions(tools, 1, [partitionOf(linkSeries(link))]);
   await fold();
   expect([await clicks(), await records('clickSegment')]).toEqual([15, []]);
 });
@@ -254,7 +254,7 @@ test('a fold renews the marker of a purge that completes just before the segment
     }
     return write(...args);
   });
-  await foldPartition(tools, 1, partitionOf(linkSeries(link)));
+  await foldPartitions(tools, 1, [partitionOf(linkSeries(link))]);
   expect((await records('linkPurge')).map(({ id }) => id)).toEqual(['a']);
 });
 

@@ -14,6 +14,7 @@ import { seriesRoutingKey } from './series-row.ts';
 
 /** Each shard divides its series into this many partitions. A query reads only the segments of its own series. */
 export const clickPartitions = 64;
+export const allPartitions: readonly number[] = Array.from({ length: clickPartitions }, (_, i) => i);
 /** The maximum number of entries for one series in a segment. */
 export const entriesPerSeriesMax = 4096;
 
@@ -59,6 +60,10 @@ export function tagOf(series: string): number {
 export function segmentKey(partition: number, slotMs: number, name = ''): Uint8Array {
   const slot = String(slotMs).padStart(slotDigits, '0');
   return recordSuffix('clickSegment', `${String(partition).padStart(2, '0')}${slot}${name}`);
+}
+
+export function partitionOfSegment(segmentId: string): number {
+  return Number(segmentId.slice(0, 2));
 }
 
 export function slotOf(segmentId: string): number {

@@ -15,7 +15,7 @@ import { latin1 } from '../../../core/statemachine/rows/point-id.ts';
 import { encodeMessages } from '../../../core/statemachine/rows/stream-batch.ts';
 import { keepAll } from '../../../core/statemachine/rows/stream-retention.ts';
 import { updateLink } from '../../../core/statemachine/testing/commands.ts';
-import { foldPartition } from '../../../services/clicks/fold/fold-partition.ts';
+import { foldPartitions } from '../../../services/clicks/fold/fold-partitions.ts';
 import { newLinksService } from '../../../services/links/links.ts';
 import { linkSeries } from '../../../services/shared/link-series.ts';
 import { pageOf } from '../../../services/streams/stream-page.ts';
@@ -181,7 +181,7 @@ it("a purged link's clicks are erased from every object, whether they were folde
     await cluster.write({ type: 'appendClicksOnce', dedup: dedup(), slotMs, series, value, coldLookups: [] });
   };
   const fold = async () =>
-    during(chunks, foldPartition({ ...dependencies, keepDays: 0, pace: async () => {} }, 1, partitionOf(series)));
+    during(chunks, foldPartitions({ ...dependencies, keepDays: 0, pace: async () => {} }, 1, [partitionOf(series)]));
   await visit('row-to-go');
   await fold();
   await visit('segment-to-go');

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { partitionOf } from '../../../core/statemachine/rows/click-records.ts';
 import { dayMs } from '../../../services/click-storage/click-series.ts';
 import { ruleIdOf } from '../../../services/click-storage/combinations.ts';
-import { foldPartition } from '../../../services/clicks/fold/fold-partition.ts';
+import { foldPartitions } from '../../../services/clicks/fold/fold-partitions.ts';
 import { sharesOf } from '../../../services/clicks/read/shares.ts';
 import { nowMs, options, person, recordVisits } from '../../../services/clicks/testing/click-cluster.ts';
 import { linkSeries } from '../../../services/shared/link-series.ts';
@@ -85,7 +85,7 @@ test('destinations and campaigns agree with a plain list of visits after any edi
       if (action === 'transfer') await links.transfer(code, 'bob', options);
       // The history of the links expires.
       if (action === 'wait') shards.nowMs += 31 * dayMs;
-      if (action === 'fold') await foldPartition(tools, code === 'a' ? 1 : 2, partitionOf(linkSeries(link)));
+      if (action === 'fold') await foldPartitions(tools, code === 'a' ? 1 : 2, [partitionOf(linkSeries(link))]);
     }
     const cases = [
       [{ code: 'a' }, visits.filter(({ code }) => code === 'a')] as const,

@@ -4,9 +4,9 @@ import type { Api } from '@shortlink/client';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { userAgents } from '../../../../../e2e/harness/user-agents.ts';
-import { clickPartitions } from '../../../core/statemachine/rows/click-records.ts';
+import { allPartitions } from '../../../core/statemachine/rows/click-records.ts';
 import { ClickService } from '../../../services/clicks/clicks.ts';
-import { foldPartition } from '../../../services/clicks/fold/fold-partition.ts';
+import { foldPartitions } from '../../../services/clicks/fold/fold-partitions.ts';
 import { fakeDependencies } from '../../../services/testing/fake-shards.ts';
 import { adminToken, apiToken, startApi } from '../../testing/api-fixture.ts';
 import type { ApiFixture } from '../../testing/api-fixture.ts';
@@ -43,8 +43,7 @@ const download = async (query: string, token = apiToken) =>
 
 async function fold(): Promise<void> {
   const tools = { ...fakeDependencies(api.shards), keepDays: 0, pace: async () => {} };
-  for (const { id } of api.shards.map()?.shards ?? [])
-    for (let partition = 0; partition < clickPartitions; partition++) await foldPartition(tools, id, partition);
+  for (const { id } of api.shards.map()?.shards ?? []) await foldPartitions(tools, id, allPartitions);
 }
 
 test('exports one row per link, and every combination once across pages', async () => {

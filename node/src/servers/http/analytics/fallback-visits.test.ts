@@ -2,9 +2,9 @@
 import type { Api } from '@shortlink/client';
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, onTestFinished, test } from 'vitest';
-import { clickPartitions } from '../../../core/statemachine/rows/click-records.ts';
+import { allPartitions } from '../../../core/statemachine/rows/click-records.ts';
 import { fallbackRevision } from '../../../services/click-storage/click-series.ts';
-import { foldPartition } from '../../../services/clicks/fold/fold-partition.ts';
+import { foldPartitions } from '../../../services/clicks/fold/fold-partitions.ts';
 import { ClickRecorder } from '../../../services/clicks/record/click-recorder.ts';
 import { fakeDependencies } from '../../../services/testing/fake-shards.ts';
 import { noMetrics } from '../../../telemetry/sink.ts';
@@ -50,8 +50,7 @@ test.each([
       }
     };
     await expectCounts();
-    for (const { id } of shards.map()?.shards ?? [])
-      for (let partition = 0; partition < clickPartitions; partition++) await foldPartition(tools, id, partition);
+    for (const { id } of shards.map()?.shards ?? []) await foldPartitions(tools, id, allPartitions);
     await expectCounts();
   },
 );

@@ -16,8 +16,8 @@ import { recordsOf } from '../../series/stored-series.ts';
 import type { JobTools } from '../../shared/leader-jobs.ts';
 import { JobScheduler, ledShards } from '../../shared/leader-jobs.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
-import { foldOptions, foldPartition } from './fold-partition.ts';
-import type { FoldTools } from './fold-partition.ts';
+import { foldOptions, foldPartitions } from './fold-partitions.ts';
+import type { FoldTools } from './fold-partitions.ts';
 import { oldestSegments } from './oldest-segments.ts';
 import { sweepOldClicks } from './sweep-old-clicks.ts';
 
@@ -31,7 +31,6 @@ type ShardTools = Pick<FoldTools, 'shards' | 'clock'>;
 export const foldRoundMinMs = 60_000;
 const pausePerSeriesMs = 5;
 const sweepPauseMs = 100;
-const foldsPerPartitionMax = 16;
 
 export class ClickFolder {
   readonly #tools: FolderTools;
@@ -73,9 +72,8 @@ export class ClickFolder {
 
   async #foldShard(shard: ShardId, pace: FoldTools['pace']): Promise<void> {
     await this.#jobs.attempt('clickFolds', async () => {
-      for (const partition of (await oldestSegmentsOf(this.#tools, shard)).keys())
-        for (let folds = 0; folds < foldsPerPartitionMax; folds++)
-          if (await foldPartition({ ...this.#tools, pace }, shard, partition)) break;
+      const oldest = await oldestSegmentsOf(this.#tools, shard);
+      await foldPartitions({ ...this.#tools, pace }, shard, [...oldest.keys()]);
     });
   }
 

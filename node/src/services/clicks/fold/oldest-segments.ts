@@ -2,7 +2,13 @@
 // Finds the click partitions of a shard that have segments to fold, without reading all segments.
 import { keyAfter } from '@shortlink/common/bytes.ts';
 import type { ReadOpOf, ReadResultOf, RecordEntry } from '../../../core/statemachine/reads/reads.ts';
-import { clickPartitions, decodeFloor, floorKey, segmentKey } from '../../../core/statemachine/rows/click-records.ts';
+import {
+  clickPartitions,
+  decodeFloor,
+  floorKey,
+  partitionOfSegment,
+  segmentKey,
+} from '../../../core/statemachine/rows/click-records.ts';
 import { recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
 
 /** Tombstones count towards this limit. */
@@ -17,9 +23,10 @@ export async function oldestSegments(
   const oldest = new Map<number, RecordEntry>();
   for (let partition = 0, gte = startOf(0); partition < clickPartitions;) {
     const { records, next } = await read({ type: 'records', gte, limit: rowsPerRead });
-    for (const record of records) if (!oldest.has(partitionAt(record.id))) oldest.set(partitionAt(record.id), record);
+    for (const record of records)
+      if (!oldest.has(partitionOfSegment(record.id))) oldest.set(partitionOfSegment(record.id), record);
     if (next === undefined) break;
-    const reached = partitionAt(next);
+    const reached = partitionOfSegment(next);
     if (oldest.has(reached)) {
       partition = reached + 1;
       gte = startOf(reached + 1);
@@ -29,8 +36,4 @@ export async function oldestSegments(
     }
   }
   return oldest;
-}
-
-function partitionAt(segmentId: string): number {
-  return Number(segmentId.slice(0, 2));
 }

@@ -9,8 +9,8 @@ import { bucketStartOf, isOverviewSeries } from '../../../core/statemachine/rows
 import { dayMs, firstKeptDay } from '../../click-storage/click-series.ts';
 import { StoredClicks } from '../../click-storage/stored-clicks.ts';
 import { linkOfSeries } from '../../shared/link-series.ts';
-import { foldOptions } from './fold-partition.ts';
-import type { FoldTools } from './fold-partition.ts';
+import { foldOptions } from './fold-partitions.ts';
+import type { FoldTools } from './fold-partitions.ts';
 
 /** Returns true if every remaining record expires in time, so that no further sweep is needed. @throws ServiceError */
 export async function sweepOldClicks(

@@ -5,7 +5,7 @@
 // still read for each page, and their positions show which entries have been folded meanwhile.
 // Concurrent exports each keep a window, and share the memory for entries.
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { clickPartitions, scanSegment } from '../../../core/statemachine/rows/click-records.ts';
+import { allPartitions, scanSegment } from '../../../core/statemachine/rows/click-records.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { kindCounts } from '../../click-storage/click-series.ts';
 import { withVisits } from '../../click-storage/segment-entries.ts';
@@ -76,8 +76,7 @@ export class OrderedTotals {
     windows.splice(0, Infinity, ...others.slice(1 - windowsMax));
     const keptEntries = Math.ceil(this.#keptEntries / (windows.length + 1));
     let room = 2 * keptEntries;
-    const partitions = Array.from({ length: clickPartitions }, (_, partition) => partition);
-    await stored.scanSegments(await stored.floor(), partitions, (segment) =>
+    await stored.scanSegments(await stored.floor(), allPartitions, (segment) =>
       scanSegment(segment, undefined, (series, entry) => {
         if (!isWithin(window, series) || linkOfSeries(series) === undefined) return;
         const counted = { position: entry.position, clicks: kindCounts(withVisits(noSums, [entry])).clicks };

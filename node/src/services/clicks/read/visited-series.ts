@@ -2,7 +2,7 @@
 // Finds the links that have had visits, from the click records alone. A link without visits has no record, and
 // therefore costs nothing here.
 import { headerOf } from '../../../core/statemachine/rows/click-cells.ts';
-import { clickPartitions, scanSegment } from '../../../core/statemachine/rows/click-records.ts';
+import { allPartitions, scanSegment } from '../../../core/statemachine/rows/click-records.ts';
 import { recordKinds, recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
 import { decodeSeriesHead } from '../../../core/statemachine/rows/series-row.ts';
 import type { Sums } from '../../../core/statemachine/rows/series-row.ts';
@@ -39,7 +39,6 @@ const shardsAtOnce = 2;
 /** A burst of single visits to many links must not displace the most clicked ones. */
 const popularShare = 1 / 4;
 const noSums: Sums = new Map();
-const partitions = Array.from({ length: clickPartitions }, (_, partition) => partition);
 const allHeads: KeyRange = {
   kind: 'seriesHead',
   gte: recordSuffix('seriesHead', ''),
@@ -83,7 +82,7 @@ async function scanShard(
     recent.add(series, revision);
     popular.increase(series, kindCounts(sums).clicks);
   };
-  await stored.scanSegments(await stored.floor(), partitions, (segment) =>
+  await stored.scanSegments(await stored.floor(), allPartitions, (segment) =>
     scanSegment(segment, undefined, (series, entry) => {
       if (linkOfSeries(series) === undefined) return;
       add(series, segment.revision, withVisits(noSums, [entry]));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect } from 'vitest';
-import { clickPartitions } from '../../../core/statemachine/rows/click-records.ts';
+import { allPartitions } from '../../../core/statemachine/rows/click-records.ts';
 import { recordKinds, recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
 import type { RecordKind } from '../../../core/statemachine/rows/record-row.ts';
 import { noMetrics } from '../../../telemetry/sink.ts';
@@ -12,7 +12,7 @@ import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { linkSeries } from '../../shared/link-series.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
 import type { Visitor } from '../../visitors/visitors.ts';
-import { foldPartition } from '../fold/fold-partition.ts';
+import { foldPartitions } from '../fold/fold-partitions.ts';
 import { newClickReader } from '../query/click-reader.ts';
 import type { ClickFilter } from '../read/click-filter.ts';
 import { periodOf } from '../read/click-period.ts';
@@ -65,9 +65,7 @@ export function clickCluster() {
     return all;
   };
   const fold = async (overrides: Partial<typeof tools> = {}) => {
-    for (const shard of [1, 2])
-      for (let partition = 0; partition < clickPartitions; partition++)
-        await foldPartition({ ...tools, ...overrides }, shard, partition);
+    for (const shard of [1, 2]) await foldPartitions({ ...tools, ...overrides }, shard, allPartitions);
   };
   const click = async (count = 1, atMs = nowMs) =>
     record(Array.from({ length: count }, () => ({ link, visitor: person, atMs })));

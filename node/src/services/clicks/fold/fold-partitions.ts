@@ -1,20 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-// Folds the segments of one partition into the rows of their series, and then deletes them. It keeps no state: any node
-// can repeat it at any time, even while another node runs it (docs/spec/clicks.md).
+// Folds the segments of a shard's partitions into the rows of their series, and then deletes them. Small partitions are
+// folded together, so that they share reads and writes. A fold keeps no state: any node can repeat it at any time, even
+// while another node runs it (docs/spec/clicks.md).
+import { defined } from '@shortlink/common/assert.ts';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
 import { dropCommands } from '../../../core/statemachine/commands/clicks/drop-clicks.ts';
+import type { DropClicks } from '../../../core/statemachine/commands/clicks/drop-clicks.ts';
 import type { SeriesFold } from '../../../core/statemachine/commands/clicks/fold-clicks.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import type { RecordEntry } from '../../../core/statemachine/reads/reads.ts';
-import { encodeFloor, slotOf } from '../../../core/statemachine/rows/click-records.ts';
+import { encodeFloor, partitionOf, partitionOfSegment, slotOf } from '../../../core/statemachine/rows/click-records.ts';
 import type { StoredEntry } from '../../../core/statemachine/rows/click-records.ts';
 import { recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { readWithin } from '../../../ports/deadline.ts';
 import { firstKeptDay } from '../../click-storage/click-series.ts';
 import { entriesBySeries } from '../../click-storage/segment-entries.ts';
-import { StoredClicks, unfolded } from '../../click-storage/stored-clicks.ts';
+import { rangesPerRead, StoredClicks, unfolded } from '../../click-storage/stored-clicks.ts';
 import type { QueryOptions, ServiceDependencies } from '../../shared/dependencies.ts';
 import { ownDedup } from '../../shared/idempotency-keys.ts';
 import { linkOfSeries } from '../../shared/link-series.ts';
@@ -23,11 +26,23 @@ import type { PendingFold } from './merge-rows.ts';
 
 export interface FoldTools extends Pick<ServiceDependencies, 'shards' | 'clock' | 'random'> {
   readonly keepDays: number;
-  /** Awaited after each batch, with its number of series and that of the whole partition. */
+  /** Awaited after each batch, with its number of series and the average number in a partition. */
   readonly pace: (series: number, ofSeries: number) => Promise<void>;
 }
 
+/** The segments of one fold. */
+interface Cut {
+  readonly partitions: readonly number[];
+  /** The revision of the newest segment to fold, or 0 if there is none. */
+  readonly revision: Revision;
+  /** False if newer segments were left out. */
+  readonly isWhole: boolean;
+}
+
 const timeoutMs = 30_000;
+/** A fold takes no further partitions once their segments have this size. */
+const smallBytes = 256 * 1024;
+const foldsPerPartitionMax = 16;
 /** These bound the memory of a fold. A longer backlog takes several folds. */
 const backlogMaxBytes = 16 * 1024 * 1024;
 const entriesPerStep = 1000;
@@ -42,42 +57,59 @@ export function foldOptions(clock: Clock): QueryOptions {
 }
 
 /** Returns false if a backlog remains. @throws ServiceError */
-export async function foldPartition(tools: FoldTools, shard: ShardId, partition: number): Promise<boolean> {
+export async function foldPartitions(
+  tools: FoldTools,
+  shard: ShardId,
+  partitions: readonly number[],
+): Promise<boolean> {
   const stored = new StoredClicks(tools.shards, shard, () => foldOptions(tools.clock));
-  const { revision, isWhole } = await chooseCut(stored, partition);
+  let hasBacklog = false;
+  for (let rest = partitions, folds = 0; rest.length > 0;) {
+    const cut = await chooseCut(stored, rest);
+    const isFolded = await foldCut(tools, stored, cut);
+    if (!isFolded && ++folds < foldsPerPartitionMax) continue;
+    hasBacklog ||= !isFolded;
+    rest = rest.slice(cut.partitions.length);
+    folds = 0;
+  }
+  return !hasBacklog;
+}
+
+/** Returns false if a backlog remains in the partitions of the cut. */
+async function foldCut(
+  tools: FoldTools,
+  stored: StoredClicks,
+  { partitions, revision, isWhole }: Cut,
+): Promise<boolean> {
+  const { shard } = stored;
   if (revision === 0) return true;
   // The floor and the segments are read after `revision` was committed, so the scan finds every live segment up to that
   // revision. An earlier floor could hide a late segment, and the heads would then advance past its entries.
   const floor = await stored.floor();
   const segments: RecordEntry[] = [];
-  let startMs = floor.lateBeforeMs;
-  await stored.scanSegments(floor, [partition], (segment) => {
+  const startsMs = floor.startsMs.map((ms, partition) => (partitions.includes(partition) ? floor.lateBeforeMs : ms));
+  await stored.scanSegments(floor, partitions, (segment) => {
+    const partition = partitionOfSegment(segment.id);
     if (segment.revision <= revision) segments.push(segment);
-    else startMs = Math.min(startMs, slotOf(segment.id));
+    else startsMs[partition] = Math.min(defined(startsMs[partition], 'a start'), slotOf(segment.id));
   });
   const bySeries = entriesBySeries(segments);
   const all = [...bySeries.keys()].sort();
   for (let at = 0; at < all.length; at += seriesPerBatch) {
     const batch = all.slice(at, at + seriesPerBatch);
     await foldSeries(tools, stored, batch, bySeries);
-    await tools.pace(batch.length, all.length);
+    await tools.pace(batch.length, all.length / partitions.length);
   }
 
   const heads = await stored.heads(all);
   if (heads.some((head) => unfolded(bySeries.get(head.series) ?? [], head).length > 0)) return false;
   const value = encodeFloor({
     lateBeforeMs: Math.max(floor.lateBeforeMs, Math.floor(tools.clock.nowMs()) - lateAfterMs),
-    startsMs: floor.startsMs.with(partition, startMs),
+    startsMs,
   });
-  const keys = segments.map(({ id }) => recordSuffix('clickSegment', id));
-  // Chunks are cleaned only of what was erased before a link's purge marker, so the marker must follow the deletions.
   const purged = heads.filter(({ isErased }) => isErased).map(({ series }) => series);
-  for (const command of dropCommands(keys, { ifRevision: floor.revision, value }))
-    await tools.shards.write(
-      shard,
-      [command, ...purged.flatMap((one) => purgeMarker(tools, one))],
-      foldOptions(tools.clock),
-    );
+  for (const commands of deletions(tools, segments, purged, { ifRevision: floor.revision, value }))
+    await tools.shards.write(shard, commands, foldOptions(tools.clock));
   // A purge may have written its marker after the heads were read, and before the deletions.
   const latest = await stored.heads(all);
   for (const series of all.filter((_, i) => latest[i]?.isErased === true && heads[i]?.isErased !== true))
@@ -86,19 +118,50 @@ export async function foldPartition(tools: FoldTools, shard: ShardId, partition:
   return isWhole;
 }
 
-/** Returns the revision of the newest segment to fold, or 0 if there is none. */
-async function chooseCut(stored: StoredClicks, partition: number) {
+/** Takes the first candidate, and further ones for as long as their segments are small. */
+async function chooseCut(stored: StoredClicks, candidates: readonly number[]): Promise<Cut> {
   const floor = await stored.floor();
+  const partitions: number[] = [];
   const sizes: (readonly [Revision, number])[] = [];
-  await stored.scanSegments(floor, [partition], ({ revision, value }) => sizes.push([revision, value.length]));
+  let scannedBytes = 0;
+  const add = ({ revision, value }: RecordEntry): void => {
+    sizes.push([revision, value.length]);
+    scannedBytes += value.length;
+  };
+  for (let count = 1; partitions.length < candidates.length; count = rangesPerRead) {
+    const next = candidates.slice(partitions.length, partitions.length + count);
+    await stored.scanSegments(floor, next, add);
+    partitions.push(...next);
+    if (scannedBytes >= smallBytes) break;
+  }
   let revision = 0;
   let bytes = 0;
   for (const [next, size] of sizes.sort((a, b) => a[0] - b[0])) {
-    if (bytes >= backlogMaxBytes) return { revision, isWhole: false };
+    if (bytes >= backlogMaxBytes) return { partitions, revision, isWhole: false };
     revision = next;
     bytes += size;
   }
-  return { revision, isWhole: true };
+  return { partitions, revision, isWhole: true };
+}
+
+/**
+ * Returns the proposals that delete the segments and then replace the floor. Chunks are cleaned only of what was erased
+ * before a link's purge marker, so the marker must follow each deletion in its partition. Such a partition has its own
+ * proposals, which keeps them small after a bulk purge.
+ */
+function* deletions(
+  tools: FoldTools,
+  segments: readonly RecordEntry[],
+  purged: readonly string[],
+  floor: DropClicks['floor'],
+): Generator<readonly Command[]> {
+  const purgedByPartition = Map.groupBy(purged, partitionOf);
+  const groups = [...Map.groupBy(segments, ({ id }) => purgedByPartition.get(partitionOfSegment(id)))];
+  for (const [i, [series = [], group]] of groups.entries()) {
+    const keys = group.map(({ id }) => recordSuffix('clickSegment', id));
+    for (const command of dropCommands(keys, i === groups.length - 1 ? floor : undefined))
+      yield [command, ...series.flatMap((one) => purgeMarker(tools, one))];
+  }
 }
 
 /** Folds all entries of some series. A series with many entries takes several steps. */

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { expect, test, vi } from 'vitest';
+import { allPartitions, partitionOf, partitionOfSegment } from '../../../core/statemachine/rows/click-records.ts';
+import { dayMs, hourMs } from '../../click-storage/click-series.ts';
+import { linkSeries } from '../../shared/link-series.ts';
+import { asServiceError } from '../../shared/result-errors.ts';
+import { clickCluster, link, nowMs, options, person, recordVisits } from '../testing/click-cluster.ts';
+import { foldPartitions } from './fold-partitions.ts';
+
+function visitsTo(count: number) {
+  return Array.from({ length: count }, (_, i) => ({ link: { ...link, code: `a${i}` }, visitor: person, atMs: nowMs }));
+}
+
+test('small partitions share two proposals, and need less than one read each', async () => {
+  const { shards, tools, record, records } = clickCluster();
+  await record(visitsTo(48));
+  const partitions = (await records('clickSegment')).map(({ id }) => partitionOfSegment(id));
+  expect(partitions.length).toBeGreaterThan(30);
+  shards.calls.length = 0;
+  expect(await foldPartitions(tools, 1, partitions)).toBe(true);
+  const { read, write } = Object.groupBy(shards.calls, ({ type }) => type);
+  expect(write).toHaveLength(2);
+  expect(read?.length).toBeLessThan(partitions.length);
+  expect(await records('clickSegment')).toEqual([]);
+});
+
+test('a large partition is folded alone', { tags: ['integration'] }, async () => {
+  const { tools, record, records } = clickCluster();
+  const referrers = Array.from({ length: 1500 }, (_, i) => `${i}.${'x'.repeat(200)}.example`);
+  await record(
+    referrers.map((referrerHost, i) => {
+      return { link, visitor: { ...person, hasReferrer: true, referrerHost }, atMs: nowMs - (i % 100) * hourMs };
+    }),
+  );
+  const pace = vi.fn<(series: number) => Promise<void>>();
+  await foldPartitions({ ...tools, pace }, 1, [...new Set([partitionOf(linkSeries(link)), ...allPartitions])]);
+  expect(pace.mock.calls[0]).toEqual([1, 1]);
+  expect(await records('clickSegment')).toEqual([]);
+});
+
+test.each(['failure', 'fold', 'visit', 'late visit'])(
+  'a fold of several partitions counts each visit once, whichever of its calls is followed by a %s',
+  { tags: ['integration'] },
+  async (interference) => {
+    const visits = visitsTo(6);
+    const series = visits.map((visit) => linkSeries(visit.link));
+    // The last series is left out, and its start in the floor must not move.
+    const partitions = [...new Set(series.slice(0, -1).map(partitionOf))];
+    for (let call = 1, calls = 1; call <= calls; call++) {
+      const { shards, tools, reader, record, fold, records } = clickCluster();
+      const behind = { ...tools, clock: { ...tools.clock, nowMs: () => nowMs - dayMs } };
+      await record(visits);
+      await fold();
+      await recordVisits(behind, visits);
+      let expected = 2;
+      calls = 0;
+      const after = async <T>(result: T): Promise<T> => {
+        if (++calls !== call) return result;
+        if (interference === 'failure') throw new ServiceError('timeout', 'the response was lost');
+        await recordVisits(interference === 'late visit' ? behind : tools, visits);
+        expected++;
+        if (interference === 'fold') await fold();
+        return result;
+      };
+      const read = shards.read.bind(shards);
+      const write = shards.write.bind(shards);
+      const spies = [
+        vi.spyOn(shards, 'read').mockImplementation(async (...args) => after(await read(...args))),
+        vi.spyOn(shards, 'write').mockImplementation(async (...args) => after(await write(...args))),
+      ];
+      // A failed fold has not reached its last call.
+      if ((await foldPartitions(tools, 1, partitions).catch(asServiceError)) instanceof ServiceError) calls++;
+      for (const spy of spies) spy.mockRestore();
+      expect(await reader.totals(series, options)).toEqual(series.map(() => expected));
+      await fold();
+      expect(await reader.totals(series, options)).toEqual(series.map(() => expected));
+      expect(await records('clickSegment')).toEqual([]);
+    }
+  },
+);
