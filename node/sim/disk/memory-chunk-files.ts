@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { concatBytes } from '@shortlink/common/bytes.ts';
 import { ChunkDiskFullError } from '../../src/ports/chunk-files.ts';
-import type { BlockingChunkReader, ChunkFile, ChunkFileWriter, ChunkFiles } from '../../src/ports/chunk-files.ts';
+import type { BlockingChunkReader, ChunkFileWriter, ChunkFiles } from '../../src/ports/chunk-files.ts';
 
 /**
  * Keeps a node's copies of chunks in memory, and simulates a full disk and bit rot. Complete copies survive a process
@@ -19,8 +19,8 @@ export class MemoryChunkFiles implements ChunkFiles {
     closeFiles: () => {},
   };
 
-  async list(): Promise<readonly ChunkFile[]> {
-    return [...this.files].map(([name, { length: sizeBytes }]) => ({ name, sizeBytes }));
+  async list(): Promise<readonly string[]> {
+    return [...this.files.keys()];
   }
 
   availableBytes(): number {

@@ -150,11 +150,7 @@ function countsCopiesEarly({ files, ...ports }: ChunkWorkPorts): ChunkWorkPorts 
         begun.add(name);
         return files.create(name);
       },
-      list: async () => {
-        const whole = await files.list();
-        const names = new Set(whole.map(({ name }) => name));
-        return [...whole, ...[...begun].filter((name) => !names.has(name)).map((name) => ({ name, sizeBytes: 0 }))];
-      },
+      list: async () => [...new Set([...(await files.list()), ...begun])],
     }),
   };
 }

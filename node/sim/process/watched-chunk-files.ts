@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { concatBytes } from '@shortlink/common/bytes.ts';
-import type { ChunkFile, ChunkFileWriter, ChunkFiles } from '../../src/ports/chunk-files.ts';
+import type { ChunkFileWriter, ChunkFiles } from '../../src/ports/chunk-files.ts';
 
 /** Notifies the checkers whenever a simulated node completes a chunk copy. */
 export class WatchedChunkFiles implements ChunkFiles {
@@ -12,7 +12,7 @@ export class WatchedChunkFiles implements ChunkFiles {
     this.#onComplete = onComplete;
   }
 
-  async list(): Promise<readonly ChunkFile[]> {
+  async list(): Promise<readonly string[]> {
     return this.#files.list();
   }
 

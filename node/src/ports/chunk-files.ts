@@ -1,12 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/** A complete copy of a chunk on this node's disk. */
-export interface ChunkFile {
-  /** The chunk's name in the object store. */
-  readonly name: string;
-  readonly sizeBytes: number;
-}
-
 /** Writes a new copy, which becomes visible only after `finish`. */
 export interface ChunkFileWriter {
   append(bytes: Uint8Array): Promise<void>;
@@ -26,7 +19,8 @@ export class ChunkDiskFullError extends Error {
 
 /** Stores chunk copies on this node's disk. Partial copies left by a crash are removed at the next start. */
 export interface ChunkFiles {
-  list(): Promise<readonly ChunkFile[]>;
+  /** Returns the object names of the complete copies. */
+  list(): Promise<readonly string[]>;
   /** Returns the disk space available for new copies in bytes, or Infinity if it is unknown. */
   availableBytes(): number;
   /** @throws ChunkDiskFullError, which the writer's `append` and `finish` can also throw. */

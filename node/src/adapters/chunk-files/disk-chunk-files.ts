@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
+import { mkdir, open, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ChunkDiskFullError } from '../../ports/chunk-files.ts';
-import type { ChunkFile, ChunkFileWriter, ChunkFiles } from '../../ports/chunk-files.ts';
+import type { ChunkFileWriter, ChunkFiles } from '../../ports/chunk-files.ts';
 import type { ChunkCopies } from '../../ports/chunk-peers.ts';
 import { FileHandles } from './file-handles.ts';
 import { isDiskFull, readFully, writeFully } from './file-io.ts';
@@ -64,15 +64,9 @@ export class DiskChunkFiles implements ChunkFiles {
     return new DiskChunkFiles(directory, availableBytes);
   }
 
-  async list(): Promise<readonly ChunkFile[]> {
+  async list(): Promise<readonly string[]> {
     const names = (await readdir(this.#directory)).filter((name) => !name.startsWith('.'));
-    const files = await Promise.all(
-      names.map(async (file) => {
-        const sizeBytes = await sizeOf(join(this.#directory, file));
-        return sizeBytes === undefined ? [] : [{ name: decodeURIComponent(file), sizeBytes }];
-      }),
-    );
-    return files.flat();
+    return names.map((name) => decodeURIComponent(name));
   }
 
   async create(name: string): Promise<ChunkFileWriter> {
@@ -121,16 +115,6 @@ export class DiskChunkFiles implements ChunkFiles {
 /** Escapes the slashes in object names, so that all files are in one directory. */
 export function pathOf(directory: string, name: string): string {
   return join(directory, encodeURIComponent(name));
-}
-
-/** Returns undefined if the file was removed concurrently. */
-async function sizeOf(path: string): Promise<number | undefined> {
-  try {
-    return (await stat(path)).size;
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
-    throw error;
-  }
 }
 
 /** Runs `work`. @throws ChunkDiskFullError if it fails for lack of disk space */

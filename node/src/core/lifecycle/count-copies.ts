@@ -2,11 +2,11 @@
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../cluster/cluster-map.ts';
 import { firstHome, nodesIn, regionOfNode } from '../cluster/regions.ts';
-import { place } from '../placement/place.ts';
 import type { Ring } from '../placement/ring.ts';
-import { heldObjects } from './plan-holdings.ts';
+import { heldObjects, placedObjects } from './plan-holdings.ts';
 import type { ShardRecords } from './plan-holdings.ts';
 import type { Placement } from './types.ts';
+import type { LifecycleRecords } from './view.ts';
 
 interface CopyCounts {
   /** The number of objects that should have local copies. */
@@ -23,16 +23,58 @@ interface CopyCounts {
  * as under-replicated. This differs from `missingHolders`, which requires only one copy per node in such a cluster.
  */
 export function countCopies(shards: readonly ShardRecords[], ring: Ring, placement: Placement): CopyCounts {
-  const objects = shards.flatMap(({ records }) => heldObjects(records));
+  const objects = shards.flatMap(({ records }) => placedObjects(records, ring, placement.redundancy));
   let underReplicated = 0;
   let moving = 0;
-  for (const { object, holders } of objects) {
-    const wanted = place(ring, object.name, placement.redundancy);
+  for (const { held, wanted } of objects) {
+    const { holders } = held;
     const eligible = holders.filter((node) => placement.nodes.includes(node));
     if (eligible.length < Math.max(placement.redundancy, 1)) underReplicated++;
     moving += wanted.filter((node) => !holders.includes(node)).length;
   }
   return { total: objects.length, underReplicated, moving };
+}
+
+interface NodeCopyCounts extends CopyCounts {
+  /** The number and the total size of the copies on one node. */
+  readonly chunksHeld: number;
+  readonly chunkBytes: number;
+}
+
+/** Adds up `countCopies`, and counts a shard again only after its records or the placement have changed. */
+export class CopyCounter {
+  readonly #self: NodeId;
+  #placementKey = '';
+  #byRecords = new WeakMap<LifecycleRecords, NodeCopyCounts>();
+
+  constructor(self: NodeId) {
+    this.#self = self;
+  }
+
+  count(shards: readonly ShardRecords[], ring: Ring, placement: Placement): NodeCopyCounts {
+    const key = [ring.epoch, placement.redundancy, ...placement.nodes].join(' ');
+    if (key !== this.#placementKey) this.#byRecords = new WeakMap();
+    this.#placementKey = key;
+    const counts = shards.map(
+      (shard) => this.#byRecords.get(shard.records) ?? this.#countShard(shard, ring, placement),
+    );
+    const sum = (field: keyof NodeCopyCounts): number => counts.reduce((total, one) => total + one[field], 0);
+    return {
+      total: sum('total'),
+      underReplicated: sum('underReplicated'),
+      moving: sum('moving'),
+      chunksHeld: sum('chunksHeld'),
+      chunkBytes: sum('chunkBytes'),
+    };
+  }
+
+  #countShard(shard: ShardRecords, ring: Ring, placement: Placement): NodeCopyCounts {
+    const held = heldObjects(shard.records).filter(({ holders }) => holders.includes(this.#self));
+    const chunkBytes = held.reduce((sum, { object }) => sum + object.sizeBytes, 0);
+    const counts = { ...countCopies([shard], ring, placement), chunksHeld: held.length, chunkBytes };
+    this.#byRecords.set(shard.records, counts);
+    return counts;
+  }
 }
 
 interface Viewpoint {

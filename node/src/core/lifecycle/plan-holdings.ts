@@ -57,6 +57,30 @@ export function heldObjects({ generations, chunks, merge }: LifecycleRecords): H
   return [...placed, ...chunks, ...(merge?.result?.outputs ?? [])];
 }
 
+interface PlacedObject {
+  readonly held: HeldObject;
+  /** The nodes to which the ring assigns the object. */
+  readonly wanted: readonly NodeId[];
+}
+
+interface PlacedObjects {
+  readonly ring: Ring;
+  readonly copies: number;
+  readonly objects: readonly PlacedObject[];
+}
+
+const placedByRecords = new WeakMap<LifecycleRecords, PlacedObjects>();
+
+/** Places a shard's `heldObjects` on the ring. That is slow, so the result is cached until an argument changes. */
+export function placedObjects(records: LifecycleRecords, ring: Ring, redundancy: number): readonly PlacedObject[] {
+  const copies = Math.min(redundancy, ring.members.length);
+  const known = placedByRecords.get(records);
+  if (known?.ring === ring && known.copies === copies) return known.objects;
+  const objects = heldObjects(records).map((held) => ({ held, wanted: place(ring, held.object.name, copies) }));
+  placedByRecords.set(records, { ring, copies, objects });
+  return objects;
+}
+
 /**
  * Decides which chunk copies this node downloads, reports and drops. The inputs are the ring, the shards' records and
  * the files on this node's disk.
@@ -64,14 +88,14 @@ export function heldObjects({ generations, chunks, merge }: LifecycleRecords): H
 export function planHoldings({ self, ring, placement, shards, files }: HoldingsInput): HoldingsPlan {
   const downloads: HeldObject[] = [];
   const reports = [];
-  const known = new Set<string>();
+  const unknown = new Set(files);
   for (const { shard, records } of shards) {
     const holds: string[] = [];
     const drops: string[] = [];
-    for (const held of heldObjects(records)) {
+    for (const { held, wanted } of placedObjects(records, ring, placement.redundancy)) {
       const { name } = held.object;
-      known.add(name);
-      const isMine = place(ring, name, placement.redundancy).includes(self);
+      unknown.delete(name);
+      const isMine = wanted.includes(self);
       const isHere = files.has(name);
       const isOnRecord = held.holders.includes(self);
       if (isMine && !isHere) downloads.push(held);
@@ -82,5 +106,5 @@ export function planHoldings({ self, ring, placement, shards, files }: HoldingsI
     if (holds.length + drops.length > 0) reports.push({ shard, holds, drops });
   }
   downloads.sort((a, b) => a.holders.length - b.holders.length);
-  return { downloads, reports, unknown: [...files].filter((name) => !known.has(name)) };
+  return { downloads, reports, unknown: [...unknown] };
 }

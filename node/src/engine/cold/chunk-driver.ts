@@ -43,7 +43,7 @@ const orphansEveryMaxMs = 60 * 60_000;
 /**
  * Runs a node's background chunk work in rounds.
  *
- * Each round reads this node's role and every shard's lifecycle state, and passes them to the drivers for backups,
+ * Each round reads this node's role, refreshes the shards' lifecycles, and passes them to the drivers for backups,
  * uploads, merges, garbage collection and local copies. A driver proposes the next step through the shard's log, or
  * starts a background task for it. Every proposal names the state that it expects, so late, repeated or concurrent
  * rounds are harmless. See docs/spec/chunk-lifecycle.md.
@@ -75,7 +75,7 @@ export class ChunkDriver {
     this.#roundMs = roundMs;
     this.#restMs = restMs;
     this.#role = new RoleReader(context, redundancy);
-    this.watch = new ShardWatch(context);
+    this.watch = new ShardWatch(context, policy.sealAfterBytes);
     const ages = { ...(settings.checkpointAges ?? defaultCheckpointAges), orphanMinAgeMs: collector.orphanMinAgeMs };
     this.backups = new BackupSchedule(context, checkpointEveryMs, ages);
     this.#history = new HistoryWatch(context, checkpointEveryMs);
@@ -119,7 +119,7 @@ export class ChunkDriver {
     const role = await this.#role.read();
     if (role === undefined) return;
     this.#history.round(role);
-    const shards = await this.watch.refresh();
+    const shards = await this.watch.refresh(role.appliedIndexes);
     this.#backupJobs?.round(role);
     this.backups.round(shards, role, this.#backupJobs?.wantedCheckpoints);
     if (this.#context.history.pause === undefined) {
@@ -137,7 +137,7 @@ export class ChunkDriver {
         this.#retired.round(role, this.backups.publishedEpoch);
       }
     }
-    await this.#copies.round(shards, role);
+    for (const shard of await this.#copies.round(shards, role)) this.watch.expire(shard);
     this.#context.observer.round({ shards, ring: role.ring, placement: role.reportedPlacement });
   }
 }

@@ -286,7 +286,7 @@ describe('a split that divides chunks', () => {
     chunks.isHeld = () => false;
     await chunks.until('the cleanup', () => cluster.map.retired?.length === 0);
     expect([1, 2, 3].map(objectsOf)).toEqual([before, [], []]);
-    expect((await cluster.node.files.list()).map(({ name }) => name)).toEqual(before);
+    expect(await cluster.node.files.list()).toEqual(before);
     await mergeAll(cluster, 1);
     expect(await storedKeys(cluster)).toEqual(keys);
   });

@@ -55,7 +55,7 @@ export function describeChunkFiles(title: string, fixtureOf: () => ChunkFilesFix
       expect(await files.read(name, 2, 3)).toEqual(utf8('cde'));
       expect(await files.read(name, 4, 3), 'a read past the end of the copy returns undefined').toBeUndefined();
       expect(await files.read('other', 0, 1)).toBeUndefined();
-      expect(await files.list()).toEqual([{ name, sizeBytes: 6 }]);
+      expect(await files.list()).toEqual([name]);
     });
 
     it('hides a copy that is unfinished, aborted or interrupted by a crash', async () => {
@@ -73,7 +73,7 @@ export function describeChunkFiles(title: string, fixtureOf: () => ChunkFilesFix
       await open2.append(utf8('abc'));
       await write(files, 'whole', 'w');
       const after = await fixture?.crash();
-      expect(await after?.list()).toEqual([{ name: 'whole', sizeBytes: 1 }]);
+      expect(await after?.list()).toEqual(['whole']);
       await open2.abort();
     });
 
@@ -100,16 +100,14 @@ export function describeChunkFiles(title: string, fixtureOf: () => ChunkFilesFix
           files.remove(each).then(() => []),
         );
       const seen = await Promise.all(lists);
-      for (const list of seen) for (const file of list) expect(names).toContain(file.name);
+      for (const list of seen) for (const file of list) expect(names).toContain(file);
       expect(await files.list()).toEqual([]);
     });
 
     it('distinguishes similar names', async () => {
       const files = await open();
       for (const each of ['a/b', 'a_b', 'a%2Fb', 'a b', 'ü']) await write(files, each, each);
-      expect((await files.list()).map((file) => file.name).toSorted()).toEqual(
-        ['a/b', 'a_b', 'a%2Fb', 'a b', 'ü'].toSorted(),
-      );
+      expect((await files.list()).toSorted()).toEqual(['a/b', 'a_b', 'a%2Fb', 'a b', 'ü'].toSorted());
       expect(await files.read('a/b', 0, 3)).toEqual(utf8('a/b'));
     });
   });

@@ -2,8 +2,7 @@
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import type { Logger } from 'pino';
 import { candidatesMax } from '../../core/lifecycle/chunk-set.ts';
-import { countCopies } from '../../core/lifecycle/count-copies.ts';
-import { heldObjects } from '../../core/lifecycle/plan-holdings.ts';
+import { CopyCounter } from '../../core/lifecycle/count-copies.ts';
 import type { LifecycleRecords } from '../../core/lifecycle/view.ts';
 import type { ChunkEvent, ChunkObserver } from '../../engine/cold/base/chunk-context.ts';
 import type { WatchedShard } from '../../engine/cold/base/shard-watch.ts';
@@ -35,6 +34,7 @@ export function meteredChunks(
   { self, onFacts, storeHealth }: ChunkWorkStatus,
 ): ChunkMeters {
   const shards = new Set<string>();
+  const copies = new CopyCounter(self);
   let chunkProblem: string | undefined;
   let led: ReadonlySet<ShardId> = new Set();
   metrics.set('shortlink_node_superseded', 0);
@@ -75,13 +75,9 @@ export function meteredChunks(
         shards.clear();
         for (const shard of present) shards.add(shard);
         publishTotals(metrics, watched);
-        const held = watched
-          .flatMap(({ records }) => heldObjects(records))
-          .filter(({ holders }) => holders.includes(self));
-        metrics.set('shortlink_node_chunks_held', held.length);
-        const chunkBytes = held.reduce((sum, { object }) => sum + object.sizeBytes, 0);
-        const counts = countCopies(watched, ring, placement);
-        const facts = { chunksHeld: held.length, chunkBytes, diskFreeBytes: undefined };
+        const { chunksHeld, chunkBytes, ...counts } = copies.count(watched, ring, placement);
+        metrics.set('shortlink_node_chunks_held', chunksHeld);
+        const facts = { chunksHeld, chunkBytes, diskFreeBytes: undefined };
         onFacts({ ...facts, chunkProblem, objectStoreProblem: storeHealth.text }, counts);
         metrics.set('shortlink_node_chunks_under_replicated', counts.underReplicated);
         metrics.set('shortlink_node_chunks_moving', counts.moving);

@@ -32,6 +32,7 @@ export interface NodeRole {
   /** Shards that reject stream messages, and possibly other writes, because one of their nodes is low on disk space. */
   readonly lowDiskShards: ReadonlySet<ShardId>;
   readonly replicas: ReadonlyMap<ShardId, LocalReplica>;
+  readonly appliedIndexes: ReadonlyMap<ShardId, number>;
   /**
    * The ring and `placement` include only nodes in this node's region, so a leader counts only copies in the home
    * region.
@@ -75,6 +76,7 @@ export class RoleReader {
       leads: new Set(leaders.filter(({ nodeId }) => nodeId === self).map(({ shard }) => shard)),
       lowDiskShards: new Set(lowDiskShards),
       replicas: this.#localReplicas(),
+      appliedIndexes: new Map(replicas.map(({ shard, appliedIndex }) => [shard, appliedIndex])),
       ring: this.#ring,
       placement,
       reportedPlacement: reportedPlacement(placement, { map, self, unreachable }),

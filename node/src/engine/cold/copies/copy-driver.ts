@@ -2,6 +2,7 @@
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { liveShards } from '../../../core/cluster/cluster-map.ts';
 import { planHoldings } from '../../../core/lifecycle/plan-holdings.ts';
+import type { HoldingsInput, HoldingsPlan } from '../../../core/lifecycle/plan-holdings.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import { BackgroundWork } from '../base/background-work.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
@@ -14,6 +15,7 @@ import { fetchChunk } from './fetch-copy.ts';
 export class CopyDriver {
   readonly #context: ChunkContext;
   readonly #downloads: BackgroundWork;
+  #last: { readonly input: HoldingsInput; readonly plan: HoldingsPlan } | undefined;
 
   constructor(context: ChunkContext) {
     this.#context = context;
@@ -24,10 +26,11 @@ export class CopyDriver {
     this.#downloads.stop();
   }
 
-  async round(shards: readonly WatchedShard[], role: NodeRole): Promise<void> {
-    const files = new Set((await this.#context.files.list()).map(({ name }) => name));
+  /** Returns the shards to which it reported a change. */
+  async round(shards: readonly WatchedShard[], role: NodeRole): Promise<readonly ShardId[]> {
+    const files = new Set(await this.#context.files.list());
     const { self, ring, placement, map } = role;
-    const plan = planHoldings({ self, ring, placement, shards, files });
+    const plan = this.#plan({ self, ring, placement, shards, files });
     const slices = shards.flatMap(({ view, records }) => (view.division && records.merge?.result?.outputs) ?? []);
     for (const held of plan.downloads) {
       // If a generation or a split is waiting for this copy, download the copy first, because a new node may spend
@@ -40,8 +43,15 @@ export class CopyDriver {
       const kept = await this.#report(shard, { type: 'holdings', node: self, holds, drops, placement });
       await this.#drop(drops.filter((name) => kept?.includes(name) === false));
     }
-    const allSeen = liveShards(map).every(({ id }) => shards.some(({ shard }) => shard === id));
-    if (allSeen && plan.unknown.length > 0) await this.#dropUnknown(plan.unknown, role);
+    if (plan.unknown.length > 0 && liveShards(map).every(({ id }) => shards.some(({ shard }) => shard === id)))
+      await this.#dropUnknown(plan.unknown, role);
+    return plan.reports.map(({ shard }) => shard);
+  }
+
+  #plan(input: HoldingsInput): HoldingsPlan {
+    if (this.#last === undefined || !isUnchanged(this.#last.input, input))
+      this.#last = { input, plan: planHoldings(input) };
+    return this.#last.plan;
   }
 
   /**
@@ -73,4 +83,14 @@ export class CopyDriver {
   async #drop(names: readonly string[]): Promise<void> {
     for (const name of names) await this.#context.dropCopy(name);
   }
+}
+
+function isUnchanged(before: HoldingsInput, { ring, shards, files }: HoldingsInput): boolean {
+  return (
+    ring === before.ring &&
+    shards.length === before.shards.length &&
+    shards.every(({ records }, i) => records === before.shards[i]?.records) &&
+    files.size === before.files.size &&
+    [...files].every((name) => before.files.has(name))
+  );
 }

@@ -119,7 +119,8 @@ export class ErasureSchedule {
         found.wasMerged ||= records.merge.inputs.includes(found.chunk);
       // A split takes the place of the merge. If the split is abandoned, the merge must start at once.
       if (found !== undefined && isBeingDivided(map, shard)) found.wasMerged = false;
-      if (!records.chunks.some(({ object }) => object.name === found?.chunk)) this.#found.delete(shard);
+      if (found !== undefined && !records.chunks.some(({ object }) => object.name === found.chunk))
+        this.#found.delete(shard);
       if (!leads.has(shard)) continue;
       const period = Math.floor(clock.nowMs() / this.#settings.searchEveryMs + spread * shard);
       const tenure = this.#tenures.get(shard) ?? { sinceMs: clock.monotonicMs(), period };

@@ -58,6 +58,7 @@ export class MergeDriver {
   readonly #steps = new Map<ShardId, { readonly step: string; readonly sinceMs: number }>();
   /** The node that writes each target's slices, which the shard does not record between two slices. */
   readonly #sliceWriters = new Map<ShardId, NodeId>();
+  readonly #verifiers = new WeakMap<MergeRecord, { readonly ringEpoch: number; readonly nodes: readonly NodeId[] }>();
   #stopped = false;
 
   constructor(
@@ -129,7 +130,7 @@ export class MergeDriver {
 
   /** Omits the fields that are needed only to choose the inputs of a new merge. */
   #inputOf({ shard, view, records: { merge } }: WatchedShard, role: NodeRole): MergeInput {
-    const { self, ring, placement, leads } = role;
+    const { self, placement, leads } = role;
     return {
       self,
       isLeader: leads.has(shard),
@@ -146,14 +147,20 @@ export class MergeDriver {
       // Only nodes in the shard's home region may verify a merge. A verifier counts the outputs' copies in its own
       // region, and only the copies in the home region matter.
       verifiers:
-        merge === undefined || isRemote(role.map, shard, role.self)
-          ? []
-          : place(ring, `merge ${merge.id} of ${shard}`, placement.nodes.length),
+        merge === undefined || isRemote(role.map, shard, role.self) ? [] : this.#verifiersOf(shard, merge, role),
       verified: this.#verified.get(shard),
       hasProgressReports: hasProgressReports(role),
       nowMs: this.#context.clock.nowMs(),
       stepForMs: merge === undefined ? 0 : this.#stepForMs(shard, merge),
     };
+  }
+
+  #verifiersOf(shard: ShardId, merge: MergeRecord, { ring, placement }: NodeRole): readonly NodeId[] {
+    const known = this.#verifiers.get(merge);
+    if (known?.ringEpoch === ring.epoch) return known.nodes;
+    const nodes = place(ring, `merge ${merge.id} of ${shard}`, placement.nodes.length);
+    this.#verifiers.set(merge, { ringEpoch: ring.epoch, nodes });
+    return nodes;
   }
 
   #stepForMs(shard: ShardId, merge: MergeRecord): number {
