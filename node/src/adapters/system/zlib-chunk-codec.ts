@@ -1,46 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compresses and decompresses chunk contents, and computes their checksums.
 import { createHash } from 'node:crypto';
-import { constants, crc32, zstdDecompressSync } from 'node:zlib';
-import type { ZstdOptions } from 'node:zlib';
+import { crc32 } from 'node:zlib';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { copyBytes } from '@shortlink/common/bytes.ts';
 import type { ChunkCodec, Sha256 } from '../../core/chunk/format/chunk-codec.ts';
 import { sha256 as sha256Of } from './sha256.ts';
 import { zstdCompress } from './zstd-compress.ts';
-
-/**
- * Limits the zstd window to 8 MiB, because no chunk block is larger. Frames with a larger window are rejected before
- * memory is allocated.
- */
-const windowLogMax = 23;
-const minChunkSize = 64;
+import { zstdDecompress } from './zstd-decompress.ts';
 
 /** Returns a plain Uint8Array view of the bytes, because the `ChunkCodec` interface must not return Buffers. */
 function plain(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
-function withDictionary(options: ZstdOptions, dictionary: Uint8Array | undefined): ZstdOptions {
-  return dictionary === undefined ? options : { ...options, dictionary };
-}
-
 function decompress(bytes: Uint8Array, rawLength: number, dictionary: Uint8Array | undefined): Uint8Array {
-  const options: ZstdOptions = {
-    params: { [constants.ZSTD_d_windowLogMax]: windowLogMax },
-    maxOutputLength: Math.max(1, rawLength),
-    chunkSize: Math.max(minChunkSize, rawLength),
-  };
-  const raw = decompressOrThrow(bytes, withDictionary(options, dictionary));
+  const raw = decompressOrThrow(bytes, rawLength, dictionary);
   if (raw.length !== rawLength)
     throw new DecodeError(`a zstd frame decompressed to ${raw.length} bytes, expected ${rawLength}`);
   // A small result is part of Node.js's buffer pool, which a cached block must not keep in memory.
   return raw.buffer.byteLength > 2 * raw.length ? copyBytes(raw) : raw;
 }
 
-function decompressOrThrow(bytes: Uint8Array, options: ZstdOptions): Uint8Array {
+function decompressOrThrow(bytes: Uint8Array, rawLength: number, dictionary: Uint8Array | undefined): Uint8Array {
   try {
-    return plain(zstdDecompressSync(bytes, options));
+    return plain(zstdDecompress(bytes, rawLength, dictionary));
   } catch (cause) {
     throw new DecodeError('a zstd frame cannot be decompressed', { cause });
   }

@@ -4,18 +4,11 @@
 // has no public method to call a stream synchronously. This module therefore calls the stream's native handle, as
 // `zstdCompressSync` does, and falls back to that function if a release of Node.js lacks the handle.
 import { constants, createZstdCompress, zstdCompressSync } from 'node:zlib';
-import type { ZstdCompress, ZstdOptions } from 'node:zlib';
+import type { ZstdOptions } from 'node:zlib';
 import { assert } from '@shortlink/common/assert.ts';
 import { newBytes } from '@shortlink/common/bytes.ts';
 import type { CompressOptions } from '../../core/chunk/format/chunk-codec.ts';
-
-type Span = [bytes: Uint8Array, offset: number, length: number];
-
-interface NativeStream extends ZstdCompress {
-  readonly _handle?: { writeSync?(...args: [flush: number, ...input: Span, ...output: Span]): void };
-  /** The number of unused output bytes and of unread input bytes after a write. */
-  readonly _writeState?: Uint32Array;
-}
+import type { NativeStream } from './zstd-stream.ts';
 
 /** The stream for the most recent dictionary. */
 let latest: (CompressOptions & { readonly stream: NativeStream }) | undefined;
@@ -24,7 +17,7 @@ let latest: (CompressOptions & { readonly stream: NativeStream }) | undefined;
 export function zstdCompress(bytes: Uint8Array, { level, dictionary }: CompressOptions): Uint8Array {
   if (dictionary === undefined) return zstdCompressSync(bytes, optionsOf(level));
   if (latest?.dictionary !== dictionary || latest.level !== level) {
-    latest?.stream.close();
+    latest?.stream.destroy();
     latest = { level, dictionary, stream: createZstdCompress({ ...optionsOf(level), dictionary }) };
   }
   const { _handle: handle, _writeState: state } = latest.stream;

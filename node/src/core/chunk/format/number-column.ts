@@ -89,8 +89,25 @@ export class NumberColumn {
       bits.position += index * this.#width;
     }
     const value = this.#next(bits);
-    if (bits.position > this.#bytes.length * 8) throw new DecodeError('a column ends before its last value');
+    this.#checkWithin(bits);
     return value;
+  }
+
+  /**
+   * Searches a column that holds the gaps between ascending numbers: the first number, and then each difference minus 1.
+   * Returns the index of `target`, without decoding the values after it.
+   */
+  indexInGaps(target: number): number | undefined {
+    const bits = new BitReader(this.#bytes, this.#start);
+    let number = -1;
+    let index = -1;
+    while (number < target && ++index < this.count) number += this.#next(bits) + 1;
+    this.#checkWithin(bits);
+    return index >= 0 && number === target ? index : undefined;
+  }
+
+  #checkWithin(bits: BitReader): void {
+    if (bits.position > this.#bytes.length * 8) throw new DecodeError('a column ends before its last value');
   }
 
   #next(bits: BitReader): number {

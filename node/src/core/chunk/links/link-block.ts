@@ -61,30 +61,24 @@ export class LinkBlock implements Block {
   /** Returns how many rows may have a string besides their URL in the text section. */
   #rowsWithTexts(): number {
     if (this.#context.model.creators.isFull) return this.rowCount;
-    return this.#columns.kinds.filter((kind) => (kind & (linkKinds.namedKey | linkKinds.opaqueValue)) !== 0).length;
+    const bits = linkKinds.namedKey | linkKinds.opaqueValue;
+    return this.#columns.hasKind(bits) ? this.#columns.kinds.filter((kind) => (kind & bits) !== 0).length : 0;
   }
 
   rows(): ChunkRow[] {
     const rows: ChunkRow[] = [];
+    this.#texts().findAllUrls();
     // The rows share slabs, because a buffer for each value would take longer than decoding it.
-    for (let row = 0; row < this.rowCount; row++)
+    for (const row of this.#columns.kinds.keys())
       rows.push({ key: this.#keyOf(row), value: this.#valueOf(row, concatBytes) });
     return rows;
   }
 
-  /** Finds a key by binary search over the numeric codes. Used only if all keys in the block are generated codes. */
+  /** Finds a key among the numeric codes. Used only if all keys in the block are generated codes. */
   #findCode(key: Uint8Array): number | undefined {
     const code = codeNumber(key, codeOffset, this.#codeLength);
     if (code === undefined || key[0] !== this.#context.namespace) return undefined;
-    const codes = this.#codes();
-    let low = 0;
-    let high = codes.length;
-    while (low < high) {
-      const row = (low + high) >>> 1;
-      if ((codes[row] ?? 0) < code) low = row + 1;
-      else high = row;
-    }
-    return codes[low] === code ? low : undefined;
+    return this.#columns.indexOfCode(code - this.#firstCode);
   }
 
   #findKey(key: Uint8Array): number | undefined {
@@ -101,7 +95,7 @@ export class LinkBlock implements Block {
   }
 
   #keyOf(row: number): Uint8Array {
-    const isNamed = ((this.#columns.kinds[row] ?? 0) & linkKinds.namedKey) !== 0;
+    const isNamed = (this.#columns.kindOf(row) & linkKinds.namedKey) !== 0;
     const named = isNamed ? this.#texts().otherOf(row, 'key') : undefined;
     const key = newBytes(codeOffset + (named?.length ?? this.#codeLength));
     key[0] = this.#context.namespace;
@@ -117,7 +111,7 @@ export class LinkBlock implements Block {
   #valueOf(row: number, copy: (bytes: Uint8Array) => Uint8Array): Uint8Array {
     const columns = this.#columns;
     const { timeline } = this.#context.model;
-    const kind = columns.kinds[row] ?? 0;
+    const kind = columns.kindOf(row);
     const flags = kind & linkFlagBits;
     if ((kind & linkKinds.opaqueValue) !== 0) return this.#texts().otherOf(row, 'value');
     if ((kind & linkKinds.dead) !== 0) {

@@ -22,12 +22,13 @@ interface StoredColumn {
  * a lookup needs only one value from most of them.
  */
 export class LinkColumns {
-  /** The kind of each row. */
-  readonly kinds: Uint8Array;
+  readonly #rowCount: number;
   /** The kinds that occur in the block. */
   readonly #known: Uint8Array;
-  readonly #bytes = new Map<LinkColumn, Uint8Array>();
+  /** The stored columns, in the order of `linkColumnNames`. */
+  readonly #bytes: readonly Uint8Array[];
   readonly #columns = new Map<LinkColumn, StoredColumn>();
+  #lazyKinds: Uint8Array | undefined;
 
   /**
    * Locates the columns without decoding them.
@@ -37,8 +38,23 @@ export class LinkColumns {
   constructor(reader: ByteReader, rowCount: number) {
     this.#known = reader.bytes();
     if (!this.#known.every(isLinkKind)) throw new DecodeError('a link block lists a kind that does not exist');
-    for (const name of linkColumnNames) this.#bytes.set(name, reader.bytes());
-    this.kinds = this.#readKinds(rowCount);
+    this.#bytes = linkColumnNames.map(() => reader.bytes());
+    this.#rowCount = rowCount;
+  }
+
+  /** The kind of each row. */
+  get kinds(): Uint8Array {
+    this.#lazyKinds ??= this.#readKinds();
+    return this.#lazyKinds;
+  }
+
+  kindOf(row: number): number {
+    return this.#lazyKinds?.[row] ?? this.#knownKind(this.valueOf('kind', row));
+  }
+
+  /** Returns the index of the generated code that exceeds the block's first code by `distance`. */
+  indexOfCode(distance: number): number | undefined {
+    return this.#column('code').numbers.indexInGaps(distance);
   }
 
   /** Returns true if any kind listed for this block has at least one of `bits` set. */
@@ -75,7 +91,7 @@ export class LinkColumns {
   #column(name: LinkColumn): StoredColumn {
     let column = this.#columns.get(name);
     if (column === undefined) {
-      const bytes = defined(this.#bytes.get(name), `column ${name}`);
+      const bytes = this.#bytesOf(name);
       const { valueIndexes, count } = this.#valueIndexesOf(name);
       column = { numbers: new NumberColumn(bytes, count), valueIndexes, values: undefined, reads: 0 };
       this.#columns.set(name, column);
@@ -85,25 +101,32 @@ export class LinkColumns {
 
   #valueIndexesOf(name: LinkColumn): { readonly valueIndexes: Uint32Array | undefined; readonly count: number } {
     const has = linkColumns[name];
-    const rowCount = this.kinds.length;
+    const rowCount = this.#rowCount;
     if (this.#known.every(has)) return { valueIndexes: undefined, count: rowCount };
+    const { kinds } = this;
     const valueIndexes = new Uint32Array(rowCount);
     let count = 0;
     for (let row = 0; row < rowCount; row++) {
       valueIndexes[row] = count;
-      if (has(this.kinds[row] ?? 0)) count++;
+      if (has(kinds[row] ?? 0)) count++;
     }
     return { valueIndexes, count };
   }
 
-  #readKinds(rowCount: number): Uint8Array {
-    const valueIndexes = decodeNumbers(defined(this.#bytes.get('kind'), 'column kind'), rowCount);
-    const kinds = new Uint8Array(rowCount);
-    for (let row = 0; row < rowCount; row++) {
-      const kind = this.#known[valueIndexes[row] ?? 0];
-      if (kind === undefined) throw new DecodeError(`a link block has no row kind at index ${valueIndexes[row]}`);
-      kinds[row] = kind;
-    }
+  #bytesOf(name: LinkColumn): Uint8Array {
+    return defined(this.#bytes[linkColumnNames.indexOf(name)], 'a column');
+  }
+
+  #readKinds(): Uint8Array {
+    const indexes = decodeNumbers(this.#bytesOf('kind'), this.#rowCount);
+    const kinds = new Uint8Array(indexes.length);
+    for (let row = 0; row < kinds.length; row++) kinds[row] = this.#knownKind(indexes[row] ?? 0);
     return kinds;
+  }
+
+  #knownKind(index: number): number {
+    const kind = this.#known[index];
+    if (kind === undefined) throw new DecodeError(`a link block has no row kind at index ${index}`);
+    return kind;
   }
 }

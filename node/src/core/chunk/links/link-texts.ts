@@ -21,25 +21,28 @@ interface OtherTexts {
  */
 export class LinkTexts {
   readonly #text: Uint8Array;
+  readonly #urls: DataView;
+  readonly #urlCount: number;
   /**
    * The offset of each URL's mark, which is the byte that starts the URL and identifies its prefix. One extra element
-   * holds the offset at which the last URL ends.
+   * holds the offset at which the last URL ends. Undefined until `findAllUrls` is called.
    */
-  readonly #marks: Uint32Array;
+  #marks: Uint32Array | undefined;
   readonly #prefixes: UrlPrefixes;
   /** The offset of the attribute block of each row that has one. */
   readonly #attributeOffsets: Uint32Array | undefined;
   readonly #others = new Map<number, OtherTexts>();
 
   /**
-   * Finds the URLs in the text.
+   * Finds the strings that follow the URLs.
    * @throws DecodeError
    */
   constructor(text: Uint8Array, urlBytes: number, columns: LinkColumns, prefixes: UrlPrefixes) {
     if (urlBytes > text.length) throw new DecodeError('the URLs of a block are longer than its text');
     this.#text = text;
     this.#prefixes = prefixes;
-    this.#marks = findMarks(text, urlBytes, columns.countOf('createRevision'));
+    this.#urls = new DataView(text.buffer, text.byteOffset, urlBytes);
+    this.#urlCount = columns.countOf('createRevision');
     const reader = new ByteReader(text, urlBytes);
     if (columns.hasKind(linkKinds.hasAttributes)) this.#attributeOffsets = findAttributes(reader, columns.kinds);
     // Most blocks have no other strings, in which case no column needs to be decoded.
@@ -49,16 +52,24 @@ export class LinkTexts {
   }
 
   /**
+   * Prepares for reading every URL. Otherwise, `urlOf` scans the text up to the requested one.
+   * @throws DecodeError
+   */
+  findAllUrls(): void {
+    this.#marks ??= findMarks(this.#urls, this.#urlCount);
+  }
+
+  /**
    * Returns a URL. `liveIndex` is the row's index among the live rows.
    *
    * @throws DecodeError
    */
   urlOf(liveIndex: number): Uint8Array {
-    const at = defined(this.#marks[liveIndex], 'mark of a URL');
+    const at = this.#marks?.[liveIndex] ?? findMark(this.#urls, liveIndex);
     const mark = this.#text[at] ?? 0;
     const prefix = this.#prefixes.prefixOf(mark);
     if (prefix === undefined) throw new DecodeError(`there is no URL prefix ${mark}`);
-    const rest = this.#text.subarray(at + 1, this.#marks[liveIndex + 1]);
+    const rest = this.#text.subarray(at + 1, this.#marks?.[liveIndex + 1] ?? nextMark(this.#urls, at + 1));
     return prefix.length === 0 ? rest : concatBytes(prefix, rest);
   }
 
@@ -101,25 +112,35 @@ function findAttributes(reader: ByteReader, kinds: Uint8Array): Uint32Array {
  * Returns the offsets of the marks, which are the bytes that start the URLs.
  * @throws DecodeError unless there are `count` marks and the first is at offset 0.
  */
-function findMarks(text: Uint8Array, urlBytes: number, count: number): Uint32Array {
-  const view = new DataView(text.buffer, text.byteOffset, urlBytes);
+function findMarks(urls: DataView, count: number): Uint32Array {
+  const urlBytes = urls.byteLength;
   const marks = new Uint32Array(count + 1);
   let found = 0;
-  const checkByte = (at: number): void => {
-    if (view.getUint8(at) >= urlMarkLimit) return;
+  for (let at = nextMark(urls, 0); at < urlBytes; at = nextMark(urls, at + 1)) {
     if (found < count) marks[found] = at;
     found++;
-  };
-  const words = urlBytes & ~3;
-  for (let at = 0; at < words; at += 4) {
-    if (!mayHoldMark(view.getInt32(at))) continue;
-    for (let i = 0; i < 4; i++) checkByte(at + i);
   }
-  for (let at = words; at < urlBytes; at++) checkByte(at);
   if (found !== count || (marks[0] ?? 0) !== 0)
     throw new DecodeError(`a block has ${found} URL markers, expected ${count}`);
   marks[count] = urlBytes;
   return marks;
+}
+
+/** @throws DecodeError if there is no mark with this index. */
+function findMark(urls: DataView, index: number): number {
+  let at = -1;
+  for (let i = 0; i <= index; i++) at = nextMark(urls, at + 1);
+  if (at >= urls.byteLength) throw new DecodeError(`a block has no URL ${index}`);
+  return at;
+}
+
+/** Returns the offset of the first mark at or after `from`, or the length of the URLs if there is none. */
+function nextMark(urls: DataView, from: number): number {
+  const end = urls.byteLength;
+  let at = from;
+  while (at + 4 <= end && !mayHoldMark(urls.getInt32(at))) at += 4;
+  while (at < end && urls.getUint8(at) >= urlMarkLimit) at++;
+  return Math.min(at, end);
 }
 
 /**
