@@ -452,6 +452,17 @@ groups:
           summary: Chunk operations in {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are failing.
           description: 'Failed operations are retried. The usual cause is an object store that is unreachable or rejects requests.'
           runbook_url: RUNBOOKS/ShortLinkObjectStoreFailing.md
+      - alert: ShortLinkChunkIndexMemoryLow
+        expr: |-
+          max by (namespace, shortlink_cluster, pod) (shortlink_node_chunk_tail_needed_bytes{part="index"})
+          / max by (namespace, shortlink_cluster, pod) (shortlink_node_chunk_tail_limit_bytes) > 0.8
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The chunk indexes of node {{ $labels.namespace }}/{{ $labels.pod }} are outgrowing their memory.
+          description: They need {{ $value | humanizePercentage }} of chunks.tailCacheBytes. Above 100%, creates and redirects of old links become very slow.
+          runbook_url: RUNBOOKS/ShortLinkChunkIndexMemoryLow.md
       - alert: ShortLinkChunksUnderReplicated
         expr: max by (namespace, shortlink_cluster) (shortlink_node_chunks_under_replicated) > 0
         for: 1h

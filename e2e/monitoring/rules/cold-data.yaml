@@ -148,6 +148,41 @@ tests:
       - eval_time: 30m
         alertname: ShortLinkObjectStoreFailing
         exp_alerts: []
+  - name: 'ShortLinkChunkIndexMemoryLow fires: the indexes still fit'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_chunk_tail_needed_bytes{namespace="web", shortlink_cluster="links", pod="links-0", part="index"}'
+        values: '85x30'
+      - series: 'shortlink_node_chunk_tail_needed_bytes{namespace="web", shortlink_cluster="links", pod="links-0", part="filter"}'
+        values: '200x30'
+      - series: 'shortlink_node_chunk_tail_limit_bytes{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '100x30'
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: ShortLinkChunkIndexMemoryLow
+        exp_alerts:
+          - exp_labels:
+              namespace: web
+              pod: links-0
+              severity: warning
+              shortlink_cluster: links
+            exp_annotations:
+              summary: 'The chunk indexes of node web/links-0 are outgrowing their memory.'
+              description: 'They need 85% of chunks.tailCacheBytes. Above 100%, creates and redirects of old links become very slow.'
+              runbook_url: 'RUNBOOKS/ShortLinkChunkIndexMemoryLow.md'
+  - name: 'ShortLinkChunkIndexMemoryLow is quiet: only the filters do not fit'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_chunk_tail_needed_bytes{namespace="web", shortlink_cluster="links", pod="links-0", part="index"}'
+        values: '75x30'
+      - series: 'shortlink_node_chunk_tail_needed_bytes{namespace="web", shortlink_cluster="links", pod="links-0", part="filter"}'
+        values: '200x30'
+      - series: 'shortlink_node_chunk_tail_limit_bytes{namespace="web", shortlink_cluster="links", pod="links-0"}'
+        values: '100x30'
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: ShortLinkChunkIndexMemoryLow
+        exp_alerts: []
   - name: 'ShortLinkChunksUnderReplicated fires: seven, for longer than an hour'
     interval: 1m
     input_series:

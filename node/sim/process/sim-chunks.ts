@@ -136,7 +136,7 @@ export class SimChunks {
       files: { read, closeFiles: () => copies.closeFiles() },
       tails: this.connect(user),
       codec: simCodec,
-      clock: { monotonicMs: () => this.#process.clock.monotonicMs() + blockedMs },
+      clock: { monotonicMs: () => this.#process.clock.monotonicMs() + blockedMs, cpuWaitMs: () => 0 },
       onRead: (bytes) => this.#note(`reads ${bytes} bytes, blocking`),
       onSlowRead: () => this.#note('a blocking read is slow'),
     });

@@ -111,7 +111,7 @@ export const chunkOptions = {
     derived: describeShare('chunks.tailCacheBytes'),
     min: mib,
     max: 64 * gib,
-    help: 'Memory for caching chunk filters and indexes.',
+    help: 'Memory for the indexes of chunks. Their filters use what is left.',
   },
   'chunks.blockCacheBytes': {
     kind: 'bytes',

@@ -44,7 +44,7 @@ function redirectThread(chunks: ChunkCluster, { engine, files, cold }: ChunkNode
       },
       closeFiles: () => {},
     },
-    clock: { monotonicMs: () => disk.nowMs },
+    clock: { monotonicMs: () => disk.nowMs, cpuWaitMs: () => 0 },
     onRead: () => {},
     onSlowRead: () => {},
   });

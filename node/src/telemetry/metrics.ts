@@ -3,6 +3,7 @@ import type { MetricTable } from '@shortlink/common/metric-table.ts';
 import { backupMetrics } from './backup-metrics.ts';
 import { byteSizes, counts, secondsFine } from './buckets.ts';
 import { cacheMetrics } from './cache-metrics.ts';
+import { chunkReadMetrics } from './chunk-read-metrics.ts';
 import { clickMetrics } from './click-metrics.ts';
 import { countMetrics } from './count-metrics.ts';
 import { healthMetrics } from './health-metrics.ts';
@@ -15,7 +16,6 @@ import { shardMetrics } from './shard-metrics.ts';
 import { webhookMetrics } from './webhook-metrics.ts';
 
 const threads = ['main', 'engine', 'redirect', 'live', 'cache', 'chunk', 'cold', 'search', 'clicks'] as const;
-const tiers = ['local', 'cache', 'holder', 'store'] as const;
 const chunkEvents = [
   'digested',
   'exported',
@@ -188,25 +188,7 @@ export const nodeMetrics = {
     type: 'counter',
     help: 'Reads of referenced chunks that are missing from the object store.',
   },
-  shortlink_node_chunk_reads_total: {
-    type: 'counter',
-    labels: { tier: tiers },
-    help: 'Chunk range reads by source: a local copy (local), the disk cache (cache), a copy on another node (holder) or the object store (store).',
-  },
-  shortlink_node_chunk_read_bytes_total: {
-    type: 'counter',
-    labels: { tier: tiers },
-    help: 'Chunk bytes read, by source (see shortlink_node_chunk_reads_total).',
-  },
-  shortlink_node_chunk_slow_reads_total: {
-    type: 'counter',
-    help: 'Reads of a local chunk copy that blocked a redirect thread for over 5 ms. The thread then reads asynchronously for up to 30 seconds.',
-  },
-  shortlink_node_chunk_tail_bytes: {
-    type: 'gauge',
-    merge: 'max',
-    help: 'Memory of the cached chunk filters and indexes. Lookups become slow once it reaches chunks.tailCacheBytes.',
-  },
+  ...chunkReadMetrics,
   shortlink_node_chunk_cache_bytes: {
     type: 'gauge',
     merge: 'max',

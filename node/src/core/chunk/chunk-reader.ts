@@ -68,10 +68,17 @@ export class ChunkReader {
 
   /**
    * Checks for a key without any I/O. Returns false only if the chunk definitely does not contain the key. The false
-   * positive rate is a few per thousand.
+   * positive rate is a few per thousand if the tail has its filter.
    */
   mayContain(key: Uint8Array): boolean {
     return this.tail.candidateBlock(key) !== undefined;
+  }
+
+  /** Reads only the filter, and returns the tail with it. */
+  async readFilter(): Promise<ChunkTail> {
+    const { index, modelBytes, filterBytes } = this.tail;
+    const filter = copyBytes(await readExactly(this.#source, index.dataBytes + modelBytes, filterBytes));
+    return decoding('the tail', () => this.tail.withFilter(filter, this.#codec));
   }
 
   /** Returns the value of a key, or undefined if there is no row. Makes at most one read. */

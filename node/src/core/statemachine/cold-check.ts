@@ -26,7 +26,8 @@ export interface ColdCheckPlan {
 
 /**
  * Plans the cold check for commands whose codes have all been generated. If `mayDraw` is true, generated codes are
- * checked only against the chunk filters. A false positive is harmless, because the code can be regenerated.
+ * checked only against the chunk filters, if they are in memory. A false positive is harmless, because the code can be
+ * regenerated.
  */
 export function planColdCheck(commands: readonly Command[], tier: HotTier, mayDraw: boolean): ColdCheckPlan {
   const needsOfEach = commands.map((command) => needsOf(command, mayDraw));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs the thread that reads chunks. It does nothing else, so that reads never wait for a chunk to be built.
+import { setTimeout as sleep } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { DiskCacheFiles } from '../../adapters/chunk-files/disk-cache-files.ts';
@@ -34,6 +35,7 @@ const root = new ThreadRoot<ChunkThreadData, ColdThreadCommand, ColdReport>('col
 const { config, handle, nodeId, engine: enginePort, copies: copiesPort } = root.data;
 const { parts } = root;
 const reportIntervalMs = 1000;
+const refreshIntervalMs = 5000;
 
 /**
  * Handles the chunk thread's notifications about local chunk copies that were added or removed. The chunk thread owns
@@ -64,15 +66,22 @@ async function openDiskCache(meters: ColdMeters): Promise<DiskCache> {
   });
 }
 
-async function preload(cold: ColdService, reader: KvReader): Promise<void> {
+async function keepTailsCurrent(cold: ColdService, reader: KvReader): Promise<void> {
   const stopped = new AbortController();
   parts.defer(() => stopped.abort());
-  try {
+  const refresh = async (): Promise<void> => {
     const replicas = readReplicaRecords(reader).filter(({ shard }) => shard !== metaShardId);
-    await cold.preload(replicas, stopped.signal);
+    await cold.refreshTails(replicas, stopped.signal);
+  };
+  try {
+    await refresh();
     root.report({ type: 'preloaded' });
+    while (!stopped.signal.aborted) {
+      await sleep(refreshIntervalMs, undefined, { signal: stopped.signal });
+      await refresh();
+    }
   } catch (error) {
-    // A graceful shutdown closes the files that a load is reading.
+    // A graceful shutdown interrupts the wait, and closes the files that a load is reading.
     if (!stopped.signal.aborted) root.fatal(error);
   }
 }
@@ -119,9 +128,13 @@ root.run(async () => {
   });
   root.reportMetrics(reportIntervalMs, () => {
     root.metrics.set('shortlink_node_chunk_tail_bytes', library.tailBytes);
+    root.metrics.set('shortlink_node_chunk_tail_limit_bytes', config.chunks.tailCacheBytes);
+    const { indexBytes, filterBytes } = library.neededTailBytes;
+    root.metrics.set('shortlink_node_chunk_tail_needed_bytes', indexBytes, { part: 'index' });
+    root.metrics.set('shortlink_node_chunk_tail_needed_bytes', filterBytes, { part: 'filter' });
     void diskCache.releaseIfDiskLow().catch(root.fatal);
   });
-  void preload(cold, reader);
+  void keepTailsCurrent(cold, reader);
   return ({ port, received }) =>
     serveCalls(cold, portChannel<Reply, Call>(port, received), soon, { clock: systemClock, onError: root.fatal });
 });

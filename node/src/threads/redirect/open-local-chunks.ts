@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { BlockingDiskReader } from '../../adapters/chunk-files/blocking-disk-reader.ts';
+import { CpuWait } from '../../adapters/system/cpu-wait.ts';
 import { dataDirPaths } from '../../adapters/system/data-dir.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { zlibChunkCodec } from '../../adapters/system/zlib-chunk-codec.ts';
@@ -23,6 +24,7 @@ export function openLocalChunks(
   metrics: MetricsSink,
 ): LocalChunks {
   const files = new BlockingDiskReader(dataDirPaths(dataDir).chunks);
+  const cpuWait = new CpuWait();
   let reads = 0;
   let bytes = 0;
   const chunks = new LocalChunkReader({
@@ -30,7 +32,7 @@ export function openLocalChunks(
     files,
     tails,
     codec: zlibChunkCodec,
-    clock: systemClock,
+    clock: { monotonicMs: () => systemClock.monotonicMs(), cpuWaitMs: () => cpuWait.totalMs() },
     onRead: (length) => {
       reads++;
       bytes += length;
@@ -40,10 +42,15 @@ export function openLocalChunks(
   const poll = (): void => {
     noteSharedGarbage(chunks.sweep());
     if (reads === 0) return;
+    metrics.add('shortlink_node_chunk_synchronous_reads_total', reads);
     metrics.add('shortlink_node_chunk_reads_total', reads, { tier: 'local' });
     metrics.add('shortlink_node_chunk_read_bytes_total', bytes, { tier: 'local' });
     reads = 0;
     bytes = 0;
   };
-  return { chunks, poll, [Symbol.dispose]: () => files.closeFiles() };
+  const close = (): void => {
+    files.closeFiles();
+    cpuWait[Symbol.dispose]();
+  };
+  return { chunks, poll, [Symbol.dispose]: close };
 }

@@ -69,17 +69,23 @@ export function encodeBlockIndex(blocks: readonly BlockIndexEntry[], filters: re
   return writer.finish();
 }
 
+/** Non-negative integers. */
+type Integers = Uint16Array | Uint32Array | Float64Array;
+
 /** A decoded index as plain data. It uses typed arrays, because a node may have millions of blocks. */
 export interface BlockIndexData {
   readonly separators: Uint8Array;
   /** The offset of each separator. One extra element holds the offset at which the last separator ends. */
   readonly starts: Uint32Array;
   /** The offset of each block. One extra element holds the offset at which the last block ends. */
-  readonly offsets: Float64Array;
+  readonly offsets: Integers;
   readonly crcs: Uint32Array;
-  readonly rowCounts: Uint32Array;
-  readonly rawBytes: Uint32Array;
-  /** The latest expiry time of each block's rows, or Infinity if any row in the block never expires. */
+  readonly rowCounts: Integers;
+  readonly rawBytes: Integers;
+  /**
+   * The latest expiry time of each block's rows, or Infinity if any row in the block never expires. The array ends with
+   * the last block that expires.
+   */
   readonly expiries: Float64Array;
   readonly filters: readonly FilterEntry[];
 }
@@ -94,7 +100,7 @@ export class BlockIndex {
   /** Size of all blocks. */
   readonly dataBytes: number;
   readonly memoryBytes: number;
-  readonly #data: BlockIndexData;
+  readonly data: BlockIndexData;
 
   /**
    * Decodes a stored index, or uses the result of `copyData` without copying it.
@@ -102,34 +108,35 @@ export class BlockIndex {
    */
   constructor(source: Uint8Array | BlockIndexData) {
     const data = 'offsets' in source ? source : decodeBlockIndex(source);
-    this.#data = data;
+    this.data = data;
     this.blockCount = data.crcs.length;
     this.dataBytes = data.offsets[this.blockCount] ?? 0;
     this.filters = data.filters;
-    this.memoryBytes = data.separators.length + this.blockCount * (4 + 8 + 4 + 4 + 4 + 8);
+    const { filters: _, ...arrays } = data;
+    this.memoryBytes = Object.values(arrays).reduce((sum, array) => sum + array.byteLength, 0);
   }
 
   copyData(allocate: Allocate): BlockIndexData {
-    const { separators, starts, offsets, crcs, rowCounts, rawBytes, expiries, filters } = this.#data;
+    const { separators, starts, offsets, crcs, rowCounts, rawBytes, expiries, filters } = this.data;
     return {
       separators: new Uint8Array(copyBuffer(separators, allocate)),
       starts: new Uint32Array(copyBuffer(starts, allocate)),
-      offsets: new Float64Array(copyBuffer(offsets, allocate)),
+      offsets: narrowed(offsets, allocate),
       crcs: new Uint32Array(copyBuffer(crcs, allocate)),
-      rowCounts: new Uint32Array(copyBuffer(rowCounts, allocate)),
-      rawBytes: new Uint32Array(copyBuffer(rawBytes, allocate)),
+      rowCounts: narrowed(rowCounts, allocate),
+      rawBytes: narrowed(rawBytes, allocate),
       expiries: new Float64Array(copyBuffer(expiries, allocate)),
       filters,
     };
   }
 
   separator(block: number): Uint8Array {
-    const { separators, starts } = this.#data;
+    const { separators, starts } = this.data;
     return separators.subarray(starts[block], starts[block + 1]);
   }
 
   entry(block: number): BlockEntry {
-    const { offsets, crcs, rowCounts, rawBytes, expiries } = this.#data;
+    const { offsets, crcs, rowCounts, rawBytes, expiries } = this.data;
     const offset = offsets[block] ?? 0;
     const expiry = expiries[block] ?? Infinity;
     return {
@@ -159,7 +166,7 @@ export class BlockIndex {
 
   /** Compares in place, because creating a view would take longer than the comparison. */
   #compareSeparator(block: number, key: Uint8Array): number {
-    const { separators, starts } = this.#data;
+    const { separators, starts } = this.data;
     const start = starts[block] ?? 0;
     const length = (starts[block + 1] ?? 0) - start;
     for (let i = 0; i < length && i < key.length; i++) {
@@ -174,6 +181,18 @@ export class BlockIndex {
 export function copyBuffer({ buffer, byteOffset, byteLength }: ArrayBufferView, allocate: Allocate): ArrayBufferLike {
   const copy = allocate(byteLength);
   new Uint8Array(copy).set(new Uint8Array(buffer, byteOffset, byteLength));
+  return copy;
+}
+
+/** Copies integers into the smallest type of array that can hold them. */
+function narrowed(values: Integers, allocate: Allocate = (bytes) => new ArrayBuffer(bytes)): Integers {
+  let max = 0;
+  for (const value of values) max = Math.max(max, value);
+  let copy: Integers;
+  if (max < 2 ** 16) copy = new Uint16Array(allocate(2 * values.length));
+  else if (max < 2 ** 32) copy = new Uint32Array(allocate(4 * values.length));
+  else copy = new Float64Array(allocate(8 * values.length));
+  copy.set(values);
   return copy;
 }
 
@@ -195,7 +214,13 @@ function decodeBlockIndex(bytes: Uint8Array): BlockIndexData {
   };
   const data = { ...columns, separators: readBlocks(reader, columns), filters: readFilters(reader) };
   reader.end();
-  return data;
+  return {
+    ...data,
+    offsets: narrowed(data.offsets),
+    rowCounts: narrowed(data.rowCounts),
+    rawBytes: narrowed(data.rawBytes),
+    expiries: data.expiries.slice(0, data.expiries.findLastIndex(Number.isFinite) + 1),
+  };
 }
 
 /** Fills the columns, and returns the separators. */

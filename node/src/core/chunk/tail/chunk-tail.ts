@@ -34,7 +34,8 @@ interface FilterPart {
 export interface TailData {
   readonly footer: ChunkFooter;
   readonly model: Uint8Array;
-  readonly filter: Uint8Array;
+  /** Undefined if the filter was dropped to save memory. */
+  readonly filter: Uint8Array | undefined;
   readonly index: BlockIndexData;
   readonly properties: ChunkProperties;
 }
@@ -54,6 +55,10 @@ export class ChunkTail {
   readonly properties: ChunkProperties;
   readonly index: BlockIndex;
   readonly model: ChunkModel;
+  /** Without its filter, a tail names a block for nearly every key. */
+  readonly hasFilter: boolean;
+  /** Approximate memory without the filter. */
+  readonly indexMemoryBytes: number;
   /** Approximate memory after decoding. */
   readonly memoryBytes: number;
   readonly #runs: readonly BlockRun[];
@@ -80,20 +85,35 @@ export class ChunkTail {
     if (this.index.dataBytes !== this.chunkBytes - this.tailBytes)
       throw new DecodeError('the block sizes do not add up to the chunk size');
     this.#runs = runsOf(this.properties.namespaces, this.index.blockCount);
-    this.#filter = readFilter(filter, index.filters);
+    this.hasFilter = filter !== undefined;
+    this.#filter = filter === undefined ? [] : readFilter(filter, index.filters);
     const filtered = this.#runs.reduce(
       (sum, run) => sum + (run.properties.hasFilter ? run.properties.blockCount : 0),
       0,
     );
-    if ((this.#filter.at(-1)?.endFiltered ?? 0) !== filtered)
+    if (this.hasFilter && (this.#filter.at(-1)?.endFiltered ?? 0) !== filtered)
       throw new DecodeError('the filter does not cover its blocks');
-    this.memoryBytes = this.tailBytes - this.indexBytes + index.memoryBytes + this.model.memoryBytes;
+    this.indexMemoryBytes = this.modelBytes + footer.properties.bytes + index.memoryBytes + this.model.memoryBytes;
+    this.memoryBytes = this.indexMemoryBytes + (filter?.length ?? 0);
+  }
+
+  /**
+   * Returns a tail that shares this one's index, and has the given stored filter, or none.
+   * @throws DecodeError
+   */
+  withFilter(filter: Uint8Array | undefined, codec: ChunkCodec): ChunkTail {
+    if (filter !== undefined) checkFilter(filter, this.index, codec);
+    return new ChunkTail({ ...this.#sections, filter, index: this.index.data }, codec);
   }
 
   /** Returns the tail as plain data, with the parts that grow with the number of rows in memory from `allocate`. */
   copyData(allocate: Allocate): TailData {
     const { filter, index } = this.#sections;
-    return { ...this.#sections, filter: new Uint8Array(copyBuffer(filter, allocate)), index: index.copyData(allocate) };
+    return {
+      ...this.#sections,
+      filter: filter && new Uint8Array(copyBuffer(filter, allocate)),
+      index: index.copyData(allocate),
+    };
   }
 
   /**
@@ -104,7 +124,7 @@ export class ChunkTail {
     const block = this.index.blockOf(key);
     const run = this.#runs.find((one) => block >= one.firstBlock && block < one.endBlock);
     if (run === undefined || run.properties.namespace !== key[0]) return undefined;
-    if (!run.properties.hasFilter) return block;
+    if (!this.hasFilter || !run.properties.hasFilter) return block;
     const filtered = run.firstFiltered + block - run.firstBlock;
     return this.#filterOf(filtered).mayContain(hashKey(key)) ? block : undefined;
   }
@@ -140,9 +160,13 @@ function readSections(bytes: Uint8Array, codec: ChunkCodec): TailSections {
   const filter = copyBytes(take(footer.filterBytes));
   const index = new BlockIndex(section('index', footer.index));
   const properties = decodeChunkProperties(section('properties', footer.properties));
+  checkFilter(filter, index, codec);
+  return { footer, model, filter, index, properties };
+}
+
+function checkFilter(filter: Uint8Array, index: BlockIndex, codec: ChunkCodec): void {
   for (const { offset, storedBytes, crc } of index.filters)
     checked('filter', filter.subarray(offset, offset + storedBytes), crc, codec);
-  return { footer, model, filter, index, properties };
 }
 
 function checked(what: string, bytes: Uint8Array, crc: number, codec: ChunkCodec): Uint8Array {

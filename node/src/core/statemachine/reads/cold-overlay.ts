@@ -6,7 +6,7 @@ import type { HotPage, HotScan } from '../state/generations.ts';
 /** A lookup that must be served from chunks. */
 export type ColdNeed =
   | { readonly kind: 'row'; readonly namespace: Namespace; readonly suffix: Uint8Array }
-  /** Checks whether a key is definitely absent from all chunks. It uses only the filters and reads no rows. */
+  /** Checks whether a key is definitely absent from all chunks. It reads a block only in place of a filter. */
   | { readonly kind: 'free'; readonly namespace: Namespace; readonly suffix: Uint8Array }
   | { readonly kind: 'page'; readonly namespace: Namespace; readonly scan: HotScan }
   /** Samples how a namespace's bytes are distributed over its keys. Reads never need this. */

@@ -8,19 +8,19 @@ import { candidateOf } from '../../../core/lifecycle/chunk-set.ts';
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';
 import type { ShardScope } from '../../../core/statemachine/rows/keys.ts';
 import type { BlockingChunkReader } from '../../../ports/chunk-files.ts';
-import type { Clock } from '../../../ports/clock.ts';
 import type { TailSharing } from '../../../ports/cold-tier.ts';
 import type { KvReader } from '../../../ports/kv-engine.ts';
 import { ChunkSets } from '../../cold/read/chunk-sets.ts';
 import { BorrowedTails } from './borrowed-tails.ts';
 import { SlowDiskGuard } from './slow-disk-guard.ts';
+import type { ThreadClock } from './slow-disk-guard.ts';
 
 export interface LocalChunkReaderOptions {
   readonly reader: KvReader;
   readonly files: BlockingChunkReader;
   readonly tails: TailSharing;
   readonly codec: ChunkCodec;
-  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly clock: ThreadClock;
   readonly onRead: (bytes: number) => void;
   /** Called for each read that suspends blocking reads. */
   readonly onSlowRead: () => void;
@@ -63,9 +63,12 @@ export class LocalChunkReader {
     return undefined;
   }
 
-  /** Returns false if the filters show that no chunk has the link. */
+  /** Returns false if no chunk has the link. Reads a block only in place of a filter that is not in memory. */
   mayContain(scope: ShardScope, version: number, suffix: Uint8Array): boolean {
-    return this.#candidates(scope, version, concatBytes(linkNamespace, suffix)).next().done !== true;
+    const key = concatBytes(linkNamespace, suffix);
+    for (const candidate of this.#candidates(scope, version, key))
+      if (candidate === 'unknown' || candidate.tail.hasFilter || this.#read(candidate, key) !== undefined) return true;
+    return false;
   }
 
   /**

@@ -26,6 +26,8 @@ export class ByteCache<T> {
   #heapBytes = 0;
   hits = 0;
   misses = 0;
+  /** Called after a value has been added, and others have been evicted for it. */
+  onAdd: (() => void) | undefined;
   /** Called for each value that leaves the cache. `isEviction` is true if its memory was needed for another value. */
   onDrop: ((value: T, isEviction: boolean) => void) | undefined;
 
@@ -84,9 +86,10 @@ export class ByteCache<T> {
     this.#bytes += bytes;
     this.#heapBytes += heapBytes;
     for (const [oldest, entry] of this.#entries) {
-      if (this.#bytes <= this.#maxBytes && this.#heapBytes <= heapMaxBytes) return;
+      if (this.#bytes <= this.#maxBytes && this.#heapBytes <= heapMaxBytes) break;
       this.#drop(oldest, entry, true);
     }
+    this.onAdd?.();
   }
 
   #drop(key: string, { value, bytes, heapBytes }: Entry<T>, isEviction: boolean): void {

@@ -18,6 +18,7 @@ import { ObjectMissingError, objectSource } from '../object-store/object-source.
 import { ByteCache } from './byte-cache.ts';
 import type { DiskCache } from './disk-cache.ts';
 import { TailCache } from './tail-cache.ts';
+import type { TailSizes } from './tail-cache.ts';
 
 /** The tier that served a read. */
 export type ReadTier = 'local' | 'cache' | 'holder' | 'store';
@@ -46,7 +47,7 @@ export interface ChunkLibraryOptions {
 }
 
 const preloadMinBytes = 64 * 1024;
-/** A decoded tail takes about this many times its stored size. */
+/** A decoded index takes up to about this many times the stored size of its tail. */
 const tailExpansion = 1.5;
 
 /**
@@ -80,6 +81,11 @@ export class ChunkLibrary {
     return this.#tails.bytes;
   }
 
+  /** The memory that the chunks in use would take if all of their filters and indexes were cached. */
+  get neededTailBytes(): TailSizes {
+    return this.#tails.needed;
+  }
+
   /**
    * Calls `use` with a reader for the chunk. If the data turns out to be damaged, calls `use` again with another
    * source.
@@ -104,16 +110,33 @@ export class ChunkLibrary {
     return this.with(chunk, async () => this.#tails.share(chunk.object.name));
   }
 
+  /** Releases the tails of all other chunks. The chunks are in the order in which their filters get memory. */
+  retain(chunks: readonly HeldObject[]): void {
+    this.#tails.retain(chunks.map(({ object }) => object.name));
+  }
+
+  /** Returns the chunks whose filters were dropped, and now fit again. */
+  toRestore(chunks: readonly HeldObject[]): HeldObject[] {
+    const names = this.#tails.restorable();
+    return chunks.filter(({ object }) => names.has(object.name));
+  }
+
+  /** Throws like `with`. */
+  async restoreFilter(chunk: HeldObject): Promise<void> {
+    this.#tails.restore(chunk.object.name, await this.with(chunk, async (reader) => reader.readFilter()));
+  }
+
   /**
-   * Yields each chunk whose tail is slow to load on demand, and still fits in the cache. Local copies come first, because
-   * the other sources may be unavailable.
+   * Yields each new chunk whose tail is slow to load on demand, and whose index still fits in the cache. Local copies
+   * come first, because the other sources may be unavailable.
    */
   *toPreload(chunks: readonly HeldObject[]): Generator<HeldObject> {
     const { self, tailCacheBytes } = this.#options;
     const isLocal = ({ holders }: HeldObject): boolean => holders.includes(self);
     for (const chunk of chunks.toSorted((a, b) => Number(isLocal(b)) - Number(isLocal(a)))) {
-      const { tailBytes } = chunk.object;
-      if (tailBytes >= preloadMinBytes && this.tailBytes + tailExpansion * tailBytes <= tailCacheBytes) yield chunk;
+      const { name, tailBytes } = chunk.object;
+      if (tailBytes < preloadMinBytes || this.#tails.wasLoaded(name)) continue;
+      if (this.#tails.needed.indexBytes + tailExpansion * tailBytes <= tailCacheBytes) yield chunk;
     }
   }
 

@@ -42,6 +42,7 @@ export interface ColdServiceOptions {
 export class ColdService implements ColdTier, TailSharing {
   readonly #options: ColdServiceOptions;
   readonly #sets: ChunkSets;
+  #refreshedVersions: string | undefined;
 
   constructor(options: ColdServiceOptions) {
     this.#options = options;
@@ -59,22 +60,29 @@ export class ColdService implements ColdTier, TailSharing {
   }
 
   async shareTail(chunk: HeldObject): Promise<SharedTail | undefined> {
-    try {
-      return await this.#options.library.shareTail(chunk);
-    } catch (error) {
-      // The query for the same link fails too, and reports the cause.
-      if (error instanceof ServiceError || error instanceof ObjectMissingError) return undefined;
-      throw error;
-    }
+    return this.#options.library.shareTail(chunk).catch(ignoreUnreadable);
   }
 
-  /** Loads the large tails of these replicas, one at a time. A chunk that cannot be read is skipped. */
-  async preload(replicas: readonly ShardScope[], signal: { readonly aborted: boolean }): Promise<void> {
-    const runs = replicas.flatMap(
-      (scope) => this.#sets.runs(scope, chunkSetVersionOf(this.#options.reader, scope) ?? 0) ?? [],
-    );
-    for (const chunk of this.#options.library.toPreload(runs.flatMap(({ chunks }) => chunks)))
-      if (!signal.aborted) await this.shareTail(chunk);
+  /**
+   * Updates the cached tails if the chunks of this node's replicas have changed. Releases the tails of other chunks, and
+   * then loads large tails, and the filters that fit again, one at a time. A chunk that cannot be read is skipped.
+   */
+  async refreshTails(replicas: readonly ShardScope[], signal: { readonly aborted: boolean }): Promise<void> {
+    const { reader, library } = this.#options;
+    const sets = replicas.flatMap(({ shard, slot }) => {
+      const version = chunkSetVersionOf(reader, { shard, slot });
+      return version === undefined ? [] : [{ scope: { shard, slot }, version }];
+    });
+    const versions = JSON.stringify(sets);
+    if (versions === this.#refreshedVersions) return;
+    const runs = sets.map(({ scope, version }) => this.#sets.runs(scope, version));
+    const chunks = byFilterBenefit(runs.flatMap((ofShard) => ofShard ?? []));
+    // A set that has just changed must not lose its tails. The next call sees its new version.
+    if (!runs.includes(undefined)) library.retain(chunks);
+    this.#refreshedVersions = versions;
+    for (const chunk of library.toPreload(chunks)) if (!signal.aborted) await this.shareTail(chunk);
+    for (const chunk of library.toRestore(chunks))
+      if (!signal.aborted) await library.restoreFilter(chunk).catch(ignoreUnreadable);
   }
 
   async #execute(query: ColdQuery): Promise<ColdResponse> {
@@ -84,7 +92,7 @@ export class ColdService implements ColdTier, TailSharing {
     const rows = await this.#lookUp(runs, rowNeeds, async (reader, keys) => reader.getMany(keys));
     const freeNeeds = query.needs.filter((need) => need.kind === 'free');
     const maybePresent = await this.#lookUp(runs, freeNeeds, async (reader, keys) =>
-      keys.map((key) => (reader.mayContain(key) ? key : undefined)),
+      reader.tail.hasFilter ? keys.map((key) => (reader.mayContain(key) ? key : undefined)) : reader.getMany(keys),
     );
     const found: ColdFound[] = [];
     for (const need of query.needs) {
@@ -172,6 +180,23 @@ export class ColdService implements ColdTier, TailSharing {
     this.#options.onMissing(error.message);
     return { kind: 'unavailable', message: `${error.message}, and no copy of it can be read` };
   }
+}
+
+/**
+ * Orders chunks by the reads that each byte of their filters saves. A lookup consults one chunk per run, whatever the
+ * run's size, so small runs come first. Runs of the same size stay in their order, which is newest first.
+ */
+function byFilterBenefit(runs: readonly ChunkRun[]): ChunkRecord[] {
+  return runs
+    .map(({ chunks }) => ({ chunks, rows: chunks.reduce((sum, { object }) => sum + object.rows, 0) }))
+    .toSorted((a, b) => a.rows - b.rows)
+    .flatMap(({ chunks }) => chunks);
+}
+
+/** A query that needs the chunk fails too, and reports the cause. */
+function ignoreUnreadable(error: unknown): undefined {
+  if (error instanceof ServiceError || error instanceof ObjectMissingError) return undefined;
+  throw error;
 }
 
 function chunkKey(namespace: number, suffix: Uint8Array): Uint8Array {

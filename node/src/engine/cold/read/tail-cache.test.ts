@@ -32,7 +32,7 @@ it('keeps one copy of a filter and an index for all threads', async () => {
 
   // A change through one reference is visible through the others only if they are the same memory.
   second?.index.crcs.fill(7);
-  second?.filter.fill(0, 5);
+  second?.filter?.fill(0, 5);
   for (const one of [own, other]) {
     expect(one.index.entry(1).crc).toBe(7);
     expect(rows.slice(0, 100).some(({ key }) => one.candidateBlock(key) === undefined)).toBe(true);
@@ -51,7 +51,26 @@ it('revokes a tail that is forgotten or evicted', async () => {
   expect(state.releasedBytes).toBe(2 * tail.memoryBytes);
 });
 
-it('shares no tail while tails are being evicted', async () => {
+it('counts an evicted index as needed until its chunk is gone', async () => {
+  const { cache, load } = cacheOf(1);
+  await Promise.all(['a', 'b'].map(load));
+  expect(cache.bytes).toBe(tail.memoryBytes);
+  expect(cache.needed).toEqual({ indexBytes: 2 * tail.indexMemoryBytes, filterBytes: 2 * tail.filterBytes });
+  cache.retain(['b']);
+  expect(cache.needed.indexBytes).toBe(tail.indexMemoryBytes);
+});
+
+it('revokes a tail that loses its filter, and shares its index at once', async () => {
+  const { cache, load } = cacheOf(2 - tail.filterBytes / 2 / tail.memoryBytes);
+  cache.retain(['old']);
+  await load('old');
+  const shared = cache.share('old');
+  expect((await load('new')).hasFilter).toBe(true);
+  expect(shared?.isRevoked[0]).toBe(1);
+  expect(cache.share('old')).toMatchObject({ data: { filter: undefined }, isRevoked: Int32Array.of(0) });
+});
+
+it('shares no tail while indexes are being evicted', async () => {
   const { state, cache, load } = cacheOf(1);
   await Promise.all(['a', 'b'].map(load));
   expect(cache.share('b')).toBeUndefined();
