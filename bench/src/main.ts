@@ -15,7 +15,6 @@ import { benchChunk } from './workloads/chunk.ts';
 import { benchClickCpu } from './workloads/click-cpu.ts';
 import { benchClickStorage } from './workloads/click-storage.ts';
 import { benchClicks } from './workloads/clicks.ts';
-import { benchCold } from './workloads/cold.ts';
 import { benchCosts } from './workloads/costs.ts';
 import { benchEventReads, benchEventWrites } from './workloads/events.ts';
 import { benchEveryday } from './workloads/everyday.ts';
@@ -44,7 +43,6 @@ import { benchSplit } from './workloads/split.ts';
 import { benchStoppedFollower } from './workloads/stopped-follower.ts';
 import { benchStreamClients } from './workloads/stream-clients.ts';
 import { benchStreams } from './workloads/streams.ts';
-import { benchTiers } from './workloads/tiers.ts';
 import { benchWatchers } from './workloads/watchers.ts';
 import { benchWrites } from './workloads/writes.ts';
 import { benchZipf } from './workloads/zipf.ts';
@@ -105,9 +103,8 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
   const runners: Readonly<Record<Reported, () => Outcome>> = {
     profile: async () => profileNode(plan, processes),
     costs: async () => costs({ ...plan, shouldRecord: flags.record }, processes),
-    shorteners: async () => benchShorteners({ ...plan, kutt: flags.kutt }, processes),
+    shorteners: async () => benchShorteners({ ...served, kutt: flags.kutt }, processes),
     chunk: async () => benchChunk(sized, processes),
-    cold: async () => benchCold(sized, processes),
     seal: async () => benchSeal({ ...plan, settings: flags.set }, processes),
     caches: async () => benchCaches(plan, processes),
     backup: async () => benchBackup({ ...sized, settings: flags.set }, processes),
@@ -121,7 +118,6 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     import: async () => benchImport({ ...sized, nodes: flags.nodes, settings: flags.set }, processes),
     split: async () => benchSplit({ ...served, nodes: flags.nodes }, processes),
     regions: async () => benchRegions({ ...plan, roundTripMs: flags['round-trip'] }, processes),
-    tiers: async () => benchTiers(plan, processes),
     'link-reads': async () => benchLinkReads(sized, processes),
     zipf: async () => benchZipf(plan, processes),
     events: async () => benchEventWrites({ ...sized, nodes: flags.nodes }, processes),

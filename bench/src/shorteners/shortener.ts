@@ -4,12 +4,15 @@ import { waitUntilReady } from '../machine/processes.ts';
 import type { Processes, ProgramToStart } from '../machine/processes.ts';
 import type { SeededLink } from '../shortlink/seed-links.ts';
 
-/** A running URL shortener that holds the links of the benchmark. */
-export interface Shortener {
+/** A running server that redirects the links of the benchmark. */
+export interface Redirector {
   readonly name: string;
   /** Its top-level processes, including those of its databases. */
   readonly pids: readonly number[];
   readonly redirect: { readonly url: string; readonly status: number };
+}
+
+export interface Shortener extends Redirector {
   /** How to create a link with a POST request. `field` is the name of the destination in its JSON body. */
   readonly create: { readonly url: string; readonly headers: Readonly<Record<string, string>>; readonly field: string };
   /** Returns the number of clicks that it has stored for all links. */
@@ -23,7 +26,7 @@ export interface ShortenerPlan {
 }
 
 /** Relative to the base port. A node uses the offsets below 600. */
-export const portOffsets = { chhotoUrl: 630, kutt: 631, redis: 632 } as const;
+export const portOffsets = { chhotoUrl: 630, kutt: 631, redis: 632, postgres: 633 } as const;
 const startTimeoutMs = 120_000;
 const batchLinks = 1000;
 

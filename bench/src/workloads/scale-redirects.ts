@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { appendFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { assert, defined } from '@shortlink/common/assert.ts';
 import { seededRandom } from '@shortlink/common/seeded-random.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
@@ -11,6 +9,7 @@ import { runWrk, writeSamplingScript } from '../redirects/wrk.ts';
 import { interleave, median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
 import { codeOf, urlOf } from '../shortlink/numbered-links.ts';
+import { writeUniformCodes } from '../shortlink/uniform-codes.ts';
 import { gauge } from '../shortlink/uploads.ts';
 import { runEverydayLoad } from './everyday-load.ts';
 import { everydayRates } from './plan.ts';
@@ -20,9 +19,6 @@ import type { Phase, Subject } from './scale-phase.ts';
 const seed = 69;
 const verifyClients = 16;
 const everydayMs = 60_000;
-/** wrk holds its codes in memory. This many still cover every block of a far larger cluster. */
-const wrkCodesMax = 10_000_000;
-const codesPerWrite = 100_000;
 
 /** Checks the destinations of `--codes` random links, through all nodes. */
 export async function verifySample({ plan, cluster }: Subject): ReturnType<Phase> {
@@ -74,7 +70,7 @@ export async function everydayLoad({ plan, cluster }: Subject): ReturnType<Phase
  */
 export async function uniformRedirects({ plan, cluster }: Subject): ReturnType<Phase> {
   const command = defined(findProgram('wrk'), 'wrk in PATH');
-  const files = writeSamplingScript(plan.directory, await writeCodes(plan.directory, plan.links));
+  const files = writeSamplingScript(plan.directory, await writeUniformCodes(plan.directory, plan.links));
   const cpu = (): number => cpuSeconds(cluster.pids()) ?? Number.NaN;
   const contenders = cluster.nodes.map((node) => async () => {
     const load = { command, ...files, url: node.redirect, connections: plan.connections };
@@ -100,14 +96,4 @@ export async function uniformRedirects({ plan, cluster }: Subject): ReturnType<P
     ),
     `harmonic mean: ${whole(mean)} redirects/s`,
   ];
-}
-
-async function writeCodes(directory: string, links: number): Promise<string> {
-  const file = join(directory, 'uniform-codes.txt');
-  const count = Math.min(links, wrkCodesMax);
-  for (let first = 0; first < count; first += codesPerWrite) {
-    const line = (_: unknown, i: number): string => `${codeOf(Math.floor(((first + i) * links) / count))}\n`;
-    await appendFile(file, Array.from({ length: Math.min(codesPerWrite, count - first) }, line).join(''));
-  }
-  return file;
 }

@@ -1,38 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
-// Compares one node with other URL shorteners. Each is suspended outside its own rounds, so the work that it defers,
-// such as storing clicks, slows its next round instead of a competitor's.
+// Compares one node with other URL shorteners.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
 import { rowSource } from '../load/rows.ts';
 import { zipfRanks } from '../load/zipf.ts';
 import { describeMachine } from '../machine/machine.ts';
 import { memoryOf } from '../machine/memory.ts';
-import { signalTrees, withDescendants } from '../machine/process-tree.ts';
+import { withDescendants } from '../machine/process-tree.ts';
 import { findProgram } from '../machine/processes.ts';
 import type { Processes } from '../machine/processes.ts';
 import { checkRedirects } from '../redirects/check-redirects.ts';
-import { runWrk, writePostFiles, writeSamplingScript, writeWrkFiles } from '../redirects/wrk.ts';
-import type { WrkPlan, WrkResult } from '../redirects/wrk.ts';
-import { interleave, median, spread } from '../report/rounds.ts';
+import { writePostFiles, writeSamplingScript, writeWrkFiles } from '../redirects/wrk.ts';
 import { renderMachine, renderTable } from '../report/text.ts';
 import { startChhotoUrl } from '../shorteners/chhoto-url.ts';
 import { startKutt } from '../shorteners/kutt.ts';
 import type { Shortener } from '../shorteners/shortener.ts';
 import { startSingleNode } from '../shorteners/single-node.ts';
 import type { SeededLink } from '../shortlink/seed-links.ts';
-import type { BenchPlan } from './plan.ts';
+import { compareOldLinks } from './shorteners-old-links.ts';
+import type { OldLinksPlan } from './shorteners-old-links.ts';
+import { rowsOf, runRounds } from './shorteners-rounds.ts';
 
-interface ShortenersPlan extends BenchPlan {
+interface ShortenersPlan extends OldLinksPlan {
   /** The directory in which Kutt is installed, or an empty string. */
   readonly kutt: string;
 }
-
-interface Rounds {
-  readonly warmUp: WrkResult;
-  readonly measured: readonly WrkResult[];
-}
-
-type LoadOf = (shortener: Shortener) => Pick<WrkPlan, 'script' | 'codes' | 'url'>;
 
 const seed = 86;
 const listedVisits = 1_000_000;
@@ -41,7 +33,14 @@ const listedCreates = 10_000;
 const settleMs = 30_000;
 
 export async function benchShorteners(plan: ShortenersPlan, processes: Processes): Promise<{ readonly text: string }> {
-  const machine = describeMachine(plan.directory);
+  const parts = [renderMachine(describeMachine(plan.directory))];
+  if (plan.isSelected('new links')) parts.push(await compareNewLinks(plan, processes));
+  await processes.stopAll();
+  if (plan.isSelected('old links')) parts.push(await compareOldLinks(plan, processes));
+  return { text: parts.join('\n\n') };
+}
+
+async function compareNewLinks(plan: ShortenersPlan, processes: Processes): Promise<string> {
   const links = Array.from({ length: plan.codes }, rowSource(seed)).map(({ code, url }) => ({ code, url }));
   const all = await startAll(plan, processes, links);
   const loadedMemory = all.map(megabytesOf);
@@ -73,10 +72,8 @@ export async function benchShorteners(plan: ShortenersPlan, processes: Processes
   ];
   // These visits come last, so that they are not among the counted clicks.
   for (const { redirect } of all) await checkRedirects(redirect.url, links, redirect.status);
-  const method = `${links.length} links, ${plan.connections} connections, medians of ${plan.rounds} rounds of ${plan.measureMs / 1000} s`;
-  return {
-    text: [renderMachine(machine), method, '', renderTable(['', ...all.map(({ name }) => name)], rows)].join('\n'),
-  };
+  const method = `${links.length} new links, ${plan.connections} connections, medians of ${plan.rounds} rounds of ${plan.measureMs / 1000} s`;
+  return [method, '', renderTable(['', ...all.map(({ name }) => name)], rows)].join('\n');
 }
 
 async function startAll(
@@ -93,39 +90,6 @@ async function startAll(
   if (plan.kutt === '') plan.note('--kutt is not set, so Kutt is not measured');
   else others.push(await startKutt(processes, loaded, plan.kutt));
   return [await startSingleNode(processes, loaded), ...others];
-}
-
-async function runRounds(plan: BenchPlan, all: readonly Shortener[], loadOf: LoadOf): Promise<Rounds[]> {
-  const command = defined(findProgram('wrk'), 'wrk in PATH');
-  const pids = all.flatMap((shortener) => shortener.pids);
-  const roundsOf = (ms: number): (() => Promise<WrkResult>)[] =>
-    all.map((shortener) => async () => {
-      signalTrees(pids, 'STOP');
-      const load = loadOf(shortener);
-      plan.progress(`${shortener.name}: ${load.url}`);
-      signalTrees(shortener.pids, 'CONT');
-      return runWrk({ command, ...load, connections: plan.connections, seconds: Math.max(1, ms / 1000) });
-    });
-  try {
-    const warmUps = (await interleave(roundsOf(plan.firstWarmUpMs), 1)).flat();
-    const rounds = await interleave(roundsOf(plan.measureMs), plan.rounds);
-    return rounds.map((measured, i) => ({ warmUp: defined(warmUps[i], 'a warm-up'), measured }));
-  } finally {
-    signalTrees(pids, 'CONT');
-  }
-}
-
-function rowsOf(operation: string, all: readonly Rounds[]): string[][] {
-  const row = (title: string, key: keyof WrkResult, combine: (values: number[]) => number): string[] => [
-    `${operation}: ${title}`,
-    ...all.map(({ measured }) => Math.round(combine(measured.map((round) => round[key]))).toLocaleString('en-US')),
-  ];
-  return [
-    row('per second', 'requestsPerSecond', median),
-    row('half the range, %', 'requestsPerSecond', (rates) => 100 * spread(rates)),
-    row('p99 ms', 'p99Ms', median),
-    row('failed or timed out', 'failures', (counts) => counts.reduce((sum, count) => sum + count)),
-  ];
 }
 
 function megabytesOf({ pids }: Shortener): string {
