@@ -2059,6 +2059,28 @@ spec:
                       description: Base URL at which browsers reach the HTTP API, including any path prefix, such as `https://links.example.com`. Requires release 0.4 on the nodes.
                       maxLength: 512
                       pattern: ^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?(/[A-Za-z0-9._~/-]*)?$
+                signIn:
+                  type: object
+                  description: Invitations and browser sessions. Requires release 0.7 on the nodes.
+                  properties:
+                    invitations:
+                      type: boolean
+                      description: Whether administrators can invite people. If false, invited people have no access until they use single sign-on.
+                      default: true
+                    invitedSessionDays:
+                      type: integer
+                      format: int32
+                      description: How many days the browser of an invited person stays signed in.
+                      default: 30
+                      minimum: 1
+                      maximum: 400
+                    sessionHours:
+                      type: integer
+                      format: int32
+                      description: How many hours a browser stays signed in after single sign-on, or after signing in with a key or token.
+                      default: 12
+                      minimum: 1
+                      maximum: 9600
                 oidc:
                   type: object
                   description: Single sign-on through an OpenID Connect provider. Requires `api.publicUrl`, and release 0.4 on the nodes.

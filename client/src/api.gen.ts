@@ -736,7 +736,7 @@ export interface Methods {
   }, options?: CallOptions) => Promise<void>;
   /** Identify the caller. Works with any credential, not only with a session cookie. */
   readonly getSession: (input?: Record<string, never>, options?: CallOptions) => Promise<Session>;
-  /** Sign in. Exchanges a token for a session cookie that lasts 12 hours. This request, and every request that uses the cookie, must be same-origin and send `X-Shortlink-Session: 1`. */
+  /** Sign in. Exchanges a token for a session cookie that lasts `auth.sessionHours`, 12 by default. This request, and every request that uses the cookie, must be same-origin and send `X-Shortlink-Session: 1`. */
   readonly createSession: (input: {
     readonly body: Loose<NewSession>;
   }, options?: CallOptions) => Promise<Session>;
@@ -748,6 +748,8 @@ export interface Methods {
     readonly code?: string | undefined;
     /** Only the events of this token name or `user:ID`. */
     readonly actor?: string | undefined;
+    /** Only the events of the user with this ID, including those of their address keys. */
+    readonly user?: string | undefined;
     /** Only events of these types. */
     readonly type?: ReadonlyArray<EventType> | undefined;
     /** Only events at or after this time. */
@@ -767,6 +769,8 @@ export interface Methods {
     readonly limit?: number | undefined;
     /** The nextCursor of the previous page. */
     readonly cursor?: string | undefined;
+    /** Also lists the API keys whose creator ID is an email address, and the people who have only such a key. */
+    readonly addressKeys?: boolean | undefined;
   }, options?: CallOptions) => Promise<UserPage>;
   /** Resolve user IDs to names. Works with any credential except a signed token. */
   readonly getUserNames: (input?: {
@@ -783,18 +787,52 @@ export interface Methods {
     /** The user ID. */
     readonly id: string;
   }, options?: CallOptions) => Promise<UserIntegrations>;
-  /** Disable or enable a user. Disabling rejects new sign-ins, and permanently invalidates the user’s sessions, personal keys and signed tokens. Subscriptions close within 5 s. */
+  /** Change, disable or enable a user. Disabling rejects new sign-ins, and permanently invalidates the user’s sessions, invitation, personal keys, address keys and signed tokens. Subscriptions close within 5 s. */
   readonly updateUser: (input: {
     /** The user ID. */
     readonly id: string;
     readonly body: Loose<UserChanges>;
   }, options?: CallOptions) => Promise<User>;
-  /** Delete a user. Deletes the profile, sessions and personal keys. Links, webhooks and service keys are kept, and the person can sign in again. */
+  /** Delete a user. Deletes the profile, sessions and personal keys, and revokes the address keys. Links, webhooks and service keys are kept, and the person can use single sign-on again. */
   readonly deleteUser: (input: {
     /** The user ID. */
     readonly id: string;
   }, options?: CallOptions) => Promise<void>;
-  /** Create a personal key. Requires a single sign-on session. The key acts as the user, with their current role. Only this response contains the token. */
+  /** Invite a person. Creates a user and their first invitation. No email is sent. */
+  readonly inviteUser: (input: {
+    readonly body: Loose<NewUser>;
+  }, options?: CallOptions) => Promise<Invitation>;
+  /** Invite an existing user again. Replaces the user’s unused URL. Their sessions and keys stay valid. */
+  readonly createInvitation: (input: {
+    /** The user ID. */
+    readonly id: string;
+    readonly body: Loose<NewInvitation>;
+  }, options?: CallOptions) => Promise<Invitation>;
+  /** Create a URL that signs you in on another device. Requires a session from an invitation. The URL replaces your unused one, and expires after 10 minutes or with that session. */
+  readonly addDevice: (input?: Record<string, never>, options?: CallOptions) => Promise<Invitation>;
+  /** Show whom an invitation signs in. This does not use up the invitation. */
+  readonly previewInvitation: (input: {
+    readonly body: Loose<InvitationToken>;
+  }, options?: CallOptions) => Promise<InvitedPerson>;
+  /** Sign in with an invitation. Replaces the browser’s session. The request must be same-origin and send `X-Shortlink-Session: 1`. */
+  readonly acceptInvitation: (input: {
+    readonly body: Loose<InvitationAcceptance>;
+  }, options?: CallOptions) => Promise<void>;
+  /** List your sessions. Like revoking them, this requires a session from single sign-on or an invitation. */
+  readonly listSessions: (input?: Record<string, never>, options?: CallOptions) => Promise<SessionList>;
+  /** Revoke one of your sessions. */
+  readonly revokeSession: (input: {
+    /** The session ID. */
+    readonly id: string;
+  }, options?: CallOptions) => Promise<void>;
+  /** Sign out on all devices. */
+  readonly revokeSessions: (input?: Record<string, never>, options?: CallOptions) => Promise<void>;
+  /** Sign a user out on all devices. */
+  readonly revokeUserSessions: (input: {
+    /** The user ID. */
+    readonly id: string;
+  }, options?: CallOptions) => Promise<void>;
+  /** Create a personal key. Requires a session from single sign-on or an invitation. The key acts as the user, with their current role. Only this response contains the token. */
   readonly createPersonalKey: (input: {
     readonly body: Loose<NewPersonalKey>;
   }, options?: CallOptions) => Promise<CreatedPersonalKey>;
@@ -2146,6 +2184,35 @@ export interface ImportedVisits {
   readonly country?: string;
 }
 
+export interface Invitation {
+  /** The user’s links and changes are attributed to `user:ID`. */
+  readonly userId: string;
+  /** Signs in once, at `/console/#/join/TOKEN`. Only this response contains it. */
+  readonly token: string;
+  /** That page. Absent unless `api.publicUrl` is set. */
+  readonly url?: string;
+  readonly expiresAt: string;
+}
+
+export interface InvitationAcceptance {
+  /** The token of an invitation, or its URL. */
+  readonly token: string;
+  /** Random text. For five minutes, a request with the same text succeeds again. */
+  readonly retryKey: string;
+}
+
+export interface InvitationToken {
+  /** The token of an invitation, or its URL. */
+  readonly token: string;
+}
+
+export interface InvitedPerson {
+  /** The user’s links and changes are attributed to `user:ID`. */
+  readonly id: string;
+  readonly name: string;
+  readonly email?: string;
+}
+
 export interface KeepHistoryRequest {
   /** Continue even if chunks of this cluster no longer exist. */
   readonly skipDamaged?: boolean;
@@ -2502,6 +2569,11 @@ export interface NewCacheValue {
   readonly ifAbsent?: boolean;
 }
 
+export interface NewInvitation {
+  /** When the URL expires: in 7 days by default, and 30 at most. */
+  readonly expiresAt?: string;
+}
+
 export interface NewLink {
   readonly url: string;
   /** Generated if omitted. */
@@ -2599,6 +2671,17 @@ export interface NewTopic {
   readonly partitions: number;
   /** Defaults to application/json. */
   readonly contentType?: string;
+}
+
+export interface NewUser {
+  readonly email: string;
+  /** Defaults to the address. */
+  readonly name?: string;
+  /** viewer: reads all links. member: manages only its own links. contributor: reads all links and manages its own. editor: manages all links. auditor: reads all links, people, keys and the audit log. admin: full access. */
+  readonly role: "viewer" | "member" | "contributor" | "editor" | "auditor" | "admin";
+  readonly teams?: ReadonlyArray<string>;
+  /** When the URL expires: in 7 days by default, and 30 at most. */
+  readonly expiresAt?: string;
 }
 
 export interface NewValue {
@@ -2964,14 +3047,31 @@ export interface Session {
   /** False if the node runs without authentication, so that everyone is an admin. */
   readonly authentication: boolean;
   readonly name: string;
-  /** Set for a single sign-on session or a personal key. */
+  /** Set for a person’s session or personal key. */
   readonly userId?: string;
+  /** The `creatorId` of that user, if they have one. */
+  readonly userCreatorId?: string;
+  /** How a person signed in. Absent for keys, tokens and their sessions. */
+  readonly method?: "oidc" | "invitation";
   /** `custom` means that individual grants apply. */
   readonly role: "viewer" | "member" | "contributor" | "editor" | "auditor" | "admin" | "custom";
   readonly scope?: "api" | "admin";
   /** The default creator of new links. */
   readonly creatorId?: string;
   readonly expiresAt?: string;
+}
+
+export interface SessionList {
+  readonly sessions: ReadonlyArray<{
+    readonly id: string;
+    /** Whether this request uses the session. */
+    readonly current: boolean;
+    readonly browser?: string;
+    readonly os?: string;
+    /** Like `browser` and `os`, recorded from feature level 8. */
+    readonly createdAt?: string;
+    readonly expiresAt: string;
+  }>;
 }
 
 export interface Shard {
@@ -3176,6 +3276,13 @@ export interface SignInMethods {
     readonly consoleUrl: string;
     /** Personal keys are suspended this long after the last sign-in. */
     readonly keyGraceDays: number;
+  };
+  /** Absent if invitations or authentication are off. */
+  readonly invitations?: {
+    /** How long an invited person stays signed in. */
+    readonly sessionDays: number;
+    /** Absent unless `api.publicUrl` is set. */
+    readonly consoleUrl?: string;
   };
 }
 
@@ -3421,6 +3528,8 @@ export interface Uploads {
 export interface User {
   /** The user’s links and changes are attributed to `user:ID`. */
   readonly id: string;
+  /** Replaces `user:ID` as the owner of links and as a team member, for someone who first had an API key. */
+  readonly creatorId?: string;
   readonly name: string;
   readonly email?: string;
   /** True if the provider reports that it has not verified `email`. */
@@ -3433,18 +3542,39 @@ export interface User {
   /** True if the provider has disabled the user through SCIM. Only it can undo that. */
   readonly deactivated?: boolean;
   readonly createdAt: string;
+  /** Equals `createdAt` while `pending` is true. */
   readonly lastSignInAt: string;
+  /** True if administrators assign the role, because the user has not used single sign-on. */
+  readonly invited?: boolean;
+  /** True until the first sign-in. */
+  readonly pending?: boolean;
+  /** Set while an invitation or device URL can be accepted. */
+  readonly invitationExpiresAt?: string;
+  /** The unrevoked API keys whose creator ID is the user’s address. Only in a list with `addressKeys`. */
+  readonly addressKeys?: ReadonlyArray<ApiKey>;
+  /** True in such a list if the user is known only from these keys. */
+  readonly keysOnly?: boolean;
+  /** The address keys that were revoked. Only in the response to disabling. */
+  readonly revokedKeys?: ReadonlyArray<ApiKey>;
   /** What was not revoked. Only in the response to disabling, unless it could not be read in time. */
   readonly integrations?: UserIntegrations;
 }
 
 export interface UserChanges {
-  readonly disabled: boolean;
+  readonly disabled?: boolean;
+  /** The person’s name. */
+  readonly name?: string;
+  /** Like `name`, only for users without single sign-on. It applies to their existing sessions and keys. */
+  readonly role?: "viewer" | "member" | "contributor" | "editor" | "auditor" | "admin";
+  readonly addTeams?: ReadonlyArray<string>;
+  readonly removeTeams?: ReadonlyArray<string>;
 }
 
 export interface UserIntegrations {
   readonly webhooks: ReadonlyArray<Webhook>;
   readonly serviceKeys: ReadonlyArray<ApiKey>;
+  /** The keys whose creator ID is the user’s address. Offboarding revokes them. */
+  readonly addressKeys?: ReadonlyArray<ApiKey>;
   /** Suspended while the user has no access. Offboarding revokes all but those of teams. */
   readonly sharedReports?: ReadonlyArray<{
     readonly id: string;
@@ -3460,12 +3590,22 @@ export interface UserIntegrations {
     readonly keyId?: string;
     readonly expiresAt?: string;
   }>;
+  /** The enabled people for whom the user created an invitation, which the user could also have accepted. */
+  readonly invitedUsers?: ReadonlyArray<{
+    readonly id: string;
+    readonly name: string;
+    readonly email?: string;
+    readonly role: "viewer" | "member" | "contributor" | "editor" | "auditor" | "admin";
+    readonly createdAt: string;
+  }>;
 }
 
 export interface UserNames {
   readonly users: ReadonlyArray<{
     readonly id: string;
     readonly name: string;
+    /** Replaces `user:ID` as the owner of links and as a team member, for someone who first had an API key. */
+    readonly creatorId?: string;
   }>;
 }
 

@@ -3,6 +3,7 @@
 // creator ID, and programs rely on that, so a name that matches nobody yields a description of the problem, not an
 // error. A creator ID that already owns links is never replaced.
 import type { Methods, Session, User } from './api.gen.ts';
+import { ownerIdOf } from './people.ts';
 
 interface Entry {
   readonly id: string;
@@ -72,7 +73,7 @@ export class OwnerDirectory {
     const entries = lists.flatMap((list) => list ?? []);
     if (session !== undefined) {
       const { name, userId, creatorId = name } = session;
-      const id = userId === undefined ? creatorId : `user:${userId}`;
+      const id = userId === undefined ? creatorId : ownerIdOf({ id: userId, creatorId: session.userCreatorId });
       entries.push({ id, label: `${name} (you)`, names: id.startsWith('team:') ? [] : [name] });
     }
     return new OwnerDirectory(api, entries, kinds, session);
@@ -162,8 +163,8 @@ async function peopleOf(api: Methods): Promise<readonly Entry[]> {
   return entries;
 }
 
-function personOf({ id, name, email, emailUnverified }: User): Entry {
-  const person = { id: `user:${id}`, label: name, names: [id], claimedNames: [name] };
+function personOf({ id, creatorId, name, email, emailUnverified }: User): Entry {
+  const person = { id: ownerIdOf({ id, creatorId }), label: name, names: [id], claimedNames: [name] };
   if (email === undefined) return person;
   return emailUnverified === true
     ? { ...person, label: `${name} (${email}, unverified)` }

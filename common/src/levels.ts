@@ -150,6 +150,9 @@ export const fallbackVisitLevel = 7;
 /** From this level on, a shared report can have a title and cover a UTM campaign. */
 export const campaignReportLevel = 7;
 
+/** From this level on, users can be invited and inherit the reports of keys, and a session records its browser. */
+export const invitationLevel = 8;
+
 /** From this level on, shards store SCIM groups. */
 export const scimGroupLevel = 7;
 

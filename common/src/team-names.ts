@@ -14,3 +14,6 @@ export function teamNameOf(creatorId: string | undefined): string | undefined {
   const name = creatorId?.startsWith(teamPrefix) === true ? creatorId.slice(teamPrefix.length) : '';
   return teamNamePattern.test(name) ? name : undefined;
 }
+
+/** The most groups, and the most listed members, that a team can have. */
+export const teamEntriesMax = 500;

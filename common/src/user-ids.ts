@@ -18,3 +18,15 @@ export const googleIssuer = 'https://accounts.google.com';
 export function bareIssuer(issuer: string): string {
   return issuer.replace(/\/(?:\.well-known\/openid-configuration\/?)?$/, '');
 }
+
+export const emailAddress = /^[^\s@<>,;:]+@[^\s@<>,;:]+$/;
+
+/** Returns an address in the form under which people are invited. */
+export function normalAddress(text: string): string {
+  return text.trim().normalize().toLowerCase();
+}
+
+/** Returns the owner of a user's links. Only someone who first had an API key has a creator ID other than `user:ID`. */
+export function creatorIdOf(user: { readonly id: string; readonly creatorId?: string | undefined }): string {
+  return user.creatorId ?? `${userPrefix}${user.id}`;
+}

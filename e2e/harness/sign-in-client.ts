@@ -16,7 +16,17 @@ export class SignInClient {
   }
 
   async get(url: string): Promise<Response> {
-    const response = await fetch(url, { redirect: 'manual', headers: this.#headers() });
+    return this.#keepCookies(await fetch(url, { redirect: 'manual', headers: this.#headers() }));
+  }
+
+  /** Accepts an invitation, and returns the status. */
+  async accept(token: string): Promise<number> {
+    const headers = { ...this.#headers(), 'content-type': 'application/json' };
+    const body = JSON.stringify({ token, retryKey: crypto.randomUUID() });
+    return this.#keepCookies(await fetch(`${this.#api}/session:accept`, { method: 'POST', headers, body })).status;
+  }
+
+  #keepCookies(response: Response): Response {
     for (const [pair = ''] of response.headers.getSetCookie().map((line) => line.split(';')))
       this.cookies.set(pair.slice(0, pair.indexOf('=')), pair);
     return response;

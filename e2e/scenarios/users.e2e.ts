@@ -46,6 +46,10 @@ it(
     await Promise.all([ann.signIn('ann'), bob.signIn('bob')]);
     const annKeys = [await ann.createKey('laptop'), await ann.createKey('desktop')] as const;
     const bobKey = await bob.createKey('laptop');
+    const dora = new SignInClient(publicUrl);
+    const invitation = await as(adminToken).inviteUser({ body: { email: 'dora@example.com', role: 'editor' } });
+    await dora.accept(invitation.token);
+    const unused = await as(adminToken).createInvitation({ id: invitation.userId, body: {} });
     const scim = async (init?: RequestInit, query = ''): Promise<unknown> => {
       const headers = { authorization: `Bearer ${adminToken}`, 'content-type': 'application/scim+json' };
       return (await fetch(`${publicUrl}/scim/v2/Users${query}`, { ...init, headers })).json();
@@ -66,6 +70,9 @@ it(
     const rebuilt = await cli(lost, 'cluster', 'rebuild', ...flags, ...set.flatMap((one) => ['--set', one]));
     expect(rebuilt).toMatchObject({ exitCode: 0 });
     await using restored = await TestCluster.open({ data, basePort, nodes: 1 });
+    expect(await dora.session()).toMatchObject({ role: 'editor' });
+    // The lost cluster may have accepted it after its last checkpoint.
+    expect(await dora.accept(unused.token)).toBe(404);
     expect(await ann.session()).toMatchObject({ name: 'Ann', role: 'member' });
     expect((await as(annKeys[0].token).listPersonalKeys()).personalKeys).toHaveLength(2);
     await expect(as(bobKey.token).getSession()).rejects.toMatchObject({ status: 401 });

@@ -74,7 +74,12 @@ export const session = z
       .boolean()
       .describe('False if the node runs without authentication, so that everyone is an admin.'),
     name: z.string(),
-    userId: z.string().optional().describe('Set for a single sign-on session or a personal key.'),
+    userId: z.string().optional().describe('Set for a person’s session or personal key.'),
+    userCreatorId: creatorId.optional().describe('The `creatorId` of that user, if they have one.'),
+    method: z
+      .enum(['oidc', 'invitation'])
+      .optional()
+      .describe('How a person signed in. Absent for keys, tokens and their sessions.'),
     role,
     scope: z.enum(scopes).optional(),
     creatorId: creatorId.optional().describe('The default creator of new links.'),
@@ -171,7 +176,7 @@ export const sessionOperations = {
     tag: 'access',
     summary: 'Sign in',
     description:
-      'Exchanges a token for a session cookie that lasts 12 hours. This request, and every request that uses the cookie, must be same-origin and send `X-Shortlink-Session: 1`.',
+      'Exchanges a token for a session cookie that lasts `auth.sessionHours`, 12 by default. This request, and every request that uses the cookie, must be same-origin and send `X-Shortlink-Session: 1`.',
     body: z
       .strictObject({ token: z.string().trim().describe('An API key or a static token.') })
       .meta({ id: 'NewSession' }),

@@ -13,6 +13,7 @@ import { discoveryOperations } from './discovery.ts';
 import { domainOperations } from './domains.ts';
 import { eventOperations } from './events.ts';
 import { importExportOperations } from './import-export.ts';
+import { deviceOperations, invitationOperations } from './invitations.ts';
 import { keyOperations } from './keys.ts';
 import { linkControlOperations } from './link-control.ts';
 import { linkHistoryOperations } from './link-history.ts';
@@ -58,6 +59,8 @@ export const operations = {
   ...eventOperations,
   ...signInOperations,
   ...userOperations,
+  ...invitationOperations,
+  ...deviceOperations,
   ...personalKeyOperations,
   ...webhookOperations,
   ...clusterOperations,

@@ -48,6 +48,11 @@ export const eventOperations = {
     parameters: {
       code: z.string().min(1).optional().describe('Only the events of this link.'),
       actor: z.string().min(1).optional().describe('Only the events of this token name or `user:ID`.'),
+      user: z
+        .string()
+        .regex(/^[0-9a-f]{24}$/, 'must be a user ID')
+        .optional()
+        .describe('Only the events of the user with this ID, including those of their address keys.'),
       type: z.array(eventType).optional().describe('Only events of these types.'),
       since: timestampMs.optional().describe('Only events at or after this time.'),
       order: z.enum(['oldest', 'newest']).default('oldest').describe('Which events come first.'),

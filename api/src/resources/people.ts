@@ -3,7 +3,7 @@
 import { roles } from '@shortlink/common/roles.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
-import { positive, timestamp, timestampMs } from '../schemas.ts';
+import { boundedArray, positive, timestamp, timestampMs } from '../schemas.ts';
 import { apiKey, newApiKey } from './access.ts';
 import { sharedReport } from './shared-reports.ts';
 import { team } from './teams.ts';
@@ -11,20 +11,37 @@ import { webhook } from './webhooks.ts';
 
 const id = z.string().regex(/^[0-9a-f]{24}$/, 'must be 24 hexadecimal digits, as shown in the list of users');
 
+export const teamNames = boundedArray(team.shape.name, 100);
+export const userName = newApiKey.shape.name.describe('The person’s name.');
+
 export const userIntegrations = z
   .object({
     webhooks: z.array(webhook),
     serviceKeys: z.array(apiKey),
+    addressKeys: z
+      .array(apiKey)
+      .optional()
+      .describe('The keys whose creator ID is the user’s address. Offboarding revokes them.'),
     sharedReports: z
       .array(sharedReport.omit({ status: true, signInBy: true, needsSignIn: true }))
       .optional()
       .describe('Suspended while the user has no access. Offboarding revokes all but those of teams.'),
+    invitedUsers: z
+      .array(
+        z.object({ id, name: z.string(), email: z.string().optional(), role: z.enum(roles), createdAt: timestamp }),
+      )
+      .optional()
+      .describe('The enabled people for whom the user created an invitation, which the user could also have accepted.'),
   })
   .meta({ id: 'UserIntegrations' });
 
 export const user = z
   .object({
     id: id.describe('The user’s links and changes are attributed to `user:ID`.'),
+    creatorId: z
+      .string()
+      .optional()
+      .describe('Replaces `user:ID` as the owner of links and as a team member, for someone who first had an API key.'),
     name: z.string(),
     email: z.string().optional(),
     emailUnverified: z.boolean().optional().describe('True if the provider reports that it has not verified `email`.'),
@@ -36,7 +53,22 @@ export const user = z
       .optional()
       .describe('True if the provider has disabled the user through SCIM. Only it can undo that.'),
     createdAt: timestamp,
-    lastSignInAt: timestamp,
+    lastSignInAt: timestamp.describe('Equals `createdAt` while `pending` is true.'),
+    invited: z
+      .boolean()
+      .optional()
+      .describe('True if administrators assign the role, because the user has not used single sign-on.'),
+    pending: z.boolean().optional().describe('True until the first sign-in.'),
+    invitationExpiresAt: timestamp.optional().describe('Set while an invitation or device URL can be accepted.'),
+    addressKeys: z
+      .array(apiKey)
+      .optional()
+      .describe('The unrevoked API keys whose creator ID is the user’s address. Only in a list with `addressKeys`.'),
+    keysOnly: z.boolean().optional().describe('True in such a list if the user is known only from these keys.'),
+    revokedKeys: z
+      .array(apiKey)
+      .optional()
+      .describe('The address keys that were revoked. Only in the response to disabling.'),
     integrations: userIntegrations
       .optional()
       .describe('What was not revoked. Only in the response to disabling, unless it could not be read in time.'),
@@ -70,6 +102,13 @@ export const signInOperations = {
             })
             .optional()
             .describe('Absent unless single sign-on is configured.'),
+          invitations: z
+            .object({
+              sessionDays: positive.describe('How long an invited person stays signed in.'),
+              consoleUrl: z.string().optional().describe('Absent unless `api.publicUrl` is set.'),
+            })
+            .optional()
+            .describe('Absent if invitations or authentication are off.'),
         })
         .meta({ id: 'SignInMethods' }),
     },
@@ -126,10 +165,16 @@ export const userOperations = {
     parameters: {
       limit: positive.max(1000).default(100).describe('Maximum page size.'),
       cursor: id.optional().describe('The nextCursor of the previous page.'),
+      addressKeys: z
+        .boolean()
+        .default(false)
+        .describe(
+          'Also lists the API keys whose creator ID is an email address, and the people who have only such a key.',
+        ),
     },
     response: {
       status: 200,
-      description: 'A page of the people who have signed in, in ID order.',
+      description: 'A page of the people who have signed in or were invited, in ID order.',
       schema: z.object({ users: z.array(user), nextCursor: z.string().optional() }).meta({ id: 'UserPage' }),
     },
     access: 'admin',
@@ -145,7 +190,9 @@ export const userOperations = {
     response: {
       status: 200,
       description: 'The users that exist.',
-      schema: z.object({ users: z.array(z.object({ id, name: z.string() })) }).meta({ id: 'UserNames' }),
+      schema: z
+        .object({ users: z.array(z.object({ id, name: z.string(), creatorId: user.shape.creatorId })) })
+        .meta({ id: 'UserNames' }),
     },
     errors: ['forbidden'],
     access: 'authenticated',
@@ -175,10 +222,23 @@ export const userOperations = {
   updateUser: operation({
     ...byId,
     method: 'PATCH',
-    summary: 'Disable or enable a user',
+    summary: 'Change, disable or enable a user',
     description:
-      'Disabling rejects new sign-ins, and permanently invalidates the user’s sessions, personal keys and signed tokens. Subscriptions close within 5 s.',
-    body: z.strictObject({ disabled: z.boolean() }).meta({ id: 'UserChanges' }),
+      'Disabling rejects new sign-ins, and permanently invalidates the user’s sessions, invitation, personal keys, address keys and signed tokens. Subscriptions close within 5 s.',
+    body: z
+      .strictObject({
+        disabled: z.boolean().optional(),
+        name: userName.optional(),
+        role: z
+          .enum(roles)
+          .optional()
+          .describe(
+            'Like `name`, only for users without single sign-on. It applies to their existing sessions and keys.',
+          ),
+        addTeams: teamNames.optional(),
+        removeTeams: teamNames.optional(),
+      })
+      .meta({ id: 'UserChanges' }),
     response: { status: 200, description: 'The updated user.', schema: user },
   }),
   deleteUser: operation({
@@ -186,7 +246,7 @@ export const userOperations = {
     method: 'DELETE',
     summary: 'Delete a user',
     description:
-      'Deletes the profile, sessions and personal keys. Links, webhooks and service keys are kept, and the person can sign in again.',
+      'Deletes the profile, sessions and personal keys, and revokes the address keys. Links, webhooks and service keys are kept, and the person can use single sign-on again.',
     response: { status: 204, description: 'The user is deleted.' },
   }),
 };
@@ -199,7 +259,7 @@ export const personalKeyOperations = {
     method: 'POST',
     summary: 'Create a personal key',
     description:
-      'Requires a single sign-on session. The key acts as the user, with their current role. Only this response contains the token.',
+      'Requires a session from single sign-on or an invitation. The key acts as the user, with their current role. Only this response contains the token.',
     body: z
       .strictObject({
         name: newApiKey.shape.name.describe('A label, such as the name of a machine.'),

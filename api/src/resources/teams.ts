@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations on teams.
-import { teamNamePattern, teamNameRule } from '@shortlink/common/team-names.ts';
+import { teamEntriesMax, teamNamePattern, teamNameRule } from '@shortlink/common/team-names.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { boundedArray, revision } from '../schemas.ts';
 import { creatorId } from './links.ts';
 
 const name = z.string().regex(teamNamePattern, `must be ${teamNameRule}`);
-const entries = (description: string) => boundedArray(z.string().trim().min(1).max(256), 500).describe(description);
+const entries = (description: string) =>
+  boundedArray(z.string().trim().min(1).max(256), teamEntriesMax).describe(description);
 const groups = entries('Users in any of these provider groups are members.');
 const members = entries('Further members: user IDs, or the creator IDs of API keys.');
 

@@ -19,7 +19,7 @@ import { Empty, Loaded } from '../ui/states.tsx';
 import { nameCell, usageColumns } from './key-columns.tsx';
 import { RevokeDialog, TokenDialog } from './key-dialogs.tsx';
 
-export function PersonalKeysPage(): VNode {
+export function PersonalKeysPage({ user }: { readonly user: Api.Session }): VNode {
   const query = useQuery('personal keys', async (options) => api.listPersonalKeys({}, options));
   const days = useStore(session).methods?.oidc?.keyGraceDays;
   // `shortlink api-key create --personal` links to this page with the fields of the form.
@@ -39,7 +39,7 @@ export function PersonalKeysPage(): VNode {
     <>
       <PageHeader
         title="Personal keys"
-        subtitle={`Use the command line and the API as yourself.${days ? ` Keys work for ${plural(days, 'day')} after each sign-in.` : ''}`}
+        subtitle={`Use the command line and the API as yourself.${days && user.method !== 'invitation' ? ` Keys work for ${plural(days, 'day')} after each sign-in.` : ''}`}
       >
         <Button variant="primary" icon="plus" onClick={() => setCreating(true)}>
           New key

@@ -27,6 +27,12 @@ export const eventLabels: Readonly<Record<Api.EventType, string>> = {
   'admin.request': 'Administration',
 };
 
+const signInLabels: Readonly<Record<string, string>> = {
+  token: 'Signed in with a key',
+  invitation: 'Accepted an invitation',
+  device: 'Signed in with a device URL',
+};
+
 const changeLabels: Readonly<Record<string, string>> = {
   ...fieldLabels,
   disabled: 'Status',
@@ -53,7 +59,7 @@ export function EventText({ event }: EventProps): VNode {
   if (type === 'admin.request') return <Request event={event} outcome={outcome} />;
   return (
     <>
-      {type === 'session.created' && (subject === 'oidc' ? 'Signed in' : 'Signed in with a key')}
+      {type === 'session.created' && (signInLabels[subject] ?? 'Signed in')}
       {type === 'session.failed' && <span class="caution">Failed sign-ins on {subject}</span>}
       {type === 'user.changed' && (
         <>

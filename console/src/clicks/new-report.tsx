@@ -136,7 +136,7 @@ function SignInCondition({
   const { user, methods } = session.value;
   const graceDays = methods?.oidc?.keyGraceDays;
   if (user?.userId === undefined || graceDays === undefined || teamNameOf(creatorId) !== undefined) return null;
-  if (days > 0 && days < graceDays) return null;
+  if (user.method === 'invitation' || (days > 0 && days < graceDays)) return null;
   return (
     <Notice tone="warn">
       This report is suspended if you do not sign in for {plural(graceDays, 'day')}. A report of a team’s links is not.

@@ -8,6 +8,8 @@ const retryMs = 5000;
 
 /** Names by `user:ID`. */
 export const userNames = new Store<ReadonlyMap<string, string>>(new Map());
+/** The creator IDs that differ from `user:ID`, by `user:ID`. */
+export const ownerIds = new Map<string, string>();
 const requested = new Set<string>();
 const queue: string[] = [];
 
@@ -36,6 +38,7 @@ async function fetchNames(): Promise<void> {
     // An unknown ID is a deleted user, or an application's own creator ID that has the same form.
     for (const creatorId of batch) names.set(creatorId, creatorId);
     for (const { id, name } of users) names.set(`user:${id}`, name);
+    for (const { id, creatorId } of users) if (creatorId !== undefined) ownerIds.set(`user:${id}`, creatorId);
     queue.splice(0, batch.length);
     if (queue.length > 0) void fetchNames();
     userNames.set(names);

@@ -8,13 +8,13 @@ import { api } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
 import { Loaded } from '../ui/states.tsx';
 
-/** Lists the webhooks, service keys and shared reports that a user set up. */
+/** Lists the webhooks, service keys, shared reports and invitations that a user set up. */
 export function Integrations({ userId }: { readonly userId: string }): VNode {
   const query = useQuery(`integrations ${userId}`, async (options) => api.getUserIntegrations({ id: userId }, options));
   return (
     <Loaded query={query} subject="their webhooks and service keys">
-      {({ webhooks, serviceKeys, sharedReports = [] }) =>
-        webhooks.length + serviceKeys.length + sharedReports.length === 0 ? (
+      {({ webhooks, serviceKeys, sharedReports = [], addressKeys = [], invitedUsers = [] }) =>
+        webhooks.length + serviceKeys.length + sharedReports.length + addressKeys.length + invitedUsers.length === 0 ? (
           <p class="muted">They have created no webhooks, service keys or shared reports.</p>
         ) : (
           <>
@@ -33,6 +33,17 @@ export function Integrations({ userId }: { readonly userId: string }): VNode {
               {serviceKeys.map(({ id, name, role }) => (
                 <li key={id}>
                   Key <code>{name}</code> ({role})
+                </li>
+              ))}
+              {addressKeys.map(({ id, name, role }) => (
+                <li key={id}>
+                  Key <code>{name}</code> ({role})
+                  <small>Their own. Disabling or deleting this person revokes it.</small>
+                </li>
+              ))}
+              {invitedUsers.map(({ id, email, role }) => (
+                <li key={id}>
+                  Invited {email} ({role})<small>This person keeps their access.</small>
                 </li>
               ))}
               {sharedReports.map((report) => (

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows administrators which steps of docs/team-setup.md remain.
+import { allPeople } from '@shortlink/client/people.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { hasPublicBase } from '../addresses/short-url.ts';
 import { useBackupStatus } from '../cluster/backups.tsx';
 import { api } from '../state/api.ts';
-import { isColleague } from '../state/colleague-keys.ts';
 import { nodeSettings } from '../state/node-settings.ts';
 import { session } from '../state/session.ts';
 import { recall, remember } from '../state/storage.ts';
@@ -41,9 +41,7 @@ function Checklist({ hasLinks, onHide }: { readonly hasLinks: boolean; readonly 
   const hasBackup = backups === undefined ? undefined : backups?.last !== undefined && backups.problem === undefined;
   const { data: hasPeople } = useQuery(
     'people',
-    async (options) =>
-      session.value.methods?.oidc !== undefined ||
-      (await api.listApiKeys({ limit: 1000 }, options)).apiKeys.some(isColleague),
+    async (options) => session.value.methods?.oidc !== undefined || (await allPeople(api, options)).length > 0,
   );
   const steps = stepsOf(hasLinks, hasBackup, hasPeople).filter(({ isDone }) => isDone !== undefined);
   const remaining = steps.filter(({ isDone }) => isDone === false).length;
@@ -94,7 +92,7 @@ function stepsOf(hasLinks: boolean, hasBackup: boolean | undefined, hasPeople: b
     },
     {
       title: 'Add your colleagues',
-      advice: 'Add each person, or turn on single sign-on.',
+      advice: 'Invite each person, or turn on single sign-on.',
       isDone: hasPeople,
       guideStep: 2,
       href: '#/people',

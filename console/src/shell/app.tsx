@@ -7,12 +7,15 @@ import { useStore } from '../state/store.ts';
 import { errorText } from '../text/error-text.ts';
 import { Button } from '../ui/button.tsx';
 import { Empty, Skeleton } from '../ui/states.tsx';
+import { JoinPage } from './join-page.tsx';
 import { SharedPage } from './shared-page.tsx';
 import { Shell } from './shell.tsx';
 import { SignIn } from './sign-in.tsx';
 
 export function App(): VNode {
-  const token = /^\/shared\/([^/]*)/.exec(useStore(route).path)?.[1];
+  const { path } = useStore(route);
+  if (path.startsWith('/join/')) return <JoinPage key={path} token={path.slice('/join/'.length)} />;
+  const token = /^\/shared\/([^/]*)/.exec(path)?.[1];
   return token === undefined ? <Console /> : <SharedPage key={token} token={token} />;
 }
 

@@ -11,6 +11,7 @@ import { ClusterPage } from '../cluster/cluster-page.tsx';
 import { DomainsPage } from '../domains/domains-page.tsx';
 import { LinksPage } from '../links/links-page.tsx';
 import { TrashPage } from '../links/trash-page.tsx';
+import { DevicesPage } from '../people/devices-page.tsx';
 import { PeoplePage } from '../people/people-page.tsx';
 import { TeamsPage } from '../teams/teams-page.tsx';
 import type { IconName } from '../ui/icon.tsx';
@@ -33,6 +34,7 @@ const ImportExportPage = onDemand(
 const isAdmin = (user: Api.Session): boolean => user.role === 'admin';
 const mayAudit = (user: Api.Session): boolean => isAdmin(user) || user.role === 'auditor';
 const isPerson = (user: Api.Session): boolean => user.userId !== undefined;
+const hasDevices = (user: Api.Session): boolean => user.method !== undefined;
 const hasScope = (user: Api.Session): boolean => user.scope !== undefined;
 
 /** The tab bar of a narrow display has these, and the others under "More". */
@@ -45,6 +47,7 @@ export const secondaryScreens: readonly Screen[] = [
   { path: '/transfer', label: 'Import and export', icon: 'upload', Page: ImportExportPage },
   { path: '/trash', label: 'Trash', icon: 'trash', Page: TrashPage },
   { path: '/personal-keys', label: 'Personal keys', icon: 'key', Page: PersonalKeysPage, isAllowed: isPerson },
+  { path: '/devices', label: 'Devices', icon: 'device', Page: DevicesPage, isAllowed: hasDevices },
 ];
 
 export const administrationScreens: readonly Screen[] = [

@@ -8,8 +8,9 @@ import { JobPanel } from '../jobs/job-panel.tsx';
 import { isJobRunning } from '../jobs/jobs.ts';
 import { LinkPage } from '../link-page/link-page.tsx';
 import { hasUnsavedEdits } from '../link/link-form.tsx';
+import { RenewalNotice } from '../people/renewal-notice.tsx';
 import { route } from '../state/route.ts';
-import { signOut } from '../state/session.ts';
+import { session, signOut } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { TeamSwitcher } from '../teams/team-switcher.tsx';
 import { capitalize } from '../text/format.ts';
@@ -64,6 +65,7 @@ export function Shell({ user }: { readonly user: Api.Session }): VNode {
         {availability && <OutageBanner {...availability} />}
         {availability?.health === 'critical' && user.role === 'admin' && section !== '/cluster' && <CriticalBanner />}
         <div key={user.creatorId} class="page stack">
+          <RenewalNotice />
           {code === undefined ? <Page user={user} /> : <LinkPage key={code} code={code} />}
         </div>
         <JobPanel />
@@ -74,7 +76,12 @@ export function Shell({ user }: { readonly user: Api.Session }): VNode {
 }
 
 async function confirmSignOut(): Promise<void> {
-  const losses = [isJobRunning() && 'stops the running task', hasUnsavedEdits() && 'discards your unsaved changes'];
+  const isInvited = session.value.user?.method === 'invitation';
+  const losses = [
+    isJobRunning() && 'stops the running task',
+    hasUnsavedEdits() && 'discards your unsaved changes',
+    isInvited && 'means that you need a new URL, from another device or an administrator, to sign in here again',
+  ];
   const text = losses.filter(Boolean).join(' and ');
   if (text === '' || confirm(`Signing out ${text}. Sign out?`)) await signOut();
 }

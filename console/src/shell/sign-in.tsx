@@ -11,7 +11,7 @@ import { Field } from '../ui/field.tsx';
 import { ErrorNotice, Notice } from '../ui/states.tsx';
 
 export function SignIn({ hasExpired }: { readonly hasExpired: boolean }): VNode {
-  const { oidc } = useStore(session).methods ?? {};
+  const { oidc, invitations } = useStore(session).methods ?? {};
   // The link to the provider contains the current route.
   useStore(route);
   useEffect(() => {
@@ -31,6 +31,12 @@ export function SignIn({ hasExpired }: { readonly hasExpired: boolean }): VNode 
           {hasExpired ? 'Your session has ended. Sign in to continue.' : 'Shorten, find and manage your links.'}
         </p>
       </div>
+      {invitations && !oidc && (
+        <p class="muted">
+          Open your invitation, or select <strong>Add device</strong> where you are signed in. An administrator can
+          invite you again.
+        </p>
+      )}
       {oidc ? (
         <>
           <a class="button primary" {...providerLink(oidc.loginUrl, hasSignedOut())}>
@@ -57,7 +63,10 @@ function KeyForm({ isPrimary }: { readonly isPrimary: boolean }): VNode {
   const [isRejected, setRejected] = useState(false);
   const { submit, isBusy, error } = useSubmit(async () => {
     setRejected(false);
-    await signIn(token.trim()).catch((failure: unknown) => {
+    // People paste the whole message in which they received an invitation or a key.
+    const [pasted = token.trim()] = /sl[ik]_[0-9a-f]{16,24}_[0-9a-f]{64}/.exec(token) ?? [];
+    if (pasted.startsWith('sli_')) return location.replace(`#/join/${pasted}`);
+    await signIn(pasted).catch((failure: unknown) => {
       if (!hasStatus(failure, 401)) throw failure;
       setRejected(true);
     });
@@ -67,7 +76,7 @@ function KeyForm({ isPrimary }: { readonly isPrimary: boolean }): VNode {
       <Field
         label="API key or token"
         type="password"
-        hint="Ask an administrator for a key. On a new cluster, use the admin token."
+        hint="On a new cluster, use the admin token."
         required
         autofocus={isPrimary}
         value={token}

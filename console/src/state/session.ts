@@ -46,6 +46,19 @@ export async function signIn(token: string): Promise<void> {
   continueAs(await startingUser());
 }
 
+/** Lets this page, and no other, repeat an acceptance whose response was lost. */
+const retryKey = crypto.getRandomValues(new Uint32Array(8)).join('-');
+
+export async function acceptInvitation(token: string): Promise<void> {
+  await apiFor(undefined).acceptInvitation({ body: { token, retryKey } });
+}
+
+/** Replaces the session of an invited person with a new one, by adding this browser as a device. */
+export async function renewSession(): Promise<void> {
+  await acceptInvitation((await api.addDevice()).token);
+  continueAs(await currentUser());
+}
+
 /** Selects the remembered team, or else the user's only team. A session that had expired keeps its selection. */
 async function startingUser(): Promise<Api.Session> {
   if (session.value.user !== undefined) return currentUser();

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
+import { ownerIdOf } from '@shortlink/client/people.ts';
 
-type Person = Pick<Api.User, 'id' | 'groups' | 'role' | 'disabled'>;
+type Person = Pick<Api.User, 'id' | 'creatorId' | 'groups' | 'role' | 'disabled'>;
 
 /** As on the server, the case of ASCII letters is ignored in a group that is an email address. */
 function folded(group: string): string {
@@ -17,5 +18,5 @@ export function membersOf(
   const byGroup = people.filter(
     (one) => !one.disabled && one.role !== undefined && one.groups.some((group) => wanted.has(folded(group))),
   );
-  return [...new Set([...members, ...byGroup.map(({ id }) => `user:${id}`)])];
+  return [...new Set([...members, ...byGroup.map(ownerIdOf)])];
 }

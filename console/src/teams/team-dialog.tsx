@@ -7,7 +7,6 @@ import { teamNameOf } from '../owners/owner-names.ts';
 import { useOwners } from '../owners/use-owners.ts';
 import { useTypedOwners } from '../owners/use-typed-owners.ts';
 import { api, hasStatus } from '../state/api.ts';
-import { emailAddress } from '../state/colleague-keys.ts';
 import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
 import { Icon } from '../ui/icon.tsx';
@@ -18,7 +17,7 @@ const linesOf = (text: string): string[] =>
     .split('\n')
     .map((line) => line.trim())
     .filter((line) => line !== '');
-const isPerson = (creatorId: string): boolean => creatorId.startsWith('user:') || emailAddress.test(creatorId);
+const isPerson = (creatorId: string): boolean => creatorId.startsWith('user:') || creatorId.includes('@');
 
 /** Creates a team, or edits `team`. */
 export function TeamDialog({

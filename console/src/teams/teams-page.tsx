@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
+import { allPeople } from '@shortlink/client/people.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { OwnerName } from '../owners/owner-name.tsx';
 import { TransferAllDialog } from '../owners/transfer-all-dialog.tsx';
-import { allUsers } from '../owners/use-owners.ts';
 import { api } from '../state/api.ts';
 import { canAdminister } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
@@ -20,7 +20,7 @@ const collapsedBadges = 4;
 
 export function TeamsPage(): VNode {
   const query = useQuery('teams', async (options) => {
-    const [{ teams }, people] = await Promise.all([api.listTeams({}, options), allUsers(options)]);
+    const [{ teams }, people] = await Promise.all([api.listTeams({}, options), allPeople(api, options)]);
     return teams.map((team) => ({ ...team, id: team.name, everyone: membersOf(team, people) }));
   });
   const [dialog, setDialog] = useState<VNode>();

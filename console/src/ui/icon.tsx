@@ -13,6 +13,7 @@ const paths = {
   close: 'm6 6 12 12M18 6 6 18',
   cluster: 'M5 4h14l1 1v4l-1 1H5L4 9V5zm0 10h14l1 1v4l-1 1H5l-1-1v-4zm3-7h.01M8 17h.01',
   copy: 'M11 9h7q2 0 2 2v7q0 2-2 2h-7q-2 0-2-2v-7q0-2 2-2zm-6 6q-1 0-1-2V6q0-2 2-2h7q2 0 2 1',
+  device: 'M8 3h8q2 0 2 2v14q0 2-2 2H8q-2 0-2-2V5q0-2 2-2m3 14h2',
   down: 'm7 10 5 5 5-5',
   download: 'M12 4v11m-4-4 4 4 4-4M5 20h14',
   duplicate: 'M10 8h8q2 0 2 2v8q0 2-2 2h-8q-2 0-2-2v-8q0-2 2-2zm4 3.5v5M11.5 14h5M4 15V6q0-2 2-2h9',

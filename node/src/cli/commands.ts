@@ -11,7 +11,16 @@ import {
   whoamiCommand,
 } from './commands/access/api-key.ts';
 import { teamDelete, teamList, teamSet } from './commands/access/team.ts';
-import { userDelete, userDisable, userEnable, userIntegrations, userList } from './commands/access/user.ts';
+import {
+  userDelete,
+  userDisable,
+  userEnable,
+  userIntegrations,
+  userInvite,
+  userList,
+  userSignOut,
+  userUpdate,
+} from './commands/access/user.ts';
 import { linkExportClicks } from './commands/analytics/link-export-clicks.ts';
 import { linkStats } from './commands/analytics/link-stats.ts';
 import { reportList, reportRevoke, reportShare } from './commands/analytics/report.ts';
@@ -146,6 +155,9 @@ export const shortlink: Program = {
     apiKeyLimit,
     apiKeyRevoke,
     userList,
+    userInvite,
+    userUpdate,
+    userSignOut,
     userDisable,
     userEnable,
     userDelete,

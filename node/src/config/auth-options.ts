@@ -2,6 +2,9 @@
 import type { OptionTable } from '@shortlink/common/options.ts';
 import { checkHost } from './link-options.ts';
 
+/** Browsers keep no cookie for longer. */
+const sessionMaxDays = 400;
+
 /** Options that control who may use the APIs. */
 export const authOptions = {
   'auth.tokensFile': {
@@ -33,6 +36,27 @@ export const authOptions = {
     path: true,
     default: '',
     help: 'PEM file with a CA whose client certificates the APIs accept.',
+  },
+  'auth.invitations': {
+    kind: 'bool',
+    default: true,
+    help: 'Let administrators invite people. If false, invited people have no access until they use single sign-on.',
+  },
+  'auth.invitedSessionDays': {
+    kind: 'int',
+    default: 30,
+    min: 1,
+    max: sessionMaxDays,
+    unit: 'days',
+    help: 'How long the browser of an invited person stays signed in. Applies to new sessions.',
+  },
+  'auth.sessionHours': {
+    kind: 'int',
+    default: 12,
+    min: 1,
+    max: sessionMaxDays * 24,
+    unit: 'hours',
+    help: 'How long a browser stays signed in after single sign-on, or after signing in with a key or token. Applies to new sessions.',
   },
   'auth.allowedHosts': {
     kind: 'list',

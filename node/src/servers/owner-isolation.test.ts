@@ -98,6 +98,7 @@ async function start(owner: string) {
     to: [day],
     since: [`${day}T00:00:00Z`],
     actor: [owner],
+    user: [live.users.idOfAddress(owner)],
     type: ['link.created'],
   };
   const read = async (id: string, target: string, headers: Headers): Promise<string> => {
@@ -153,7 +154,18 @@ test.for(['ann', 'team:hr'])(
   async (owner) => {
     const { api, live, sweep, keyOf } = await start(owner);
     const key = await keyOf('bob');
+    const terms = { issuerId: '', expiresAtMs: undefined };
+    const { token } = await live.invitations.invite({ email: 'bob@example.org', name: owner, role: 'member' }, terms, {
+      ...options,
+      actor: { name: 'root' },
+    });
+    const invited = await live.invitations.accept(
+      { token, retryKey: '', isAdmin: async () => true },
+      undefined,
+      options,
+    );
     const callers = [
+      { cookie: `shortlink-session=${invited.token}`, 'x-shortlink-session': '1' },
       { ...key, 'x-shortlink-consistency': 'stale' },
       { ...key, [teamHeader]: 'ops' },
       { ...key, [teamHeader]: 'hr' },

@@ -282,7 +282,10 @@ const components: Readonly<Record<string, Component>> = {
     ],
     use: countClick,
   },
-  'sign-in and its audit event': { takes: ['events.keepDays', 'oidc.keyGraceDays'], use: recordSignIn },
+  'sign-in and its audit event': {
+    takes: ['events.keepDays', 'oidc.keyGraceDays', 'auth.sessionHours', 'auth.invitedSessionDays'],
+    use: recordSignIn,
+  },
   'the retention of expired links': { takes: ['links.keepExpiredDays'], use: keepExpiredLink },
   'the transport between nodes': {
     takes: ['raft.maxInflightBytes', 'snapshot.bytesPerSecond'],

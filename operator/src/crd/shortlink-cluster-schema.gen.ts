@@ -1818,6 +1818,29 @@ export const shortLinkClusterSchema: Schema = {
             }
           }
         },
+        "signIn": {
+          "type": "object",
+          "properties": {
+            "invitations": {
+              "type": "boolean",
+              "default": true
+            },
+            "invitedSessionDays": {
+              "type": "integer",
+              "format": "int32",
+              "default": 30,
+              "minimum": 1,
+              "maximum": 400
+            },
+            "sessionHours": {
+              "type": "integer",
+              "format": "int32",
+              "default": 12,
+              "minimum": 1,
+              "maximum": 9600
+            }
+          }
+        },
         "oidc": {
           "type": "object",
           "required": [

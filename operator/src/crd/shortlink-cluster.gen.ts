@@ -131,6 +131,8 @@ export interface ShortLinkClusterSpec {
   readonly tls: TlsSpec;
   /** The HTTP API and the console. */
   readonly api?: ApiSpec;
+  /** Invitations and browser sessions. Requires release 0.7 on the nodes. */
+  readonly signIn?: SignInSpec;
   /** Single sign-on through an OpenID Connect provider. Requires `api.publicUrl`, and release 0.4 on the nodes. */
   readonly oidc?: OidcSpec;
   /** API authentication. */
@@ -1100,6 +1102,18 @@ export interface ApiSpec {
    * Requires release 0.4 on the nodes.
    */
   readonly publicUrl?: string;
+}
+
+/** Invitations and browser sessions. Requires release 0.7 on the nodes. */
+export interface SignInSpec {
+  /**
+   * Whether administrators can invite people. If false, invited people have no access until they use single sign-on.
+   */
+  readonly invitations: boolean;
+  /** How many days the browser of an invited person stays signed in. */
+  readonly invitedSessionDays: number;
+  /** How many hours a browser stays signed in after single sign-on, or after signing in with a key or token. */
+  readonly sessionHours: number;
 }
 
 /** Single sign-on through an OpenID Connect provider. Requires `api.publicUrl`, and release 0.4 on the nodes. */

@@ -33,11 +33,22 @@ export function requirePermissions(principal: Principal, required: readonly Perm
 
 /** A principal without a scope gets its own idempotency key space, so it cannot probe or consume other clients' keys. */
 export function callerOf(principal: Principal): Caller {
-  const { name, id, scope, owner, writeOwner, creatorId, memberId, issuerCreatorId } = principal;
+  const { name, id, scope, owner, writeOwner, creatorId, memberId, issuerCreatorId, personCreatorId } = principal;
   const keySpace = scope === undefined ? id : undefined;
   const isAdmin = scope === 'admin';
   const credential = credentialOf(principal);
-  return { name, credential, keySpace, owner, writeOwner, creatorId, memberId, issuerCreatorId, isAdmin };
+  return {
+    name,
+    credential,
+    keySpace,
+    owner,
+    writeOwner,
+    creatorId,
+    memberId,
+    issuerCreatorId,
+    personCreatorId,
+    isAdmin,
+  };
 }
 
 /** Identifies a credential in the audit log. A session or signed token follows the ID of its parent. */

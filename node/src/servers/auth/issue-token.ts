@@ -28,7 +28,7 @@ export function issueToken(
 ): IssuedToken {
   // Such a token would outlive the session, and enabling a disabled user would revive it.
   if (userIdOf(parent.id) !== undefined)
-    throw new ServiceError('forbidden', 'a single sign-on session cannot issue signed tokens; use a personal key');
+    throw new ServiceError('forbidden', 'a person’s session cannot issue signed tokens; use a personal key');
   // A signed token is checked against its issuer's own permissions, which do not include those of a selected team.
   if (parent.memberId !== undefined)
     throw new ServiceError('forbidden', 'a request that selects a team cannot issue tokens; use a key of that team');

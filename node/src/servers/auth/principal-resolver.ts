@@ -3,16 +3,17 @@
 import { hash } from 'node:crypto';
 import { teamNameOf } from '@shortlink/common/team-names.ts';
 import { userIdOf } from '@shortlink/common/user-ids.ts';
+import { apiKeyPrefix } from '../../services/access/api-keys.ts';
 import type { ApiKey, ApiKeys } from '../../services/access/api-keys.ts';
 import { idOfToken } from '../../services/access/secrets.ts';
-import type { Sessions } from '../../services/access/sessions.ts';
+import type { Session, Sessions } from '../../services/access/sessions.ts';
 import type { Teams } from '../../services/access/teams.ts';
 import type { Users } from '../../services/access/users.ts';
 import { bearerTokenOf } from './credentials.ts';
 import type { Credentials, TokenEntry } from './credentials.ts';
 import { limitedPrincipal, rememberedMs, scopedPrincipal, unforgedIdentity } from './principals.ts';
 import type { Principal, SignedTokens } from './principals.ts';
-import { apiKeyPrefix, principalOfApiKey } from './roles.ts';
+import { principalOfApiKey } from './roles.ts';
 import type { SignedToken } from './signed-token.ts';
 import { withSelectedTeam } from './team-principals.ts';
 import { principalOfPersonalKey, principalOfUser } from './user-principals.ts';
@@ -132,18 +133,19 @@ export class PrincipalResolver {
     if (session === undefined) return undefined;
     const candidates = this.#tokenIndex().byId.get(session.parentId);
     const entry = candidates?.findLast((one) => session.isParent(one.hash.toString('hex')));
-    const parent = entry === undefined ? this.#ofStoredParent(session.parentId) : principalOfEntry(entry);
+    const parent = entry === undefined ? this.#ofStoredParent(session) : principalOfEntry(entry);
     return (
       parent && { ...parent, sessionId: session.id, expiresAtMs: Math.min(parent.expiresAtMs, session.expiresAtMs) }
     );
   }
 
-  #ofStoredParent(id: string): Principal | undefined {
+  #ofStoredParent({ parentId, isParent }: Session): Principal | undefined {
     const users = this.#sources.stored()?.users;
-    const userId = userIdOf(id);
-    return users !== undefined && userId !== undefined
-      ? principalOfUser(users, userId)
-      : this.#ofApiKey(apiKeyIdOf(id));
+    const userId = userIdOf(parentId);
+    if (users === undefined || userId === undefined) return this.#ofApiKey(apiKeyIdOf(parentId));
+    const principal = principalOfUser(users, userId);
+    // A session from single sign-on is bound to the empty text.
+    return isParent(hash('sha256', principal?.user?.sessionEpoch ?? '')) ? principal : undefined;
   }
 
   #ofSignedToken(bearer: Bearer): Principal | undefined {
@@ -164,6 +166,7 @@ export class PrincipalResolver {
       keys,
       creatorId: own.creatorId ?? issuers[0]?.creatorId,
       issuerCreatorId: issuers[0]?.creatorId,
+      personCreatorId: issuers[0]?.personCreatorId,
       requestsPerMinute: issuers[0]?.requestsPerMinute,
       // The issuer may have lost permissions since it requested the token.
       may: (permission) => own.may(permission) && issuers.some((issuer) => issuer.may(permission)),

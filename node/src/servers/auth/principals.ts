@@ -33,8 +33,12 @@ export interface Principal {
   readonly issuerCreatorId?: string | undefined;
   /** Set if the request selected a team that the principal does not belong to. Such a request must be rejected. */
   readonly deniedTeam?: string | undefined;
-  /** The person behind a single sign-on session or a personal key. `id` has no `user:` prefix. */
-  readonly user?: { readonly id: string; readonly groups: readonly string[] } | undefined;
+  /** The person behind a session or a personal key. `id` has no `user:` prefix. */
+  readonly user?:
+    | { readonly id: string; readonly groups: readonly string[]; readonly sessionEpoch?: string | undefined }
+    | undefined;
+  /** That person's own creator ID. It is also set for their signed tokens, and while they act for a team. */
+  readonly personCreatorId?: string | undefined;
   /**
    * Whether the principal holds a permission unconditionally, and so may delegate it. To authorize a request, use
    * `missingPermission` instead.

@@ -3,13 +3,11 @@
 import { read, write } from '@shortlink/api/permissions.ts';
 import type { Permission } from '@shortlink/api/permissions.ts';
 import type { Role } from '@shortlink/common/roles.ts';
+import { apiKeyPrefix } from '../../services/access/api-keys.ts';
 import type { ApiKey, NewApiKey } from '../../services/access/api-keys.ts';
 import { parseGrant } from './grants.ts';
 import { limitedPrincipal, scopedPrincipal, unforgedIdentity } from './principals.ts';
 import type { Principal } from './principals.ts';
-
-/** The principal ID of an API key is this prefix followed by the key's ID. */
-export const apiKeyPrefix = 'key:';
 
 const presets: Readonly<Record<Exclude<Role, 'admin'>, (creatorId: string) => readonly Permission[]>> = {
   viewer: () => [read('links', 'all')],

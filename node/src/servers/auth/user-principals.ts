@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The principals of users. Their sessions and personal keys have the role that the user has now.
 import { teamNameOf } from '@shortlink/common/team-names.ts';
-import { userPrefix } from '@shortlink/common/user-ids.ts';
+import { creatorIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
 import type { ApiKey } from '../../services/access/api-keys.ts';
 import type { Teams } from '../../services/access/teams.ts';
 import type { User, Users } from '../../services/access/users.ts';
@@ -9,7 +9,7 @@ import type { Principal } from './principals.ts';
 import { principalOfApiKey } from './roles.ts';
 import { actingFor } from './team-principals.ts';
 
-/** The principal of each cached record. A record is replaced about once a second, and roles change only at startup. */
+/** The principal of each cached record. A record is replaced about once a second, and options change only at startup. */
 const principals = new WeakMap<User, Principal | undefined>();
 
 /** Returns undefined if the user is not loaded, is disabled or deactivated, or has no role. */
@@ -19,8 +19,10 @@ export function principalOfUser(users: Users, userId: string): Principal | undef
   if (!principals.has(user)) {
     const name = `${userPrefix}${user.id}`;
     const role = users.roleOf(user);
-    const principal = role && principalOfApiKey({ id: user.id, name, role, creatorId: name });
-    principals.set(user, principal && { ...principal, name, id: name, user: { id: user.id, groups: user.groups } });
+    const creatorId = creatorIdOf(user);
+    const person = { id: user.id, groups: user.groups, sessionEpoch: user.invited?.sessionEpoch };
+    const principal = role && principalOfApiKey({ id: user.id, name, role, creatorId });
+    principals.set(user, principal && { ...principal, name, id: name, user: person, personCreatorId: creatorId });
   }
   return principals.get(user);
 }

@@ -4,6 +4,7 @@ import { openApiDocument } from '@shortlink/api/openapi.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
 import type { Backups } from '../../ports/backups.ts';
 import type { Clock } from '../../ports/clock.ts';
+import type { Invitations } from '../../services/access/invitations.ts';
 import type { ScimGroups } from '../../services/access/scim-groups.ts';
 import type { ScimUsers } from '../../services/access/scim-users.ts';
 import type { ChunkService } from '../../services/admin/chunks.ts';
@@ -36,6 +37,8 @@ import { TokenRevoker } from '../auth/token-revoker.ts';
 import { requestHead } from '../shared/public-url.ts';
 import { requestTarget } from '../shared/request-target.ts';
 import { apiKeyHandlers } from './access/api-key-handlers.ts';
+import { deviceHandlers } from './access/device-handlers.ts';
+import { invitationHandlers } from './access/invitation-handlers.ts';
 import { personalKeyHandlers } from './access/personal-key-handlers.ts';
 import { sessionHandlers } from './access/session-handlers.ts';
 import { signInHandlers } from './access/sign-in-handlers.ts';
@@ -78,6 +81,7 @@ export interface ApiServices extends StoredCredentials {
   readonly authenticator: Authenticator;
   /** Undefined unless `oidc.issuer` is set. */
   readonly singleSignOn?: SingleSignOn | undefined;
+  readonly invitations: Invitations;
   readonly scimUsers: ScimUsers;
   readonly scimGroups: ScimGroups;
   readonly links: LinksService;
@@ -132,7 +136,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...linkHistoryHandlers(services.links, linksUrl),
     ...linkControlHandlers(services.links, services.teams, linksUrl),
     ...teamHandlers(services),
-    ...eventHandlers(services.events),
+    ...eventHandlers(services.events, services),
     ...importExportHandlers(services.importExport, services.clicks, services.search, services.shortUrlBase),
     ...titleHandlers(services.titles),
     ...domainHandlers(services.domains, services.shortUrlBase),
@@ -152,6 +156,8 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...sessionHandlers(services, services.authenticator, services.failedSignIns),
     ...signInHandlers(services, services.singleSignOn, services.failedSignIns),
     ...userHandlers(services),
+    ...invitationHandlers(services),
+    ...deviceHandlers(services),
     ...personalKeyHandlers(services),
     ...clusterHandlers(admin, services.events),
     ...webhookHandlers(services.webhooks),

@@ -5,9 +5,9 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { SystemRandom } from '../../adapters/system/system-random.ts';
+import { signIn } from '../../services/access/provider-sign-in.ts';
 import { freshMs } from '../../services/access/record-cache.ts';
 import { ScimUsers } from '../../services/access/scim-users.ts';
-import { signIn } from '../../services/access/user-lifecycle.ts';
 import { Users } from '../../services/access/users.ts';
 import { fakeDependencies } from '../../services/testing/fake-shards.ts';
 import { adminToken, apiToken, startApi, userPolicy } from '../testing/api-fixture.ts';
@@ -367,6 +367,8 @@ test('accounts and users of release 0.5 are found, and creates and lookups then 
   const path = await provision('ann');
   api.shards.level = 7;
   expect((await scim('POST', '/Users', { userName: 'ANN@example.com', externalId: 'twin' })).status).toBe(409);
+  // Address keys are indexed from this level.
+  api.shards.level = 8;
   await provision('leaver', { active: false });
   const reads = vi.spyOn(api.shards, 'read');
   await provision('bob');

@@ -4,8 +4,8 @@ import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import type { EventDetails } from '@shortlink/common/events.ts';
 import { userPrefix } from '@shortlink/common/user-ids.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
+import { apiKeyPrefix } from '../../services/access/api-keys.ts';
 import type { ApiKey } from '../../services/access/api-keys.ts';
-import { apiKeyPrefix } from '../auth/roles.ts';
 
 export type Describe = (target: string, details: EventDetails) => void;
 

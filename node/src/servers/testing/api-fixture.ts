@@ -5,6 +5,7 @@ import { systemClock } from '../../adapters/system/system-clock.ts';
 import { systemTimers } from '../../adapters/system/system-timers.ts';
 import type { ChunkMaintenance } from '../../ports/chunk-maintenance.ts';
 import { ApiKeys } from '../../services/access/api-keys.ts';
+import { Invitations } from '../../services/access/invitations.ts';
 import { ManagedKeys } from '../../services/access/managed-keys.ts';
 import { ScimGroups } from '../../services/access/scim-groups.ts';
 import { ScimUsers } from '../../services/access/scim-users.ts';
@@ -81,6 +82,7 @@ export const userPolicy = {
   emailDomains: [],
   keyGraceDays: 30,
   scimClaim: 'sub',
+  invitations: true,
 } as const;
 
 export const apiToken = 'api-token';
@@ -142,7 +144,7 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
   const links = newLinksService({ ...dependencies, search }, linkPolicy);
   const stored = {
     apiKeys: new ApiKeys(dependencies),
-    sessions: new Sessions(dependencies, events),
+    sessions: new Sessions(dependencies, { sessionHours: 12, invitedSessionDays: 30 }, events),
     users: new Users(dependencies, userPolicy, events),
     teams: new Teams(dependencies),
   };
@@ -152,6 +154,7 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
     managedKeys: new ManagedKeys(dependencies, stored.apiKeys),
     presets: new Presets(dependencies),
     scimGroups: new ScimGroups(dependencies),
+    invitations: new Invitations(dependencies, { ...stored, ...clicks }),
     scimUsers: new ScimUsers(dependencies, { ...stored, ...clicks }),
     authenticator: newAuthenticator(
       () => testTokens,

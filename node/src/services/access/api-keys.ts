@@ -2,20 +2,23 @@
 // Creates, lists, expires and revokes API keys. Each key is one replicated record, changed by compare-and-set.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
+import { invitationLevel } from '@shortlink/common/levels.ts';
 import { roles } from '@shortlink/common/roles.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { hasFields, isCount, isListOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import { emailAddress, normalAddress } from '@shortlink/common/user-ids.ts';
 import { callWithin } from '../../ports/deadline.ts';
 import { checkCreatorId, checkExpiry } from '../links/fields/link-fields.ts';
-import { allRecords } from '../records/all-records.ts';
+import { IndexedRecords } from '../records/indexed-records.ts';
 import { jsonRecords } from '../records/json-records.ts';
-import { newRecordStore } from '../records/records.ts';
-import type { RecordStore } from '../records/records.ts';
 import type { MutationOptions, QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { clientKey } from '../shared/idempotency-keys.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { RecordCache } from './record-cache.ts';
-import { hashOf, idRangeOf, newChildId, newId, newToken } from './secrets.ts';
+import { derivedUserId, hashOf, idRangeOf, newChildId, newId, newToken } from './secrets.ts';
+
+/** The principal ID of an API key is this prefix followed by the key's ID. */
+export const apiKeyPrefix = 'key:';
 
 export interface NewApiKey {
   readonly name: string;
@@ -33,7 +36,7 @@ export interface NewApiKey {
 
 /** For each field, undefined keeps the current value and null removes it. */
 export interface ApiKeyChanges {
-  /** Only for managed keys, which have no grants. */
+  /** Only for keys without grants. */
   readonly role?: Role | undefined;
   /** A time in the past expires the key now. */
   readonly expiresAtMs?: number | null | undefined;
@@ -78,14 +81,15 @@ const personalListLimit = 256;
 /** All methods that take options throw ServiceError. */
 export class ApiKeys {
   readonly #dependencies: ServiceDependencies;
-  readonly #store: RecordStore<ApiKey>;
+  readonly #store: IndexedRecords<ApiKey>;
   readonly #cache: RecordCache<ApiKey>;
   /** For each key, the time at which this thread last tried to record that the key was used. */
   readonly #useRecordedAtMs = new Map<string, number>();
 
   constructor(dependencies: ServiceDependencies) {
     this.#dependencies = dependencies;
-    this.#store = newRecordStore(dependencies, jsonRecords('apiKey', isApiKey));
+    const keysOf = (key: ApiKey): readonly string[] => [this.holderIdOf(key)].filter((id) => id !== undefined);
+    this.#store = new IndexedRecords(dependencies, jsonRecords('apiKey', isApiKey), keysOf, invitationLevel);
     this.#cache = new RecordCache(this.#store, dependencies.clock);
   }
 
@@ -144,7 +148,18 @@ export class ApiKeys {
 
   /** Lists all keys that belong to no user, whatever their status. */
   async listService(options: WriteOptions): Promise<readonly ApiKey[]> {
-    return (await allRecords(this.#store, options)).map(({ value }) => value).filter((key) => key.userId === undefined);
+    return (await this.#store.all(options)).map(({ value }) => value).filter((key) => key.userId === undefined);
+  }
+
+  /** For an address key, returns the user ID of its address. See address-keys.ts. */
+  holderIdOf({ userId, creatorId }: ApiKey): string | undefined {
+    if (userId !== undefined || !emailAddress.test(creatorId)) return undefined;
+    return derivedUserId(this.#dependencies, normalAddress(creatorId));
+  }
+
+  /** Lists the address keys of these user IDs, whatever their status. */
+  async listHeld(holderIds: readonly string[], options: WriteOptions): Promise<readonly ApiKey[]> {
+    return (await this.#store.find(holderIds, options)).map(({ value }) => value);
   }
 
   /** Unlike `revoke`, keeps no record, so that users cannot accumulate records. */
@@ -168,7 +183,7 @@ export class ApiKeys {
 
   async update(id: string, changes: ApiKeyChanges, options: WriteOptions): Promise<ApiKey> {
     const { expiresAtMs: atMs, requestsPerMinute: rate } = changes;
-    if (atMs === undefined && rate === undefined)
+    if (atMs === undefined && rate === undefined && changes.role === undefined)
       throw new ServiceError('invalid', 'nothing to change; specify expiresAt or requestsPerMinute');
     const nowMs = this.#dependencies.clock.nowMs();
     if (typeof atMs === 'number' && atMs > nowMs) checkExpiry(atMs, nowMs);

@@ -90,3 +90,13 @@ test('the object ID is kept only if oidc.scimClaim selects it', async () => {
   expect((await read({ oid: 'o' }, { scimClaim: 'oid' })).objectId).toBe('o');
   expect((await read({ oid: 'o' })).objectId).toBeUndefined();
 });
+
+test.each([
+  [undefined, undefined],
+  ['example.com', 'ann@example.com'],
+])('a Google account with hd %j vouches for %j', async (hd, expected) => {
+  const claims = { email: 'Ann@example.com', email_verified: true, hd };
+  const identity = { issuer: 'https://accounts.google.com', subject: 's', claims, userInfo: async () => ({}) };
+  const profile = await profileOf(identity, { roles: [], emailDomains: [], scimClaim: 'sub', groupsClaim: 'groups' });
+  expect(profile.verifiedAddress).toBe(expected);
+});

@@ -4,8 +4,8 @@ import { fitsUtf8 } from '@shortlink/common/bytes.ts';
 import { googleIssuer } from '@shortlink/common/user-ids.ts';
 import { SignInError } from '../../ports/identity-provider.ts';
 import type { Claims, VerifiedIdentity } from '../../ports/identity-provider.ts';
-import { isInDomains } from './user-policy.ts';
-import type { Profile, UserPolicy } from './user-policy.ts';
+import { foldedAscii, isInDomains } from './user-policy.ts';
+import type { SignInProfile, UserPolicy } from './user-policy.ts';
 
 export interface ProfileRules extends Pick<UserPolicy, 'roles' | 'emailDomains' | 'scimClaim'> {
   readonly groupsClaim: string;
@@ -16,7 +16,7 @@ const groupsMaxBytes = 56 * 1024;
 const textMaxLength = 256;
 
 /** @throws SignInError */
-export async function profileOf(identity: VerifiedIdentity, rules: ProfileRules): Promise<Profile> {
+export async function profileOf(identity: VerifiedIdentity, rules: ProfileRules): Promise<SignInProfile> {
   const { issuer, subject } = identity;
   // With `email` as the groups claim, an address grants a role, so it must be as trustworthy as for `emailDomains`.
   const checksEmail = rules.emailDomains.length > 0 || rules.groupsClaim === 'email';
@@ -25,14 +25,40 @@ export async function profileOf(identity: VerifiedIdentity, rules: ProfileRules)
       ...(rules.roles.length > 0 ? [rules.groupsClaim] : []),
       ...(checksEmail ? ['email', 'email_verified'] : []),
     ],
-    optional: ['name', 'email', rules.groupsClaim],
+    optional: ['name', 'email', 'email_verified', rules.groupsClaim],
   });
   if (checksEmail) checkEmail(issuer, claims, rules);
   const email = textOf(claims['email']);
   const name = textOf(claims['name']) ?? textOf(claims['preferred_username']) ?? email ?? textOf(subject) ?? 'Unnamed';
   const isEmailUnverified = claims['email_verified'] === false || claims['email_verified'] === 'false' || undefined;
   const objectId = rules.scimClaim === 'oid' ? objectIdOf(claims) : undefined;
-  return { issuer, subject, objectId, name, email, isEmailUnverified, groups: groupsOf(claims, rules) };
+  const verifiedAddress = verifiedAddressOf(issuer, claims);
+  return {
+    issuer,
+    subject,
+    objectId,
+    name,
+    email,
+    isEmailUnverified,
+    verifiedAddress,
+    groups: groupsOf(claims, rules),
+  };
+}
+
+function verifiedAddressOf(issuer: string, claims: Claims): string | undefined {
+  const { email } = claims;
+  if (typeof email !== 'string' || !isVerified(claims) || isUnmanaged(issuer, email, claims)) return undefined;
+  return foldedAscii(email);
+}
+
+/** Amazon Cognito sends the flag as text. */
+function isVerified({ email_verified: verified }: Claims): boolean {
+  return verified === true || verified === 'true';
+}
+
+/** Anyone who once received mail at an address can keep a personal Google account for it. Those have no `hd` claim. */
+function isUnmanaged(issuer: string, email: string, { hd }: Claims): boolean {
+  return issuer === googleIssuer && hd === undefined && !isInDomains(email, ['gmail.com']);
 }
 
 /**
@@ -62,15 +88,14 @@ async function allClaims(
 }
 
 function checkEmail(issuer: string, claims: Claims, { emailDomains }: ProfileRules): void {
-  const { email, email_verified: verified, hd } = claims;
+  const { email } = claims;
   if (typeof email !== 'string' || !email.includes('@'))
     throw new SignInError(
       'denied',
       'The provider sent no email address for your account.',
       'Add an address to your account. An administrator must also include email in oidc.scopes.',
     );
-  // Amazon Cognito sends the flag as text.
-  if (verified !== true && verified !== 'true')
+  if (!isVerified(claims))
     throw new SignInError(
       'denied',
       `The provider has not verified your email address, ${email}.`,
@@ -80,8 +105,7 @@ function checkEmail(issuer: string, claims: Claims, { emailDomains }: ProfileRul
   const fix = 'Sign in with your organization’s account, or ask an administrator to change oidc.emailDomains.';
   if (!isInDomains(email, emailDomains))
     throw new SignInError('denied', `Your email address, ${email}, is not in an allowed domain.`, fix);
-  // Anyone who once received mail at an address can keep a personal Google account for it. Those have no `hd` claim.
-  if (issuer === googleIssuer && hd === undefined && !isInDomains(email, ['gmail.com']))
+  if (isUnmanaged(issuer, email, claims))
     throw new SignInError('denied', `${email} is a personal Google account, which no organization manages.`, fix);
 }
 

@@ -6,9 +6,12 @@
 // its `externalId` is deactivated, and no *unmatched* user remains: one who has an address of the account, still has
 // access, and has no account of their own. A request changes the state before the account, because Pocket ID retries a
 // change only if the account's modification time is older.
+//
+// Invited users and address keys have no `externalId`, so a deactivation finds them by the account's addresses.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
 import { hasFields, isCount, isText } from '@shortlink/common/shape.ts';
+import { normalAddress } from '@shortlink/common/user-ids.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { IndexedRecords } from '../records/indexed-records.ts';
 import { jsonRecords } from '../records/json-records.ts';
@@ -17,7 +20,7 @@ import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { hashOf } from './secrets.ts';
-import { setDeactivated } from './user-lifecycle.ts';
+import { idsWithAccessAt, setDeactivated } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
 import type { AddressHolder } from './users.ts';
 
@@ -136,12 +139,19 @@ export class ScimUsers {
       if (requested !== undefined) {
         // Until this request, the account stood for the person with the old ID, so its deactivation covers them too.
         const oldUsers =
-          isMoved && !requested ? await setDeactivated(this.#stores, old.attributes.externalId, true, options) : 0;
+          isMoved && !requested
+            ? await setDeactivated(this.#stores, { externalId: old.attributes.externalId }, true, options)
+            : 0;
         // Entra ID renames an account when it deactivates it, so the old addresses count too.
         const newUsers = await this.#setActive(identityOf(id, attributes, old.attributes), requested, options);
         matchedUsers = newUsers === undefined ? undefined : oldUsers + newUsers;
       } else if (isMoved)
-        await setDeactivated(this.#stores, attributes.externalId, await this.#isDeactivated(old, options), options);
+        await setDeactivated(
+          this.#stores,
+          { externalId: attributes.externalId },
+          await this.#isDeactivated(old, options),
+          options,
+        );
       return { ...old, attributes, modifiedAtMs: this.#nowMs() };
     };
     const { value } = await this.#store.update(id, changeRecord, options);
@@ -160,7 +170,7 @@ export class ScimUsers {
    * anyone who can choose their own address could protect a leaver. Returns the number of deactivated users.
    */
   async #setActive(identity: Identity, active: boolean, options: WriteOptions): Promise<number | undefined> {
-    const matchedUsers = await setDeactivated(this.#stores, identity.externalId, !active, options);
+    const matchedUsers = await setDeactivated(this.#stores, identity, !active, options);
     if (active) return undefined;
     const [user] = await this.#unmatchedUsers([identity], options);
     if (user === undefined) return matchedUsers;
@@ -181,10 +191,19 @@ export class ScimUsers {
     return this.#stores.users.deactivations.has(attributes.externalId, options);
   }
 
-  /** Returns the IDs of those deactivated accounts that leave no unmatched user. */
+  /** Returns the IDs of those deactivated accounts that leave no unmatched user, invited user or address key. */
   async #confirmedIds(deactivated: readonly AccountRecord[], options: CallOptions): Promise<ReadonlySet<string>> {
     const identities = deactivated.map(({ id, value }) => identityOf(id, value.attributes));
-    const confirmed = new Set(deactivated.map(({ id }) => id));
+    const { users } = this.#stores;
+    const open = new Set(
+      await idsWithAccessAt(
+        this.#stores,
+        identities.flatMap(({ addresses }) => addresses),
+        options,
+      ),
+    );
+    const closed = identities.filter(({ addresses }) => !addresses.some((one) => open.has(users.idOfAddress(one))));
+    const confirmed = new Set(closed.map(({ id }) => id));
     for (const { accountId } of await this.#unmatchedUsers(identities, options)) confirmed.delete(accountId);
     return confirmed;
   }
@@ -243,7 +262,9 @@ function identityOf(id: string, attributes: ScimAttributes, old = attributes): I
     userName,
     ...emails.map(({ value }) => value),
   ]);
-  const addresses = new Set(texts.flatMap((text) => text?.trim().toLowerCase() ?? []));
+  const addresses = new Set(
+    texts.flatMap((text) => (text === undefined ? [] : [text.trim().toLowerCase(), normalAddress(text)])),
+  );
   return { id, externalId: attributes.externalId, addresses: [...addresses] };
 }
 

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// API keys, sessions and shared reports have tokens of the form PREFIX_ID_SECRET. The ID locates the record, which stores
-// only the token's SHA-256 hash. The secret has 256 random bits, so a slow password hash would add nothing.
+// API keys, sessions, invitations and shared reports have tokens of the form PREFIX_ID_SECRET. The ID locates the record,
+// which stores only the token's SHA-256 hash. The secret has 256 random bits, so a slow password hash would add nothing.
 import { toHex, utf8 } from '@shortlink/common/bytes.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
 
-type Prefix = 'slk' | 'slr' | 'sls';
+type Prefix = 'sli' | 'slk' | 'slr' | 'sls';
 
 const idBytes = 8;
+const userIdDigits = 24;
 const parentDigits = 6;
 const secretBytes = 32;
 const tokenForm = /^(sl[krs])_([0-9a-f]{16})_[0-9a-f]{64}$/;
@@ -42,4 +43,9 @@ export function idOfToken(prefix: Prefix, token: string): string | undefined {
 
 export function hashOf({ sha256 }: ServiceDependencies, text: string): string {
   return toHex(sha256(utf8(text)));
+}
+
+/** An invited user has no issuer, and their address is the subject. */
+export function derivedUserId(dependencies: ServiceDependencies, subject: string, issuer = ''): string {
+  return hashOf(dependencies, JSON.stringify([issuer, subject])).slice(0, userIdDigits);
 }

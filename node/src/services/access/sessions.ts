@@ -2,17 +2,20 @@
 // Stores browser sessions. A session has no permissions of its own. It refers to its parent, which is the API key,
 // static token or user that signed in, and is valid only as long as that parent is valid.
 import { features } from '@shortlink/common/features.ts';
-import { hasFields, isText } from '@shortlink/common/shape.ts';
+import { invitationLevel } from '@shortlink/common/levels.ts';
+import { hasFields, isCount, isOptional, isText } from '@shortlink/common/shape.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { EventService } from '../events/events.ts';
 import { jsonRecords } from '../records/json-records.ts';
 import { newRecordStore } from '../records/records.ts';
-import type { RecordStore } from '../records/records.ts';
+import type { RecordStore, StoredRecord } from '../records/records.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { RecordCache } from './record-cache.ts';
 import { hashOf, idOfToken, idRangeOf, newChildId, newToken } from './secrets.ts';
 
-export const sessionTtlMs = 12 * 60 * 60_000;
+const hourMs = 60 * 60_000;
+const userAgentMaxLength = 320;
 /** A further sign-in deletes the parent's oldest session. */
 export const maxSessionsPerParent = 50;
 const listLimit = 256;
@@ -25,6 +28,27 @@ interface SessionRecord {
    * nothing about that secret.
    */
   readonly parentProof: string;
+  readonly createdAtMs?: number | undefined;
+  readonly userAgent?: string | undefined;
+}
+
+/** The `auth.*` options of these names. */
+type Lifetimes = Readonly<Record<'sessionHours' | 'invitedSessionDays', number>>;
+
+interface SignIn {
+  /** The parent's principal ID. */
+  readonly id: string;
+  /** The parent's secret. For an invited user it is their session epoch, and for other users it is empty. */
+  readonly token: string;
+  readonly role: string;
+  readonly method?: 'token' | 'oidc' | 'invitation' | 'device';
+  readonly userAgent?: string | undefined;
+}
+
+export interface NewSession {
+  readonly token: string;
+  readonly ttlMs: number;
+  readonly expiresAtMs: number;
 }
 
 export interface Session {
@@ -35,44 +59,57 @@ export interface Session {
   readonly isParent: (tokenHash: string) => boolean;
 }
 
-const isSessionRecord = hasFields<SessionRecord>({ hash: isText, parentId: isText, parentProof: isText });
+const isSessionRecord = hasFields<SessionRecord>({
+  hash: isText,
+  parentId: isText,
+  parentProof: isText,
+  createdAtMs: isOptional(isCount),
+  userAgent: isOptional(isText),
+});
 
 export class Sessions {
+  readonly lifetimes: Lifetimes;
   readonly #dependencies: ServiceDependencies;
   readonly #store: RecordStore<SessionRecord>;
   readonly #cache: RecordCache<SessionRecord>;
   readonly #events: EventService | undefined;
 
-  constructor(dependencies: ServiceDependencies, events?: EventService) {
+  constructor(dependencies: ServiceDependencies, lifetimes: Lifetimes, events?: EventService) {
+    this.lifetimes = lifetimes;
     this.#events = events;
     this.#dependencies = dependencies;
     this.#store = newRecordStore(dependencies, jsonRecords('session', isSessionRecord));
     this.#cache = new RecordCache(this.#store, dependencies.clock);
   }
 
-  /** The token of a user is empty. @throws ServiceError */
+  /** @throws ServiceError */
   async create(
-    parent: { readonly id: string; readonly token: string; readonly role: string },
+    { method = 'token', userAgent, ...parent }: SignIn,
     { deadlineMs, actor }: WriteOptions,
-  ): Promise<{ readonly token: string; readonly expiresAtMs: number }> {
+  ): Promise<NewSession> {
     const dependencies = this.#dependencies;
     await requireLevel(dependencies, features.sessions, { deadlineMs });
     const id = newChildId(dependencies, parent.id);
     const token = newToken(dependencies, 'sls', id);
     const parentProof = hashOf(dependencies, token + hashOf(dependencies, parent.token));
-    const value = { hash: hashOf(dependencies, token), parentId: parent.id, parentProof };
-    const expiresAtMs = dependencies.clock.nowMs() + sessionTtlMs;
+    const nowMs = dependencies.clock.nowMs();
+    const hasOrigin = levelOf(dependencies.shards.map()) >= invitationLevel;
+    const origin = { createdAtMs: Math.floor(nowMs), userAgent: userAgent?.slice(0, userAgentMaxLength) };
+    const value = { hash: hashOf(dependencies, token), parentId: parent.id, parentProof, ...(hasOrigin && origin) };
+    const { sessionHours, invitedSessionDays } = this.lifetimes;
+    const ttlMs = (method === 'invitation' || method === 'device' ? 24 * invitedSessionDays : sessionHours) * hourMs;
+    const expiresAtMs = nowMs + ttlMs;
     await this.#store.put(id, value, { deadlineMs, actor, ifRevision: 0, expiresAtMs });
     await this.#trim(parent.id, maxSessionsPerParent, { deadlineMs });
     this.#events?.record({
       type: 'session.created',
       actor: actor?.name,
       credential: `${parent.id}/session:${id}`,
-      subject: parent.token === '' ? 'oidc' : 'token',
+      subject: method,
       outcome: 'ok',
       details: { role: parent.role },
     });
-    return { token, expiresAtMs };
+    return { token, ttlMs, expiresAtMs };
   }
 
   /** @throws ServiceError */
@@ -85,7 +122,12 @@ export class Sessions {
     await this.load(token);
     const id = idOfToken('sls', token);
     if (id === undefined || this.verify(token) === undefined) return;
-    await this.#store.delete(id, { deadlineMs });
+    await this.revoke(id, { deadlineMs });
+  }
+
+  /** @throws ServiceError */
+  async revoke(id: string, { deadlineMs, actor }: WriteOptions): Promise<void> {
+    await this.#store.delete(id, { deadlineMs, actor });
     this.#cache.set(id, undefined);
   }
 
@@ -105,15 +147,18 @@ export class Sessions {
     return { id, parentId: value.parentId, expiresAtMs, isParent };
   }
 
-  /** Keeps only the newest `count` sessions of a parent. */
-  async #trim(parentId: string, count: number, { deadlineMs, actor }: WriteOptions): Promise<void> {
+  /** Lists a parent's sessions, newest first. @throws ServiceError */
+  async list(parentId: string, { deadlineMs }: WriteOptions): Promise<readonly StoredRecord<SessionRecord>[]> {
     const query = { ...idRangeOf(this.#dependencies, parentId), limit: listLimit };
     const { records } = await this.#store.list(query, { deadlineMs, consistency: 'linearizable' });
-    const excess = records
+    return records
       .filter(({ value }) => value.parentId === parentId)
-      .toSorted((a, b) => (b.expiresAtMs ?? 0) - (a.expiresAtMs ?? 0) || b.revision - a.revision)
-      .slice(count);
-    await Promise.all(excess.map(async ({ id }) => this.#store.delete(id, { deadlineMs, actor })));
-    for (const { id } of excess) this.#cache.set(id, undefined);
+      .toSorted((a, b) => (b.value.createdAtMs ?? 0) - (a.value.createdAtMs ?? 0) || b.revision - a.revision);
+  }
+
+  /** Keeps only the newest `count` sessions of a parent. */
+  async #trim(parentId: string, count: number, options: WriteOptions): Promise<void> {
+    const excess = (await this.list(parentId, options)).slice(count);
+    await Promise.all(excess.map(async ({ id }) => this.revoke(id, options)));
   }
 }

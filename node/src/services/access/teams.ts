@@ -3,7 +3,7 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
 import { hasFields, isListOf, isText } from '@shortlink/common/shape.ts';
-import { teamNameOf } from '@shortlink/common/team-names.ts';
+import { teamEntriesMax, teamNameOf } from '@shortlink/common/team-names.ts';
 import { anonymousCreatorId, checkCreatorId } from '../links/fields/link-fields.ts';
 import { jsonRecords } from '../records/json-records.ts';
 import { newRecordStore } from '../records/records.ts';
@@ -86,12 +86,30 @@ export class Teams {
     return { ...value, revision };
   }
 
+  /** Adds or removes one listed member, and keeps concurrent changes to the others. */
+  async setMember(name: string, creatorId: string, isListed: boolean, options: WriteOptions): Promise<void> {
+    const change = (team: Team = teamNotFound(name)): Team => {
+      if (team.members.includes(creatorId) === isListed) return team;
+      if (!isListed) return { ...team, members: team.members.filter((id) => id !== creatorId) };
+      if (team.members.length >= teamEntriesMax)
+        throw new ServiceError('preconditionFailed', `team ${name} already has ${teamEntriesMax} listed members`);
+      return { ...team, members: [...team.members, creatorId] };
+    };
+    const { value, revision } = await this.#store.update(name, (record) => change(record?.value), options);
+    this.#cache.set(name, { id: name, value, revision, expiresAtMs: undefined });
+  }
+
+  async requireAll(names: readonly string[], { deadlineMs }: WriteOptions): Promise<void> {
+    const options = { deadlineMs, consistency: 'linearizable' } as const;
+    await Promise.all(names.map(async (name) => (await this.find(name, options)) ?? teamNotFound(name)));
+  }
+
   /** The team's links keep their creator ID. */
   async delete(name: string, { deadlineMs, actor }: WriteOptions): Promise<void> {
     await this.#requireLevel(deadlineMs);
     const existed = await this.#store.delete(name, { deadlineMs, actor });
     this.#cache.set(name, undefined);
-    if (!existed) throw new ServiceError('notFound', `team ${name} does not exist`);
+    if (!existed) teamNotFound(name);
   }
 
   /** Loads a team into the cache. Call it before `has`. @throws ServiceError unavailable */
@@ -117,4 +135,8 @@ function checkMember(text: string): void {
     throw new ServiceError('invalid', `"${text}" cannot be a member; specify a user ID or a key's creator ID`, {
       field: 'members',
     });
+}
+
+function teamNotFound(name: string): never {
+  throw new ServiceError('notFound', `team ${name} does not exist`);
 }

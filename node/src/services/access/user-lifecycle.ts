@@ -1,109 +1,80 @@
 // SPDX-License-Identifier: Apache-2.0
-// Changes that involve a user together with their sessions, personal keys and personal reports.
+// Changes that involve a user together with their sessions, keys and personal reports. All functions throw ServiceError.
+import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { userPrefix } from '@shortlink/common/user-ids.ts';
-import { SignInError } from '../../ports/identity-provider.ts';
+import { creatorIdOf, emailAddress, userPrefix } from '@shortlink/common/user-ids.ts';
+import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
-import type { ApiKeys } from './api-keys.ts';
+import { findPerson, isUnrevoked, keysOf, principalIdOf, revokeAddressKeys } from './address-keys.ts';
+import type { KeyStores } from './address-keys.ts';
+import type { ApiKey, ApiKeys } from './api-keys.ts';
 import type { Sessions } from './sessions.ts';
-import type { Profile } from './user-policy.ts';
-import type { User, Users } from './users.ts';
+import type { Teams } from './teams.ts';
+import type { StoredUser } from './user-record.ts';
+import { userNotFound } from './users.ts';
+import type { User } from './users.ts';
 
-interface CredentialStores {
-  readonly users: Users;
+export interface UserStores extends KeyStores {
   readonly sessions: Sessions;
-  readonly apiKeys: ApiKeys;
+  readonly teams: Teams;
 }
 
-export interface UserStores extends CredentialStores {
-  readonly sharedReports: { revokePersonal(name: string, options: WriteOptions): Promise<void> };
+export async function requirePerson(stores: KeyStores, id: string, options: WriteOptions): Promise<User> {
+  await stores.users.requireLevel(options);
+  return (await findPerson(stores, id, options)) ?? userNotFound(id);
 }
 
-const shownGroups = 20;
-
-/** Records a sign-in, and returns the user with the token of a new session. @throws SignInError, ServiceError */
-export async function signIn(
-  { users, sessions, apiKeys }: CredentialStores,
-  profile: Profile,
-  deadlineMs: number,
-): Promise<{ readonly user: User; readonly token: string }> {
-  const id = users.idOf(profile);
-  const name = `${userPrefix}${id}`;
-  const options = { deadlineMs, actor: { name } };
-  const role = users.roleOf(profile);
-  const hasRole = role !== undefined;
-  const isKnown = (await users.find(id, { deadlineMs, consistency: 'linearizable' })) !== undefined;
-  if (await users.isDeactivated(profile, options))
-    throw new SignInError(
-      'denied',
-      'The provider has deactivated your account for this service.',
-      'Ask an administrator to assign you to this application at the provider.',
-      isKnown ? name : undefined,
-    );
-  // A session can create a key while its user is being deleted. Recording the user again would revive that key.
-  if (hasRole && !isKnown) await deleteKeys(apiKeys, id, options);
-  // A known user is updated even without a role, so that their keys lose access too. Strangers leave no record.
-  const user = hasRole || isKnown ? await users.record(profile, options) : undefined;
-  if (user?.disabled === true)
-    throw new SignInError(
-      'denied',
-      'Your account is disabled.',
-      'An administrator can enable it on the People screen.',
-      name,
-    );
-  if (user === undefined || !hasRole) throw noRole(profile, user && name);
-  const { token } = await sessions.create({ id: name, token: '', role }, options);
-  return { user, token };
+/** Stores a new or derived user, unless they are stored already. */
+export async function storePerson({ users, apiKeys }: KeyStores, user: User, options: WriteOptions): Promise<User> {
+  const stored = await users.find(user.id, linearizable(options));
+  if (stored !== undefined) return stored;
+  // A deleted user with the same address may have created a key during the deletion.
+  await deletePersonalKeys(apiKeys, user.id, options);
+  return users.add(user, options);
 }
 
-function noRole({ groups }: Profile, user: string | undefined): SignInError {
-  if (groups.length === 0)
-    return new SignInError(
-      'denied',
-      'The provider sent no groups for your account, so you have no role.',
-      'Ask an administrator to add you to a group, to check oidc.groupsClaim and oidc.scopes, or to set oidc.defaultRole.',
-      user,
-    );
-  const more = groups.length > shownGroups ? ` and ${groups.length - shownGroups} more` : '';
-  return new SignInError(
-    'denied',
-    `None of your groups has a role: ${groups.slice(0, shownGroups).join(', ')}${more}.`,
-    'Ask an administrator to add you to a group that has one, or to add one of these groups to oidc.roles.',
-    user,
-  );
+/** Returns whether the user is stored. A derived user is not stored if single sign-on has created one with their address. */
+export async function storeIfPossible(stores: KeyStores, user: User, options: WriteOptions): Promise<boolean> {
+  const { users } = stores;
+  if (user.invited === undefined || (await users.find(user.id, linearizable(options)))) return true;
+  if (!users.storesInvited || (await users.providerUserAt(defined(user.email, 'the address'), options))) return false;
+  await storePerson(stores, user, options);
+  return true;
 }
 
 /**
- * The flag alone rejects every credential. They are also deleted, so that enabling the user does not revive them.
- * Enabling repeats the deletion, in case it was interrupted. Disabling leaves the reports to the caller, because finding
- * them needs every shard. @throws ServiceError
+ * The flag alone rejects every credential except address keys. The others are also deleted, so that enabling the user does
+ * not revive them. Revoking the reports is left to the caller, because the flag suspends them.
  */
-export async function setDisabled(
+export async function disableUser(
   stores: UserStores,
-  id: string,
-  disabled: boolean,
+  person: User,
   options: WriteOptions,
-): Promise<User> {
-  const { users } = stores;
-  const enabling = disabled ? undefined : await users.find(id, { ...options, consistency: 'linearizable' });
-  if (enabling?.isDeactivated === true)
+): Promise<{ readonly user: User; readonly revokedKeys: readonly ApiKey[] }> {
+  const isStored = await storeIfPossible(stores, person, options);
+  const user = isStored ? await stores.users.setDisabled(person.id, true, options) : { ...person, disabled: true };
+  return { user, revokedKeys: await revokeCredentials(stores, user, options) };
+}
+
+/** Repeats the revocations of `disableUser`, in case they were interrupted. */
+export async function enableUser(stores: UserStores, user: User, options: WriteOptions): Promise<User> {
+  if (user.isDeactivated)
     throw new ServiceError(
       'preconditionFailed',
-      `the identity provider has deactivated user ${id}; reactivate them there`,
+      `the identity provider has deactivated user ${user.id}; reactivate them there`,
     );
-  if (enabling?.disabled === true) await revokeAll(stores, id, options);
-  const user = await users.setDisabled(id, disabled, options);
-  if (disabled) await deleteCredentials(stores, id, options);
-  return user;
+  if (!user.disabled) return user;
+  await revokeAll(stores, user, options);
+  return stores.users.setDisabled(user.id, false, options);
 }
 
 /**
- * Like `setDisabled`, for the person whom the provider knows by this ID. Returns the number of users whose credentials
- * it revoked. @throws ServiceError
+ * Like disabling or enabling, for the person whom the provider knows by this ID. A deactivation also covers those who have
+ * one of the addresses without single sign-on. Returns the number of users whose credentials it revoked.
  */
 export async function setDeactivated(
   stores: UserStores,
-  externalId: string,
+  { externalId, addresses = [] }: { readonly externalId: string; readonly addresses?: readonly string[] },
   isDeactivated: boolean,
   options: WriteOptions,
 ): Promise<number> {
@@ -112,35 +83,93 @@ export async function setDeactivated(
   if (!isDeactivated && before === undefined) return 0;
   // This write comes first, because it ends the access even if the shards that the lookup needs are unavailable.
   if (before === undefined) await users.deactivations.set(externalId, true, options);
+  const openIds = isDeactivated ? await idsWithAccessAt(stores, addresses, options) : [];
+  for (const id of openIds) await deactivateInvited(stores, id, externalId, options);
   const matches = await users.withExternalId(externalId, options);
   if (before === undefined || before.isUnaudited === true) {
     users.recordDeactivation(matches, true, options);
     await users.deactivations.markAudited(externalId, options);
   }
-  await Promise.all(matches.map(async ({ id }) => revokeAll(stores, id, options)));
+  await Promise.all(matches.map(async (user) => revokeAll(stores, user, options)));
   if (isDeactivated) return matches.length;
   await users.deactivations.set(externalId, false, options);
   users.recordDeactivation(matches, false, options);
   return matches.length;
 }
 
-/** @throws ServiceError */
-export async function deleteUser(stores: UserStores, id: string, options: WriteOptions): Promise<void> {
-  await setDisabled(stores, id, true, options);
-  await stores.sharedReports.revokePersonal(`${userPrefix}${id}`, options);
-  await stores.users.delete(id, options);
+/**
+ * Returns the user IDs of those addresses that give access through an invitation or an address key. An address whose
+ * holder has moved to single sign-on follows that holder's own account.
+ */
+export async function idsWithAccessAt(
+  { users, apiKeys }: KeyStores,
+  addresses: readonly string[],
+  options: WriteOptions,
+): Promise<readonly string[]> {
+  const ids = addresses.filter((address) => emailAddress.test(address)).map((address) => users.idOfAddress(address));
+  const [keys, found] = await Promise.all([apiKeys.listHeld(ids, options), users.findAll(ids, options)]);
+  const holderIds = new Set(keys.filter(isUnrevoked).map((key) => apiKeys.holderIdOf(key)));
+  const enabled = new Map(found.filter((user) => !user.disabled && !user.isDeactivated).map((user) => [user.id, user]));
+  return ids.filter((id) => (enabled.has(id) ? enabled.get(id)?.invited !== undefined : holderIds.has(id)));
 }
 
-async function revokeAll(stores: UserStores, id: string, options: WriteOptions): Promise<void> {
-  await deleteCredentials(stores, id, options);
-  await stores.sharedReports.revokePersonal(`${userPrefix}${id}`, options);
+async function deactivateInvited(
+  stores: UserStores,
+  id: string,
+  externalId: string,
+  options: WriteOptions,
+): Promise<void> {
+  const person = await findPerson(stores, id, options);
+  if (person !== undefined && (await storeIfPossible(stores, person, options)))
+    await stores.users.modify(id, options, (user = userNotFound(id)) =>
+      user.invited ? { ...user, invited: { ...user.invited, externalId } } : user,
+    );
+  await revokeAddressKeys(stores, { id }, options);
 }
 
-async function deleteCredentials({ sessions, apiKeys }: UserStores, id: string, options: WriteOptions): Promise<void> {
-  await Promise.all([sessions.deleteAll(`${userPrefix}${id}`, options), deleteKeys(apiKeys, id, options)]);
+export async function deleteUser(stores: UserStores, user: User, options: WriteOptions): Promise<void> {
+  const { users, teams, sharedReports } = stores;
+  await disableUser(stores, user, options);
+  await sharedReports.revokePersonal(`${userPrefix}${user.id}`, options);
+  // The next person who is invited at this address gets the same ID, and must not join these teams.
+  if (user.id !== users.idOf(user))
+    for (const { name, members } of await teams.list(linearizable(options)))
+      if (members.includes(creatorIdOf(user))) await teams.setMember(name, creatorIdOf(user), false, options);
+  await users.delete(user.id, options);
 }
 
-async function deleteKeys(apiKeys: ApiKeys, userId: string, options: WriteOptions): Promise<void> {
+/** Revokes a user's unused URL and all sessions, including those that their keys opened. */
+export async function signOutEverywhere(stores: UserStores, id: string, options: WriteOptions): Promise<void> {
+  const { users, sessions, apiKeys } = stores;
+  const stored = await users.find(id, linearizable(options));
+  const user = stored ?? (await requirePerson(stores, id, options));
+  if (stored !== undefined) await users.signOut(id, options);
+  await sessions.deleteAll(`${userPrefix}${id}`, options);
+  const keys = await Promise.all([apiKeys.listPersonal(id, options), keysOf(stores, user, options)]);
+  await Promise.all(keys.flat().map(async (key) => sessions.deleteAll(principalIdOf(key), options)));
+}
+
+async function revokeAll(stores: UserStores, user: StoredUser, options: WriteOptions): Promise<void> {
+  if (user.invited !== undefined) await stores.users.signOut(user.id, options);
+  await revokeCredentials(stores, user, options);
+  await stores.sharedReports.revokePersonal(`${userPrefix}${user.id}`, options);
+}
+
+/** Returns the address keys that it revoked. */
+async function revokeCredentials(
+  stores: UserStores,
+  user: StoredUser,
+  options: WriteOptions,
+): Promise<readonly ApiKey[]> {
+  const { sessions, apiKeys } = stores;
+  await Promise.all([
+    sessions.deleteAll(`${userPrefix}${user.id}`, options),
+    deletePersonalKeys(apiKeys, user.id, options),
+  ]);
+  return revokeAddressKeys(stores, user, options);
+}
+
+export async function deletePersonalKeys(apiKeys: ApiKeys, userId: string, options: WriteOptions): Promise<void> {
   const keys = await apiKeys.listPersonal(userId, options);
   await Promise.all(keys.map(async (key) => apiKeys.delete(key.id, options)));
 }

@@ -17,8 +17,14 @@ export interface Profile {
   readonly groups: readonly string[];
 }
 
-/** The `oidc.*` options that decide what users may do. */
+export interface SignInProfile extends Profile {
+  /** The address in lower case, if the provider vouches for it. It is not stored. */
+  readonly verifiedAddress?: string | undefined;
+}
+
+/** The `oidc.*` options that decide what users may do, and `auth.invitations`. */
 export interface UserPolicy {
+  readonly invitations: boolean;
   readonly issuer: string;
   /** Entries of the form `GROUP=ROLE`. */
   readonly roles: readonly string[];
@@ -48,11 +54,15 @@ export function roleOf(policy: UserPolicy, profile: Profile): Role | undefined {
   return roles.findLast((role) => granted.includes(role)) ?? roles.find((role) => role === policy.defaultRole);
 }
 
-/** Email addresses match in any case. Only ASCII is folded, so that no other character can pass for a letter. */
+/** Email addresses match in any case. */
 export function isInGroup(groups: readonly string[], wanted: string): boolean {
   if (!wanted.includes('@')) return groups.includes(wanted);
-  const folded = (text: string): string => text.replaceAll(/[A-Z]+/g, (letters) => letters.toLowerCase());
-  return groups.map(folded).includes(folded(wanted));
+  return groups.map(foldedAscii).includes(foldedAscii(wanted));
+}
+
+/** Only ASCII is folded, so that no other character can pass for a letter. */
+export function foldedAscii(text: string): string {
+  return text.replaceAll(/[A-Z]+/g, (letters) => letters.toLowerCase());
 }
 
 /** Returns when a person's personal keys are suspended, or undefined if they already are. */

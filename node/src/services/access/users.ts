@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Stores the people who have signed in through the identity provider. Each sign-in replaces the user's profile.
-// A role is never stored: it follows from the user's groups and this node's options.
-import { toHex, utf8 } from '@shortlink/common/bytes.ts';
+// Stores people. Each single sign-on replaces the user's profile, and their role follows from their groups and this
+// node's options. An invited user has a stored role instead. Their ID is derived from their address, so concurrent
+// invitations cannot create two users, and they keep that ID when they move to single sign-on.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
 import type { Role } from '@shortlink/common/roles.ts';
-import { hasFields, isCount, isFlag, isListOf, isOptional, isText } from '@shortlink/common/shape.ts';
 import { userPrefix } from '@shortlink/common/user-ids.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { missingFrom } from '../events/event-details.ts';
 import type { EventService } from '../events/events.ts';
 import { IndexedRecords } from '../records/indexed-records.ts';
@@ -16,15 +16,11 @@ import type { Caller, QueryOptions, ServiceDependencies, WriteOptions } from '..
 import { requireLevel } from '../shared/require-level.ts';
 import { Deactivations } from './deactivations.ts';
 import { RecordCache } from './record-cache.ts';
+import { derivedUserId, newId } from './secrets.ts';
 import { externalIdOf, keysValidUntilMs, roleOf } from './user-policy.ts';
 import type { Profile, UserPolicy } from './user-policy.ts';
-
-interface StoredUser extends Profile {
-  readonly id: string;
-  readonly disabled: boolean;
-  readonly createdAtMs: number;
-  readonly lastSignInAtMs: number;
-}
+import { isUser } from './user-record.ts';
+import type { StoredUser } from './user-record.ts';
 
 export interface User extends StoredUser {
   /** Set by the provider through SCIM, independently of `disabled`, which administrators set. */
@@ -38,21 +34,10 @@ export interface AddressHolder {
   readonly address: string;
 }
 
-const isUser = hasFields<StoredUser>({
-  id: isText,
-  issuer: isText,
-  subject: isText,
-  objectId: isOptional(isText),
-  name: isText,
-  email: isOptional(isText),
-  isEmailUnverified: isOptional(isFlag),
-  groups: isListOf(isText),
-  disabled: isFlag,
-  createdAtMs: isCount,
-  lastSignInAtMs: isCount,
-});
+type Person = Profile & Pick<StoredUser, 'invited'>;
 
-const idBytes = 12;
+/** Beyond this, reading all users takes fewer requests. */
+const pointReadsMax = 64;
 
 /** All methods that take options throw ServiceError. */
 export class Users {
@@ -72,26 +57,70 @@ export class Users {
     this.#cache = new RecordCache({ get: async (id, options) => this.#get(id, options) }, dependencies.clock);
   }
 
+  get allowsInvitations(): boolean {
+    return this.#policy.invitations;
+  }
+
+  /** Whether the feature level allows the fields of invited users. */
+  get storesInvited(): boolean {
+    return levelOf(this.#dependencies.shards.map()) >= features.invitations.level;
+  }
+
+  async requireLevel(options: WriteOptions): Promise<void> {
+    await requireLevel(this.#dependencies, features.users, options);
+  }
+
   idOf({ issuer, subject }: Profile): string {
-    return toHex(this.#dependencies.sha256(utf8(JSON.stringify([issuer, subject]))).subarray(0, idBytes));
+    return derivedUserId(this.#dependencies, subject, issuer);
   }
 
-  roleOf(profile: Profile): Role | undefined {
-    return roleOf(this.#policy, profile);
+  idOfAddress(address: string): string {
+    return derivedUserId(this.#dependencies, address);
   }
 
-  keysValidUntilMs({ lastSignInAtMs }: User): number | undefined {
-    return keysValidUntilMs(this.#policy, lastSignInAtMs, this.#dependencies.clock.nowMs());
+  /** Returns an invited user who is not stored yet. */
+  newInvited(email: string, name: string, role: Role): User {
+    return {
+      id: this.idOfAddress(email),
+      issuer: '',
+      subject: '',
+      name,
+      email,
+      groups: [],
+      disabled: false,
+      isDeactivated: false,
+      createdAtMs: Math.floor(this.#dependencies.clock.nowMs()),
+      lastSignInAtMs: 0,
+      invited: { role, sessionEpoch: newId(this.#dependencies), invitedBy: [] },
+    };
   }
 
-  async isDeactivated(profile: Profile, options: WriteOptions): Promise<boolean> {
-    return this.deactivations.has(externalIdOf(this.#policy, profile), options);
+  roleOf(person: Person): Role | undefined {
+    if (person.invited === undefined) return roleOf(this.#policy, person);
+    return this.allowsInvitations ? person.invited.role : undefined;
+  }
+
+  /** The keys of an invited user are never suspended, because no provider can have removed that user unnoticed. */
+  keysValidUntilMs({ lastSignInAtMs, invited }: User): number | undefined {
+    return invited ? Infinity : keysValidUntilMs(this.#policy, lastSignInAtMs, this.#dependencies.clock.nowMs());
+  }
+
+  async isDeactivated(profile: Person, options: WriteOptions): Promise<boolean> {
+    return this.deactivations.has(this.#externalIdOf(profile), options);
   }
 
   /** Returns the users with this SCIM `externalId`. Entra ID gives a person another subject for each client ID. */
   async withExternalId(externalId: string, options: WriteOptions): Promise<readonly StoredUser[]> {
     const records = await this.#store.find([`subject:${externalId}`, `objectId:${externalId}`], options);
-    return records.map(({ value }) => value).filter((user) => externalIdOf(this.#policy, user) === externalId);
+    return records.map(({ value }) => value).filter((user) => this.#externalIdOf(user) === externalId);
+  }
+
+  /** Returns a user of the current provider with this lower-case address, unless it is reported as unverified. */
+  async providerUserAt(address: string, options: WriteOptions): Promise<StoredUser | undefined> {
+    const users = (await this.#store.find([`email:${address}`], options)).map(({ value }) => value);
+    return users.find(
+      (user) => !user.invited && user.isEmailUnverified !== true && this.#externalIdOf(user) !== undefined,
+    );
   }
 
   /** Returns the users of the current provider who have one of these lower-case email addresses and are not disabled. */
@@ -101,7 +130,7 @@ export class Users {
       options,
     );
     return records.flatMap(({ id, value }) => {
-      const externalId = externalIdOf(this.#policy, value);
+      const externalId = value.invited ? undefined : this.#externalIdOf(value);
       const address = value.email?.toLowerCase();
       return value.disabled || externalId === undefined || address === undefined ? [] : { id, externalId, address };
     });
@@ -113,22 +142,47 @@ export class Users {
       this.#recordChange({ ...user, isDeactivated: !isDeactivated }, { ...user, isDeactivated }, actor);
   }
 
-  /** Creates or updates a user at sign-in. A disabled user is returned unchanged. */
-  async record(profile: Profile, options: WriteOptions): Promise<User> {
+  /** Returns the ID of the user who has signed in with this account of the provider. */
+  async knownIdOf(profile: Profile, { deadlineMs }: WriteOptions): Promise<string | undefined> {
+    const own = await this.#store.get(this.idOf(profile), { deadlineMs, consistency: 'linearizable' });
+    if (own !== undefined || !this.storesInvited) return own?.id;
+    const records = await this.#store.find([`subject:${profile.subject}`], { deadlineMs });
+    return records.find(({ value }) => this.idOf(value) === this.idOf(profile))?.id;
+  }
+
+  /** Creates or updates a user at single sign-on. A disabled user is returned unchanged. */
+  async record(profile: Profile, options: WriteOptions, id = this.idOf(profile)): Promise<User> {
     if (profile.objectId !== undefined) await requireLevel(this.#dependencies, features.scimClaim, options);
-    const id = this.idOf(profile);
     const nowMs = this.#dependencies.clock.nowMs();
-    return this.#modify(id, options, (user) =>
-      user?.disabled === true
-        ? user
-        : { ...profile, id, disabled: false, createdAtMs: user?.createdAtMs ?? nowMs, lastSignInAtMs: nowMs },
-    );
+    return this.modify(id, options, (user) => {
+      if (user?.disabled === true) return user;
+      if (user !== undefined && user.invited === undefined && this.idOf(user) !== this.idOf(profile))
+        throw new ServiceError('conflict', 'another account has just signed in with the same address');
+      const { createdAtMs = nowMs, creatorId, revokedKeyIds } = user ?? {};
+      return { ...profile, id, disabled: false, createdAtMs, lastSignInAtMs: nowMs, creatorId, revokedKeyIds };
+    });
+  }
+
+  /** Stores a user unless they exist, and returns the stored one. */
+  async add(person: User, options: WriteOptions): Promise<User> {
+    const { isDeactivated: _, ...user } = person;
+    await requireLevel(this.#dependencies, features.invitations, options);
+    return this.modify(user.id, options, (existing) => existing ?? user);
   }
 
   async setDisabled(id: string, disabled: boolean, options: WriteOptions): Promise<User> {
-    return this.#modify(id, options, (user = userNotFound(id)) =>
-      user.disabled === disabled ? user : { ...user, disabled },
+    return this.modify(id, options, (user = userNotFound(id)) =>
+      user.disabled === disabled ? user : { ...this.#signedOut(user), disabled },
     );
+  }
+
+  /** Invalidates the sessions and the unused URL of an invited user in one write. */
+  async signOut(id: string, options: WriteOptions): Promise<void> {
+    await this.modify(id, options, (user = userNotFound(id)) => this.#signedOut(user));
+  }
+
+  async allInvited(options: WriteOptions): Promise<readonly StoredUser[]> {
+    return (await this.#store.all(options)).map(({ value }) => value).filter(({ invited }) => invited !== undefined);
   }
 
   async delete(id: string, { deadlineMs, actor }: WriteOptions): Promise<void> {
@@ -140,6 +194,17 @@ export class Users {
     return (await this.#get(id, options))?.value;
   }
 
+  /** Returns those of these users that exist. */
+  async findAll(ids: readonly string[], { deadlineMs }: WriteOptions): Promise<readonly User[]> {
+    const options = { deadlineMs, consistency: 'linearizable' } as const;
+    const stored =
+      ids.length > pointReadsMax ? new Set((await this.#store.all(options)).map(({ id }) => id)) : undefined;
+    const found = await Promise.all(
+      ids.filter((id) => stored?.has(id) ?? true).map(async (id) => this.find(id, options)),
+    );
+    return found.filter((user) => user !== undefined);
+  }
+
   /** Lists users in ID order. */
   async list(
     query: { readonly after: string | undefined; readonly limit: number },
@@ -147,7 +212,7 @@ export class Users {
   ): Promise<{ readonly users: readonly User[]; readonly next: string | undefined }> {
     const { records, next } = await this.#store.list(query, options);
     const has = await this.deactivations.loadAll(options);
-    const users = records.map(({ value }) => ({ ...value, isDeactivated: has(externalIdOf(this.#policy, value)) }));
+    const users = records.map(({ value }) => ({ ...value, isDeactivated: has(this.#externalIdOf(value)) }));
     return { users, next };
   }
 
@@ -166,12 +231,13 @@ export class Users {
     return { ...record, value: { ...record.value, isDeactivated: await this.isDeactivated(record.value, options) } };
   }
 
-  async #modify(
+  /** Changes a user by compare-and-set, and records a change of their access in the audit log. */
+  async modify(
     id: string,
     { deadlineMs, actor }: WriteOptions,
     change: (user?: StoredUser) => StoredUser,
   ): Promise<User> {
-    await requireLevel(this.#dependencies, features.users, { deadlineMs });
+    await this.requireLevel({ deadlineMs });
     let isDeactivated = false;
     const changeRecord = async (record: StoredRecord<StoredUser> | undefined): Promise<StoredUser> => {
       const changed = change(record?.value);
@@ -187,6 +253,15 @@ export class Users {
     return user;
   }
 
+  #externalIdOf(person: Person): string | undefined {
+    return person.invited ? person.invited.externalId : externalIdOf(this.#policy, person);
+  }
+
+  #signedOut(user: StoredUser): StoredUser {
+    if (user.invited === undefined) return user;
+    return { ...user, invited: { ...user.invited, sessionEpoch: newId(this.#dependencies), invitation: undefined } };
+  }
+
   /** Records a change to a user's access or identity in the audit log. */
   #recordChange(before: User | undefined, after: User, actor: Caller | undefined): void {
     const [previousRole, role] = [before, after].map(
@@ -194,22 +269,27 @@ export class Users {
     );
     const addedGroups = missingFrom(before?.groups, after.groups);
     const removedGroups = missingFrom(after.groups, before?.groups);
-    const isSame = (['name', 'email', 'disabled', 'isDeactivated'] as const).every(
+    const isSame = (['name', 'email', 'issuer', 'disabled', 'isDeactivated'] as const).every(
       (field) => before?.[field] === after[field],
     );
     if (isSame && previousRole === role && addedGroups.length + removedGroups.length === 0) return;
     const { id, name, email } = after;
     const subject = `${userPrefix}${id}`;
     const previousName = before?.name === name ? undefined : before?.name;
-    const details = { role, previousRole, addedGroups, removedGroups, name, previousName, email };
+    const movedToSingleSignOn = before?.invited && !after.invited ? true : undefined;
+    const details = { role, previousRole, addedGroups, removedGroups, name, previousName, email, movedToSingleSignOn };
     const by = { actor: actor?.name, credential: actor?.credential };
     this.#events?.record({ type: 'user.changed', ...by, subject, target: subject, outcome: 'ok', details });
   }
 }
 
 /** Both IDs are indexed, because `oidc.scimClaim` can change. */
-function keysOf({ subject, objectId, email }: StoredUser): readonly string[] {
-  const values = Object.entries({ subject, objectId, email: email?.toLowerCase() });
+function keysOf({ subject, objectId, email, invited }: StoredUser): readonly string[] {
+  const values = Object.entries({
+    subject: invited ? invited.externalId : subject,
+    objectId,
+    email: email?.toLowerCase(),
+  });
   return values.flatMap(([name, value]) => (value === undefined ? [] : `${name}:${value}`));
 }
 

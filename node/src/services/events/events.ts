@@ -31,6 +31,8 @@ import { readRound } from './read-round.ts';
 export interface EventQuery extends EventFilter {
   /** In its stored form. */
   readonly code?: string | undefined;
+  /** A further filter, which this node applies instead of the shards. */
+  readonly matches?: ((event: AuditEvent) => boolean) | undefined;
   readonly sinceMs?: number | undefined;
   readonly isNewestFirst?: boolean | undefined;
   /** If undefined, the list starts with the oldest or the newest event. */
@@ -85,7 +87,7 @@ export class EventService {
     await this.#requireLevel(options, types);
     const keptSinceMs = this.keepMs === 0 ? 0 : Math.max(0, Math.floor(clock.nowMs() - this.keepMs));
     const sinceMs = Math.max(keptSinceMs, query.sinceMs ?? 0);
-    const filter = { actor, types, isNewestFirst, sinceMs, code, newest: query.newest };
+    const filter = { actor, types, isNewestFirst, sinceMs, code, newest: query.newest, matches: query.matches };
     const events: AuditEvent[] = [];
     let [ranges, readUntilMs, more] = [given?.ranges ?? unreadRanges, this.#currentHourMs(), true];
     const startedMs = readUntilMs;

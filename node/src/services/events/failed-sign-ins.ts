@@ -7,6 +7,7 @@ import type { EventService } from './events.ts';
 
 const reasons = {
   token: 'invalidToken',
+  invitation: 'invalidInvitation',
   denied: 'accessDenied',
   invalid: 'invalidAttempt',
   provider: 'providerError',
@@ -31,7 +32,7 @@ export class FailedSignIns {
   }
 
   /** @param user the `user:ID` of a known person whom the provider has authenticated */
-  add(kind: SignInError['kind'] | 'token', user?: string): void {
+  add(kind: SignInError['kind'] | 'token' | 'invitation', user?: string): void {
     if (this.#events.keepMs === 0) return;
     for (const name of ['count', reasons[kind]]) this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
     if (user !== undefined && this.#users.size < maxUsers) this.#users.add(user);

@@ -17,6 +17,7 @@ import type { NewestEvents } from './newest-events.ts';
 
 export interface RoundQuery extends EventFilter {
   readonly code: string | undefined;
+  readonly matches: ((event: AuditEvent) => boolean) | undefined;
   readonly sinceMs: number;
   readonly isNewestFirst: boolean;
   readonly ranges: readonly CursorRange[];
@@ -51,6 +52,7 @@ export async function readRound(shards: Shards, query: RoundQuery, options: Call
   const [horizon] = pages.flatMap(({ more, last }) => (more && last !== undefined ? [last] : [])).sort(order);
   const found = pages
     .flatMap(({ events, ranges }) => events.map((event) => ({ event, ranges, position: eventPosition(event) })))
+    .filter(({ event }) => query.matches?.(event) ?? true)
     .filter(({ position }) => horizon === undefined || order(position, horizon) <= 0)
     .filter(({ event, ranges, position }) => isAfter(position, positionAt(ranges, utf8(eventRoutingKey(event)))))
     .sort((a, b) => order(a.position, b.position));

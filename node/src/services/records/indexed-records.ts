@@ -19,7 +19,7 @@ import { currentMap } from '../shared/find-shard.ts';
 import { allRecords } from './all-records.ts';
 import { jsonRecords } from './json-records.ts';
 import { newRecordStore } from './records.ts';
-import type { RecordStore, RecordType, StoredRecord, Updated } from './records.ts';
+import type { RecordStore, RecordType, StoredRecord, Updated, UpdateOptions } from './records.ts';
 
 type Entry = StoredRecord<readonly string[]>;
 
@@ -51,12 +51,20 @@ export class IndexedRecords<T> {
   readonly list: RecordStore<T>['list'];
   readonly #dependencies: ServiceDependencies;
   readonly #kind: string;
+  readonly #level: number;
   readonly #keysOf: (value: T) => readonly string[];
   readonly #records: RecordStore<T>;
   readonly #entries: RecordStore<readonly string[]>;
   readonly #progress: RecordStore<Progress>;
 
-  constructor(dependencies: ServiceDependencies, type: RecordType<T>, keysOf: (value: T) => readonly string[]) {
+  /** @param level the feature level from which every node maintains the index */
+  constructor(
+    dependencies: ServiceDependencies,
+    type: RecordType<T>,
+    keysOf: (value: T) => readonly string[],
+    level = recordIndexLevel,
+  ) {
+    this.#level = level;
     this.#dependencies = dependencies;
     this.#kind = type.kind;
     this.#keysOf = keysOf;
@@ -84,7 +92,7 @@ export class IndexedRecords<T> {
   async update(
     id: string,
     change: (current: StoredRecord<T> | undefined) => T | Promise<T>,
-    options: WriteOptions,
+    options: UpdateOptions<T>,
   ): Promise<Updated<T, T>> {
     let obsolete: readonly Entry[] = [];
     const changeRecord = async (current: StoredRecord<T> | undefined): Promise<T> => {
@@ -111,7 +119,7 @@ export class IndexedRecords<T> {
   }
 
   #hasIndex(): boolean {
-    return levelOf(currentMap(this.#dependencies.shards)) >= recordIndexLevel;
+    return levelOf(currentMap(this.#dependencies.shards)) >= this.#level;
   }
 
   #indexedKeys(value: T | undefined): readonly string[] {

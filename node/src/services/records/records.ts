@@ -58,7 +58,7 @@ interface RecordWriteOptions extends MutationOptions {
   readonly expiresAtMs?: number | undefined;
 }
 
-interface UpdateOptions<T> extends WriteOptions {
+export interface UpdateOptions<T> extends WriteOptions {
   /** Returns when the new value expires. By default, it never expires. */
   readonly expiryOf?: (value: T) => number | undefined;
 }

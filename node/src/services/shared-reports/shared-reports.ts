@@ -110,12 +110,33 @@ export class SharedReports {
     await this.#store.delete(id, { deadlineMs, actor });
   }
 
-  /** Returns the reports that were created under this name. It reads all reports. */
-  async createdBy(name: string, options: CallOptions): Promise<readonly StoredReport[]> {
+  /** Returns the reports that a person created or inherited, and those of these issuers. It reads all reports. */
+  async createdBy(
+    name: string,
+    options: CallOptions,
+    issuerIds: readonly string[] = [],
+  ): Promise<readonly StoredReport[]> {
     const reports: StoredReport[] = [];
-    for await (const report of findReports(this.#dependencies, {}, options))
-      if (report.value.createdBy === name) reports.push(report);
+    for await (const report of findReports(this.#dependencies, {}, options)) {
+      const { createdBy, heirId, issuerId } = report.value;
+      if (createdBy === name || heirId === name || issuerIds.includes(issuerId)) reports.push(report);
+    }
     return reports;
+  }
+
+  /** Lets the reports of these issuers work for as long as a person has access. */
+  async inherit(heirId: string, issuerIds: readonly string[], options: WriteOptions): Promise<void> {
+    if (issuerIds.length === 0) return;
+    const reports = await this.createdBy(heirId, options, issuerIds);
+    const updates = reports
+      .filter(({ value }) => issuerIds.includes(value.issuerId) && value.heirId === undefined)
+      .map(async ({ id, expiresAtMs }) =>
+        this.#store.update(id, (report) => report && { ...report.value, heirId }, {
+          ...options,
+          expiryOf: () => expiresAtMs,
+        }),
+      );
+    await Promise.all(updates);
   }
 
   /** Revokes the reports that a person created, except those of a team's links, on which the team may rely. */

@@ -43,6 +43,8 @@ export interface Caller {
   readonly memberId?: string | undefined;
   /** Set for a signed token: the creator ID of the credential that requested it. */
   readonly issuerCreatorId?: string | undefined;
+  /** The creator ID of the person behind the credential, even if it is bound to a team. */
+  readonly personCreatorId?: string | undefined;
   readonly isAdmin?: boolean | undefined;
   /** Set if the request waits for more replicas than a quorum. Each write adds its shard to this set. */
   readonly writtenShards?: Set<ShardId> | undefined;

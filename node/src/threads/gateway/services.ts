@@ -19,6 +19,7 @@ import { callWithin } from '../../ports/deadline.ts';
 import type { SearchEndpoint } from '../../ports/search-index.ts';
 import type { Shards } from '../../ports/shards.ts';
 import { ApiKeys } from '../../services/access/api-keys.ts';
+import { Invitations } from '../../services/access/invitations.ts';
 import { ManagedKeys } from '../../services/access/managed-keys.ts';
 import { ScimGroups } from '../../services/access/scim-groups.ts';
 import { ScimUsers } from '../../services/access/scim-users.ts';
@@ -113,6 +114,7 @@ export interface Services extends WebhookServices {
   readonly apiKeys: ApiKeys;
   readonly sessions: Sessions;
   readonly users: Users;
+  readonly invitations: Invitations;
   readonly scimUsers: ScimUsers;
   readonly scimGroups: ScimGroups;
   readonly teams: Teams;
@@ -264,12 +266,13 @@ function accessServices(
 ) {
   const stores = {
     apiKeys: new ApiKeys(dependencies),
-    sessions: new Sessions(dependencies, events),
-    users: new Users(dependencies, config.oidc, events),
+    sessions: new Sessions(dependencies, config.auth, events),
+    users: new Users(dependencies, { ...config.oidc, invitations: config.auth.invitations }, events),
     teams: new Teams(dependencies),
     presets: new Presets(dependencies),
     scimGroups: new ScimGroups(dependencies),
   };
   const managedKeys = new ManagedKeys(dependencies, stores.apiKeys);
-  return { ...stores, managedKeys, scimUsers: new ScimUsers(dependencies, { ...stores, sharedReports }) };
+  const invitations = new Invitations(dependencies, { ...stores, sharedReports });
+  return { ...stores, managedKeys, invitations, scimUsers: new ScimUsers(dependencies, { ...stores, sharedReports }) };
 }

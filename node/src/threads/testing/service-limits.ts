@@ -7,6 +7,7 @@ import { systemTimers } from '../../adapters/system/system-timers.ts';
 import type { Config } from '../../config/options.ts';
 import { freshLink } from '../../core/statemachine/rows/link.ts';
 import { newVisitMemory, VisitQueue } from '../../servers/redirect/visit-queue.ts';
+import { Sessions } from '../../services/access/sessions.ts';
 import { Users } from '../../services/access/users.ts';
 import { dayMs } from '../../services/click-storage/click-series.ts';
 import { ClickFolder } from '../../services/clicks/fold/click-folder.ts';
@@ -48,11 +49,18 @@ export async function countClick({ clicks, counters }: Config): Promise<void> {
   );
 }
 
-export async function recordSignIn({ events: { keepDays }, oidc }: Config): Promise<void> {
+export async function recordSignIn({ events: { keepDays }, oidc, auth }: Config): Promise<void> {
   const dependencies = fakeDependencies(new FakeShards());
-  const users = new Users(dependencies, oidc);
+  const users = new Users(dependencies, { ...oidc, ...auth });
   const user = await users.record({ issuer: 'https://id.example', subject: '1', name: 'Ann', groups: [] }, options);
   expect(users.keysValidUntilMs(user)).toBe(user.lastSignInAtMs + oidc.keyGraceDays * dayMs);
+  const sessions = new Sessions(dependencies, auth);
+  for (const method of ['oidc', 'invitation'] as const) {
+    const { token } = await sessions.create({ id: user.id, token: '', role: 'member', method }, options);
+    await sessions.load(token);
+    const ttlMs = method === 'oidc' ? auth.sessionHours * 3_600_000 : auth.invitedSessionDays * dayMs;
+    expect(sessions.verify(token)?.expiresAtMs).toBe(user.lastSignInAtMs + ttlMs);
+  }
   const events = new EventService(dependencies, keepDays * dayMs);
   events.record({ type: 'session.created', actor: 'ann', subject: 'ann', outcome: 'ok' });
   await expect.poll(async () => (await events.list({ limit: 10 }, options)).events).toHaveLength(Math.min(1, keepDays));

@@ -21,7 +21,7 @@ const forms: readonly (readonly [RegExp, string])[] = [
   [/-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g, removed],
   [/\b(bearer|basic)\s+[\w.~+/=-]{6,}/gi, `$1 ${removed}`],
   [/\beyJ[\w-]{8,}\.[\w-]{8,}\.[\w-]*/g, removed],
-  [/\b(sl[krs]_[0-9a-f]{16}_)[0-9a-f]{64}/g, `$1${removed}`],
+  [/\b(sl[ikrs]_[0-9a-f]{16,24}_)[0-9a-f]{64}/g, `$1${removed}`],
   [/\b(?:AKIA|ASIA)[A-Z0-9]{12,}\b/g, removed],
   [/([a-z][a-z0-9+.-]*:\/\/)[^\s/@"'<>]+@/gi, `$1${removed}@`],
 ];

@@ -7,6 +7,7 @@ import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { roles, rolesHelp } from '@shortlink/common/roles.ts';
 import { signedTokenLimits } from '@shortlink/common/token-id.ts';
+import type { Api } from '../../client/api-client.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
@@ -66,7 +67,7 @@ export const apiKeyCreate = command({
           'usage',
           'a personal key acts as you; omit --role, --grants, --creator-id and --requests-per-minute',
         );
-      const url = await personalKeyPage(clientOf(apiOf({ ...flags, team: undefined })), {
+      const url = await personalKeyPage(apiOf({ ...flags, team: undefined }), {
         name: args.name,
         team: flags.team,
         expiresAt: expiryOf(flags),
@@ -193,13 +194,17 @@ async function allKeys(client: Client): Promise<readonly ApiKey[]> {
 }
 
 /** Returns the console's form for a new personal key, filled with these fields. @throws CliError */
-async function personalKeyPage(client: Client, fields: Readonly<Record<string, string | undefined>>): Promise<string> {
-  const { oidc } = await client.getSignInMethods();
-  if (oidc === undefined)
-    throw new CliError('failed', 'personal keys require single sign-on; ask an administrator for an API key');
+async function personalKeyPage(api: Api, fields: Readonly<Record<string, string | undefined>>): Promise<string> {
+  const { oidc, invitations } = await clientOf(api).getSignInMethods();
+  if (oidc === undefined && invitations === undefined)
+    throw new CliError(
+      'failed',
+      'personal keys require single sign-on or invitations; ask an administrator for an API key',
+    );
   const query = new URLSearchParams();
   for (const [name, value] of Object.entries(fields)) if (value !== undefined) query.set(name, value);
-  return `${oidc.consoleUrl}#/personal-keys?${query.toString()}`;
+  const consoleUrl = (oidc ?? invitations)?.consoleUrl ?? `${api.endpoints[0]?.replace(/\/+$/, '')}/console/`;
+  return `${consoleUrl}#/personal-keys?${query.toString()}`;
 }
 
 function keyText(key: ApiKey): string {

@@ -7,7 +7,7 @@ import { SystemRandom } from '../../../adapters/system/system-random.ts';
 import { adminToken, startApi, userPolicy } from '../../../servers/testing/api-fixture.ts';
 import type { ApiFixture, RequestOptions } from '../../../servers/testing/api-fixture.ts';
 import { signedIn } from '../../../servers/testing/signed-in.ts';
-import { signIn } from '../../../services/access/user-lifecycle.ts';
+import { signIn } from '../../../services/access/provider-sign-in.ts';
 import { fakeDependencies } from '../../../services/testing/fake-shards.ts';
 import { webhookTools } from '../../../services/webhooks/testing/webhook-tools.ts';
 import { Webhooks } from '../../../services/webhooks/webhooks.ts';
@@ -137,6 +137,32 @@ test("creating a personal key prints the URL of the console's confirmation page"
     {},
   );
   expect(out).toContain('https://links.example.com/console/#/personal-keys?name=my+laptop&team=sales');
+  expect((await run('api-key create laptop --personal')).out).toContain(`${api.origin}/console/#/personal-keys`);
+  vi.spyOn(api.users, 'allowsInvitations', 'get').mockReturnValue(false);
   expect((await run('api-key create laptop --personal')).err).toContain('require single sign-on');
   expect((await run('api-key create laptop --personal --role admin')).exitCode).toBe(exitCodes.usage.code);
+});
+
+test('invites a person twice, changes their role and teams, and cancels the invitation', async () => {
+  await run('team set sales');
+  for (let i = 0; i < 2; i++)
+    expect((await run('user invite Ann@example.com --name Ann --teams sales')).out).toContain(
+      `${api.origin}/console/#/join/sli_`,
+    );
+  expect((await run('user invite ann@example.com --role admin')).exitCode).toBe(exitCodes.conflict.code);
+  expect((await run('team list')).out).toContain('Ann');
+  await run('user update ann@example.com --role editor --remove-teams sales');
+  expect((await run('team list')).out).not.toContain('Ann');
+  expect((await run('user list')).out).toMatch(/Ann +ann@example.com +editor +invited/);
+  expect((await run('user list --output json')).out).toContain('invitationExpiresAt');
+  await run('user sign-out ann@example.com');
+  expect((await run('user list --output json')).out).not.toContain('invitationExpiresAt');
+});
+
+test.each([false, true])('disabling by address revokes its keys (with single sign-on: %s)', async (usesProvider) => {
+  await run('api-key create Ann --role editor --creator-id ann@example.com');
+  if (usesProvider) await signedIn(api, 'ann', ['members']);
+  expect((await run('user integrations ann@example.com')).out).toMatch(/address key .* Ann/);
+  expect((await run('user disable ann@example.com')).out).toMatch(/^disabled .*\nrevoked API key Ann /);
+  expect((await run('user list')).out).not.toContain('enabled');
 });

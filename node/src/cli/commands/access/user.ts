@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-// Manages the people who have signed in through the identity provider (`shortlink user …`).
+// Invites and manages people (`shortlink user …`).
 import type { User, UserIntegrations } from '@shortlink/client/api.gen.ts';
+import { allPeople } from '@shortlink/client/people.ts';
+import { defined } from '@shortlink/common/assert.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
-import { userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
+import { invitationUrl } from '@shortlink/common/invitation-url.ts';
+import type { Role } from '@shortlink/common/roles.ts';
+import { roles, rolesHelp } from '@shortlink/common/roles.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
+import { expiryFlags, expiryOf } from '../../client/expiry-flags.ts';
+import { idIn, usersAt } from '../../client/find-owner.ts';
 import { cells } from '../../output/cells.ts';
 import { printResult } from '../../output/print-result.ts';
 
@@ -16,22 +22,127 @@ const userArgument = { name: 'user', help: 'user ID or email address, as shown b
 
 export const userList = command({
   path: ['user', 'list'],
-  summary: 'List the people who have signed in',
+  summary: 'List people',
   args: [],
   flags: clientFlags,
   run: async ({ flags, io }) => {
-    const users = (await allUsers(clientOf(apiOf(flags)))).toSorted((a, b) => a.name.localeCompare(b.name));
+    const users = await allPeople(clientOf(apiOf(flags)));
     printResult(io, flags.output, { users }, () =>
       renderTable(
         ['id', 'name', 'email', 'role', 'status', 'last sign-in'],
-        users.map(({ id, name, email, role, disabled, deactivated, lastSignInAt }) => {
-          const status = disabled ? 'disabled' : 'enabled';
-          return cells(id, name, email, role, deactivated === true ? 'deactivated' : status, lastSignInAt);
-        }),
+        users.map((user) =>
+          cells(
+            user.id,
+            user.name,
+            user.email,
+            user.role,
+            statusOf(user),
+            user.pending ? undefined : user.lastSignInAt,
+          ),
+        ),
       ),
     );
   },
 });
+
+function statusOf({ deactivated, disabled, pending, addressKeys = [] }: User): string {
+  if (deactivated === true) return 'deactivated';
+  if (disabled) return 'disabled';
+  return pending === true && addressKeys.length === 0 ? 'invited' : 'enabled';
+}
+
+const nameFlag = { kind: 'string', verbatim: true, unit: 'NAME', help: 'The person’s name.' } as const;
+const roleFlag = { kind: 'string', unit: 'ROLE', help: rolesHelp } as const;
+const teamsFlag = { kind: 'list', default: [], maxItems: 100, unit: 'NAME,NAME', help: 'Teams to join.' } as const;
+
+export const userInvite = command({
+  path: ['user', 'invite'],
+  summary: 'Print a single-use URL that signs a person in',
+  details: [
+    'A new person is a member unless you specify --role. For an existing person, the URL replaces their unused one.',
+    'It expires after 7 days by default, and 30 at most. No email is sent.',
+  ],
+  args: [{ name: 'email', help: 'the person’s email address' }],
+  flags: { name: nameFlag, role: roleFlag, teams: teamsFlag, ...expiryFlags, ...clientFlags },
+  run: async ({ flags, args: { email }, io }) => {
+    const { name, teams } = flags;
+    const role = roleOf(flags.role);
+    const expiresAt = expiryOf(flags);
+    const api = apiOf(flags);
+    const client = clientOf(api);
+    const known = usersAt(await allPeople(client), email).find(({ invited }) => invited);
+    if (known?.role !== undefined && ((role ?? known.role) !== known.role || (name ?? known.name) !== known.name))
+      throw new CliError(
+        'conflict',
+        `${known.email} already belongs to ${known.name}, with the role ${known.role}; omit --name and --role, or run shortlink user update`,
+      );
+    if (known !== undefined && teams.length > 0) await client.updateUser({ id: known.id, body: { addTeams: teams } });
+    const invitation = await (known === undefined
+      ? client.inviteUser({ body: { email, name, role: role ?? 'member', teams, expiresAt } })
+      : client.createInvitation({ id: known.id, body: { expiresAt } }));
+    const { url = invitationUrl(defined(api.endpoints[0], 'an API address'), invitation.token) } = invitation;
+    printResult(
+      io,
+      flags.output,
+      { ...invitation, url },
+      () => `${url}\n\nSend this URL privately. It signs in once, and expires at ${invitation.expiresAt}.`,
+    );
+    if (invitation.url === undefined)
+      io.err(
+        'shortlink: warning: api.publicUrl is not set, so the URL starts with --api; check that they can reach it',
+      );
+  },
+});
+
+export const userUpdate = command({
+  path: ['user', 'update'],
+  summary: 'Change a user’s role, name or teams',
+  details: [
+    'Their sessions, keys and reports stay valid. With single sign-on, the provider decides the name and role.',
+  ],
+  args: [userArgument],
+  flags: {
+    name: nameFlag,
+    role: roleFlag,
+    'add-teams': teamsFlag,
+    'remove-teams': { ...teamsFlag, help: 'Teams to leave. Membership through a provider group remains.' },
+    ...clientFlags,
+  },
+  run: async ({ flags, args, io }) => {
+    const { name, 'add-teams': addTeams, 'remove-teams': removeTeams } = flags;
+    const role = roleOf(flags.role);
+    if ((name ?? role ?? addTeams[0] ?? removeTeams[0]) === undefined)
+      throw new CliError('usage', 'nothing to change; specify --name, --role, --add-teams or --remove-teams');
+    const client = clientOf(apiOf(flags));
+    const user = await client.updateUser({
+      id: await idOf(client, args.user),
+      body: { name, role, addTeams, removeTeams },
+    });
+    printResult(io, flags.output, user, () => `updated ${user.name} (${user.id})`);
+  },
+});
+
+export const userSignOut = command({
+  path: ['user', 'sign-out'],
+  summary: 'Revoke a user’s sessions and unused invitation',
+  details: ['Their keys stay valid. Without single sign-on, they need a new URL from user invite.'],
+  args: [userArgument],
+  flags: clientFlags,
+  run: async ({ flags, args, io }) => {
+    const client = clientOf(apiOf(flags));
+    const id = await idOf(client, args.user);
+    await client.revokeUserSessions({ id });
+    printResult(io, flags.output, { id }, () => `signed out ${id} on all devices`);
+  },
+});
+
+/** @throws CliError */
+function roleOf(text: string | undefined): Role | undefined {
+  const role = roles.find((one) => one === text?.toLowerCase());
+  if (text !== undefined && role === undefined)
+    throw new CliError('usage', `--role must be one of ${roles.join(', ')}`);
+  return role;
+}
 
 function switchCommand(verb: 'disable' | 'enable', summary: string) {
   return command({
@@ -45,22 +156,27 @@ function switchCommand(verb: 'disable' | 'enable', summary: string) {
         id: await idOf(client, args.user),
         body: { disabled: verb === 'disable' },
       });
-      const done = `${verb}d ${user.name} (${user.id})`;
+      const revoked = (user.revokedKeys ?? []).map(({ id, name }) => `revoked API key ${name} (${id})`);
+      const done = [`${verb}d ${user.name} (${user.id})`, ...revoked].join('\n');
       printResult(io, flags.output, user, () => withIntegrations(done, user.integrations));
       if (verb === 'disable' && user.integrations === undefined) io.err(notListed(user.id));
+      if (verb === 'disable' && user.revokedKeys === undefined && user.email !== undefined)
+        io.err(
+          `shortlink: warning: this node’s release does not revoke API keys with the creator ID ${user.email}; see shortlink api-key list`,
+        );
     },
   });
 }
 
 export const userDisable = switchCommand(
   'disable',
-  'Reject a user’s sign-ins, and revoke their sessions, personal keys and personal reports',
+  'Reject a user’s sign-ins, and revoke their sessions, personal keys, address keys and personal reports',
 );
 export const userEnable = switchCommand('enable', 'Allow a disabled user to sign in again');
 
 export const userDelete = command({
   path: ['user', 'delete'],
-  summary: 'Delete a user’s profile, sessions, personal keys and personal reports',
+  summary: 'Delete a user’s profile, sessions, personal keys, address keys and personal reports',
   details: ['Their links are kept. Unlike a disabled user, they can sign in again if the provider allows it.'],
   args: [userArgument],
   flags: clientFlags,
@@ -89,12 +205,20 @@ export const userIntegrations = command({
   },
 });
 
-function integrationsTable({ webhooks, serviceKeys, sharedReports = [] }: UserIntegrations): string {
+function integrationsTable({
+  webhooks,
+  serviceKeys,
+  sharedReports = [],
+  addressKeys = [],
+  invitedUsers = [],
+}: UserIntegrations): string {
   return renderTable(
     ['kind', 'id', 'url or name', 'role', 'created'],
     [
       ...webhooks.map(({ id, url, createdAt }) => cells('webhook', id, url, undefined, createdAt)),
       ...serviceKeys.map(({ id, name, role, createdAt }) => cells('service key', id, name, role, createdAt)),
+      ...addressKeys.map(({ id, name, role, createdAt }) => cells('address key', id, name, role, createdAt)),
+      ...invitedUsers.map(({ id, email, role, createdAt }) => cells('invited person', id, email, role, createdAt)),
       ...sharedReports.map(({ id, code, tag, utmCampaign, creatorId = 'all owners', createdAt }) =>
         cells(
           'report',
@@ -112,7 +236,10 @@ function withIntegrations(done: string, integrations: UserIntegrations | undefin
   if (integrations === undefined || Object.values(integrations).flat().length === 0) return done;
   const advice =
     'Their webhooks and service keys keep working, and their team reports work again if they regain access.\n' +
-    'Remove them with webhook delete, api-key revoke or report revoke.';
+    'Remove them with webhook delete, api-key revoke or report revoke.' +
+    (integrations.invitedUsers
+      ? '\nThe people whom they invited keep their access. Check that each is a real colleague.'
+      : '');
   return `${done}\n\n${advice}\n${integrationsTable(integrations)}`;
 }
 
@@ -120,23 +247,12 @@ function notListed(id: string): string {
   return `shortlink: warning: could not list their webhooks, service keys and reports; run shortlink user integrations ${id}`;
 }
 
-async function allUsers(client: Client): Promise<readonly User[]> {
-  const users: User[] = [];
-  let cursor: string | undefined;
-  do {
-    const page = await client.listUsers({ cursor, limit: 1000 });
-    users.push(...page.users);
-    cursor = page.nextCursor;
-  } while (cursor !== undefined);
-  return users;
-}
-
 /** @throws CliError unless the text is an ID, a creator ID, or the email address of exactly one user */
 async function idOf(client: Client, given: string): Promise<string> {
   const text = given.trim().toLowerCase();
-  const id = userIdOf(text) ?? userIdOf(`${userPrefix}${text}`);
+  const id = idIn(text);
   if (id !== undefined) return id;
-  const ids = (await allUsers(client)).filter(({ email }) => email?.toLowerCase() === text).map((user) => user.id);
+  const ids = usersAt(await allPeople(client), text).map((user) => user.id);
   if (ids.length > 1)
     throw new CliError('usage', `several users have the address ${text}; specify one of ${ids.join(', ')}`);
   if (ids[0] === undefined)

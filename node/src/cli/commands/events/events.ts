@@ -11,10 +11,11 @@ import { jsonLine } from '@shortlink/common/cli/visible-text.ts';
 import { eventTypes } from '@shortlink/common/events.ts';
 import type { EventType } from '@shortlink/common/events.ts';
 import { parseOption } from '@shortlink/common/option-values.ts';
+import { userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
 import { queryClientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
-import { findOwner } from '../../client/find-owner.ts';
+import { findUser } from '../../client/find-owner.ts';
 import { parseRestoreTime } from '../../object-store/restore-time.ts';
 import { eventCells, eventHead, namedRows } from '../../output/event-rows.ts';
 import type { EventRow } from '../../output/event-rows.ts';
@@ -68,12 +69,12 @@ export const eventsCommand = command({
     let { cursor } = flags;
     await untilStopped(io, async ({ signal, waits, outDrained }) => {
       const client = queryClientOf({ ...apiOf(flags), signal }, io);
-      const actor = flags.actor && (await actorOf(client, io, flags.actor));
+      const { actor, user } = await actorOf(client, io, flags.actor);
       let hasEvents = false;
       for (let isFirst = true; !signal.aborted; isFirst = false) {
         try {
           if (isFirst) await warnIfUnaudited(client, io);
-          for await (const page of eventPages(client, { ...query, actor, cursor })) {
+          for await (const page of eventPages(client, { ...query, actor, user, cursor })) {
             hasEvents ||= page.events.length > 0;
             waits.end();
             if (page.missed)
@@ -103,10 +104,13 @@ export const eventsCommand = command({
 });
 
 /** @throws CliError */
-async function actorOf(client: Methods, io: Io, text: string): Promise<string> {
-  const actor = await findOwner(client, text);
-  if (actor.includes('@')) io.err(`shortlink: warning: no user has the address ${text}, so it is used as a token name`);
-  return actor;
+async function actorOf(client: Methods, io: Io, text: string | undefined): Promise<Pick<EventQuery, 'actor' | 'user'>> {
+  if (!text || userIdOf(text) !== undefined) return { actor: text };
+  const user = await findUser(client, text);
+  // A node that lists no address keys also lacks the filter by user.
+  if (user !== undefined) return user.addressKeys ? { user: user.id } : { actor: `${userPrefix}${user.id}` };
+  if (text.includes('@')) io.err(`shortlink: warning: no user has the address ${text}, so it is used as a token name`);
+  return { actor: text };
 }
 
 /** Explains a list that is empty or has gaps. */

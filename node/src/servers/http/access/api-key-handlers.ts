@@ -5,12 +5,12 @@ import type { apiKey, apiKeyOperations, newApiKey } from '@shortlink/api/resourc
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { looksLikeUser } from '@shortlink/common/user-ids.ts';
+import { apiKeyPrefix } from '../../../services/access/api-keys.ts';
 import type { ApiKey, ApiKeys, NewApiKey } from '../../../services/access/api-keys.ts';
 import { anonymousCreatorId } from '../../../services/links/fields/link-fields.ts';
 import type { Authenticator } from '../../auth/authenticator.ts';
 import { authenticationDisabled } from '../../auth/authorization.ts';
 import { checkGrants, grantWarning, ownerOf } from '../../auth/grants.ts';
-import { apiKeyPrefix } from '../../auth/roles.ts';
 import { describeKey } from '../../shared/describe-change.ts';
 import type { Handlers } from '../request/handler.ts';
 

@@ -2,14 +2,15 @@
 // Implements the operations with which users manage their own API keys.
 import type { Json } from '@shortlink/api/operation.ts';
 import type { personalKey, personalKeyOperations } from '@shortlink/api/resources/people.ts';
+import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { teamNameOf, teamPrefix } from '@shortlink/common/team-names.ts';
-import { userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
+import { userIdOf } from '@shortlink/common/user-ids.ts';
+import { apiKeyPrefix } from '../../../services/access/api-keys.ts';
 import type { ApiKey } from '../../../services/access/api-keys.ts';
 import { notMember } from '../../auth/authorization.ts';
 import type { StoredCredentials } from '../../auth/principal-resolver.ts';
 import type { Principal } from '../../auth/principals.ts';
-import { apiKeyPrefix } from '../../auth/roles.ts';
 import { describeKey } from '../../shared/describe-change.ts';
 import type { Context, Handlers } from '../request/handler.ts';
 import { apiKeyJson } from './api-key-handlers.ts';
@@ -30,8 +31,14 @@ export function personalKeyHandlers({ apiKeys, teams }: StoredCredentials): Hand
       // If a key could create keys, revoking a leaked one would not end the access that it gave.
       const userId = userIdOf(principal?.id);
       if (userId === undefined)
-        throw new ServiceError('forbidden', 'only a single sign-on session can create a personal key; use the console');
-      const member = { creatorId: `${userPrefix}${userId}`, groups: principal?.user?.groups ?? [] };
+        throw new ServiceError(
+          'forbidden',
+          'only a session from single sign-on or an invitation can create a personal key; use the console',
+        );
+      const member = {
+        creatorId: defined(principal?.personCreatorId, 'the creator ID of a user'),
+        groups: principal?.user?.groups ?? [],
+      };
       if (team !== undefined) {
         await teams.load(team);
         if (!teams.has(team, member)) throw notMember(team);
@@ -57,5 +64,8 @@ export function personalKeyHandlers({ apiKeys, teams }: StoredCredentials): Hand
 
 function requireUser(principal: Principal | undefined): string {
   if (principal?.user !== undefined && principal.signedId === undefined) return principal.user.id;
-  throw new ServiceError('forbidden', 'this operation requires a single sign-on session or a personal key');
+  throw new ServiceError(
+    'forbidden',
+    'this operation requires a personal key, or a session from single sign-on or an invitation',
+  );
 }

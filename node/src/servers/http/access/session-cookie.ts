@@ -3,6 +3,7 @@
 // as the same site. The cookie is therefore accepted only with a custom header, which forms and images cannot send, and
 // only from the API's own origin, even if CORS allows others.
 import type { IncomingHttpHeaders } from 'node:http';
+import { ServiceError } from '@shortlink/common/errors.ts';
 import { mayUseCookies } from '../../shared/cors.ts';
 import { requestHead } from '../../shared/public-url.ts';
 import { isSecure, readCookie } from '../../shared/token-cookie.ts';
@@ -10,7 +11,7 @@ import type { RequestMessage } from '../request/handler.ts';
 
 const cookieName = 'shortlink-session';
 
-export function mayUseSession(headers: IncomingHttpHeaders): boolean {
+function mayUseSession(headers: IncomingHttpHeaders): boolean {
   return headers['x-shortlink-session'] !== undefined && mayUseCookies([], headers);
 }
 
@@ -25,4 +26,12 @@ export function sessionTokenOf(headers: IncomingHttpHeaders): string | undefined
 export function sessionCookie(token: string, maxAgeMs: number, message: RequestMessage, isHttps = false): string {
   const secure = isHttps || isSecure(requestHead(message)) ? '; Secure' : '';
   return `${cookieName}=${token}; Max-Age=${maxAgeMs / 1000}; HttpOnly; SameSite=Strict${secure}`;
+}
+
+export function requireSameOrigin({ headers }: RequestMessage): void {
+  if (mayUseSession(headers)) return;
+  throw new ServiceError(
+    'forbidden',
+    'session requests must be same-origin and send "X-Shortlink-Session: 1"; a proxy must preserve the Host header',
+  );
 }

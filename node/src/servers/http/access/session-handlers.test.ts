@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { sessionTtlMs } from '../../../services/access/sessions.ts';
 import { newAuthenticator } from '../../auth/authenticator.ts';
 import { adminToken, forApp, startApi, testTokens } from '../../testing/api-fixture.ts';
 import type { ApiResponse, ApiFixture } from '../../testing/api-fixture.ts';
@@ -62,7 +61,7 @@ test('wrong tokens, signed tokens and altered cookies are rejected', async () =>
 
 test('a session expires', async () => {
   const session = await signIn();
-  api.shards.nowMs += sessionTtlMs - 1;
+  api.shards.nowMs += 12 * 3_600_000 - 1;
   expect((await call('GET', session)).status).toBe(200);
   api.shards.nowMs += 1;
   expect((await call('GET', session)).status).toBe(401);

@@ -5,15 +5,15 @@ import type { session, sessionOperations } from '@shortlink/api/resources/access
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { sessionTtlMs } from '../../../services/access/sessions.ts';
+import { userIdOf } from '@shortlink/common/user-ids.ts';
 import type { FailedSignIns } from '../../../services/events/failed-sign-ins.ts';
 import type { Authenticator } from '../../auth/authenticator.ts';
 import { authenticationDisabled, callerOf } from '../../auth/authorization.ts';
 import type { StoredCredentials } from '../../auth/principal-resolver.ts';
 import type { Principal } from '../../auth/principals.ts';
 import { roleOf } from '../../auth/roles.ts';
-import type { Handlers, RequestMessage } from '../request/handler.ts';
-import { mayUseSession, sessionCookie, sessionTokenOf } from './session-cookie.ts';
+import type { Handlers } from '../request/handler.ts';
+import { requireSameOrigin, sessionCookie, sessionTokenOf } from './session-cookie.ts';
 
 export function sessionHandlers(
   { sessions, users }: StoredCredentials,
@@ -24,6 +24,8 @@ export function sessionHandlers(
     authentication: authenticator.isConfigured,
     name: (principal.user && users.peek(principal.user.id)?.name) ?? principal.name,
     userId: principal.user?.id,
+    userCreatorId: principal.user && users.peek(principal.user.id)?.creatorId,
+    method: methodOf(principal),
     role: roleOf(principal),
     scope: principal.scope,
     creatorId: principal.creatorId,
@@ -46,7 +48,7 @@ export function sessionHandlers(
         { id: parent.id, token, role: roleOf(parent) },
         { ...options, actor: callerOf(parent) },
       );
-      setHeader('set-cookie', sessionCookie(created.token, sessionTtlMs, message));
+      setHeader('set-cookie', sessionCookie(created.token, created.ttlMs, message));
       return toJson({ ...parent, expiresAtMs: Math.min(parent.expiresAtMs, created.expiresAtMs) });
     },
     deleteSession: async (_input, { message, options, setHeader }) => {
@@ -57,10 +59,7 @@ export function sessionHandlers(
   };
 }
 
-function requireSameOrigin({ headers }: RequestMessage): void {
-  if (mayUseSession(headers)) return;
-  throw new ServiceError(
-    'forbidden',
-    'session requests must be same-origin and send "X-Shortlink-Session: 1"; a proxy must preserve the Host header',
-  );
+function methodOf({ id, user }: Principal): Json<typeof session>['method'] {
+  if (userIdOf(id) === undefined) return undefined;
+  return user?.sessionEpoch === undefined ? 'oidc' : 'invitation';
 }

@@ -10,10 +10,10 @@ import { SignInError } from '../../../ports/identity-provider.ts';
 import type { IdentityProvider } from '../../../ports/identity-provider.ts';
 import { profileOf } from '../../../services/access/profiles.ts';
 import type { ProfileRules } from '../../../services/access/profiles.ts';
-import { sessionTtlMs } from '../../../services/access/sessions.ts';
-import { signIn } from '../../../services/access/user-lifecycle.ts';
+import { signIn } from '../../../services/access/provider-sign-in.ts';
+import type { UserStores } from '../../../services/access/user-lifecycle.ts';
 import type { FailedSignIns } from '../../../services/events/failed-sign-ins.ts';
-import type { StoredCredentials } from '../../auth/principal-resolver.ts';
+import type { Authenticator } from '../../auth/authenticator.ts';
 import { requestTarget } from '../../shared/request-target.ts';
 import { RawResponse } from '../request/handler.ts';
 import type { Context, Handlers, RequestMessage } from '../request/handler.ts';
@@ -34,12 +34,18 @@ export interface SingleSignOn extends ProfileRules {
 }
 
 export function signInHandlers(
-  stores: StoredCredentials,
+  stores: UserStores & { readonly authenticator: Authenticator; readonly apiUrl?: string | undefined },
   sso: SingleSignOn | undefined,
   failures: FailedSignIns,
 ): Handlers<typeof signInOperations> {
+  const { authenticator, users, sessions, apiUrl } = stores;
+  const consoleUrl = apiUrl ? `${apiUrl.replace(/\/+$/, '')}/console/` : undefined;
   return {
     getSignInMethods: async () => ({
+      invitations:
+        authenticator.isConfigured && users.allowsInvitations
+          ? { sessionDays: sessions.lifetimes.invitedSessionDays, consoleUrl }
+          : undefined,
       oidc: sso && {
         name: sso.displayName,
         loginUrl: `${sso.publicUrl}/api/v1/session:login`,
@@ -75,7 +81,7 @@ async function start(sso: SingleSignOn, next: string, message: RequestMessage): 
 }
 
 async function finish(
-  stores: StoredCredentials,
+  stores: UserStores,
   sso: SingleSignOn,
   attempt: Attempt | undefined,
   { message, newDeadline }: Context,
@@ -87,9 +93,10 @@ async function finish(
       `Allow cookies, and sign in again at ${sso.publicUrl}/console/ within ten minutes.`,
     );
   const identity = await (await sso.provider()).finish(queryOf(message), attempt);
-  const { token } = await signIn(stores, await profileOf(identity, sso), newDeadline().deadlineMs);
+  const profile = await profileOf(identity, sso);
+  const { token, ttlMs } = await signIn(stores, profile, newDeadline().deadlineMs, message.headers['user-agent']);
   const others = attemptsOf(message).filter(({ state }) => state !== attempt.state);
-  const cookies = [sessionCookie(token, sessionTtlMs, message, isHttps(sso)), attemptsCookie(others, isHttps(sso))];
+  const cookies = [sessionCookie(token, ttlMs, message, isHttps(sso)), attemptsCookie(others, isHttps(sso))];
   return new RawResponse(303, { location: `../../console/${attempt.next}`, 'set-cookie': cookies });
 }
 

@@ -7,7 +7,7 @@ import type { team as teamSchema, teamOperations } from '@shortlink/api/resource
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { teamPrefix } from '@shortlink/common/team-names.ts';
-import { userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
+import { creatorIdOf, userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
 import type { ApiKeys } from '../../../services/access/api-keys.ts';
 import { isMember } from '../../../services/access/teams.ts';
 import type { Team, Teams } from '../../../services/access/teams.ts';
@@ -85,10 +85,11 @@ async function describeTeam(
   });
 }
 
-/** Adds the prefix to the ID of an existing user. Other text of that form can be a key's creator ID. */
+/** Turns the ID of an existing user into their creator ID. Other text of that form can be a key's creator ID. */
 async function memberIdOf(users: Users, text: string, options: QueryOptions): Promise<string> {
-  const prefixed = `${userPrefix}${text}`;
-  return userIdOf(prefixed) !== undefined && (await users.find(text, options)) !== undefined ? prefixed : text;
+  const id = userIdOf(text) ?? userIdOf(`${userPrefix}${text}`);
+  const user = id === undefined ? undefined : await users.find(id, options);
+  return user === undefined ? text : creatorIdOf(user);
 }
 
 function teamJson(team: Team & { readonly revision: number }, principal: Principal): Json<typeof teamSchema> {

@@ -93,10 +93,17 @@ export function sharedReportHandlers(services: Services): Handlers<typeof shared
   };
 }
 
-async function issuerState({ authenticator, teams, users }: Services, { issuerId, creatorId }: Report): Promise<State> {
+async function issuerState(
+  { authenticator, teams, users }: Services,
+  { issuerId, heirId, creatorId }: Report,
+): Promise<State> {
   const team = teamNameOf(creatorId ?? '');
-  const [issuers] = await Promise.all([authenticator.issuersOf(issuerId), team && teams.load(team)]);
-  const authorized = issuers.find((issuer) => {
+  const [issuers, heirs] = await Promise.all([
+    authenticator.issuersOf(issuerId),
+    heirId === undefined ? [] : authenticator.issuersOf(heirId),
+    team && teams.load(team),
+  ]);
+  const authorized = [...issuers, ...heirs].find((issuer) => {
     const acting = (team === undefined ? undefined : actingFor(teams, team, issuer)) ?? issuer;
     return (
       (acting.writeOwner ?? creatorId) === creatorId && missingPermission(acting, sharingPermissions) === undefined
@@ -106,6 +113,7 @@ async function issuerState({ authenticator, teams, users }: Services, { issuerId
   if (team !== undefined || authorized.user === undefined) return { status: 'active' };
   const user = users.peek(authorized.user.id);
   const untilMs = user && users.keysValidUntilMs(user);
+  if (untilMs === Infinity) return { status: 'active' };
   return untilMs === undefined
     ? { status: 'issuerUnauthorized', needsSignIn: true }
     : { status: 'active', signInBy: formatTimestamp(untilMs) };
@@ -123,7 +131,7 @@ export function reportJson({ id, value, expiresAtMs }: StoredReport): Omit<Repor
     creatorId,
     createdAt: formatTimestamp(createdAtMs),
     createdBy,
-    keyId: apiKeyIdOf(value.issuerId),
+    keyId: apiKeyIdOf(value.heirId ?? value.issuerId),
     expiresAt,
   };
 }

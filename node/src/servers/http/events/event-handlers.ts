@@ -1,19 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the operations on the audit log.
 import type { eventOperations } from '@shortlink/api/resources/events.ts';
+import { eventsOfPerson } from '../../../services/access/address-keys.ts';
+import type { KeyStores } from '../../../services/access/address-keys.ts';
 import type { EventService } from '../../../services/events/events.ts';
 import { codeFilter, orWarning } from '../../../services/links/fields/link-filters.ts';
 import { eventJson } from '../../shared/event-json.ts';
 import { withFilterWarnings } from '../links/filter-warnings.ts';
 import type { Handlers } from '../request/handler.ts';
 
-export function eventHandlers(service: EventService): Handlers<typeof eventOperations> {
+export function eventHandlers(service: EventService, stores: KeyStores): Handlers<typeof eventOperations> {
   return {
     listEvents: withFilterWarnings(async (input, { options }) => {
       const { code, actor, type: types, since: sinceMs, order, limit, cursor } = input;
       const query = {
         code: code && orWarning(code, codeFilter, options),
         actor,
+        matches: input.user === undefined ? undefined : await eventsOfPerson(stores, input.user, options),
         types,
         sinceMs,
         isNewestFirst: order === 'newest',

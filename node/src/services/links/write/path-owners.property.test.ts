@@ -115,11 +115,12 @@ test('after any operations of a second owner, the paths of the first owner and o
 test('no operation lets a banned owner write, or gives a link to an owner whom a ban or the domain excludes', async () => {
   const owners = ['ann', 'bob', 'team:ops'];
   const owner = fc.constantFrom(...owners);
-  /** The ways in which `id` can act: as itself, for a team, with a token for another owner, and as an editor. */
+  /** The ways in which `id` can act: as itself, for a team, with a token for another owner, with a team's key, and as an editor. */
   const credentials = [
     (id: string): Caller => asOwner(id),
     (id: string): Caller => ({ ...asOwner('team:ops'), memberId: id }),
     (id: string): Caller => ({ ...asOwner('ann'), issuerCreatorId: id }),
+    (id: string): Caller => ({ ...asOwner('team:ops'), personCreatorId: id }),
     (id: string): Caller => ({ name: id, creatorId: id }),
   ];
   const plainLink = fc.constantFrom(...names).map((code) => ({ url, code }));

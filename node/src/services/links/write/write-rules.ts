@@ -79,7 +79,14 @@ function checkWriter({ shards }: ServiceDependencies, actor: Caller | undefined,
   if (map.bans === undefined) return;
   // A person's name identifies them even in signed tokens and in keys that are bound to a team.
   const person = userIdOf(actor?.name) && actor?.name;
-  checkNotBanned(map, [actor?.creatorId, actor?.memberId, actor?.issuerCreatorId, person, owner]);
+  checkNotBanned(map, [
+    actor?.creatorId,
+    actor?.memberId,
+    actor?.issuerCreatorId,
+    actor?.personCreatorId,
+    person,
+    owner,
+  ]);
 }
 
 /** The receiver must be allowed to create links on the domain, unless an administrator transfers. @throws ServiceError */

@@ -26,6 +26,8 @@ export interface Report extends Subject {
   readonly hash: string;
   /** The ID of the principal that created the report. */
   readonly issuerId: string;
+  /** The `user:ID` of the person whose address key is the issuer. Their access also keeps the report working. */
+  readonly heirId?: string | undefined;
   readonly createdBy: string;
   readonly createdAtMs: number;
 }
@@ -41,6 +43,7 @@ const isReport = hasFields<Report>({
   creatorId: isOptional(isText),
   hash: isText,
   issuerId: isText,
+  heirId: isOptional(isText),
   createdBy: isText,
   createdAtMs: isCount,
 });

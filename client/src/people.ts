@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Methods, User } from './api.gen.ts';
+import { ShortlinkError } from './errors.ts';
+
+/** Returns the creator ID of a person's links. */
+export function ownerIdOf({ id, creatorId }: { readonly id: string; readonly creatorId?: string | undefined }): string {
+  return creatorId ?? `user:${id}`;
+}
+
+/** Returns everyone by name, including those who have only an address key. Nodes before release 0.7 omit those. */
+export async function allPeople(api: Methods, options?: { signal: AbortSignal }): Promise<readonly User[]> {
+  const users: User[] = [];
+  let cursor: string | undefined;
+  do {
+    const query = { cursor, limit: 1000 };
+    const page = await api.listUsers({ ...query, addressKeys: true }, options).catch(async (error: unknown) => {
+      if (isUnknownParameter(error)) return api.listUsers(query, options);
+      throw error;
+    });
+    users.push(...page.users);
+    cursor = page.nextCursor;
+  } while (cursor !== undefined);
+  return users.toSorted((a, b) => a.name.localeCompare(b.name));
+}
+
+function isUnknownParameter(error: unknown): boolean {
+  if (error instanceof ShortlinkError) return error.field === 'addressKeys';
+  return error instanceof Error && isUnknownParameter(error.cause);
+}

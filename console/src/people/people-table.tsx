@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Api } from '@shortlink/client';
+import { ownerIdOf } from '@shortlink/client/people.ts';
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import { TransferAllDialog } from '../owners/transfer-all-dialog.tsx';
+import { api } from '../state/api.ts';
+import { canAdminister, session } from '../state/session.ts';
+import { refreshQueries } from '../state/use-query.ts';
+import { membersOf } from '../teams/members.ts';
+import { capitalize, plural } from '../text/format.ts';
+import { Field } from '../ui/field.tsx';
+import { Table } from '../ui/layout.tsx';
+import { Menu } from '../ui/menu.tsx';
+import { Time } from '../ui/time.tsx';
+import { showToast } from '../ui/toasts.ts';
+import { InvitationDialog } from './invitation-dialog.tsx';
+import { DeleteDialog, DisableDialog, EditDialog, IntegrationsDialog, SignOutDialog } from './person-dialogs.tsx';
+
+const shownPeople = 100;
+const shownBadges = 3;
+
+interface Context {
+  readonly teams: readonly Api.Team[];
+  readonly setDialog: (dialog: VNode | undefined) => void;
+}
+
+interface TableProps extends Context {
+  readonly people: readonly Api.User[];
+  readonly ownId: string | undefined;
+}
+
+export function PeopleTable({ people, ownId, ...context }: TableProps): VNode {
+  const [search, setSearch] = useState('');
+  const wanted = search.trim().toLowerCase();
+  const found = people.filter(
+    ({ id, name, email, groups }) =>
+      [id, `user:${id}`].includes(wanted) || [name, email, ...groups].join('\n').toLowerCase().includes(wanted),
+  );
+  const teamsOf = (person: Api.User): readonly string[] =>
+    context.teams.filter((team) => membersOf(team, [person]).includes(ownerIdOf(person))).map(({ name }) => name);
+  return (
+    <div class="card stack access">
+      <Field label="Search people" placeholder="Name, email address or group" value={search} onChange={setSearch} />
+      {found.length > 0 && (
+        <Table
+          rows={found.slice(0, shownPeople)}
+          columns={{
+            Name: ({ name, email, addressKeys = [] }) => (
+              <>
+                <strong>{name}</strong>
+                <small>
+                  {email}
+                  {addressKeys.length > 0 && ` · ${plural(addressKeys.length, 'API key')}`}
+                </small>
+              </>
+            ),
+            Role: ({ role, disabled, deactivated }) =>
+              disabled ? (
+                <span class="badge bad">{deactivated === true ? 'Deactivated' : 'Disabled'}</span>
+              ) : (
+                capitalize(role ?? 'no access')
+              ),
+            ...(context.teams.length > 0 && { Teams: (person: Api.User) => <Badges names={teamsOf(person)} /> }),
+            ...(people.some(({ invited }) => !invited) && {
+              Groups: ({ groups }: Api.User) => <Badges names={groups} />,
+            }),
+            'Last sign-in': (person) => <LastSignIn {...person} />,
+            ...(canAdminister() && {
+              Actions: (person: Api.User) => person.id !== ownId && <Actions {...context} person={person} />,
+            }),
+          }}
+        />
+      )}
+      <small role="status">
+        Showing {Math.min(found.length, shownPeople)} of {plural(people.length, 'account')}
+      </small>
+    </div>
+  );
+}
+
+function Actions({ person, teams, setDialog }: Context & { readonly person: Api.User }): VNode {
+  const onClose = (): void => setDialog(undefined);
+  const props = { person, onClose };
+  const hasAccess = !person.disabled || person.addressKeys?.[0] !== undefined;
+  const mayInvite = person.invited === true && !person.disabled && session.value.methods?.invitations !== undefined;
+  const invite = async (): Promise<void> => {
+    const invitation = await api.createInvitation({ id: person.id, body: {} });
+    setDialog(<InvitationDialog {...invitation} recipient={person.name} onClose={onClose} />);
+  };
+  return (
+    <Menu
+      label={`Actions for ${person.name}`}
+      variant="quiet"
+      items={[
+        { label: 'Edit', icon: 'edit', onSelect: () => setDialog(<EditDialog {...props} teams={teams} />) },
+        mayInvite && { label: 'New invitation', icon: 'share', onSelect: invite },
+        !person.disabled && {
+          label: 'Sign out everywhere',
+          icon: 'signOut',
+          onSelect: () => setDialog(<SignOutDialog {...props} />),
+        },
+        person.disabled &&
+          !person.deactivated && { label: 'Enable', icon: 'check', onSelect: async () => enable(person) },
+        hasAccess && { label: 'Disable', icon: 'block', onSelect: () => setDialog(<DisableDialog {...props} />) },
+        { label: 'Webhooks and keys', icon: 'key', onSelect: () => setDialog(<IntegrationsDialog {...props} />) },
+        {
+          label: 'Transfer links',
+          icon: 'redirect',
+          onSelect: () => setDialog(<TransferAllDialog from={ownerIdOf(person)} onClose={onClose} />),
+        },
+        { label: 'Delete', icon: 'trash', isDangerous: true, onSelect: () => setDialog(<DeleteDialog {...props} />) },
+      ]}
+    />
+  );
+}
+
+function LastSignIn({ pending, lastSignInAt, invitationExpiresAt }: Api.User): VNode {
+  return (
+    <>
+      {pending ? 'Never' : <Time value={lastSignInAt} />}
+      {invitationExpiresAt && (
+        <small>
+          Invitation expires <Time value={invitationExpiresAt} />
+        </small>
+      )}
+    </>
+  );
+}
+
+function Badges({ names }: { readonly names: readonly string[] }): VNode {
+  return (
+    <div class="badges" title={names.join('\n')}>
+      {names.slice(0, shownBadges).map((name) => (
+        <span key={name} class="badge truncate">
+          {name}
+        </span>
+      ))}
+      {names.length > shownBadges && <span class="badge">+{names.length - shownBadges}</span>}
+    </div>
+  );
+}
+
+async function enable({ id, name, invited }: Api.User): Promise<void> {
+  await api.updateUser({ id, body: { disabled: false } });
+  showToast({ text: invited ? `${name} is enabled, and needs a new invitation` : `${name} can sign in again` });
+  refreshQueries();
+}

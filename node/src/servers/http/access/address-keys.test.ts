@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { expect, test, vi } from 'vitest';
+import { dayMs, email, rolesOf, startPeople, statusOf } from '../../testing/people-fixture.ts';
+
+const link = { body: { url: 'https://example.com/', code: 'sale' } };
+const options = { deadlineMs: Infinity };
+
+test.each(['an invitation', 'single sign-on'])(
+  'after %s, the links, teams and reports of a key outlast it',
+  async (way) => {
+    const { admin, addPerson, using, accept, singleSignOn, read, id } = await startPeople();
+    const key = await addPerson();
+    await admin.setTeam({ name: 'sales', body: { members: [email] } });
+    await using(key).createLink(link);
+    const report = await using(key).createSharedReport({ body: { code: 'sale' } });
+    const ann =
+      way === 'single sign-on' ? await singleSignOn() : await accept(await admin.createInvitation({ id, body: {} }));
+    expect(await rolesOf(using(key))).toEqual(['member']);
+    await admin.revokeApiKey({ id: key.id });
+    expect(await ann.getLink({ code: 'sale' })).toMatchObject({ creatorId: email });
+    expect(await read(report)).toBe(200);
+    const bound = using(await ann.createPersonalKey({ body: { name: 'ci', team: 'sales' } }));
+    const signed = using(await bound.issueToken({ body: { grants: ['write owner=team:sales'] } }));
+    await admin.putBan({ kind: 'owner', value: email });
+    for (const client of [ann, bound, signed])
+      await expect(client.createLink({ body: { url: link.body.url } })).rejects.toThrow('banned');
+  },
+);
+
+test('a new role applies to the keys, without promoting a lesser one', async () => {
+  const { api, admin, addPerson, using, id } = await startPeople();
+  api.shards.level = 7;
+  const main = using(await addPerson('editor'));
+  api.shards.level = 8;
+  const dashboard = using(await addPerson('viewer'));
+  await admin.updateUser({ id, body: { role: 'admin' } });
+  expect(await rolesOf(main, dashboard)).toEqual(['admin', 'viewer']);
+  expect(await statusOf(main.deleteUser({ id }))).toBe(412);
+  await admin.updateUser({ id, body: { role: 'member' } });
+  expect(await rolesOf(main, dashboard)).toEqual(['member', 'member']);
+});
+
+test('pages list each stored or derived person once, and derived ones only on request', async () => {
+  const { admin } = await startPeople();
+  for (const name of ['a', 'b', 'c'])
+    await admin.inviteUser({ body: { email: `${name}@x.example`, name, role: 'member' } });
+  for (const name of ['c', 'd', 'd', 'e', 'f'])
+    await admin.createApiKey({ body: { creatorId: `${name}@x.example`, name, role: 'member' } });
+  const names: string[] = [];
+  let cursor: string | undefined;
+  do {
+    const page = await admin.listUsers({ addressKeys: true, limit: 2, cursor });
+    names.push(...page.users.map(({ name }) => name));
+    cursor = page.nextCursor;
+  } while (cursor !== undefined);
+  expect(names.toSorted().join('')).toBe('abcdef');
+  expect((await admin.listUsers()).users).toHaveLength(3);
+});
+
+test.each([
+  [true, 401],
+  [undefined, 401],
+  [false, 'editor'],
+])(
+  'at level 7, disabling a user with email_verified %j leaves the key of their address with %j',
+  async (verified, expected) => {
+    const { api, admin, addPerson, using, singleSignOn } = await startPeople();
+    api.shards.level = 7;
+    const key = using(await addPerson('editor'));
+    const { userId: id = '' } = await (await singleSignOn({ email_verified: verified })).getSession();
+    await admin.updateUser({ id, body: { disabled: true } });
+    expect(await rolesOf(key)).toEqual([expected]);
+    expect(JSON.stringify(api.users.peek(id))).not.toMatch(/invited|creatorId|revokedKeyIds|verifiedAddress/);
+  },
+);
+
+test.each([7, 8])('at level %i, neither disabling nor SCIM reports success while a key works', async (level) => {
+  const { api, admin, addPerson, using, id } = await startPeople();
+  api.shards.level = level;
+  const key = using(await addPerson());
+  const account = await api.scimUsers.create({ userName: 'ANN@example.com', externalId: 'ann' }, options);
+  const deactivate = async () => api.scimUsers.update(account.id, (old) => ({ ...old, active: false }), options);
+  const revoke = vi.spyOn(api.apiKeys, 'revoke').mockRejectedValue(new ServiceError('unavailable', 'no quorum'));
+  await expect(admin.updateUser({ id, body: { disabled: true } })).rejects.toThrow('no quorum');
+  await expect(deactivate()).rejects.toThrow('no quorum');
+  expect(await api.scimUsers.list(options)).toMatchObject([{ active: true }]);
+  revoke.mockRestore();
+  await deactivate();
+  expect(await api.scimUsers.list(options)).toMatchObject([{ active: false }]);
+  expect(await rolesOf(key)).toEqual([401]);
+  expect((await admin.listUsers()).users).toHaveLength(level === 8 ? 1 : 0);
+});
+
+test('the events of a person include those of their key after its record has expired, but not those of a namesake', async () => {
+  const { api, admin, addPerson, using, id } = await startPeople();
+  await using(await addPerson()).createLink(link);
+  await using(await admin.createApiKey({ body: { name: 'Ann', role: 'member' } })).createLink({
+    body: { ...link.body, code: 'other' },
+  });
+  expect((await admin.listEvents({ user: id })).events).toMatchObject([{ subject: 'sale' }]);
+  await admin.updateUser({ id, body: { disabled: true } });
+  api.shards.nowMs += 31 * dayMs;
+  expect((await admin.listApiKeys()).apiKeys).toHaveLength(1);
+  expect((await admin.listEvents({ user: id })).events).toMatchObject([{ subject: 'sale' }]);
+});

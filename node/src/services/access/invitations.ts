@@ -1,0 +1,288 @@
+// SPDX-License-Identifier: Apache-2.0
+// How invitations work. An invitation is a token that opens one session of a user who has no single sign-on. An
+// administrator creates it, or the user does for another device. Its hash is part of the user's record, so one
+// compare-and-set orders its acceptance against other acceptances, a new invitation, a sign-out and disabling.
+//
+// An acceptance stores the hash of a random retry key before it creates the session. If the node fails in between, or the
+// response is lost, only the browser that chose the key can repeat the request.
+import { defined } from '@shortlink/common/assert.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { features } from '@shortlink/common/features.ts';
+import { invitationIn } from '@shortlink/common/invitation-url.ts';
+import type { Role } from '@shortlink/common/roles.ts';
+import { creatorIdOf, normalAddress, userPrefix } from '@shortlink/common/user-ids.ts';
+import { linearizable } from '../shared/dependencies.ts';
+import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
+import { currentMap } from '../shared/find-shard.ts';
+import { requireLevel } from '../shared/require-level.ts';
+import { changeKeyRoles, findPerson, inheritReports, keysOf } from './address-keys.ts';
+import { hashOf, newToken } from './secrets.ts';
+import type { NewSession } from './sessions.ts';
+import { requirePerson, storeIfPossible, storePerson } from './user-lifecycle.ts';
+import type { UserStores } from './user-lifecycle.ts';
+import type { Invitation, Invited, StoredUser } from './user-record.ts';
+import { userNotFound } from './users.ts';
+import type { User } from './users.ts';
+
+interface NewUser {
+  readonly email: string;
+  readonly name?: string | undefined;
+  readonly role: Role;
+  readonly teams?: readonly string[] | undefined;
+}
+
+interface Terms {
+  readonly issuerId: string;
+  readonly expiresAtMs: number | undefined;
+}
+
+export interface IssuedInvitation {
+  readonly userId: string;
+  readonly token: string;
+  readonly expiresAtMs: number;
+}
+
+interface Attempt {
+  readonly token: string;
+  readonly retryKey?: string;
+  /** Whether the principal with this ID is still an administrator. */
+  readonly isAdmin: (issuerId: string) => Promise<boolean>;
+}
+
+const dayMs = 86_400_000;
+const defaultDays = 7;
+const maxDays = 30;
+/** Allows for the clock of a client that asks for the maximum. */
+const clockSkewMs = 5 * 60_000;
+const deviceTtlMs = 10 * 60_000;
+const retryWindowMs = 5 * 60_000;
+const invitersMax = 20;
+
+/** All methods that take options throw ServiceError. */
+export class Invitations {
+  readonly #dependencies: ServiceDependencies;
+  readonly #stores: UserStores;
+
+  constructor(dependencies: ServiceDependencies, stores: UserStores) {
+    this.#dependencies = dependencies;
+    this.#stores = stores;
+  }
+
+  async invite(
+    { email, name, role, teams = [] }: NewUser,
+    terms: Terms,
+    options: WriteOptions,
+  ): Promise<IssuedInvitation> {
+    const stores = this.#stores;
+    await this.#requireAvailable(options);
+    const expiresAtMs = this.#expiryOf(terms);
+    const address = normalAddress(email);
+    const user = stores.users.newInvited(address, name ?? address, role);
+    await stores.teams.requireAll(teams, options);
+    await this.#requireNoProviderUser(user, options);
+    const stored = (await findPerson(stores, user.id, options)) ?? (await storePerson(stores, user, options));
+    // The random epoch shows whether this request created the user.
+    if (stored.invited?.sessionEpoch !== user.invited?.sessionEpoch)
+      throw new ServiceError(
+        'conflict',
+        `the address ${address} already belongs to ${stored.name}; create a new invitation for that person instead`,
+        { field: 'email' },
+      );
+    for (const team of teams) await stores.teams.setMember(team, creatorIdOf(user), true, options);
+    return this.#issue(user.id, { ...terms, expiresAtMs }, options);
+  }
+
+  async inviteAgain(id: string, terms: Terms, options: WriteOptions): Promise<IssuedInvitation> {
+    const stores = this.#stores;
+    await this.#requireAvailable(options);
+    const expiresAtMs = this.#expiryOf(terms);
+    const user = await requirePerson(stores, id, options);
+    invitedPart(user);
+    if (user.disabled || user.isDeactivated) throw noAccess(user);
+    await this.#requireNoProviderUser(user, options);
+    await storePerson(stores, user, options);
+    await inheritReports(stores, id, await keysOf(stores, user, options), options);
+    return this.#issue(id, { ...terms, expiresAtMs }, options);
+  }
+
+  async addDevice(
+    id: string,
+    session: { readonly sessionId: string; readonly sessionEpoch: string },
+    options: WriteOptions,
+  ): Promise<IssuedInvitation> {
+    return this.#issue(
+      id,
+      { ...session, issuerId: `${userPrefix}${id}`, expiresAtMs: this.#nowMs() + deviceTtlMs },
+      options,
+    );
+  }
+
+  /** Changes what the provider would otherwise decide. The keys come first, so that a repetition finds the former role. */
+  async assign(
+    user: User,
+    { name, role }: { readonly name: string | undefined; readonly role: Role | undefined },
+    options: WriteOptions,
+  ): Promise<void> {
+    const stores = this.#stores;
+    invitedPart(user);
+    await requireLevel(this.#dependencies, features.invitations, options);
+    const isStored = await storeIfPossible(stores, user, options);
+    if (!isStored && name !== undefined) throw usesProvider(user);
+    if (role !== undefined) await changeKeyRoles(stores, user, role, options);
+    if (!isStored) return;
+    await stores.users.modify(user.id, options, (current = userNotFound(user.id)) => {
+      const invited = invitedPart(current);
+      return { ...current, name: name ?? current.name, invited: { ...invited, role: role ?? invited.role } };
+    });
+  }
+
+  /** Returns the user whom a token would sign in. It changes nothing. */
+  async preview(attempt: Attempt, options: WriteOptions): Promise<User> {
+    const { users, sessions } = this.#stores;
+    this.#requireEnabled();
+    const { userId } = invitationIn(attempt.token) ?? invalidInvitation();
+    const user = (await users.find(userId, linearizable(options))) ?? invalidInvitation();
+    const { issuerId, sessionId, acceptedBy } = this.#invitationFor(user, attempt);
+    if (user.isDeactivated) invalidInvitation();
+    // A browser that renews its session has replaced the issuing one by the time that it retries.
+    if (acceptedBy !== undefined) return user;
+    // Otherwise, someone who is about to lose access could keep a URL for later.
+    const hasIssuer =
+      sessionId === undefined
+        ? await attempt.isAdmin(issuerId)
+        : (await sessions.list(issuerId, options)).some(({ id }) => id === sessionId);
+    return hasIssuer ? user : invalidInvitation();
+  }
+
+  async accept(
+    attempt: Required<Attempt>,
+    userAgent: string | undefined,
+    { deadlineMs }: WriteOptions,
+  ): Promise<NewSession> {
+    const { users, sessions } = this.#stores;
+    const { id } = await this.preview(attempt, { deadlineMs });
+    const name = `${userPrefix}${id}`;
+    const options = { deadlineMs, actor: { name } };
+    const accepted = await users.modify(id, options, (user = invalidInvitation()) => {
+      const unused = this.#invitationFor(user, attempt);
+      if (unused.acceptedBy !== undefined) return user;
+      const nowMs = this.#nowMs();
+      const acceptedBy = hashOf(this.#dependencies, attempt.retryKey);
+      const invitation = { ...unused, acceptedBy, expiresAtMs: nowMs + retryWindowMs };
+      return { ...user, lastSignInAtMs: nowMs, invited: { ...invitedPart(user), invitation } };
+    });
+    const { role, sessionEpoch, invitation } = invitedPart(accepted);
+    const method = invitation?.sessionId === undefined ? 'invitation' : 'device';
+    return sessions.create({ id: name, token: sessionEpoch, role, method, userAgent }, options);
+  }
+
+  /** Prevents a repeated acceptance, which could replace a session that is about to be revoked. */
+  async closeRetries(id: string, options: WriteOptions): Promise<void> {
+    await this.#stores.users.modify(id, options, (user = userNotFound(id)) =>
+      user.invited?.invitation?.acceptedBy === undefined
+        ? user
+        : { ...user, invited: { ...user.invited, invitation: undefined } },
+    );
+  }
+
+  /** Returns when the user's unused URL expires, if they have one. */
+  unusedUntilMs(user: StoredUser): number | undefined {
+    const invitation = this.#currentOf(user);
+    return invitation?.acceptedBy === undefined ? invitation?.expiresAtMs : undefined;
+  }
+
+  async #issue(
+    userId: string,
+    { sessionEpoch, ...terms }: Omit<Invitation, 'hash' | 'rebuilds'> & { readonly sessionEpoch?: string },
+    options: WriteOptions,
+  ): Promise<IssuedInvitation> {
+    const token = newToken(this.#dependencies, 'sli', userId);
+    const invitation = { ...terms, hash: hashOf(this.#dependencies, token), rebuilds: this.#rebuilds() };
+    const inviters = terms.sessionId === undefined ? [defined(options.actor, 'the caller').name] : [];
+    await this.#stores.users.modify(userId, options, (user = userNotFound(userId)) => {
+      const invited = invitedPart(user);
+      if (user.disabled) throw noAccess(user);
+      // The request was authenticated against a cached record.
+      if (sessionEpoch !== undefined && sessionEpoch !== invited.sessionEpoch)
+        throw new ServiceError('unauthenticated', 'this session has been revoked');
+      const invitedBy = [...new Set([...inviters, ...invited.invitedBy])].slice(0, invitersMax);
+      return { ...user, invited: { ...invited, invitedBy, invitation } };
+    });
+    return { userId, token, expiresAtMs: terms.expiresAtMs };
+  }
+
+  #currentOf({ invited }: StoredUser): Invitation | undefined {
+    const invitation = invited?.invitation;
+    return invitation && invitation.rebuilds === this.#rebuilds() && invitation.expiresAtMs > this.#nowMs()
+      ? invitation
+      : undefined;
+  }
+
+  #invitationFor(user: StoredUser, { token, retryKey }: Attempt): Invitation {
+    const invitation = this.#currentOf(user) ?? invalidInvitation();
+    const hashes = (text: string | undefined, hash: string): boolean =>
+      text !== undefined && hashOf(this.#dependencies, text) === hash;
+    const isOpen = invitation.acceptedBy === undefined || hashes(retryKey, invitation.acceptedBy);
+    return isOpen && hashes(invitationIn(token)?.token, invitation.hash) ? invitation : invalidInvitation();
+  }
+
+  #expiryOf({ expiresAtMs }: Terms): number {
+    const nowMs = this.#nowMs();
+    if (expiresAtMs === undefined) return nowMs + defaultDays * dayMs;
+    if (expiresAtMs > nowMs && expiresAtMs <= nowMs + maxDays * dayMs + clockSkewMs) return expiresAtMs;
+    throw new ServiceError('invalid', `an invitation must expire within the next ${maxDays} days`, {
+      field: 'expiresAt',
+    });
+  }
+
+  async #requireNoProviderUser({ email }: User, options: WriteOptions): Promise<void> {
+    const other = await this.#stores.users.providerUserAt(defined(email, 'the address'), options);
+    if (other !== undefined) throw usesProvider(other);
+  }
+
+  async #requireAvailable(options: WriteOptions): Promise<void> {
+    this.#requireEnabled();
+    await requireLevel(this.#dependencies, features.invitations, options);
+  }
+
+  #requireEnabled(): void {
+    if (!this.#stores.users.allowsInvitations)
+      throw new ServiceError(
+        'preconditionFailed',
+        'invitations are turned off by auth.invitations; use single sign-on',
+      );
+  }
+
+  #rebuilds(): number {
+    return currentMap(this.#dependencies.shards).policy.rebuilt?.count ?? 0;
+  }
+
+  #nowMs(): number {
+    return Math.floor(this.#dependencies.clock.nowMs());
+  }
+}
+
+/** @throws ServiceError if the user has single sign-on */
+function invitedPart(user: StoredUser): Invited {
+  if (user.invited === undefined) throw usesProvider(user);
+  return user.invited;
+}
+
+function usesProvider({ name, email = name }: StoredUser): ServiceError {
+  return new ServiceError(
+    'preconditionFailed',
+    `${email} uses single sign-on, so the provider signs them in and decides their name and role`,
+  );
+}
+
+function noAccess({ name, disabled }: StoredUser): ServiceError {
+  const fix = disabled ? 'disabled; enable them first' : 'deactivated; reactivate them at the identity provider first';
+  return new ServiceError('preconditionFailed', `${name} is ${fix}`);
+}
+
+/** The same error for every cause, because anyone can derive a user ID from an address. */
+function invalidInvitation(): never {
+  throw new ServiceError('notFound', 'this invitation is incomplete, used, expired or revoked; ask for a new one', {
+    field: 'token',
+  });
+}
