@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../cluster/cluster-map.ts';
-import { firstHome, nodesIn, regionOfNode } from '../cluster/regions.ts';
+import { nodesIn, regionOfNode } from '../cluster/regions.ts';
 import type { Ring } from '../placement/ring.ts';
 import { heldObjects, placedObjects } from './plan-holdings.ts';
 import type { ShardRecords } from './plan-holdings.ts';
@@ -19,8 +19,7 @@ interface CopyCounts {
 
 /**
  * Counts under-replicated chunks and missing copies, for `ring status` and the metrics. A chunk is under-replicated if
- * it has fewer than `chunks.redundancy` copies. In a cluster with fewer nodes than that, every chunk therefore counts
- * as under-replicated. This differs from `missingHolders`, which requires only one copy per node in such a cluster.
+ * it has fewer copies than the placement's redundancy.
  */
 export function countCopies(shards: readonly ShardRecords[], ring: Ring, placement: Placement): CopyCounts {
   const objects = shards.flatMap(({ records }) => placedObjects(records, ring, placement.redundancy));
@@ -85,8 +84,7 @@ interface Viewpoint {
 
 /**
  * Adjusts a region's placement for `countCopies`. Copies on unreachable nodes do not count. `chunks.redundancy` is
- * chosen to suit the first home region. Any other region with fewer nodes than `chunks.redundancy` needs only as many
- * copies as it has nodes, counting nodes that are OUT.
+ * capped at the region's number of nodes, counting nodes that are OUT.
  */
 export function reportedPlacement(placement: Placement, { map, self, unreachable = [] }: Viewpoint): Placement {
   const region = regionOfNode(map, self);
@@ -94,6 +92,6 @@ export function reportedPlacement(placement: Placement, { map, self, unreachable
   return {
     ...placement,
     nodes: placement.nodes.filter((node) => !unreachable.includes(node)),
-    redundancy: region === firstHome(map) ? placement.redundancy : Math.min(placement.redundancy, size),
+    redundancy: Math.min(placement.redundancy, size),
   };
 }

@@ -87,7 +87,7 @@ it('countCopies counts chunks, copies that are being moved, and under-replicated
 
 it.each([
   ['two nodes, one of which is unreachable', 'eu', ['n1', 'n2'], ['n2'], 1],
-  ['the only node of the first home region', 'eu', ['n1'], [], 1],
+  ['the only node of the first home region', 'eu', ['n1'], [], 0],
   ['the only node of a region other than the first home', 'us', ['n1'], [], 0],
   ['a reachable and an unreachable node outside the first home', 'us', ['n1', 'n2'], ['n2'], 1],
 ])(
