@@ -86,6 +86,10 @@ export function authorized(api: KubeApi, { permissions, requested, all }: Accoun
       if (before === undefined && options.subresource === undefined) checkNew(resource, object);
       return api.apply(resource, object, options, signal);
     },
+    patchMetadata: async (resource, key, patch, signal) => {
+      check('patch', resource);
+      return api.patchMetadata(resource, key, patch, signal);
+    },
     delete: async (resource, key, options, signal) => {
       check('delete', resource);
       return api.delete(resource, key, options, signal);

@@ -7,6 +7,7 @@ import type {
   KubeObject,
   ListOptions,
   ListPage,
+  MetadataPatch,
   ObjectKey,
   Resource,
   WatchEvent,
@@ -139,6 +140,11 @@ export class HookedKubeApi implements KubeApi {
   apply(resource: Resource, object: KubeObject, options: ApplyOptions, signal: AbortSignal): Promise<KubeObject> {
     const action = () => this.#server.apply(resource, object, options, signal);
     return this.#write({ verb: 'apply', resource, object, options }, signal, action);
+  }
+
+  patchMetadata(resource: Resource, key: ObjectKey, patch: MetadataPatch, signal: AbortSignal): Promise<KubeObject> {
+    const action = () => this.#server.patchMetadata(resource, key, patch, signal);
+    return this.#write({ verb: 'patch', resource }, signal, action);
   }
 
   delete(resource: Resource, key: ObjectKey, options: DeleteOptions, signal: AbortSignal): Promise<boolean> {

@@ -10,6 +10,7 @@ export function kubeApiWith(api: KubeApi, methods: Partial<KubeApi>): KubeApi {
     create: (...call) => api.create(...call),
     replace: (...call) => api.replace(...call),
     apply: (...call) => api.apply(...call),
+    patchMetadata: (...call) => api.patchMetadata(...call),
     delete: (...call) => api.delete(...call),
     evict: (...call) => api.evict(...call),
     ...methods,

@@ -26,6 +26,15 @@ export interface ObjectMeta {
   readonly finalizers?: readonly string[];
 }
 
+/** A JSON merge patch of an object's metadata. A null value removes its key, and a list replaces the existing one. */
+export interface MetadataPatch {
+  /** The patch fails with status 409 if the object has another version. */
+  readonly resourceVersion: string;
+  readonly labels: Readonly<Record<string, string | null>>;
+  readonly annotations: Readonly<Record<string, string | null>>;
+  readonly ownerReferences?: readonly OwnerReference[];
+}
+
 export interface OwnerReference {
   readonly apiVersion: string;
   readonly kind: string;
@@ -117,6 +126,8 @@ export interface KubeApi {
   replace(resource: Resource, object: KubeObject, signal: AbortSignal): Promise<KubeObject>;
   /** Performs a server-side apply. `object` must contain exactly the fields that its manager wants to own. */
   apply(resource: Resource, object: KubeObject, options: ApplyOptions, signal: AbortSignal): Promise<KubeObject>;
+  /** Unlike an apply, a patch can also remove what a create request or another client has set. */
+  patchMetadata(resource: Resource, key: ObjectKey, patch: MetadataPatch, signal: AbortSignal): Promise<KubeObject>;
   /** Returns false when the object did not exist. */
   delete(resource: Resource, key: ObjectKey, options: DeleteOptions, signal: AbortSignal): Promise<boolean>;
   /** Evicts a pod, like `kubectl drain`. Throws 429 while a PodDisruptionBudget forbids it. */

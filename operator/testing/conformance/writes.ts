@@ -26,6 +26,18 @@ export const writes: readonly Scenario[] = [
     },
   },
   {
+    title: 'a metadata patch removes what a create request has set, and is rejected if its resource version is stale',
+    source: `${sources.apiConcepts}#patch-and-apply`,
+    async run(t: ScenarioTools) {
+      const { metadata } = await t.create(configMaps, configMap('one', { labels: { kept: '1', removed: '1' } }));
+      const { namespace, name, resourceVersion = '' } = metadata;
+      const change = { resourceVersion, labels: { removed: null, added: '1' }, annotations: {} };
+      const patch = async () => t.target.api.patchMetadata(configMaps, { namespace, name }, change, t.signal);
+      t.equal(Object.keys((await patch()).metadata.labels ?? {}).toSorted(), ['added', 'kept'], 'the labels');
+      t.equal(await t.rejection(patch), '409 Conflict', 'a patch with a stale version');
+    },
+  },
+  {
     title: 'a replacement is rejected if its resource version is stale or the object is missing',
     source: `${sources.apiConcepts}#resource-versions`,
     async run(t: ScenarioTools) {

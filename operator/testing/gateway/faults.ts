@@ -2,7 +2,7 @@
 import { KubeError } from '../../src/ports/kube-api.ts';
 import type { ObjectKey, Resource } from '../../src/ports/kube-api.ts';
 
-export type Verb = 'get' | 'list' | 'watch' | 'create' | 'replace' | 'apply' | 'delete' | 'evict';
+export type Verb = 'get' | 'list' | 'watch' | 'create' | 'replace' | 'apply' | 'patch' | 'delete' | 'evict';
 
 export interface Call {
   readonly verb: Verb;

@@ -8,6 +8,7 @@ import type {
   KubeObject,
   ListOptions,
   ListPage,
+  MetadataPatch,
   ObjectKey,
   Resource,
   WatchEvent,
@@ -136,6 +137,11 @@ export class Gateway implements KubeApi {
     const write: Write = { verb: 'apply', resource, key: keyOf(object), subresource, isWrite };
     const action = (): Promise<KubeObject> => this.#api.apply(resource, object, options, signal);
     return isWrite ? this.#write(write, signal, action) : this.#read(write, signal, action);
+  }
+
+  patchMetadata(resource: Resource, key: ObjectKey, patch: MetadataPatch, signal: AbortSignal): Promise<KubeObject> {
+    const write: Write = { verb: 'patch', resource, key, isWrite: true };
+    return this.#write(write, signal, () => this.#api.patchMetadata(resource, key, patch, signal));
   }
 
   delete(resource: Resource, key: ObjectKey, options: DeleteOptions, signal: AbortSignal): Promise<boolean> {

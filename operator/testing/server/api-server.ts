@@ -8,6 +8,7 @@ import type {
   KubeObject,
   ListOptions,
   ListPage,
+  MetadataPatch,
   ObjectKey,
   Resource,
   WatchEvent,
@@ -17,6 +18,7 @@ import type { Manager } from '../apply/managed-fields.ts';
 import { CacheLag } from './cache-lag.ts';
 import type { Core } from './core.ts';
 import { evictPod } from './eviction.ts';
+import { notFound } from './failures.ts';
 import { listPage } from './lists.ts';
 import { visibleRevision, watchEvents } from './watches.ts';
 import type { WatchSource } from './watches.ts';
@@ -80,6 +82,17 @@ export class ApiServer implements KubeApi, KubeDiscovery {
     return this.#respond(signal, () => this.#core.apply(resource, object, by, options));
   }
 
+  patchMetadata(resource: Resource, key: ObjectKey, patch: MetadataPatch, signal: AbortSignal): Promise<KubeObject> {
+    return this.#respond(signal, () => {
+      const found = this.#core.get(resource, key);
+      if (found === undefined) throw notFound(resource, key);
+      const labels = withoutNulls({ ...found.metadata.labels, ...patch.labels });
+      const annotations = withoutNulls({ ...found.metadata.annotations, ...patch.annotations });
+      const metadata = { ...found.metadata, ...patch, labels, annotations };
+      return this.#core.replace(resource, { ...found, metadata }, client);
+    });
+  }
+
   delete(resource: Resource, key: ObjectKey, options: DeleteOptions, signal: AbortSignal): Promise<boolean> {
     return this.#respond(signal, () => this.#core.delete(resource, key, options));
   }
@@ -97,4 +110,8 @@ export class ApiServer implements KubeApi, KubeDiscovery {
     signal.throwIfAborted();
     return action();
   }
+}
+
+function withoutNulls(values: MetadataPatch['labels']): Record<string, string> {
+  return Object.fromEntries(Object.entries(values).filter((entry): entry is [string, string] => entry[1] !== null));
 }

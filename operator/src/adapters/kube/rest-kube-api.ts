@@ -8,6 +8,7 @@ import type {
   KubeObject,
   ListOptions,
   ListPage,
+  MetadataPatch,
   ObjectKey,
   Resource,
   WatchEvent,
@@ -86,6 +87,17 @@ export class RestKubeApi implements KubeApi, KubeDiscovery {
     // JSON is valid YAML, and every API server supports this content type.
     const contentType = 'application/apply-patch+yaml';
     return toObject(await this.#client.call({ method: 'PATCH', path, body: object, contentType }, signal), resource);
+  }
+
+  async patchMetadata(
+    resource: Resource,
+    key: ObjectKey,
+    patch: MetadataPatch,
+    signal: AbortSignal,
+  ): Promise<KubeObject> {
+    const request = { method: 'PATCH', path: objectPath(resource, key), body: { metadata: patch } } as const;
+    const contentType = 'application/merge-patch+json';
+    return toObject(await this.#client.call({ ...request, contentType }, signal), resource);
   }
 
   async delete(resource: Resource, key: ObjectKey, options: DeleteOptions, signal: AbortSignal): Promise<boolean> {

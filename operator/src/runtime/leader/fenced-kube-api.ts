@@ -20,6 +20,8 @@ export function fencedKubeApi(api: KubeApi, leadership: Leadership): KubeApi {
     replace: async (resource, object, signal) => write(signal, async (own) => api.replace(resource, object, own)),
     apply: async (resource, object, options, signal) =>
       write(signal, async (own) => api.apply(resource, object, options, own)),
+    patchMetadata: async (resource, key, patch, signal) =>
+      write(signal, async (own) => api.patchMetadata(resource, key, patch, own)),
     delete: async (resource, key, options, signal) =>
       write(signal, async (own) => api.delete(resource, key, options, own)),
     evict: async (pod, options, signal) => write(signal, async (own) => api.evict(pod, options, own)),
