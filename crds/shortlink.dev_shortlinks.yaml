@@ -69,11 +69,8 @@ spec:
               properties:
                 clusterRef:
                   type: object
-                  description: The ShortLinkCluster that stores the link. Immutable.
+                  description: The ShortLinkCluster that stores the link. A change moves the resource, and the link keeps working in the previous cluster.
                   required: [name]
-                  x-kubernetes-validations:
-                    - rule: self == oldSelf
-                      message: is immutable; create another ShortLink instead
                   properties:
                     name:
                       type: string

@@ -29,7 +29,7 @@
 - apiGroups: [shortlink.dev]
   resources: [shortlinkapikeys/status]
   verbs: [patch]
-# Run the pods. Volume expansion recreates the StatefulSet without deleting its pods.
+# Run the pods. A change to `spec.storage` recreates the StatefulSet without deleting its pods.
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [list, watch, create, patch, delete]
@@ -107,7 +107,7 @@
 - apiGroups: ['']
   resources: [nodes]
   verbs: [list, watch]
-# Check whether volumes can be expanded.
+# Check that a class exists, and whether its volumes can be expanded.
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses]
   verbs: [list, watch]

@@ -80,9 +80,9 @@ spec:
             - rule: has(self.spec.region) || !has(oldSelf.spec.region) || !has(self.status) || !has(self.status.level) || !has(self.status.level.current) || self.status.level.current < 4
               fieldPath: .spec.region
               message: cannot be removed at feature level 4, because the cluster has recorded the name
-            - rule: (has(self.status) && has(self.status.clusterID)) || !has(self.spec.bootstrap) || !has(oldSelf.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap
+            - rule: "!has(self.status) || !has(self.status.clusterID) || (has(self.spec.bootstrap) == has(oldSelf.spec.bootstrap) && (!has(self.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap || (has(self.spec.bootstrap.fromObjectStore) && [self.spec.bootstrap.fromObjectStore].all(f, !has(f.url) && !has(f.at) && !has(f.backup) && !has(f.copy) && !has(f.takeOver) && !has(f.clusterID) && f.mode == 'Copy' && !f.skipDamaged && !f.again))))"
               fieldPath: .spec.bootstrap
-              message: cannot be changed before the cluster has formed; for another value, delete the cluster and recreate it
+              message: cannot change once the cluster has formed, except that fromObjectStore can be reset to {}; for another value, delete the cluster and recreate it
             - rule: self.spec.fencedNodes.all(pod, pod.substring(0, pod.lastIndexOf('-')) == self.metadata.name)
               fieldPath: .spec.fencedNodes
               message: must name pods of this cluster, such as NAME-0
@@ -103,9 +103,6 @@ spec:
               description: The desired state of the cluster.
               required: [storage]
               x-kubernetes-validations:
-                - rule: "has(self.bootstrap) == has(oldSelf.bootstrap) && (!has(self.bootstrap) || self.bootstrap == oldSelf.bootstrap || (has(self.bootstrap.fromObjectStore) && [self.bootstrap.fromObjectStore].all(f, !has(f.url) && !has(f.at) && !has(f.backup) && !has(f.copy) && !has(f.takeOver) && !has(f.clusterID) && f.mode == 'Copy' && !f.skipDamaged && !f.again)))"
-                  fieldPath: .bootstrap
-                  message: is immutable, except that fromObjectStore can be reset to {}; for another value, delete the cluster and recreate it
                 - rule: '!has(oldSelf.objectStore) || has(self.objectStore)'
                   message: objectStore cannot be removed, because cold data is stored there
                 - rule: '!has(self.bootstrap) || !has(self.bootstrap.fromObjectStore) || has(self.objectStore)'
@@ -186,10 +183,6 @@ spec:
                   type: object
                   description: Persistent storage for each node. The PersistentVolumeClaim is named `data-POD`.
                   required: [size]
-                  x-kubernetes-validations:
-                    - rule: has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)
-                      fieldPath: .storageClassName
-                      message: is immutable, because the storage class of a volume cannot change
                   properties:
                     size:
                       type: string
@@ -203,9 +196,51 @@ spec:
                           message: must be between 256Mi and 64Ti
                     storageClassName:
                       type: string
-                      description: Storage class of the volumes. Defaults to the default StorageClass.
+                      description: >-
+                        Storage class of the volumes. Defaults to the default StorageClass. After a change, the operator
+                        replaces the volumes one at a time, unless a shard has only one replica.
                       minLength: 1
                       maxLength: 253
+                    labels:
+                      type: object
+                      description: Additional labels of the volume claims.
+                      maxProperties: 32
+                      additionalProperties:
+                        type: string
+                        description: Value of the label.
+                        maxLength: 63
+                        pattern: ^([A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?)?$
+                    annotations:
+                      type: object
+                      description: Additional annotations of the volume claims.
+                      maxProperties: 32
+                      additionalProperties:
+                        type: string
+                        description: Value of the annotation.
+                        maxLength: 4096
+                inheritedMetadata:
+                  type: object
+                  description: >-
+                    Labels and annotations of all generated objects, including pods, volume claims and Secrets. More
+                    specific fields and the operator's own keys take precedence. A change restarts no pod.
+                  properties:
+                    labels:
+                      type: object
+                      description: Additional labels of the objects.
+                      maxProperties: 32
+                      additionalProperties:
+                        type: string
+                        description: Value of the label.
+                        maxLength: 63
+                        pattern: ^([A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?)?$
+                    annotations:
+                      type: object
+                      description: Additional annotations of the objects.
+                      maxProperties: 32
+                      additionalProperties:
+                        type: string
+                        description: Value of the annotation.
+                        maxLength: 4096
                 objectStore:
                   type: object
                   description: >-
@@ -338,7 +373,8 @@ spec:
                 bootstrap:
                   type: object
                   description: >-
-                    Source of the cluster's initial data. If unset, the cluster starts empty. Immutable, except that
+                    Source of the cluster's initial data. If unset, the cluster starts empty. It can change until
+                    the cluster has formed. It is then immutable, except that
                     `fromObjectStore` can be reset to `{}` after a restore, so that the manifest also works for the next one.
                   x-kubernetes-validations:
                     - rule: has(self.fromObjectStore)
@@ -2346,7 +2382,7 @@ spec:
                   type: string
                   description: >-
                     Image used if `spec.image` is unset. The operator records its default here when it first reconciles
-                    the cluster.
+                    the cluster, or the image of an earlier cluster with this name whose volumes or CA remain.
                   maxLength: 512
                 defaultImagePullPolicy:
                   type: string

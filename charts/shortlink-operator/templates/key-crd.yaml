@@ -78,11 +78,8 @@ spec:
               properties:
                 clusterRef:
                   type: object
-                  description: The ShortLinkCluster that issues the key. Immutable.
+                  description: The ShortLinkCluster that issues the key. A change moves the resource, and the key keeps working in the previous cluster.
                   required: [name]
-                  x-kubernetes-validations:
-                    - rule: self == oldSelf
-                      message: is immutable; create another ShortLinkAPIKey instead
                   properties:
                     name:
                       type: string
@@ -109,6 +106,27 @@ spec:
                   description: The name of the Secret to create. Defaults to the name of this resource. A change replaces the key.
                   maxLength: 253
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                secretMetadata:
+                  type: object
+                  description: Labels and annotations of the Secret. A change keeps the token.
+                  properties:
+                    labels:
+                      type: object
+                      description: Additional labels of the Secret.
+                      maxProperties: 32
+                      additionalProperties:
+                        type: string
+                        description: Value of the label.
+                        maxLength: 63
+                        pattern: ^([A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?)?$
+                    annotations:
+                      type: object
+                      description: Additional annotations of the Secret.
+                      maxProperties: 32
+                      additionalProperties:
+                        type: string
+                        description: Value of the annotation.
+                        maxLength: 4096
                 rotation:
                   type: object
                   description: Replacement of the key.

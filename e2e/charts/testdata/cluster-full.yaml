@@ -169,6 +169,11 @@ spec:
   imagePullPolicy: Always
   imagePullSecrets:
     - name: registry
+  inheritedMetadata:
+    annotations:
+      owner: web
+    labels:
+      team: web
   keyResources:
     namespaces:
       - name: web
@@ -418,6 +423,10 @@ spec:
     lameDuck: 5s
     timeout: 30s
   storage:
+    annotations:
+      tier: gold
+    labels:
+      backup: skip
     size: 100Gi
     storageClassName: fast
   suspend: true

@@ -31,6 +31,10 @@ export interface Claim extends KubeObject {
   readonly status?: { readonly capacity?: { readonly storage?: string } };
 }
 
+interface StorageClass extends KubeObject {
+  readonly allowVolumeExpansion?: boolean;
+}
+
 /** A Kubernetes resource, tagged with the type of its objects. */
 export interface ResourceOf<T extends KubeObject> extends Resource {
   /** Never set; it only carries the type. */
@@ -54,6 +58,12 @@ export const kinds = {
   quotas: namespaced<KubeObject>('v1', 'ResourceQuota', 'resourcequotas'),
   namespaces: { apiVersion: 'v1', kind: 'Namespace', plural: 'namespaces', namespaced: false },
   machines: { apiVersion: 'v1', kind: 'Node', plural: 'nodes', namespaced: false } as ResourceOf<Machine>,
+  storageClasses: {
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
+    plural: 'storageclasses',
+    namespaced: false,
+  } as ResourceOf<StorageClass>,
 } as const;
 
 export function isReady(object: Pod | Machine): boolean {

@@ -13,7 +13,10 @@ export interface ShortLinkAPIKey extends KubeObject {
 
 /** The desired state of the key. The operator reverts other changes to it. */
 export interface ShortLinkAPIKeySpec {
-  /** The ShortLinkCluster that issues the key. Immutable. */
+  /**
+   * The ShortLinkCluster that issues the key. A change moves the resource, and the key keeps working in the previous
+   * cluster.
+   */
   readonly clusterRef: ClusterRefSpec;
   /** The role of the key, which the cluster must allow in `spec.keyResources`. A change keeps the token. */
   readonly role: 'viewer' | 'member' | 'contributor' | 'editor' | 'auditor';
@@ -21,16 +24,29 @@ export interface ShortLinkAPIKeySpec {
   readonly requestsPerMinute?: number;
   /** The name of the Secret to create. Defaults to the name of this resource. A change replaces the key. */
   readonly secretName?: string;
+  /** Labels and annotations of the Secret. A change keeps the token. */
+  readonly secretMetadata?: SecretMetadataSpec;
   /** Replacement of the key. */
   readonly rotation: RotationSpec;
 }
 
-/** The ShortLinkCluster that issues the key. Immutable. */
+/**
+ * The ShortLinkCluster that issues the key. A change moves the resource, and the key keeps working in the previous
+ * cluster.
+ */
 export interface ClusterRefSpec {
   /** Name of the cluster. */
   readonly name: string;
   /** Namespace of the cluster. Defaults to the namespace of this resource. */
   readonly namespace?: string;
+}
+
+/** Labels and annotations of the Secret. A change keeps the token. */
+export interface SecretMetadataSpec {
+  /** Additional labels of the Secret. */
+  readonly labels?: Readonly<Record<string, string>>;
+  /** Additional annotations of the Secret. */
+  readonly annotations?: Readonly<Record<string, string>>;
 }
 
 /** Replacement of the key. */

@@ -99,6 +99,45 @@ export const shortLinkClusterSchema: Schema = {
               "type": "string",
               "minLength": 1,
               "maxLength": 253
+            },
+            "labels": {
+              "type": "object",
+              "maxProperties": 32,
+              "additionalProperties": {
+                "type": "string",
+                "pattern": "^([A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?)?$",
+                "maxLength": 63
+              }
+            },
+            "annotations": {
+              "type": "object",
+              "maxProperties": 32,
+              "additionalProperties": {
+                "type": "string",
+                "maxLength": 4096
+              }
+            }
+          }
+        },
+        "inheritedMetadata": {
+          "type": "object",
+          "properties": {
+            "labels": {
+              "type": "object",
+              "maxProperties": 32,
+              "additionalProperties": {
+                "type": "string",
+                "pattern": "^([A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?)?$",
+                "maxLength": 63
+              }
+            },
+            "annotations": {
+              "type": "object",
+              "maxProperties": 32,
+              "additionalProperties": {
+                "type": "string",
+                "maxLength": 4096
+              }
             }
           }
         },

@@ -34,13 +34,19 @@ export interface ShortLinkClusterSpec {
   readonly imagePullSecrets?: readonly ImagePullSecretsItemSpec[];
   /** Persistent storage for each node. The PersistentVolumeClaim is named `data-POD`. */
   readonly storage: StorageSpec;
+  /**
+   * Labels and annotations of all generated objects, including pods, volume claims and Secrets. More specific fields
+   * and the operator's own keys take precedence. A change restarts no pod.
+   */
+  readonly inheritedMetadata?: InheritedMetadataSpec;
   /** Object store for cold data. If unset, all data stays on the volumes. It can be added later, but not removed. */
   readonly objectStore?: ObjectStoreSpec;
   /** Point-in-time restore, and backups to a second bucket. Requires `objectStore` and feature level 4. */
   readonly backup?: BackupSpec;
   /**
-   * Source of the cluster's initial data. If unset, the cluster starts empty. Immutable, except that `fromObjectStore`
-   * can be reset to `{}` after a restore, so that the manifest also works for the next one.
+   * Source of the cluster's initial data. If unset, the cluster starts empty. It can change until the cluster has
+   * formed. It is then immutable, except that `fromObjectStore` can be reset to `{}` after a restore, so that the
+   * manifest also works for the next one.
    */
   readonly bootstrap?: BootstrapSpec;
   /** How data is initially partitioned, and how it is replicated. Immutable; see `balancing`. */
@@ -175,8 +181,26 @@ export interface StorageSpec {
    * must be at least `status.volumeSize`.
    */
   readonly size: string;
-  /** Storage class of the volumes. Defaults to the default StorageClass. */
+  /**
+   * Storage class of the volumes. Defaults to the default StorageClass. After a change, the operator replaces the
+   * volumes one at a time, unless a shard has only one replica.
+   */
   readonly storageClassName?: string;
+  /** Additional labels of the volume claims. */
+  readonly labels?: Readonly<Record<string, string>>;
+  /** Additional annotations of the volume claims. */
+  readonly annotations?: Readonly<Record<string, string>>;
+}
+
+/**
+ * Labels and annotations of all generated objects, including pods, volume claims and Secrets. More specific fields and
+ * the operator's own keys take precedence. A change restarts no pod.
+ */
+export interface InheritedMetadataSpec {
+  /** Additional labels of the objects. */
+  readonly labels?: Readonly<Record<string, string>>;
+  /** Additional annotations of the objects. */
+  readonly annotations?: Readonly<Record<string, string>>;
 }
 
 /** Object store for cold data. If unset, all data stays on the volumes. It can be added later, but not removed. */
@@ -248,8 +272,9 @@ export interface BackupCredentialsSecretRefSpec {
 }
 
 /**
- * Source of the cluster's initial data. If unset, the cluster starts empty. Immutable, except that `fromObjectStore`
- * can be reset to `{}` after a restore, so that the manifest also works for the next one.
+ * Source of the cluster's initial data. If unset, the cluster starts empty. It can change until the cluster has formed.
+ * It is then immutable, except that `fromObjectStore` can be reset to `{}` after a restore, so that the manifest also
+ * works for the next one.
  */
 export interface BootstrapSpec {
   /**
@@ -1218,7 +1243,8 @@ export interface ShortLinkClusterStatus {
   /** Image of new pods. It comes from the specification or from `defaultImage`. */
   readonly image?: string;
   /**
-   * Image used if `spec.image` is unset. The operator records its default here when it first reconciles the cluster.
+   * Image used if `spec.image` is unset. The operator records its default here when it first reconciles the cluster, or
+   * the image of an earlier cluster with this name whose volumes or CA remain.
    */
   readonly defaultImage?: string;
   /**

@@ -13,7 +13,10 @@ export interface ShortLink extends KubeObject {
 
 /** The desired state of the link. The operator reverts other changes to these fields. */
 export interface ShortLinkSpec {
-  /** The ShortLinkCluster that stores the link. Immutable. */
+  /**
+   * The ShortLinkCluster that stores the link. A change moves the resource, and the link keeps working in the previous
+   * cluster.
+   */
   readonly clusterRef: ClusterRefSpec;
   /** The path of the short URL. Immutable. */
   readonly code: string;
@@ -52,7 +55,10 @@ export interface ShortLinkSpec {
   readonly deletionPolicy: 'Disable' | 'Retain' | 'Delete';
 }
 
-/** The ShortLinkCluster that stores the link. Immutable. */
+/**
+ * The ShortLinkCluster that stores the link. A change moves the resource, and the link keeps working in the previous
+ * cluster.
+ */
 export interface ClusterRefSpec {
   /** Name of the cluster. */
   readonly name: string;

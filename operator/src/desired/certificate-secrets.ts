@@ -5,6 +5,7 @@ import type { KubeObject, OwnerReference } from '../ports/kube-api.ts';
 import type { KeyedCertificate } from '../ports/pki.ts';
 import type { ClusterInput, Fields } from './cluster-input.ts';
 import type { Secret } from './configuration.ts';
+import { declaredMetadata } from './declared-metadata.ts';
 import { head, owner } from './metadata.ts';
 import {
   clusterUidAnnotation,
@@ -41,10 +42,17 @@ export function certificateNames(
   return [...new Set([podHost(cluster, '*'), peerHost(cluster, peerPattern, '*'), ...services])];
 }
 
-/** The Secret with the CA and its key. No pod mounts it. */
+/**
+ * The Secret with the CA and its key. No pod mounts it. It has no owner, so that clients still trust the cluster after
+ * it has been re-created.
+ */
 export function authoritySecret(cluster: ClusterInput, { certificate, key }: KeyedCertificate): Secret {
+  const { authority } = objectNames(cluster.name);
+  const object = head(cluster, resources.secret, authority, { annotations: keptByArgoCd });
+  const { ownerReferences: _, ...metadata } = object.metadata;
   return {
-    ...head(cluster, resources.secret, objectNames(cluster.name).authority),
+    ...object,
+    metadata,
     type: 'kubernetes.io/tls',
     stringData: { 'tls.crt': certificate, 'tls.key': key },
   };
@@ -77,13 +85,14 @@ export function issuedCertificate(
   { certManager, duration, renewBefore }: Pick<TlsSpec, 'certManager' | 'duration' | 'renewBefore'>,
 ): IssuedCertificate {
   const { nodesTls } = objectNames(cluster.name);
+  const { labels, annotations } = declaredMetadata(cluster.inherited);
   return {
     ...head(cluster, resources.certificate, nodesTls),
     spec: {
       secretName: nodesTls,
       secretTemplate: {
-        labels: objectLabels(cluster.name),
-        annotations: { ...keptByArgoCd, [clusterUidAnnotation]: cluster.uid },
+        labels: { ...labels, ...objectLabels(cluster.name) },
+        annotations: { ...annotations, ...keptByArgoCd, [clusterUidAnnotation]: cluster.uid },
       },
       issuerRef: { ...certManager?.issuerRef },
       dnsNames: certificateNames(cluster, cluster.pod.peerHost),

@@ -24,6 +24,7 @@ export function clusterInputOf(cluster: ShortLinkCluster, image: string): Cluste
     uid: metadata.uid ?? '',
     suspend: spec.suspend,
     storage: { ...spec.storage, size: wholeBytes(spec.storage.size) },
+    inherited: spec.inheritedMetadata,
     services: spec.services,
     networkPolicy: spec.networkPolicy.enabled,
     peerCidrs: spec.region?.peerCIDRs,

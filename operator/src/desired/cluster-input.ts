@@ -9,6 +9,17 @@ export type OptionValue = string | number | boolean | readonly string[];
 /** Whether spreading pods across machines or zones is preferred, required or disabled. */
 export type Spread = 'Preferred' | 'Required' | 'Disabled';
 
+export interface Metadata {
+  readonly labels?: Readonly<Record<string, string>> | undefined;
+  readonly annotations?: Readonly<Record<string, string>> | undefined;
+}
+
+/** The settings of new volume claims. */
+interface ClaimInput extends Metadata {
+  readonly size: string;
+  readonly storageClassName?: string | undefined;
+}
+
 export interface ServiceInput {
   readonly type: 'ClusterIP' | 'NodePort' | 'LoadBalancer';
   readonly labels?: Readonly<Record<string, string>> | undefined;
@@ -127,7 +138,9 @@ export interface ClusterInput {
   readonly uid: string;
   /** Whether the cluster is scaled to zero pods. All other objects are kept. */
   readonly suspend: boolean;
-  readonly storage: { readonly size: string; readonly storageClassName?: string | undefined };
+  readonly storage: ClaimInput;
+  /** The metadata of all objects. It is not part of `PodInput`, because running pods are patched instead. */
+  readonly inherited?: Metadata | undefined;
   readonly services: {
     readonly redirect: ServiceInput & { readonly tlsOffload?: boolean | undefined };
     readonly api: ServiceInput;
@@ -155,11 +168,8 @@ export interface Facts {
   readonly initialReplicas: number;
   /** Whether all initial pods have joined. After that, no node may form a new cluster, even if all volumes are lost. */
   readonly formed: boolean;
-  /**
-   * The size in the existing StatefulSet's claim template, which is immutable. Undefined if there is no StatefulSet
-   * yet.
-   */
-  readonly claimSize?: string | undefined;
+  /** The existing StatefulSet's claim template, which is immutable. Undefined if there is no StatefulSet yet. */
+  readonly claimTemplate?: ClaimInput | undefined;
   /** Undefined until the cluster has formed. */
   readonly evictions?: EvictionPolicy | undefined;
   /** Whether the API Service already exists without a plaintext live port. */

@@ -26,7 +26,7 @@ function render(cluster: ClusterInput, facts: Facts): string {
 describe('the objects of a cluster', () => {
   it.each<[string, ClusterInput, Facts]>([
     ['minimal', minimalCluster, newFacts],
-    ['full', fullCluster, { ...formedFacts, replicas: 5, claimSize: '50Gi' }],
+    ['full', fullCluster, { ...formedFacts, replicas: 5, claimTemplate: { ...fullCluster.storage, size: '50Gi' } }],
     ['one-replica', minimalCluster, { replicas: 1, initialReplicas: 1, formed: false }],
     ['suspended', { ...minimalCluster, suspend: true }, formedFacts],
     ['tls', withPod({ tlsSecret: 'links-nodes-tls' }), formedFacts],
@@ -234,7 +234,7 @@ describe('for every cluster', () => {
   it('selectors and immutable StatefulSet fields never change', () => {
     fc.assert(
       fc.property(clusters, allFacts, (cluster, facts) => {
-        const { spec } = statefulSet(cluster, { ...facts, claimSize: '1Gi' });
+        const { spec } = statefulSet(cluster, { ...facts, claimTemplate: { size: '1Gi' } });
         const { template: _, replicas: __, ...fixed } = spec;
         const { template: ___, replicas: ____, ...expected } = statefulSet(minimalCluster, newFacts).spec;
         expect(fixed).toEqual(expected);

@@ -1,31 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ObjectMeta, OwnerReference, Resource } from '../ports/kube-api.ts';
-import type { ClusterInput } from './cluster-input.ts';
+import type { ClusterInput, Metadata } from './cluster-input.ts';
+import { declaredMetadata } from './declared-metadata.ts';
 import { objectLabels } from './names.ts';
-
-interface Extras {
-  readonly labels?: Readonly<Record<string, string>> | undefined;
-  readonly annotations?: Readonly<Record<string, string>> | undefined;
-}
 
 /**
  * Returns the kind and metadata for an object that a cluster owns, including its labels and owner reference. The
  * operator's labels override the user's.
  */
 export function head(
-  { name: cluster, namespace, uid }: ClusterInput,
+  { name: cluster, namespace, uid, inherited }: ClusterInput,
   { apiVersion, kind }: Resource,
   name: string,
-  { labels, annotations }: Extras = {},
+  extras: Metadata = {},
 ): { readonly apiVersion: string; readonly kind: string; readonly metadata: ObjectMeta } {
+  const declared = declaredMetadata(inherited, extras);
+  const annotations = { ...declared.annotations, ...extras.annotations };
   return {
     apiVersion,
     kind,
     metadata: {
       name,
       namespace,
-      labels: { ...labels, ...objectLabels(cluster) },
-      ...(annotations === undefined || Object.keys(annotations).length === 0 ? {} : { annotations }),
+      labels: { ...declared.labels, ...extras.labels, ...objectLabels(cluster) },
+      ...(Object.keys(annotations).length === 0 ? {} : { annotations }),
       ownerReferences: [{ ...owner({ name: cluster, uid }), controller: true, blockOwnerDeletion: true }],
     },
   };

@@ -32,6 +32,13 @@ export const clusterUidAnnotation = 'shortlink.dev/cluster-uid';
 export const waitingForAnnotation = 'shortlink.dev/waiting-for';
 /** A ConfigMap annotation with the number of initial nodes. */
 export const initialReplicasAnnotation = 'shortlink.dev/initial-replicas';
+/** An annotation with the labels and annotations that the spec has declared for an object, in JSON. */
+export const declaredAnnotation = 'shortlink.dev/declared-metadata';
+/** Annotations on the claims and the CA's Secret, from which a re-created cluster takes its defaults. */
+export const imageAnnotation = 'shortlink.dev/image';
+export const pullPolicyAnnotation = 'shortlink.dev/image-pull-policy';
+/** A claim annotation with the class to which `spec.storage.storageClassName` was changed while the claim existed. */
+export const targetClassAnnotation = 'shortlink.dev/target-storage-class';
 /** An annotation with the digest of the object as the operator last applied it. */
 export const appliedAnnotation = 'shortlink.dev/applied';
 

@@ -3,6 +3,7 @@ import { environmentName, environmentPrefix } from '@shortlink/common/options.ts
 import { portOptions, containerPorts } from './api-tls.ts';
 import type { ClusterInput, Facts, Fields, PodInput } from './cluster-input.ts';
 import { withDefaultRequests } from './container-resources.ts';
+import { podMetadata } from './declared-metadata.ts';
 import { isFields, mergePod } from './merge.ts';
 import {
   keptByArgoCd,
@@ -67,12 +68,14 @@ const restricted = {
  */
 export function podTemplate(cluster: ClusterInput, facts: Pick<Facts, 'formed'>): PodTemplate {
   const { podTemplate: overlay } = cluster.pod;
+  const inherited = podMetadata(cluster);
   const customized = withUsableNodeContainer(mergePod(defaultSpec(cluster), overlay?.spec ?? {}));
   return {
     metadata: {
-      labels: { ...overlay?.labels, ...objectLabels(cluster.name) },
+      labels: { ...inherited.labels, ...overlay?.labels, ...objectLabels(cluster.name) },
       annotations: {
         ...keptByArgoCd,
+        ...inherited.annotations,
         ...overlay?.annotations,
         ...(cluster.hasLive ? {} : { [portsPendingAnnotation]: 'true' }),
         [podHashAnnotation]: podHash(cluster.pod),
@@ -253,8 +256,32 @@ function identityFlags(cluster: ClusterInput): readonly string[] {
  * cluster has formed.
  */
 function rebuildSpec(cluster: ClusterInput): Fields {
-  const { pod, rebuild } = cluster;
-  if (rebuild === undefined) return {};
+  const { pod } = cluster;
+  const args = rebuildArguments(cluster);
+  if (args === undefined) return {};
+  return {
+    initContainers: [
+      {
+        name: rebuildContainer,
+        image: pod.image,
+        imagePullPolicy: pod.imagePullPolicy,
+        command: ['shortlink'],
+        args,
+        // The UID makes a rejection permanent for this resource. Releases before 0.7 ignore it.
+        env: [podNameVariable, { name: 'RESTORE_RESOURCE_UID', value: cluster.uid }, ...newerVariables(pod)],
+        resources: withDefaultRequests(pod.resources),
+        securityContext: restricted,
+        volumeMounts: mounted(cluster).mounts,
+        terminationMessagePolicy: 'FallbackToLogsOnError',
+      },
+    ],
+  };
+}
+
+/** Returns the arguments of the init container, or undefined if the cluster starts empty. */
+export function rebuildArguments(cluster: ClusterInput): readonly string[] | undefined {
+  const { rebuild } = cluster;
+  if (rebuild === undefined) return undefined;
   const { url, clusterId, at, backup, copy, takeOver, adopt, skipDamaged, again } = rebuild;
   const flags = [
     ...(url === undefined ? [] : [`--from=${url}`]),
@@ -267,23 +294,7 @@ function rebuildSpec(cluster: ClusterInput): Fields {
     ...(skipDamaged ? ['--skip-damaged'] : []),
     ...(again ? ['--again'] : []),
   ];
-  return {
-    initContainers: [
-      {
-        name: rebuildContainer,
-        image: pod.image,
-        imagePullPolicy: pod.imagePullPolicy,
-        command: ['shortlink'],
-        args: ['cluster', 'rebuild-volume', ...identityFlags(cluster), ...flags],
-        // The UID makes a rejection permanent for this resource. Releases before 0.7 ignore it.
-        env: [podNameVariable, { name: 'RESTORE_RESOURCE_UID', value: cluster.uid }, ...newerVariables(pod)],
-        resources: withDefaultRequests(pod.resources),
-        securityContext: restricted,
-        volumeMounts: mounted(cluster).mounts,
-        terminationMessagePolicy: 'FallbackToLogsOnError',
-      },
-    ],
-  };
+  return ['cluster', 'rebuild-volume', ...identityFlags(cluster), ...flags];
 }
 
 /** Returns the pod's termination grace period: the node's shutdown limits plus a margin. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { KubeObject } from '../ports/kube-api.ts';
 import type { ClusterInput, Facts, Fields } from './cluster-input.ts';
+import { claimMetadata } from './declared-metadata.ts';
 import { head } from './metadata.ts';
 import { objectNames, selector } from './names.ts';
 import { podTemplate } from './pod-template.ts';
@@ -27,8 +28,10 @@ export interface StatefulSet extends KubeObject {
  * retained, because only the operator knows when one is safe to delete.
  */
 export function statefulSet(cluster: ClusterInput, facts: Facts): StatefulSet {
-  const { name, storage, suspend } = cluster;
+  const { name, suspend } = cluster;
   const names = objectNames(name);
+  const { labels, annotations } = facts.claimTemplate ?? claimMetadata(cluster);
+  const storage = facts.claimTemplate ?? cluster.storage;
   return {
     ...head(cluster, resources.statefulSet, names.statefulSet),
     spec: {
@@ -41,10 +44,14 @@ export function statefulSet(cluster: ClusterInput, facts: Facts): StatefulSet {
       template: podTemplate(cluster, facts),
       volumeClaimTemplates: [
         {
-          metadata: { name: claimTemplateName, labels: selector(name) },
+          metadata: {
+            name: claimTemplateName,
+            labels: { ...labels, ...selector(name) },
+            ...(annotations && { annotations }),
+          },
           spec: {
             accessModes: ['ReadWriteOnce'],
-            resources: { requests: { storage: facts.claimSize ?? storage.size } },
+            resources: { requests: { storage: storage.size } },
             ...(storage.storageClassName === undefined ? {} : { storageClassName: storage.storageClassName }),
           },
         },

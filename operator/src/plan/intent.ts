@@ -33,11 +33,15 @@ export interface Intent {
   /** The number of initial nodes needed to form the cluster; undefined once it has formed. */
   readonly initialNodeCount?: number | undefined;
   readonly templateHash: string;
+  /** The arguments with which pods restore their volume; undefined if the cluster starts empty. */
+  readonly rebuildArguments?: readonly string[] | undefined;
   /** Whether new pods get the ports that release 0.1 lacks. */
   readonly hasAllPorts?: boolean | undefined;
   readonly volumeBytes: number;
   /** Undefined for the default storage class. */
   readonly storageClass?: string | undefined;
+  /** The record of the labels and annotations that are declared for claims, if any. */
+  readonly claimDeclaration?: string | undefined;
   /** Whether volumes are deleted together with the cluster. */
   readonly deletesVolumes: boolean;
   /** The pods whose nodes must leave the cluster. The pods themselves are kept. */

@@ -7,6 +7,7 @@ import type { Intent } from './intent.ts';
 import { claimOf, isSuperseded, ordinalOf } from './nodes-of-pods.ts';
 import type { ClusterNode, ClusterState, Observed } from './observed.ts';
 import type { PlanPart, Step } from './step.ts';
+import { hasOutdatedClass } from './target-class.ts';
 
 /** The free space on the remaining nodes must exceed the leaving nodes' data by this fraction. */
 const headroomFraction = 0.2;
@@ -67,13 +68,15 @@ export function awaitReplacedNodes({ clusterState }: Observed): PlanPart {
 
 /**
  * Cancels the drain of nodes that the spec needs again. A node that was replaced by a new one with the same name
- * continues to drain.
+ * continues to drain, as does one whose volume is moving to another storage class.
  */
 export function planCancelledDrains(observed: Observed, intent: Intent): PlanPart {
   const steps = (observed.clusterState?.nodes ?? []).flatMap((node): Step[] => {
     const ordinal = ordinalOf(intent.name, node.name);
     const isWanted = ordinal !== undefined && ordinal < intent.replicas && !intent.drainedPods.includes(node.name);
     if (!isWanted || !node.isDraining || isSuperseded(observed, node) || node.liveness !== 'alive') return [];
+    const claim = claimOf(observed, ordinal);
+    if (claim !== undefined && hasOutdatedClass(observed, intent, claim)) return [];
     const reason = `node ${node.name} is needed again: spec.replicas is ${intent.replicas}, and it is not listed in spec.drainedNodes`;
     return [{ action: { kind: 'cancelRemoveNode', nodeId: node.id }, reason }];
   });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { podName } from '../desired/names.ts';
 import { planNodeRecords, planPodAnnotations } from './annotations.ts';
+import { planBootstrap } from './bootstrap.ts';
 import { planCaches } from './caches.ts';
 import { planCertificates } from './certificate-renewal.ts';
 import { planDrainedNodes } from './drained-nodes.ts';
@@ -22,7 +23,8 @@ import {
   rejectTooFewInitialNodes,
 } from './scale-down.ts';
 import type { Action, PlanPart, Plan, Progress, Step } from './step.ts';
-import { planClaimOwners, planVolumes } from './volumes.ts';
+import { planStorageClass } from './storage-class.ts';
+import { planClaimOwners, planClaimTemplate, planVolumes } from './volumes.ts';
 import { planWrongClaims } from './wrong-claims.ts';
 
 type Planner = (observed: Observed, intent: Intent) => PlanPart;
@@ -35,7 +37,9 @@ const nonDisruptive: readonly (readonly [Progress | undefined, Planner])[] = [
   ['Updating', planCertificates],
   ['Updating', planObjects],
   ['Resizing', planVolumes],
+  ['Updating', planClaimTemplate],
   ['Replacing', planWrongClaims],
+  ['Creating', planBootstrap],
   ['Updating', planClaimOwners],
   ['Updating', planPodAnnotations],
   ['Updating', planNodeRecords],
@@ -45,6 +49,7 @@ const nonDisruptive: readonly (readonly [Progress | undefined, Planner])[] = [
   ['Updating', planHoldReleases],
   ['Scaling', planCancelledDrains],
   ['Scaling', planLeftoverVolumes],
+  ['Updating', planMetadata],
   [undefined, planUploads],
   [undefined, planLevel],
   [undefined, planCaches],
@@ -134,7 +139,7 @@ function fallbacksOf(parts: readonly { readonly part: PlanPart; readonly isPrere
  */
 function isIndependent(action: Action): boolean {
   if (action.kind === 'applyObject') return !action.object.startsWith('StatefulSet ');
-  return action.kind === 'deleteObject' || action.kind === 'growClaim' || action.kind === 'lowerClaim';
+  return ['deleteObject', 'updateMetadata', 'growClaim', 'lowerClaim'].includes(action.kind);
 }
 
 /**
@@ -162,7 +167,9 @@ function planPods(observed: Observed, intent: Intent): { readonly progress: Prog
   }
   if (isOutdated) return [update];
   if (arriving.part.waitingFor !== undefined) return [arriving];
-  return isIdle(scaleDown.part) ? [{ progress: 'Replacing', part: planDrainedNodes(observed, intent) }] : [scaleDown];
+  if (!isIdle(scaleDown.part)) return [scaleDown];
+  const drains = planDrainedNodes(observed, intent);
+  return [{ progress: 'Replacing', part: isIdle(drains) ? planStorageClass(observed, intent) : drains }];
 }
 
 function isBusy({ steps, waitingFor }: PlanPart): boolean {
@@ -225,6 +232,13 @@ function planObjects({ outdatedObjects, strayObjects, statefulSet }: Observed): 
     };
   });
   return { steps: [...steps, ...removals] };
+}
+
+function planMetadata({ outdatedMetadata = [] }: Observed): PlanPart {
+  const reason = 'its metadata is outdated';
+  return {
+    steps: outdatedMetadata.map((object) => ({ action: { kind: 'updateMetadata', object }, reason, isRoutine: true })),
+  };
 }
 
 function planUploads({ clusterState }: Observed, { uploadReason }: Intent): PlanPart {

@@ -17,6 +17,10 @@ export interface StatefulSetState extends ObjectVersion {
   readonly isObserved: boolean;
   /** The size in the volume claim template, which is immutable. */
   readonly claimBytes: number;
+  /** The template's storage class; undefined for the default class. */
+  readonly claimClass?: string | undefined;
+  /** The template's record of declared labels and annotations, if any. */
+  readonly claimDeclaration?: string | undefined;
   readonly createdMs: number;
 }
 
@@ -31,6 +35,8 @@ export interface PodState extends ObjectVersion {
   readonly ordinal: number;
   /** The hash of the template from which the pod was created. */
   readonly templateHash: string;
+  /** The arguments of the init container that restores the volume, if the pod has one. */
+  readonly rebuildArguments?: readonly string[] | undefined;
   /** Whether the pod is ready and its node has a quorum. A pod that serves only stale redirects does not count. */
   readonly isReady: boolean;
   /** Whether Kubernetes reports the pod as ready. */
@@ -90,6 +96,8 @@ export interface ClaimState extends ObjectVersion {
   readonly hadVolume: boolean;
   /** The name of the claim's storage class, if any. */
   readonly storageClass: string | undefined;
+  /** The storage class to which the spec was changed while this claim existed, if any. */
+  readonly targetClass?: string | undefined;
   readonly createdMs: number;
   /** Whether the storage class allows expansion; undefined if the class is missing or the operator may not read it. */
   readonly canGrow: boolean | undefined;
@@ -282,6 +290,8 @@ export interface Observed {
   readonly nowMs: number;
   /** The objects that are missing or differ from their desired state, in the order in which to apply them. */
   readonly outdatedObjects: readonly string[];
+  /** The pods, claims and Secrets whose metadata must be patched. */
+  readonly outdatedMetadata?: readonly string[] | undefined;
   /** The cluster's objects that the spec no longer requires. */
   readonly strayObjects: readonly (ObjectVersion & { readonly object: string })[];
   readonly statefulSet: StatefulSetState | undefined;
@@ -291,6 +301,8 @@ export interface Observed {
   readonly claims: readonly ClaimState[];
   /** The default storage class; undefined if there is none or the operator may not read storage classes. */
   readonly defaultStorageClass?: string | undefined;
+  /** The names of all storage classes; empty if the operator may not read them. */
+  readonly storageClasses?: readonly string[] | undefined;
   readonly kubeNodes: readonly KubeNodeState[];
   /** Undefined if traffic between nodes is not encrypted. */
   readonly certificates: CertificatesState | undefined;

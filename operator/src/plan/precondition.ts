@@ -18,6 +18,8 @@ export function preconditionOf(action: Action): string {
       return 'the Secret is unchanged or still missing';
     case 'tieCertificate':
       return 'the Secret is unchanged';
+    case 'updateMetadata':
+      return 'the object is unchanged';
     case 'annotatePod':
       return 'the pod has not been replaced';
     case 'deleteObject':

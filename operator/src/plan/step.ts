@@ -6,6 +6,7 @@ import type { ObjectVersion } from './observed.ts';
 /** The action of one step: a single write to the API server, or a single admin command to the cluster. */
 export type Action =
   | { readonly kind: 'applyObject'; readonly object: string }
+  | { readonly kind: 'updateMetadata'; readonly object: string }
   | { readonly kind: 'deleteObject'; readonly object: string; readonly version: ObjectVersion }
   | { readonly kind: 'renewAuthority'; readonly secret: string }
   | {

@@ -3,6 +3,7 @@ import { quantityText } from '../crd/quantity.ts';
 import type { Intent } from './intent.ts';
 import type { ClaimState, Observed } from './observed.ts';
 import type { PlanPart, Step } from './step.ts';
+import { hasOutdatedClass, unrecordedClass } from './target-class.ts';
 
 /**
  * Expands volumes to `spec.storage.size`. Expansion does not wait for the cluster to be healthy, because a full disk
@@ -12,7 +13,9 @@ import type { PlanPart, Step } from './step.ts';
  * its pods keep running. Volumes created later then have the new size, including replacements for volumes that cannot
  * expand.
  */
-export function planVolumes({ claims, statefulSet }: Observed, { volumeBytes }: Intent): PlanPart {
+export function planVolumes(observed: Observed, intent: Intent): PlanPart {
+  const { claims, statefulSet } = observed;
+  const { volumeBytes } = intent;
   // The API server rejects resizing a claim that is not bound yet.
   const bound = claims.filter(({ capacityBytes, isDeleting, isLost }) => {
     return capacityBytes !== undefined && !isDeleting && !isLost;
@@ -26,7 +29,7 @@ export function planVolumes({ claims, statefulSet }: Observed, { volumeBytes }: 
       return { action: { kind: 'growClaim', claim: claim.name, bytes: volumeBytes }, reason };
     });
   const fixed = small
-    .filter(({ canGrow }) => canGrow !== true)
+    .filter((claim) => claim.canGrow !== true && !hasOutdatedClass(observed, intent, claim))
     .map((claim) => `volume ${claim.name} stays at ${quantityText(claim.requestedBytes)}: ${growthProblem(claim)}`);
   const excess = planExcess(bound, volumeBytes);
   const rejections = [...fixed, ...excess.rejections];
@@ -37,15 +40,33 @@ export function planVolumes({ claims, statefulSet }: Observed, { volumeBytes }: 
   // Keep the old template until a volume has actually reached the new size, because an unsatisfiable size would prevent
   // new nodes from getting a volume.
   const isUncertain = waitingFor !== undefined && !hasGrown && (statefulSet?.claimBytes ?? 0) < volumeBytes;
-  if (statefulSet !== undefined && statefulSet.claimBytes !== volumeBytes && !isUncertain) {
-    const { uid, resourceVersion } = statefulSet;
-    const reason = 'its volume claim template must have the new size; the pods keep running';
-    return {
-      steps: [{ action: { kind: 'recreateStatefulSet', version: { uid, resourceVersion } }, reason }],
-      rejections,
-    };
-  }
+  if (statefulSet !== undefined && statefulSet.claimBytes !== volumeBytes && !isUncertain)
+    return { steps: recreateStatefulSet(observed, intent, 'size'), rejections };
   return { steps: [], rejections, waitingFor };
+}
+
+/** Gives the StatefulSet's claim template the storage class, labels and annotations in the spec. */
+export function planClaimTemplate(observed: Observed, intent: Intent): PlanPart {
+  const { claimClass, claimDeclaration } = observed.statefulSet ?? {};
+  if (claimClass !== intent.storageClass) return { steps: recreateStatefulSet(observed, intent, 'storage class') };
+  return {
+    steps: claimDeclaration === intent.claimDeclaration ? [] : recreateStatefulSet(observed, intent, 'metadata'),
+  };
+}
+
+/**
+ * Only the old template shows that the storage class has changed. It is therefore kept until the claims record the
+ * change, and while the cluster is suspended and would get no new StatefulSet.
+ */
+function recreateStatefulSet(observed: Observed, intent: Intent, what: string): Step[] {
+  const { claims, statefulSet, outdatedMetadata = [] } = observed;
+  if (statefulSet === undefined || intent.isSuspended) return [];
+  // An invalid label must not reach the template, so the API server has to accept it on the existing claims first.
+  if (statefulSet.claimDeclaration !== intent.claimDeclaration && outdatedMetadata.length > 0) return [];
+  if (claims.some((claim) => unrecordedClass(observed, intent, claim) !== undefined)) return [];
+  const { uid, resourceVersion } = statefulSet;
+  const reason = `its volume claim template must have the new ${what}; the pods keep running`;
+  return [{ action: { kind: 'recreateStatefulSet', version: { uid, resourceVersion } }, reason }];
 }
 
 /**

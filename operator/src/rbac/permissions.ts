@@ -68,7 +68,7 @@ export const clusterPermissions: readonly Permission[] = [
   {
     resource: resources.statefulSet,
     verbs: [...applied, 'delete'],
-    reason: 'Run the pods. Volume expansion recreates the StatefulSet without deleting its pods.',
+    reason: 'Run the pods. A change to `spec.storage` recreates the StatefulSet without deleting its pods.',
   },
   { resource: resources.service, verbs: applied, reason: 'Make nodes, redirects and APIs reachable by name.' },
   { resource: resources.configMap, verbs: applied, reason: 'Configure the nodes.' },
@@ -120,7 +120,11 @@ export const clusterPermissions: readonly Permission[] = [
 /** Cluster-wide permissions, which are needed unless `watch.machines` is off. */
 export const machinePermissions: readonly Permission[] = [
   { resource: machines, verbs: ['list', 'watch'], reason: 'Discover pod zones and detect failed machines.' },
-  { resource: storageClasses, verbs: ['list', 'watch'], reason: 'Check whether volumes can be expanded.' },
+  {
+    resource: storageClasses,
+    verbs: ['list', 'watch'],
+    reason: 'Check that a class exists, and whether its volumes can be expanded.',
+  },
 ];
 
 /** Permissions in the operator's own namespace. */

@@ -19,6 +19,7 @@ import type { CachedReads } from './kube/cached-reads.ts';
 import type { ClaimObject } from './kube/kube-views.ts';
 import { withUidOfExisting } from './kube/ownership.ts';
 import { claims, readIndividually, pods } from './kube/watched.ts';
+import type { PendingPatch } from './metadata-patches.ts';
 
 /** How long the cluster waits for a restarting node before it moves that node's data. */
 const holdMs = 15 * 60_000;
@@ -29,6 +30,7 @@ const holdMs = 15 * 60_000;
  */
 const allowedWithoutControl: ReadonlySet<Action['kind']> = new Set<Action['kind']>([
   'applyObject',
+  'updateMetadata',
   'renewAuthority',
   'renewCertificate',
   'tieCertificate',
@@ -45,6 +47,7 @@ export interface ActionContext {
   readonly key: string;
   /** The desired objects of the cluster. */
   readonly wanted: DesiredState;
+  readonly patches: ReadonlyMap<string, PendingPatch>;
   readonly cluster: ShortLinkCluster;
   readonly claims: readonly ClaimObject[];
   /** Undefined if traffic between nodes is not encrypted. */
@@ -83,6 +86,8 @@ export class Actor {
     switch (action.kind) {
       case 'applyObject':
         return this.#applyNamed(context, action.object, signal);
+      case 'updateMetadata':
+        return this.#patch(context, action.object, signal);
       case 'setReplicas':
         return this.#applyOwn(context, context.wanted.statefulSet(action.replicas), signal);
       case 'growClaim':
@@ -132,6 +137,13 @@ export class Actor {
     const { applier, cachedReads } = this.#options;
     const applied = await applier.apply(key, resource, object, signal);
     if (readIndividually.has(resource)) cachedReads.put(resource, applied);
+  }
+
+  async #patch(context: ActionContext, name: string, signal: AbortSignal): Promise<void> {
+    const { api, expectations, cachedReads } = this.#options;
+    const { resource, key, patch } = defined(context.patches.get(name), name);
+    if (readIndividually.has(resource)) cachedReads.forget(resource, key);
+    await expectations.write(context.key, resource, key, async () => api.patchMetadata(resource, key, patch, signal));
   }
 
   async #applyClaim(context: ActionContext, name: string, change: ClaimChange, signal: AbortSignal): Promise<void> {
@@ -222,7 +234,7 @@ function targetOf(action: Deletion, context: ActionContext): Target {
 type CommandAction = Exclude<
   Action,
   | Deletion
-  | { readonly kind: 'applyObject' | 'setReplicas' | 'annotatePod' }
+  | { readonly kind: 'applyObject' | 'updateMetadata' | 'setReplicas' | 'annotatePod' }
   | { readonly kind: 'growClaim' | 'lowerClaim' | 'recordNode' | 'tieClaim' }
   | { readonly kind: 'renewAuthority' | 'renewCertificate' | 'tieCertificate' }
 >;

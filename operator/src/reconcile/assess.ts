@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Random } from '@shortlink/common/random.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
+import { claimMetadata } from '../desired/declared-metadata.ts';
+import { declaredAnnotation } from '../desired/names.ts';
+import { rebuildArguments } from '../desired/pod-template.ts';
 import { evictionPolicy } from '../plan/eviction-policy.ts';
 import { makePlan } from '../plan/make-plan.ts';
 import type { CertificatesState, Observed } from '../plan/observed.ts';
@@ -11,6 +14,8 @@ import { desiredState } from './desired-state.ts';
 import type { DesiredState } from './desired-state.ts';
 import { intentOf } from './intent-of.ts';
 import type { CachedObjects, Caches } from './kube/caches.ts';
+import { metadataPatches } from './metadata-patches.ts';
+import type { PendingPatch } from './metadata-patches.ts';
 import { findDetachment } from './observe/detachment.ts';
 import { observe } from './observe/observe.ts';
 import { findQuorumLoss, newestMap } from './observe/quorum-loss.ts';
@@ -44,6 +49,7 @@ export interface AssessmentInput {
 export interface Assessment {
   readonly image: string;
   readonly wanted: DesiredState;
+  readonly patches: ReadonlyMap<string, PendingPatch>;
   readonly observed: Observed;
   /** The upload that the plan requests, if one is due. */
   readonly due: DueUpload | undefined;
@@ -80,15 +86,25 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
     view,
     newestMap(view.responses, view.state?.clusterId ?? status?.clusterID),
   );
-  const observed = { ...found, quorumLoss, detachment, outdatedObjects: wanted.outdated, strayObjects: wanted.stray };
+  const patches = metadataPatches(cluster, wanted, found, input);
+  const observed = {
+    ...found,
+    quorumLoss,
+    detachment,
+    outdatedObjects: wanted.outdated,
+    outdatedMetadata: [...patches.keys()],
+    strayObjects: wanted.stray,
+  };
   const due = dueUpload(cluster, nowMs);
   const { initialNodeCount, templateHash } = wanted;
   const settled = {
     initialNodeCount,
     templateHash,
+    rebuildArguments: rebuildArguments(wanted.input),
+    claimDeclaration: claimMetadata(wanted.input).annotations?.[declaredAnnotation],
     hasAllPorts: wanted.input.hasLive,
     uploadReason: due?.because,
     tls: input.secrets.tls,
   };
-  return { image, wanted, observed, due, plan: makePlan(observed, intentOf(cluster, settled)) };
+  return { image, wanted, patches, observed, due, plan: makePlan(observed, intentOf(cluster, settled)) };
 }

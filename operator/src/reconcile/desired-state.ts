@@ -68,7 +68,7 @@ export function desiredState({
     ...health,
     apiLacksLivePort: api?.spec?.ports?.every((port) => port.name !== 'live'),
     servesPodMonitors: caches.absence(resources.podMonitor) === undefined,
-    claimSize: set?.spec?.volumeClaimTemplates?.[0]?.spec?.resources?.requests?.storage,
+    claimTemplate: claimTemplateOf(set),
   };
   const { present, absent } = desiredObjects(input, facts);
   const secret = tokenSecret(cluster, input, random);
@@ -95,6 +95,12 @@ export function desiredState({
     initialNodeCount: facts.formed ? undefined : initialNodeCount(input, facts),
     statefulSet: (replicas) => statefulSetOf(input, { ...facts, replicas }),
   };
+}
+
+function claimTemplateOf(set: StatefulSetObject | undefined): Facts['claimTemplate'] {
+  const { metadata, spec } = set?.spec?.volumeClaimTemplates?.[0] ?? {};
+  const size = spec?.resources?.requests?.storage;
+  return size === undefined ? undefined : { ...metadata, size, storageClassName: spec?.storageClassName };
 }
 
 /** Classifies the cert-manager Certificate: it is desired in CertManager mode, and must be deleted otherwise. */

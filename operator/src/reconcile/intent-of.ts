@@ -9,7 +9,16 @@ import type { Intent, NewerField } from '../plan/intent.ts';
 /** Converts a cluster's spec into the planner's `Intent`. */
 export function intentOf(
   cluster: ShortLinkCluster,
-  settled: Pick<Intent, 'initialNodeCount' | 'templateHash' | 'hasAllPorts' | 'uploadReason' | 'tls'>,
+  settled: Pick<
+    Intent,
+    | 'initialNodeCount'
+    | 'templateHash'
+    | 'rebuildArguments'
+    | 'claimDeclaration'
+    | 'hasAllPorts'
+    | 'uploadReason'
+    | 'tls'
+  >,
 ): Intent {
   const { metadata, spec } = cluster;
   return {

@@ -21,6 +21,8 @@ import type { Actor, ActionContext } from './actor.ts';
 import { assess } from './assess.ts';
 import { certificatesState, forgetUnusable, readSecrets } from './certificates/read-secrets.ts';
 import { secretText, SecretStates } from './certificates/secret-states.ts';
+import { withDefaults } from './default-image.ts';
+import type { ImageDefaults } from './default-image.ts';
 import type { Epochs } from './epochs.ts';
 import type { CachedReads } from './kube/cached-reads.ts';
 import type { Caches } from './kube/caches.ts';
@@ -58,7 +60,7 @@ const conflict = 409;
 /** HTTP statuses that affect all of the operator's requests, not just one: unauthorized, timed out and throttled. */
 const clientStatuses: ReadonlySet<number> = new Set([401, 408, 429]);
 
-export interface ReconcilerOptions {
+export interface ReconcilerOptions extends ImageDefaults {
   readonly caches: Caches;
   readonly cachedReads: CachedReads;
   readonly warnings: WarningReader;
@@ -74,18 +76,10 @@ export interface ReconcilerOptions {
   readonly publishEvent: (cluster: ShortLinkCluster, step: Step, failure: string | undefined) => void;
   /** Publishes an event about a split, a merge or a backup. */
   readonly publishClusterEvent: (event: ClusterEvent) => void;
-  /**
-   * The image for clusters whose spec names no image. Each cluster keeps the default image with which it was created.
-   */
-  readonly defaultImage: string;
-  /** The default pull policy. If undefined, `pullPolicyOf` chooses one from the image name. */
-  readonly defaultPullPolicy: PullPolicy | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
 }
-
-type PullPolicy = NonNullable<ShortLinkClusterStatus['defaultImagePullPolicy']>;
 
 interface StepResult {
   /** The step that was executed, if any. */
@@ -126,7 +120,7 @@ export class Reconciler {
       return {};
     }
     try {
-      return await this.#reconcileCluster(withDefaults(storedCluster(stored), this.#options), signal);
+      return await this.#reconcileCluster(storedCluster(stored), signal);
     } catch (error) {
       if (isNamespaceTerminating(error)) return {};
       throw error;
@@ -141,7 +135,8 @@ export class Reconciler {
     );
     const certificates = certificatesState(stored, secrets, this.#secrets);
     const isUsable = certificates?.nodes.kind === 'whole';
-    const cluster = isUsable ? withAuthorities(stored, secrets.nodes, this.#options.pki) : stored;
+    const pinned = withDefaults(stored, [...cached.claims, secrets.authority], this.#options);
+    const cluster = isUsable ? withAuthorities(pinned, secrets.nodes, this.#options.pki) : pinned;
     forgetUnusable(cluster, secrets, certificates, cachedReads);
     const clusterApi = clusterApiOf(cluster);
     const view = await this.#orReport(cluster, 'querying the nodes', signal, async () =>
@@ -151,12 +146,13 @@ export class Reconciler {
     const warnings = await this.#options.warnings.read(cached, signal);
     const seen = { caches, cached, secrets, certificates, view, warnings };
     const input = { ...seen, applier, random, defaultImage, nowMs };
-    const { image, wanted, observed, plan, due } = assess(cluster, input);
+    const { image, wanted, patches, observed, plan, due } = assess(cluster, input);
     const { tls } = secrets;
     const context: ActionContext = {
       key: keyText(keyOfObject(cluster)),
       cluster,
       wanted,
+      patches,
       claims: cached.claims,
       certificates: tls === undefined ? undefined : { ...secrets, cluster: wanted.input, tls, nowMs },
       control: plan.steps.length === 0 ? undefined : await this.#takeControl(cluster, clusterApi, view, signal),
@@ -325,19 +321,4 @@ function withAuthorities(cluster: ShortLinkCluster, nodes: SecretObject | undefi
   const authorities = pki.read(secretText(nodes, 'ca.crt'));
   if (authorities === undefined) return cluster;
   return { ...cluster, status: { ...cluster.status, caBundle: authorities.map(({ pem }) => pem).join('') } };
-}
-
-/**
- * Pins the operator's default image and pull policy in the status when it first sees the cluster. Otherwise upgrading
- * the operator or reverting the spec would restart pods with a different image.
- */
-function withDefaults(
-  cluster: ShortLinkCluster,
-  defaults: Pick<ReconcilerOptions, 'defaultImage' | 'defaultPullPolicy'>,
-): ShortLinkCluster {
-  const { status } = cluster;
-  if (status?.defaultImage !== undefined) return cluster;
-  const { defaultImage, defaultPullPolicy } = defaults;
-  const policy = defaultPullPolicy === undefined ? {} : { defaultImagePullPolicy: defaultPullPolicy };
-  return { ...cluster, status: { ...status, defaultImage, ...policy } };
 }

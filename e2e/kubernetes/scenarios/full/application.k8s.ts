@@ -69,7 +69,6 @@ async function applyExample(world: World): Promise<void> {
 async function checkAdmission(world: World): Promise<void> {
   const rejected = [
     [{ role: 'admin' }, 'Unsupported value'],
-    [{ clusterRef: { name: 'other' } }, 'is immutable'],
     [{ rotation: { overlap: '721h' } }, 'at most 720h'],
   ] as const;
   for (const [spec, message] of rejected) await expect(patch(world, 'slkey/shop', spec)).rejects.toThrow(message);

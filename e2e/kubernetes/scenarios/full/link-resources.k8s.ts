@@ -54,7 +54,7 @@ scenario(
 
 /** Checks the CRD's validation rules and the aggregated roles. Only a real API server enforces them. */
 async function checkAdmission(web: World, spec: { readonly clusterRef: object; readonly url: string }): Promise<void> {
-  for (const change of [{ code: 'other' }, { domain: 'example.org' }, { clusterRef: { name: 'other' } }])
+  for (const change of [{ code: 'other' }, { domain: 'example.org' }])
     await expect(applyShortLink(web, 'docs', { ...spec, ...change })).rejects.toThrow('is immutable');
   await expect(applyShortLink(web, 'at', { ...spec, code: 'a@example.org' })).rejects.toThrow('set spec.domain');
   await expect(applyShortLink(web, 'n'.repeat(61), spec)).rejects.toThrow('60');

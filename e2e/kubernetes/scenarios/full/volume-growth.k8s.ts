@@ -1,22 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect } from 'vitest';
-import type { KubeObject } from '../../../../operator/src/ports/kube-api.ts';
 import { eventually } from '../../../harness/wait.ts';
 import { kinds } from '../../world/objects.ts';
-import type { ResourceOf } from '../../world/objects.ts';
 import { scenario } from '../../world/scenario.ts';
 import { condition } from '../../world/tested-cluster.ts';
-
-interface StorageClass extends KubeObject {
-  readonly allowVolumeExpansion?: boolean;
-}
-
-const storageClasses: ResourceOf<StorageClass> = {
-  apiVersion: 'storage.k8s.io/v1',
-  kind: 'StorageClass',
-  plural: 'storageclasses',
-  namespaced: false,
-};
 
 scenario(
   'if the storage size is increased, either the volumes expand online or the status reports that they cannot',
@@ -27,7 +14,7 @@ scenario(
     await using load = await world.load(cluster);
     const claims = async () => world.objects.list(kinds.claims, world.namespace, cluster.selector);
     const name = (await claims())[0]?.spec.storageClassName ?? 'standard';
-    const storageClass = await world.objects.get(storageClasses, { namespace: undefined, name });
+    const storageClass = await world.objects.get(kinds.storageClasses, { namespace: undefined, name });
     await cluster.apply({ storage: { size: '2Gi' } });
     if (storageClass?.allowVolumeExpansion === true) {
       const haveGrown = async (): Promise<boolean> =>

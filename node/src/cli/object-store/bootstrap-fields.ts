@@ -16,7 +16,5 @@ const fields: Readonly<Record<string, string>> = {
 const flagPattern = new RegExp(`(?<![\\w-])--(${Object.keys(fields).join('|')})(?![\\w-])`, 'g');
 
 export function withBootstrapFields(message: string): string {
-  const text = message.replaceAll(flagPattern, (_flag, name: string) => `fromObjectStore.${fields[name]}`);
-  if (text === message) return message;
-  return `${text}\nTo change spec.bootstrap.fromObjectStore, delete the ShortLinkCluster and re-create it.`;
+  return message.replaceAll(flagPattern, (_flag, name: string) => `fromObjectStore.${fields[name]}`);
 }

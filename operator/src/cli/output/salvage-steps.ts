@@ -40,6 +40,5 @@ function replacedObjects({ metadata: { name }, spec }: ShortLinkCluster): readon
     `Re-creating ${name} interrupts redirects until the new cluster is ready, and replaces:`,
     '- its Services, whose cluster IPs, node ports and load balancer addresses change',
     ...(spec.apiTokens.secretRef === undefined ? ['- its admin token'] : []),
-    ...(spec.tls.mode === 'Managed' ? ['- its CA in status.caBundle'] : []),
   ];
 }

@@ -48,7 +48,7 @@ describe('operator-managed certificates', () => {
     const authority = defined(await secretOf(scene, 'links-ca'), 'links-ca');
     const nodes = defined(await secretOf(scene, 'links-nodes-tls'), 'links-nodes-tls');
     const owner = { kind: 'ShortLinkCluster', uid: metadata.uid };
-    expect(authority.metadata.ownerReferences).toMatchObject([{ ...owner, controller: true }]);
+    expect(authority.metadata.ownerReferences).toBeUndefined();
     // The cluster is not this Secret's controller, because cert-manager may need to take that role.
     expect(nodes.metadata.ownerReferences).toMatchObject([{ ...owner, controller: false }]);
     expect(Object.keys(nodes.data ?? {}).toSorted()).toEqual(['ca.crt', 'tls.crt', 'tls.key']);
@@ -86,7 +86,7 @@ describe('operator-managed certificates', () => {
       await scene.double.run(14_000, 14_000);
     }
     const onSecrets = calls.filter(({ resource }) => resource === resources.secret);
-    expect(new Set(onSecrets.map(({ verb }) => verb))).toEqual(new Set(['get', 'create']));
+    expect(new Set(onSecrets.map(({ verb }) => verb))).toEqual(new Set(['get', 'create', 'patch']));
     const since = calls.slice(before).filter(({ verb }) => verb !== 'watch');
     expect(new Set(since.map(({ resource }) => resource))).toEqual(new Set([resources.secret]));
     // The admin token, the CA and the certificate are each read every 45 s.

@@ -50,7 +50,7 @@ export async function readSecrets(
   const { metadata, spec } = cluster;
   const { namespace } = metadata;
   const tls = tlsIntentOf(cluster);
-  const { adminToken, nodesTls } = objectNames(metadata.name);
+  const { adminToken, authority, nodesTls } = objectNames(metadata.name);
   const { secretRef } = spec.apiTokens;
   const secret = async (name: string): Promise<SecretObject | undefined> => {
     const key = { namespace, name };
@@ -59,6 +59,8 @@ export async function readSecrets(
     cachedReads.forget(resources.secret, key);
     return cachedReads.get(resources.secret, key, signal);
   };
+  // The CA has no owner that would reveal a stale copy, and it may have been deleted together with an earlier cluster.
+  if (cluster.status?.defaultImage === undefined) cachedReads.forget(resources.secret, { namespace, name: authority });
   const nodes = tls === undefined ? undefined : await secret(tls.nodesSecret);
   const isCertManagers = nodes?.metadata.annotations?.[certManagerAnnotation] === nodesTls;
   const request =

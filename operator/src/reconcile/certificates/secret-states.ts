@@ -73,7 +73,7 @@ function stateOf<T extends object>(
  * Such a Secret was either left by a deleted cluster with the same name or restored from a backup, and the running
  * nodes trust its CA.
  */
-function isOurs({ metadata }: SecretObject, { name, uid }: Owner): boolean {
+export function isOurs({ metadata }: SecretObject, { name, uid }: Owner): boolean {
   const { annotations, labels, ownerReferences: owners = [] } = metadata;
   if (uid !== undefined && annotations?.[clusterUidAnnotation] === uid) return true;
   if (owners.length > 0) return owners.some((owner) => owner.uid === uid);

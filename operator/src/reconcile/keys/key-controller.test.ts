@@ -96,6 +96,16 @@ describe('the Secret', () => {
     expect([rig.token(), rig.secret()?.metadata.ownerReferences?.length]).toEqual([token, 1]);
   });
 
+  it('gets, changes and loses declared labels and annotations, and keeps its token', async () => {
+    const token = await issue({ secretMetadata: { labels: { team: 'web' }, annotations: { replicate: 'a' } } });
+    expect(rig.secret()?.metadata).toMatchObject({ labels: { team: 'web' }, annotations: { replicate: 'a' } });
+    expect(await issue({ secretMetadata: { annotations: { replicate: 'b', 'shortlink.dev/rotation': '7' } } })).toBe(
+      token,
+    );
+    expect(rig.secret()?.metadata.labels).not.toHaveProperty('team');
+    expect(rig.secret()?.metadata.annotations).toMatchObject({ replicate: 'b', 'shortlink.dev/rotation': '0' });
+  });
+
   it('is recreated after its deletion, while running pods keep access for the overlap', async () => {
     const first = await issue();
     rig.deleteSecret();

@@ -65,7 +65,7 @@ export class KeyHandler implements ResourceHandler<ShortLinkAPIKey, KeyOutcome> 
     const secret = new KeySecret(this.#parts, resource, cluster);
     const onIssued = (id: string): void =>
       this.#publish(resource, 'Issued', `Stored the token of the new key ${id} in the Secret ${secret.name}.`);
-    const sync = { resource, secret, sha256: this.#tools.sha256, onIssued };
+    const sync = { resource, role: resource.spec.role, secret, sha256: this.#tools.sha256, onIssued };
     return this.#onNode(cluster, async (keys) => syncKey({ ...sync, keys, nowMs: this.#parts.clock.nowMs() }, signal));
   }
 
@@ -76,7 +76,8 @@ export class KeyHandler implements ResourceHandler<ShortLinkAPIKey, KeyOutcome> 
   async sweep(clusterKey: ObjectKey, signal: AbortSignal): Promise<ReconcileResult> {
     const cluster = findCluster(this.#parts.caches, clusterKey);
     if (cluster === undefined || !supportsKeys(cluster)) return {};
-    const failure = await this.#onNode(cluster, async (keys) => sweepKeys(this.#parts, clusterKey, keys, signal));
+    const parts = { ...this.#parts, sha256: this.#tools.sha256 };
+    const failure = await this.#onNode(cluster, async (keys) => sweepKeys({ ...parts, keys }, clusterKey, signal));
     return { requeueAfterMs: failure === undefined ? sweepIntervalMs : recheckMs.ClusterUnavailable };
   }
 

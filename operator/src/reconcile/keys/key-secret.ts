@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds, reads and writes the Secret of a ShortLinkAPIKey. Besides the token, the Secret records the rotation that the
 // token belongs to and the key that it replaced. One write thus commits a rotation.
+import { defined } from '@shortlink/common/assert.ts';
 import type { ShortLinkAPIKey } from '../../crd/shortlink-api-key.gen.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
+import { declarationPatch, declaredMetadata } from '../../desired/declared-metadata.ts';
 import { objectNames } from '../../desired/names.ts';
 import { resources } from '../../desired/resources.ts';
+import { keyOfObject } from '../../ports/resource-key.ts';
 import { secretText } from '../certificates/secret-states.ts';
 import type { SecretObject } from '../kube/kube-views.ts';
 import { ownershipOf } from '../kube/ownership.ts';
@@ -68,13 +71,22 @@ export class KeySecret {
     const { api, fieldManager } = this.#access;
     const desired = this.#desired(content);
     const stored = this.#stored;
+    if (stored !== undefined) await this.#updateDeclared(stored, signal);
     if (stored === undefined) await api.create(resources.secret, desired, signal);
     else if (!isUpToDate(stored, desired))
       await api.apply(resources.secret, desired, { fieldManager, force: true }, signal);
   }
 
+  async #updateDeclared(stored: SecretObject, signal: AbortSignal): Promise<void> {
+    const patch = declarationPatch(stored.metadata, declaredMetadata(this.#resource.spec.secretMetadata));
+    if (patch === undefined) return;
+    const resourceVersion = defined(stored.metadata.resourceVersion, 'the version of a Secret that was read');
+    await this.#access.api.patchMetadata(resources.secret, keyOfObject(stored), { ...patch, resourceVersion }, signal);
+  }
+
   #desired({ token, rotation, previousId }: SecretContent): SecretObject {
     const { name, namespace = '', uid = '' } = this.#resource.metadata;
+    const { labels, annotations } = declaredMetadata(this.#resource.spec.secretMetadata);
     const secretUid = this.#stored?.metadata.uid;
     return {
       apiVersion: resources.secret.apiVersion,
@@ -83,8 +95,8 @@ export class KeySecret {
         name: this.name,
         namespace,
         ...(secretUid === undefined ? {} : { uid: secretUid }),
-        labels: { [keyLabel]: name, 'app.kubernetes.io/managed-by': 'shortlink-operator' },
-        annotations: { [rotationAnnotation]: rotation, [previousAnnotation]: previousId },
+        labels: { ...labels, [keyLabel]: name, 'app.kubernetes.io/managed-by': 'shortlink-operator' },
+        annotations: { ...annotations, [rotationAnnotation]: rotation, [previousAnnotation]: previousId },
         ownerReferences: [{ apiVersion: apiKeys.apiVersion, kind: apiKeys.kind, name, uid, controller: true }],
       },
       data: {

@@ -15,12 +15,16 @@ import type { KeyOutcome } from './key-status.ts';
 export interface KeySync {
   readonly keys: KeyApi;
   readonly resource: ShortLinkAPIKey;
+  /** The role of the keys, which the cluster must allow. */
+  readonly role: string;
   readonly secret: KeySecret;
   readonly sha256: Digest;
   readonly nowMs: number;
   /** Called after the token of a new key has been stored. */
   readonly onIssued: (id: string) => void;
 }
+
+type CopySync = Omit<KeySync, 'onIssued'>;
 
 /** The statuses with which RBAC, quotas, admission policies and immutable Secrets reject a write. */
 const rejectionStatuses: ReadonlySet<number> = new Set([400, 403, 422]);
@@ -30,10 +34,7 @@ export async function syncKey(sync: KeySync, signal: AbortSignal): Promise<KeyOu
   const { keys, resource, secret } = sync;
   const existing = await keys.list(creatorOf(resource), signal);
   // This comes first, so that a problem with the Secret cannot preserve permissions that the spec has withdrawn.
-  for (const key of existing) {
-    if (key.role !== resource.spec.role || key.requestsPerMinute !== resource.spec.requestsPerMinute)
-      await keys.update(key.id, settingsOf(resource, key.expiresAtMs), signal);
-  }
+  for (const key of existing) await updateSettings(sync, key, signal);
   try {
     const content = await secret.read(signal);
     if (typeof content === 'string') return conflict(secret.name, content);
@@ -47,9 +48,26 @@ export async function syncKey(sync: KeySync, signal: AbortSignal): Promise<KeyOu
   }
 }
 
+/**
+ * Maintains a key in a cluster to which its resource does not refer: a restored copy before the resource moves there,
+ * or the previous cluster afterwards. The key remains valid for as long as it would in the resource's own cluster. No
+ * key is created, and the Secret is only read. @throws ClusterError or KubeError
+ */
+export async function syncCopy(sync: CopySync, key: ManagedKey, signal: AbortSignal): Promise<void> {
+  await updateSettings(sync, key, signal);
+  const content = await sync.secret.read(signal);
+  if (typeof content === 'string' || content.token === '') await retire(sync, key, sync.resource.status?.keyID, signal);
+  else if (key.tokenHash !== sync.sha256(content.token)) await retire(sync, key, content.previousId, signal);
+}
+
+async function updateSettings({ keys, resource, role }: CopySync, key: ManagedKey, signal: AbortSignal): Promise<void> {
+  if (key.role !== role || key.requestsPerMinute !== resource.spec.requestsPerMinute)
+    await keys.update(key.id, settingsOf(resource, role, key.expiresAtMs), signal);
+}
+
 /** Ensures that the Secret is up to date, and returns the ID of its key and of the key that this one replaced. */
 async function storeCurrent(
-  { keys, resource, secret, sha256, onIssued }: KeySync,
+  { keys, resource, role, secret, sha256, onIssued }: KeySync,
   existing: readonly ManagedKey[],
   content: SecretContent,
   signal: AbortSignal,
@@ -66,7 +84,7 @@ async function storeCurrent(
   const previousId = current?.id ?? resource.status?.keyID ?? '';
   // Without this check, every retry of a rejected write would create another key.
   await secret.checkWritable({ rotation, previousId }, signal);
-  const { id, token } = await keys.create(creatorOf(resource), settingsOf(resource, undefined), signal);
+  const { id, token } = await keys.create(creatorOf(resource), settingsOf(resource, role, undefined), signal);
   await secret.write({ token, rotation, previousId }, signal);
   onIssued(id);
   return { id, previousId };
@@ -77,19 +95,19 @@ async function storeCurrent(
  * never stored, or has returned with a restored backup, and is revoked immediately.
  */
 async function retire(
-  { keys, resource, nowMs }: KeySync,
+  { keys, resource, role, nowMs }: CopySync,
   { id, expiresAtMs }: ManagedKey,
-  previousId: string,
+  previousId: string | undefined,
   signal: AbortSignal,
 ): Promise<void> {
   const overlapEndMs = nowMs + (durationMs(resource.spec.rotation.overlap) ?? 0);
   const endMs = Math.min(overlapEndMs, expiresAtMs ?? (id === previousId ? overlapEndMs : nowMs));
   if (endMs <= nowMs) await keys.revoke(id, signal);
-  else if (endMs !== expiresAtMs) await keys.update(id, settingsOf(resource, endMs), signal);
+  else if (endMs !== expiresAtMs) await keys.update(id, settingsOf(resource, role, endMs), signal);
 }
 
-function settingsOf({ spec }: ShortLinkAPIKey, expiresAtMs: number | undefined): KeySettings {
-  return { role: spec.role, requestsPerMinute: spec.requestsPerMinute, expiresAtMs };
+function settingsOf({ spec }: ShortLinkAPIKey, role: string, expiresAtMs: number | undefined): KeySettings {
+  return { role, requestsPerMinute: spec.requestsPerMinute, expiresAtMs };
 }
 
 function conflict(name: string, owner: 'earlier' | 'foreign'): KeyOutcome {

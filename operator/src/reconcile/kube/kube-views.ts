@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The fields that the operator reads from pods, volume claims and other Kubernetes objects. The server may omit any of
 // them.
-import type { KubeObject } from '../../ports/kube-api.ts';
+import type { KubeObject, ObjectMeta } from '../../ports/kube-api.ts';
 
 export interface PodObject extends KubeObject {
   readonly spec?: {
     readonly nodeName?: string;
+    readonly initContainers?: readonly { readonly name: string; readonly args?: readonly string[] }[];
     readonly containers?: readonly {
       readonly name: string;
       readonly image?: string;
@@ -87,7 +88,8 @@ export interface StatefulSetObject extends KubeObject {
   readonly spec?: {
     readonly replicas?: number;
     readonly volumeClaimTemplates?: readonly {
-      readonly spec?: { readonly resources?: { readonly requests?: { readonly storage?: string } } };
+      readonly metadata?: ObjectMeta;
+      readonly spec?: ClaimObject['spec'];
     }[];
   };
   readonly status?: { readonly observedGeneration?: number };

@@ -3,12 +3,14 @@ import { defined } from '@shortlink/common/assert.ts';
 import { obstacleOf } from '@shortlink/common/older-nodes.ts';
 import { quantityBytes } from '../../crd/quantity.ts';
 import {
+  declaredAnnotation,
   fenceAnnotation,
   nodeContainer,
   podHashAnnotation,
   portsPendingAnnotation,
   rebuildContainer,
   staleReadinessPath,
+  targetClassAnnotation,
   zoneAnnotation,
 } from '../../desired/names.ts';
 import { ordinalOf } from '../../plan/nodes-of-pods.ts';
@@ -66,6 +68,7 @@ export function observe({
     rejectedPods: new Map([...warnings].filter(([name]) => !exists(name))),
     claims: claims.flatMap((claim) => claimState(cluster, claim, storageClasses) ?? []),
     defaultStorageClass: defaultClassOf(storageClasses),
+    storageClasses: storageClasses.map(({ metadata }) => metadata.name),
     kubeNodes: machines.map((machine) => machineState(machine, zoneLabel)),
     clusterState: view.state,
   };
@@ -84,12 +87,14 @@ function createdMs({ metadata }: KubeObject): number {
 }
 
 function statefulSetState(set: StatefulSetObject): StatefulSetState {
-  const storage = set.spec?.volumeClaimTemplates?.[0]?.spec?.resources?.requests?.storage;
+  const template = set.spec?.volumeClaimTemplates?.[0];
   return {
     ...versionOf(set),
     replicas: set.spec?.replicas ?? 1,
     isObserved: (set.status?.observedGeneration ?? 0) >= (set.metadata.generation ?? 0),
-    claimBytes: bytesOf(storage) ?? 0,
+    claimBytes: bytesOf(template?.spec?.resources?.requests?.storage) ?? 0,
+    claimClass: template?.spec?.storageClassName,
+    claimDeclaration: template?.metadata?.annotations?.[declaredAnnotation],
     createdMs: createdMs(set),
   };
 }
@@ -124,6 +129,7 @@ function podState(
     name,
     ordinal,
     templateHash: annotations?.[podHashAnnotation] ?? '',
+    rebuildArguments: rebuildArgumentsOf(pod),
     isProbeReady,
     isReady: isProbeReady && (!servesWithoutQuorum || waitingFor === ''),
     servesWithoutQuorum,
@@ -145,6 +151,10 @@ function podState(
     isInMesh: containersOf(pod).some((container) => meshProxies.has(container.name)),
     lacksTlsPorts: !hasTlsPorts(pod),
   };
+}
+
+function rebuildArgumentsOf({ spec }: PodObject): readonly string[] | undefined {
+  return spec?.initContainers?.find(({ name }) => name === rebuildContainer)?.args;
 }
 
 /** A join problem is reported in `waitsFor` instead. */
@@ -288,6 +298,7 @@ function claimState(
     capacityBytes: claim.status?.phase === 'Bound' ? bytesOf(claim.status.capacity?.storage) : undefined,
     hadVolume: hadVolume(claim),
     storageClass: claim.spec?.storageClassName,
+    targetClass: annotations?.[targetClassAnnotation],
     createdMs: createdMs(claim),
     canGrow: storageClass === undefined ? undefined : storageClass.allowVolumeExpansion === true,
     isLost: claim.status?.phase === 'Lost',

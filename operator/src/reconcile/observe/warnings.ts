@@ -106,7 +106,9 @@ export class WarningReader {
       add(pod.metadata.name, lastWarning(await this.#eventsOf(pod, signal)));
       if (found.has(pod.metadata.name)) break;
     }
-    for (const claim of claims.filter((one) => lacksVolume(one) && this.#isLate(one)).slice(0, maxQueried)) {
+    // The cache has no stable order, and the status must not alternate between claims.
+    const sorted = claims.toSorted((a, b) => a.metadata.name.localeCompare(b.metadata.name));
+    for (const claim of sorted.filter((one) => lacksVolume(one) && this.#isLate(one)).slice(0, maxQueried)) {
       add(claim.metadata.name, this.#claimWarning(claim, await this.#eventsOf(claim, signal)));
       if (found.has(claim.metadata.name)) break;
     }

@@ -51,6 +51,12 @@ export class ResourceController {
     this.#sweepQueue = kind.hasSweep ? new WorkQueue({ name: `${kind.name}-sweep`, clock, metrics }) : undefined;
     const onInformer = (informer: Informer): void => {
       onChange(informer, resourceInputs, (resource) => this.#queue.add(keyText(keyOfObject(resource))));
+      if (kind.hasSweep)
+        onChange(
+          informer,
+          ({ metadata }) => metadata.resourceVersion,
+          (resource) => this.#sweepOtherClusters(resource),
+        );
     };
     const informerOptions = { ...options, resource: kind.resource, discoveryIntervalMs, onInformer };
     this.informers = options.namespaces.map(
@@ -85,6 +91,13 @@ export class ResourceController {
   publish(): void {
     this.#queue.publish();
     this.#sweepQueue?.publish();
+  }
+
+  /** After a restore or a move, other clusters hold copies of the resource's content, which must follow its changes. */
+  #sweepOtherClusters(changed: KubeObject): void {
+    const own = keyText(clusterKeyOf(changed as ClusterResource));
+    const all = this.#options.shared.filter(({ resource }) => resource === clusters).flatMap((one) => one.list());
+    for (const key of all.map((cluster) => keyText(keyOfObject(cluster)))) if (key !== own) this.#sweepQueue?.add(key);
   }
 
   #queueCluster(key: string): void {

@@ -48,7 +48,10 @@ export interface ResourceHandler<R extends ClusterResource, O extends Outcome> {
   sync(subject: Subject<R>, signal: AbortSignal): Promise<O | Unavailable>;
   /** Cleans up after a deleted resource. Returns undefined once that is done, or else what prevents it. */
   finalize(subject: Subject<R>, signal: AbortSignal): Promise<O | Unavailable | undefined>;
-  /** Cleans up what has no resource. It runs when a cluster appears and when its `clusterInputs` change. */
+  /**
+   * Cleans up what has no resource. It runs when a cluster appears, when its `clusterInputs` change, and when a resource
+   * of another cluster changes.
+   */
   sweep?(clusterKey: ObjectKey, signal: AbortSignal): Promise<ReconcileResult>;
   /** Returns the status, apart from its conditions and generation. */
   statusFields(resource: R, outcome: O | Unavailable): object;

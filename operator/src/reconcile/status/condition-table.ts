@@ -17,7 +17,7 @@ const progressTexts = {
     'If this persists, see [volume expansion](../operations/scaling.md#expand-volumes).',
   ),
   Replacing: on(
-    'A lost node is being replaced, or a node is being drained.',
+    'A lost node or a volume of the previous storage class is being replaced, or a node is being drained.',
     'If `status.plan.waitingFor` requires action, see [node failure](../operations/node-failure.md).',
   ),
   Recovering: on(
@@ -97,7 +97,7 @@ export const conditionTable = {
       ),
       Refused: on(
         'The operator rejected a spec change that would reduce redundancy or cannot succeed, or did not delete a volume that may belong to another cluster. Unrelated work continues.',
-        'Follow the message, or revert the change. See [scaling down](../operations/scaling.md#scale-down-is-rejected-or-stuck), [volume expansion](../operations/scaling.md#expand-volumes) and [volumes from another cluster](../operations/backup.md#volumes-from-another-cluster).',
+        'Follow the message, or revert the change. See [scaling down](../operations/scaling.md#scale-down-is-rejected-or-stuck), [volume expansion](../operations/scaling.md#expand-volumes), [storage classes](../operations/scaling.md#change-the-storage-class) and [volumes from another cluster](../operations/backup.md#volumes-from-another-cluster).',
       ),
       OtherCluster: on(
         'The pods belong to different clusters, for example after a restore that left old volumes in place. The status describes the cluster in which most pods reach a leader.',
@@ -213,7 +213,7 @@ export const conditionTable = {
       ),
       UnderReplicated: off(
         'Chunks have fewer local copies than `spec.chunks.redundancy`. They are still in the object store.',
-        'Copies are [restored automatically](../operations/tiered-storage.md#under-replicated-chunks) if enough nodes have disk space. If there are fewer nodes than `spec.chunks.redundancy`, add nodes or lower it.',
+        'Copies are [restored automatically](../operations/tiered-storage.md#under-replicated-chunks) if enough nodes have disk space.',
       ),
       Moving: off('Chunks are being copied to other nodes, after nodes joined or left.', ''),
     },

@@ -21,6 +21,11 @@ export const eventTable: Readonly<Record<Action['kind'], { readonly meaning: str
     meaning: 'An object such as a Service, the ConfigMap or the StatefulSet was created or updated to match the spec.',
     failed: "Check quotas, admission webhooks and the operator's permissions.",
   },
+  updateMetadata: {
+    meaning: 'The labels or annotations of a pod, claim or Secret were updated. Only a failure produces an event.',
+    failed:
+      'Check the [declared labels and annotations](../operations/kubernetes.md#labels-and-annotations), and admission webhooks.',
+  },
   deleteObject: { meaning: 'An object that the spec no longer requires was deleted.', failed: '' },
   renewAuthority: {
     meaning:
@@ -47,7 +52,7 @@ export const eventTable: Readonly<Record<Action['kind'], { readonly meaning: str
   },
   recreateStatefulSet: {
     meaning:
-      'The StatefulSet was deleted, leaving its pods running, so that it can be recreated with the new volume size.',
+      'The StatefulSet was deleted, leaving its pods running, so that it can be recreated with a new volume claim template.',
     failed: '',
   },
   growClaim: {
@@ -66,7 +71,7 @@ export const eventTable: Readonly<Record<Action['kind'], { readonly meaning: str
   },
   deleteClaim: {
     meaning:
-      'A claim was deleted because its node was removed, its volume is lost, or it was never bound and requested the wrong class or size. See [volume retention](../operations/scaling.md#volume-retention).',
+      'A claim was deleted because its node was removed, its volume is lost, the storage class was changed, or it was never bound and requested the wrong class or size. See [volume retention](../operations/scaling.md#volume-retention).',
     failed: '',
   },
   recordNode: {

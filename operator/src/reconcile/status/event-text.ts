@@ -26,6 +26,8 @@ export function actionText({ status }: ShortLinkCluster, action: Action): string
   switch (action.kind) {
     case 'applyObject':
       return `apply ${action.object}`;
+    case 'updateMetadata':
+      return `update the metadata of ${action.object}`;
     case 'deleteObject':
       return `delete ${action.object}`;
     case 'renewAuthority':

@@ -9,7 +9,7 @@ import type { KubeDoubleOptions } from '../../../testing/kube-double.ts';
 import { shortLinkClusterSchema } from '../../crd/shortlink-cluster-schema.gen.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { resources } from '../../desired/resources.ts';
-import type { KubeApi, OwnerReference } from '../../ports/kube-api.ts';
+import type { KubeApi, OwnerReference, Resource } from '../../ports/kube-api.ts';
 import { clusters } from '../kube/watched.ts';
 import { OperatorProcess } from './operator-process.ts';
 import type { Installation } from './operator-process.ts';
@@ -88,6 +88,15 @@ export class Scene {
     }
     check();
     await this.double.run(roundMs);
+  }
+
+  async rounds(count: number): Promise<void> {
+    for (let i = 0; i < count; i++) await this.round();
+  }
+
+  /** Returns the UIDs of all objects of a kind, which change if an object is replaced. */
+  uids(resource: Resource): readonly (string | undefined)[] {
+    return this.double.core.list(resource).map(({ metadata }) => metadata.uid);
   }
 
   /** Runs rounds until the status has no plan and the nodes have stopped changing. */

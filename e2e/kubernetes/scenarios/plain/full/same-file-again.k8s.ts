@@ -7,7 +7,7 @@ import { condition } from '../../../world/tested-cluster.ts';
 import { clusterName } from '../../../world/world.ts';
 
 const goneMs = 120_000;
-const advice = /delete the ShortLinkCluster and re-create it with bootstrap\.fromObjectStore: \{\} in its spec/;
+const advice = /add bootstrap\.fromObjectStore: \{\} to the spec/;
 
 scenario(
   'if a cluster is recreated without its volumes, following the instructions in its status restores the links',
@@ -22,10 +22,8 @@ scenario(
     await load.stop();
     await cluster.requestUpload();
     await cluster.untilUploaded(180_000);
-    const deleteCluster = async (): Promise<string> =>
-      provider.kubectl('-n', namespace, 'delete', `slc/${clusterName}`);
 
-    await deleteCluster();
+    await provider.kubectl('-n', namespace, 'delete', `slc/${clusterName}`);
     await provider.kubectl('-n', namespace, 'delete', 'pvc', '--selector', cluster.selector);
     const claims = async () => world.objects.list(kinds.claims, namespace, cluster.selector);
     await eventually('the volumes to be deleted', async () => (await claims()).length === 0, goneMs);
@@ -37,9 +35,6 @@ scenario(
         advice.test(condition(seen, 'Degraded')?.message ?? '') && advice.test(seen.status?.plan?.waitingFor ?? ''),
       240_000,
     );
-    // Follow the instructions literally: recreate the cluster immediately, and keep the volumes of the previous
-    // attempt.
-    await deleteCluster();
     await world.timed('restore from the object store', async () => {
       await again.apply({ bootstrap: { fromObjectStore: {} } });
       await again.untilConverged(300_000);

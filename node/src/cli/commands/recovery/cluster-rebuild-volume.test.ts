@@ -80,10 +80,11 @@ it('with --replace, moves the previous data aside, even if it is corrupt', async
 
 it.each([
   { caller: 'operator', first: { RESTORE_RESOURCE_UID: 'a' }, last: { RESTORE_RESOURCE_UID: 'b' } },
+  { caller: 'edit', first: { RESTORE_RESOURCE_UID: 'a' }, last: { RESTORE_RESOURCE_UID: 'a' }, added: ['--take-over'] },
   { caller: 'script', first: {}, last: {} },
 ])(
-  'a running source rejects only the same ShortLinkCluster permanently: $caller (M-I14)',
-  async ({ caller, first, last }) => {
+  'a running source rejects only the same ShortLinkCluster and flags permanently: $caller (M-I14)',
+  async ({ caller, first, last, added = [] }) => {
     const objects = join(directory, `${caller}-objects`);
     const node = ['--node.name=one', `--data.dir=${directory}/${caller}`, '--cluster.initialNodes=one=127.0.0.1:8083'];
     const stores = [`--objectStore.url=file://${objects}`, `--backup.url=${backupUrl}`, '--backup=first'];
@@ -97,8 +98,8 @@ it.each([
     // Without an announced interval, the source counts as stopped at once.
     rmSync(interval);
     const retried = await runCli(argv, first);
-    expect(retried.exitCode).toBe(caller === 'operator' ? 1 : 0);
-    expect(retried.err.includes('until you re-create')).toBe(caller === 'operator');
-    expect(await runCli(argv, last)).toMatchObject({ exitCode: 0 });
+    expect(retried.exitCode).toBe(caller === 'script' ? 0 : 1);
+    expect(retried.err.includes('until you re-create')).toBe(caller !== 'script');
+    expect(await runCli([...argv, ...added], last)).toMatchObject({ exitCode: 0 });
   },
 );

@@ -111,7 +111,7 @@ async function rebuildVolume(argv: readonly string[], io: Io): Promise<void> {
   };
   // Only the operator sets this variable.
   const resourceUid = io.env['RESTORE_RESOURCE_UID'];
-  const report = await unlessRejected(data.dir, resourceUid, async () => runRebuild(request, io));
+  const report = await unlessRejected(data.dir, resourceUid, argv, async () => runRebuild(request, io));
   const oldData = await vacate(data.dir, work, replaces);
   moveVolume(work, data.dir);
   printProblems(report, io);

@@ -74,7 +74,7 @@ describe('cluster rebuild', () => {
     expect(exitCode).toBe(4);
     expect(err).toContain(`formation is refused: the object store ${from} already contains cluster ${clusterId}`);
     expect(err).toContain('as with Docker Compose, stop the node and run shortlink cluster rebuild-volume');
-    expect(err).toContain('On Kubernetes, delete the ShortLinkCluster and re-create it with bootstrap.fromObjectStore');
+    expect(err).toContain('On Kubernetes, add bootstrap.fromObjectStore');
     expect(existsSync(join(directory, 'node0'))).toBe(false);
   });
 

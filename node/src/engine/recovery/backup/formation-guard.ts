@@ -67,8 +67,8 @@ function clusterRejection(url: string, cluster: string): string {
   return (
     `${rejectionPrefix}: the object store ${url} already contains cluster ${cluster}. To restore it, run: ` +
     `shortlink cluster rebuild --from ${url} --data DIR. For a single configured node, as with Docker Compose, stop ` +
-    'the node and run shortlink cluster rebuild-volume with its configuration. On Kubernetes, delete the ' +
-    'ShortLinkCluster and re-create it with bootstrap.fromObjectStore: {} in its spec. To create a separate cluster, ' +
+    'the node and run shortlink cluster rebuild-volume with its configuration. On Kubernetes, add ' +
+    'bootstrap.fromObjectStore: {} to the spec of the ShortLinkCluster. To create a separate cluster, ' +
     'use another prefix in objectStore.url'
   );
 }
@@ -77,7 +77,7 @@ function backupRejection(url: string, owner: string): string {
   return (
     `${rejectionPrefix}: the backup store ${url} contains backups of ${owner}. To restore the newest, run: ` +
     `shortlink cluster rebuild --from ${url} --backup latest --data DIR. With Docker Compose, follow "Restore a ` +
-    'backup" in docs/operations/compose.md. On Kubernetes, delete the ShortLinkCluster and re-create it with ' +
+    'backup" in docs/operations/compose.md. On Kubernetes, update the ShortLinkCluster with ' +
     `bootstrap.fromObjectStore: { url: ${url}, backup: latest } in its spec. To start without data, use another ` +
     'backup.url, or set backup.allowOtherClusters (BACKUP_ALLOW_OTHER_CLUSTERS with Docker Compose) to true'
   );

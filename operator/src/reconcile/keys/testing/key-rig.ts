@@ -19,8 +19,8 @@ const namespace = 'web';
 export const call = { deadlineMs: Infinity, consistency: 'linearizable' } as const;
 
 /** Adds ShortLinkAPIKeys to the resource rig. The cluster allows the roles `viewer` and `member` in the namespace `web`. */
-export async function startKeyRig() {
-  const rig = await startResourceRig();
+export async function startKeyRig(restored?: { readonly port: number }) {
+  const rig = await startResourceRig(restored);
   const { node, double, settle } = rig;
   Object.defineProperty(node.shards, 'nowMs', { get: () => double.clock.nowMs() });
   const client = new CoreClient(double.core, 'test');
@@ -64,13 +64,13 @@ export async function startKeyRig() {
     deleteSecret: (name = 'shop'): void => void double.core.delete(resources.secret, { namespace, name }, {}),
     /** Returns the key that a node would accept for this token. */
     keyOf: async (text: string) => (await validKeys()).find(({ hashes }) => hashes.includes(sha256(text))),
-    /** Returns a function that puts the cluster's keys back into their current state. */
-    async backUp(): Promise<() => Promise<void>> {
+    /** Returns a function that puts the keys of `target` into the current state of the cluster's. */
+    async backUp(target = node): Promise<() => Promise<void>> {
       const type = jsonRecords('apiKey', (_value): _value is ApiKey => true);
-      const store = newRecordStore({ ...fakeDependencies(node.shards), random: new SystemRandom() }, type);
+      const store = newRecordStore({ ...fakeDependencies(target.shards), random: new SystemRandom() }, type);
       const saved = await node.apiKeys.listService(call);
       return async () => {
-        for (const { id } of await node.apiKeys.listService(call)) await store.delete(id, call);
+        for (const { id } of await target.apiKeys.listService(call)) await store.delete(id, call);
         for (const key of saved) await store.put(key.id, key, call);
       };
     },

@@ -23,21 +23,27 @@ const never = new AbortController().signal;
 /** Calls to the node take real time, so a longer step could make a reconciliation time out. */
 const maxStepMs = 30_000;
 export const clusterKey = { namespace: 'platform', name: 'links' };
+export const restoredKey = { namespace: 'platform', name: 'restored' };
+const restoredIp = '10.0.1.0';
 
 /**
  * Runs the link and key controllers against the API server double. All three pods of the cluster are backed by the same
  * real gRPC server. Resources are created in the namespace `web`, which the cluster lists in
  * `spec.linkResources.namespaces`.
+ * @param restored the server behind the only pod of a second cluster, `restoredKey`
  */
-export async function startResourceRig() {
+export async function startResourceRig(restored?: { readonly port: number }) {
   const node = await startGrpc();
   const double = new KubeDouble({ kinds: [clusterKind, shortLinkKind, apiKeyKind] });
   const kubectl = new KubectlForLinks(double);
   const discovery = { isInstalled: true, serves: async () => discovery.isInstalled };
-  const route = { target: `127.0.0.1:${node.port}`, credentials: credentials.createInsecure() };
+  const insecure = credentials.createInsecure();
   const grpc = new GrpcClusterApi(
     async () => adminToken,
-    async () => route,
+    async (address) => ({
+      target: `127.0.0.1:${(address.startsWith(restoredIp) ? restored : node)?.port}`,
+      credentials: insecure,
+    }),
   );
   /** Connections to the IP addresses in `down` fail. `wrap` intercepts link calls to all other addresses. */
   const faults = { down: new Set<string>(), wrap: (links: LinkApi) => links };
@@ -94,17 +100,20 @@ class KubectlForLinks {
     this.#client = new CoreClient(double.core, 'test');
     for (const name of ['platform', 'web', 'other'])
       this.#client.create(namespacesOf, { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
-    for (const i of [0, 1, 2]) {
-      const metadata = { namespace: 'platform', name: `links-${i}`, labels: selector('links') };
-      const pod = { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers: [{ name: 'node', image: 'node' }] } };
-      this.#client.create(pods, pod);
-      const status = { phase: 'Running', podIP: `10.0.0.${i}`, conditions: [{ type: 'Ready', status: 'True' }] };
-      this.#client.updateStatus(pods, this.#client.get(pods, metadata) ?? pod, status);
-    }
+    for (const i of [0, 1, 2]) this.#addPod(clusterKey.name, i, `10.0.0.${i}`);
+    this.#addPod(restoredKey.name, 0, restoredIp);
   }
 
-  async applyCluster(spec: object = {}, level = 5, status: object = {}): Promise<void> {
-    const head = { apiVersion: clusters.apiVersion, kind: clusters.kind, metadata: clusterKey };
+  #addPod(cluster: string, ordinal: number, podIP: string): void {
+    const metadata = { namespace: 'platform', name: `${cluster}-${ordinal}`, labels: selector(cluster) };
+    const pod = { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers: [{ name: 'node', image: 'node' }] } };
+    this.#client.create(pods, pod);
+    const status = { phase: 'Running', podIP, conditions: [{ type: 'Ready', status: 'True' }] };
+    this.#client.updateStatus(pods, this.#client.get(pods, metadata) ?? pod, status);
+  }
+
+  async applyCluster(spec: object = {}, level = 5, status: object = {}, metadata = clusterKey): Promise<void> {
+    const head = { apiVersion: clusters.apiVersion, kind: clusters.kind, metadata };
     const base = { storage: { size: '1Gi' }, links: { publicUrl: 'https://go.example.com/' } };
     const cluster = { ...head, spec: { ...base, linkResources: { namespaces: ['web'] }, ...spec } };
     const stored = await this.#double.connect().apply(clusters, cluster, { fieldManager: 'test', force: true }, never);
