@@ -2630,6 +2630,14 @@ spec:
                       type: integer
                       format: int64
                       description: ID of the last backup job whose result was published as a Kubernetes event.
+                    overtakenJobIDs:
+                      type: array
+                      maxItems: 16
+                      x-kubernetes-list-type: atomic
+                      description: IDs of the jobs before `lastJobID` that have not ended, because a backup overtook them.
+                      items:
+                        type: integer
+                        format: int64
                 upload:
                   type: object
                   description: The last upload that the operator requested, and the next scheduled upload.

@@ -986,6 +986,8 @@ export interface Methods {
   readonly verifyBackup: (input: {
     /** The name of the backup, or `latest`. */
     readonly name: string;
+    /** Compare the checksums of chunks instead of decoding their rows, as scheduled verifications do. */
+    readonly checksums?: boolean | undefined;
   }, options?: CallOptions) => Promise<BackupJob>;
   /** Delete a backup. Also deletes the objects that no other backup needs. The cluster’s newest backup cannot be deleted. */
   readonly deleteBackup: (input: {

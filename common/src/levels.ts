@@ -180,6 +180,9 @@ export const attributionLevel = 7;
 /** A visit to a rule or template also records the link's own URL, whose UTM values it may inherit. */
 export const inheritedUtmLevel = 8;
 
+/** From this level on, a verification saves its position, lets backups overtake it, and may compare only checksums. */
+export const resumableVerificationLevel = 8;
+
 /** A link can have both a redirect status and `forwardQuery`. */
 export const queryStatusLevel = 8;
 

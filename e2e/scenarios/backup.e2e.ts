@@ -177,3 +177,37 @@ it(
     expect(live.names().filter((name) => name.includes('/chunks/'))).toHaveLength(2);
   },
 );
+
+it('a verification lets a backup pass, and resumes after the meta group leader is killed', async () => {
+  await using live = directoryStore();
+  await using backups = directoryStore();
+  const set = [...settings(live), `backup.url=${backups.url}`, 'backup.intervalMs=0', 'backup.verifyIntervalMs=0'];
+  set.push('chunks.bytesPerSecond=1MiB', 'chunks.maxCandidates=16');
+  await using cluster = await TestCluster.start({ nodes: 3, set });
+  const api = apiOf(cluster);
+  const film = join(directory, 'film');
+  for (let chunk = 0; chunk < 4; chunk++) {
+    writeFileSync(film, randomBytes(2 * 2 ** 20).toString('base64'));
+    await run(cluster, 'stream', 'append', `film${chunk}`, '--create', '--file', film);
+    await run(cluster, 'shard', 'upload', '--all', '--wait');
+  }
+  await run(cluster, 'backup', 'create', 'first', '--wait');
+  const { metaLeaderNodeId, nodes } = await api.getCluster();
+  const verifying = run(cluster, 'backup', 'verify', '--checksums');
+  const job = async (id: number) => (await api.getBackupStatus()).jobs.find((one) => one.id === id);
+  await eventually('the verification to start', async () => (await job(2))?.state === 'running', 60_000);
+  await api.createBackup({ body: { name: 'second' } });
+  await eventually('the second backup', async () => (await job(3))?.state === 'done', 60_000);
+  await eventually('the first chunk', async () => ((await job(2))?.bytesDone ?? 0) > 3 * 2 ** 20, 60_000);
+  expect(await job(2)).toMatchObject({ state: 'running' });
+  // An attempt that started over would miss this chunk.
+  const [verified = ''] = backups
+    .names()
+    .filter((name) => name.includes('/chunks/'))
+    .toSorted();
+  rmSync(join(fileURLToPath(backups.url), verified));
+  await cluster.node(Number(nodes.find(({ id }) => id === metaLeaderNodeId)?.name.replace('node', ''))).kill();
+  expect(await verifying).toMatch(/^backup first is intact: the checksums of \d+ bytes match/);
+  const again = await cli(cluster, 'backup', 'verify', '--checksums', '--token', token);
+  expect(again).toMatchObject({ exitCode: 1, out: expect.stringContaining(verified) });
+});

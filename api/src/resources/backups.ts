@@ -134,7 +134,13 @@ export const backupOperations = {
     path: '/api/v1/admin/backups/{name}:verify',
     summary: 'Verify a backup',
     description: 'Reads every row as a restore would.',
-    parameters,
+    parameters: {
+      ...parameters,
+      checksums: z
+        .boolean()
+        .optional()
+        .describe('Compare the checksums of chunks instead of decoding their rows, as scheduled verifications do.'),
+    },
   }),
   deleteBackup: operation({
     ...queue,

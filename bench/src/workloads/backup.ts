@@ -90,6 +90,9 @@ export async function benchBackup(
   await step('verification', cluster.pids(), async () =>
     finish(admin, await admin.verifyBackup(create(VerifyBackupRequestSchema))),
   );
+  await step('verification by checksums', cluster.pids(), async () =>
+    finish(admin, await admin.verifyBackup(create(VerifyBackupRequestSchema, { checksums: true }))),
+  );
   const { last } = await admin.getBackupStatus(create(GetBackupStatusRequestSchema));
   await cluster.kill();
   const data = join(plan.directory, 'restored');

@@ -124,7 +124,7 @@ export const backupMutants: readonly Mutant[] = [
     source: [
       {
         file: 'engine/recovery/backup/jobs/create-backup.ts',
-        from: 'run.expect(copiedBytes + bytesOf(unchecked));',
+        from: 'run.report({ bytes: copiedBytes + bytesOf(unchecked) });',
         to: 'await publish(run, manifest);',
       },
     ],

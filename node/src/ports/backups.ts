@@ -14,6 +14,8 @@ export interface BackupRequest {
   readonly kind: 'create' | 'verify' | 'delete';
   /** If undefined, `create` generates a name, and the other kinds use the newest backup. */
   readonly backup: string | undefined;
+  /** Lets `verify` compare the checksums of chunks instead of decoding their rows. */
+  readonly checksums?: boolean | undefined;
 }
 
 export interface BackupStatus extends BackupPolicy {

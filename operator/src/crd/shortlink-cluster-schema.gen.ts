@@ -2459,6 +2459,15 @@ export const shortLinkClusterSchema: Schema = {
             "lastJobID": {
               "type": "integer",
               "format": "int64"
+            },
+            "overtakenJobIDs": {
+              "type": "array",
+              "maxItems": 16,
+              "items": {
+                "type": "integer",
+                "format": "int64"
+              },
+              "x-kubernetes-list-type": "atomic"
             }
           }
         },

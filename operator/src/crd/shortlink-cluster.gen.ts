@@ -1423,6 +1423,8 @@ export interface BackupStatus {
   readonly verifiedAt?: string;
   /** ID of the last backup job whose result was published as a Kubernetes event. */
   readonly lastJobID?: number;
+  /** IDs of the jobs before `lastJobID` that have not ended, because a backup overtook them. */
+  readonly overtakenJobIDs?: readonly number[];
 }
 
 /** The last upload that the operator requested, and the next scheduled upload. */

@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { encodeJson } from '../cluster/map-codec.ts';
 import { backupHealth, backupProblem, dueJob } from './backup-policy.ts';
 import {
+  currentJob,
   damagedListedMax,
   emptyBackupState,
   messageMaxLength,
@@ -85,4 +86,30 @@ it('the health of backups is unknown until one exists, and shows a failure befor
     { reason: 'BackupFailed', message: 'denied' },
   ]);
   expect(backupHealth(current, policy, 48 * hourMs)).toMatchObject([{ reason: 'BackupOverdue' }]);
+});
+
+function verifying(): BackupState {
+  const verified = { wasNewest: true, manifest: '', checks: 0, attempt: 0 };
+  return withJobChanged(withJob({ ...empty, last }, { kind: 'verify', backup: 'b' }, 0), 1, {
+    state: 'running',
+    verified,
+  });
+}
+
+it('only a backup overtakes a verification, and it never overlaps a deletion', () => {
+  let state = withJob(verifying(), { kind: 'delete', backup: 'a' }, 0);
+  expect([dueJob(state, policy, hourMs), currentJob(state, 'write')]).toEqual([undefined, undefined]);
+  expect(dueJob(state, policy, 24 * hourMs)).toMatchObject({ kind: 'create' });
+  state = withJob(state, { kind: 'create', backup: 'c' }, 0);
+  expect([dueJob(state, policy, 24 * hourMs), currentJob(state, 'write')?.id]).toEqual([undefined, 3]);
+  state = withJobChanged(withJobChanged(state, 3, { state: 'running' }), 1, { state: 'done' });
+  expect(currentJob(state, 'write')?.id).toBe(3);
+  expect(currentJob(withJobChanged(state, 3, { state: 'done' }), 'write')?.id).toBe(2);
+});
+
+it('keeps a verification, and then its result, however many jobs have overtaken it', () => {
+  let state = verifying();
+  for (let i = 0; i < 20; i++) state = withFailure(state, i, 'denied');
+  state = withFailure(withJobChanged(state, 1, { state: 'done', endedAtMs: 20 }), 21, 'denied');
+  expect(state.jobs.map(({ id }) => id)).toEqual([1, 15, 16, 17, 18, 19, 20, 21, 22]);
 });

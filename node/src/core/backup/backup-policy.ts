@@ -2,8 +2,8 @@
 // Schedules the creation, verification and deletion of backups, and detects when they are overdue (`backup.*`).
 import { problemIf } from '@shortlink/common/health-states.ts';
 import type { HealthProblem } from '@shortlink/common/health-states.ts';
-import { pendingJobs } from './backup-state.ts';
-import type { BackupJob, BackupState } from './backup-state.ts';
+import { canOvertake, pendingJobs } from './backup-state.ts';
+import type { BackupJob, BackupState, JobRequest } from './backup-state.ts';
 
 export interface BackupPolicy {
   /** 0 disables scheduled backups. */
@@ -26,13 +26,14 @@ const retryMs = 5 * 60_000;
  */
 const graceMinMs = 15 * 60_000;
 
-/** Returns the job that is due now, if any. Returns undefined while another job is pending. */
+/** Returns the job that is due now, if any. While jobs are pending, that can only be a backup that overtakes them. */
 export function dueJob(
   state: BackupState,
   { intervalMs, verifyIntervalMs, keepMs }: BackupPolicy,
   nowMs: number,
-): { readonly kind: BackupJob['kind']; readonly backup: string | undefined } | undefined {
-  if (pendingJobs(state).length > 0) return undefined;
+): JobRequest | undefined {
+  const pending = pendingJobs(state);
+  if (pending.length > 0 && (!canOvertake(state) || pending.some(({ kind }) => kind === 'create'))) return undefined;
   const { last, verification, oldestAtMs = Infinity } = state;
   const isDue = (kind: BackupJob['kind'], sinceMs: number, everyMs: number): boolean => {
     const tried = lastAttempt(state, kind);
@@ -42,7 +43,7 @@ export function dueJob(
     return everyMs > 0 && nowMs - sinceMs >= everyMs && nowMs - triedMs >= Math.min(retryMs, everyMs / 2);
   };
   if (isDue('create', last?.startedAtMs ?? -Infinity, intervalMs)) return { kind: 'create', backup: undefined };
-  if (last === undefined) return undefined;
+  if (last === undefined || pending.length > 0) return undefined;
   // If the last verification found damage, verify the next backup immediately, because that backup replaces the damaged
   // objects.
   const isOutdated = verification === undefined || repairingBackup(state) !== undefined;

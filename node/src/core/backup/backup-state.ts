@@ -39,6 +39,18 @@ export interface BackupProgress {
   readonly bytesDone: number;
 }
 
+/** How far a verification has found its backup intact. */
+export interface VerifiedPosition {
+  /** Whether the backup was the newest one when the job began. */
+  readonly wasNewest: boolean;
+  /** Identifies the backup's manifest, because a name can be reused. Empty until a check has passed. */
+  readonly manifest: string;
+  /** The number of consecutive checks that have passed, starting with the first. */
+  readonly checks: number;
+  /** The attempt that last advanced the position. */
+  readonly attempt: number;
+}
+
 export interface BackupJob extends BackupProgress {
   readonly id: number;
   /**
@@ -55,7 +67,18 @@ export interface BackupJob extends BackupProgress {
   readonly endedAtMs?: number | undefined;
   /** The reason why the job failed. */
   readonly message?: string | undefined;
+  /** Whether a verification compares the checksums of chunks instead of decoding their rows. */
+  readonly checksums?: boolean | undefined;
+  /** Set while a verification runs. Like `checksums`, it requires `resumableVerificationLevel`. */
+  readonly verified?: VerifiedPosition | undefined;
 }
+
+export interface JobRequest extends Pick<BackupJob, 'kind' | 'checksums'> {
+  readonly backup: string | undefined;
+}
+
+/** Each lane runs one job at a time. Verifications only read the backup store, and all other jobs write to it. */
+export type JobLane = 'read' | 'write';
 
 export interface BackupState {
   /**
@@ -65,7 +88,7 @@ export interface BackupState {
   readonly clusterId: ClusterId;
   /** The time at which the first job was queued. */
   readonly sinceMs: number;
-  /** The jobs, oldest first. They run in this order, one at a time. */
+  /** The jobs, oldest first. See `currentJob` for the order in which they run. */
   readonly jobs: readonly BackupJob[];
   /** Requests a checkpoint from each listed shard's leader, at or after the given log index. */
   readonly wantedCheckpoints?: readonly (readonly [ShardId, number])[] | undefined;
@@ -97,14 +120,27 @@ export function pendingJobs({ jobs }: BackupState): readonly BackupJob[] {
   return jobs.filter(({ state }) => state === 'queued' || state === 'running');
 }
 
+/** Whether the queue is waiting for a verification that backups may overtake. */
+export function canOvertake(state: BackupState): boolean {
+  return pendingJobs(state)[0]?.verified !== undefined;
+}
+
+/** Returns the job that a lane should be running. Jobs run in order, except that backups overtake a verification. */
+export function currentJob(state: BackupState, lane: JobLane): BackupJob | undefined {
+  const pending = pendingJobs(state);
+  const [first] = pending;
+  if (lane === 'read') return first?.kind === 'verify' ? first : undefined;
+  // A backup that has overtaken other jobs keeps its lane when the verification ends.
+  const running = pending.find((job) => job.kind !== 'verify' && job.state === 'running');
+  if (running !== undefined) return running;
+  if (canOvertake(state)) return pending.find(({ kind }) => kind === 'create');
+  return first?.kind === 'verify' ? undefined : first;
+}
+
 /**
  * Appends a job. If the backup has no name, one is derived from the time and the job ID, such as 20300131-020000-17.
  */
-export function withJob(
-  state: BackupState,
-  request: { readonly kind: BackupJob['kind']; readonly backup: string | undefined },
-  nowMs: number,
-): BackupState {
+export function withJob(state: BackupState, request: JobRequest, nowMs: number): BackupState {
   const id = (state.jobs.at(-1)?.id ?? 0) + 1;
   const time = new Date(nowMs).toISOString().slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-');
   const job: BackupJob = {
@@ -116,8 +152,14 @@ export function withJob(
     requestedAtMs: nowMs,
     bytes: 0,
     bytesDone: 0,
+    ...(request.checksums === true && { checksums: true }),
   };
-  return { ...state, jobs: [...state.jobs.slice(-(endedJobsMax + pendingJobs(state).length)), job] };
+  const pending = pendingJobs(state);
+  const forgotten = state.jobs
+    .filter((one) => !pending.includes(one))
+    .toSorted((a, b) => (a.endedAtMs ?? 0) - (b.endedAtMs ?? 0))
+    .slice(0, -endedJobsMax);
+  return { ...state, jobs: [...state.jobs.filter((one) => !forgotten.includes(one)), job] };
 }
 
 export function withJobChanged(state: BackupState, id: number, change: Partial<BackupJob>): BackupState {

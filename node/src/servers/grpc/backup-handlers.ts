@@ -30,8 +30,8 @@ export function backupHandlers(
   backups: Backups,
 ): Pick<RawHandlers<typeof AdminContract>, BackupCalls> {
   const { method } = AdminContract;
-  const submit = async (kind: BackupRequest['kind'], name: string, deadlineMs: number) => ({
-    job: jobMessage(await backups.submit({ kind, backup: textOf(name) }, { deadlineMs })),
+  const submit = async (kind: BackupRequest['kind'], name: string, deadlineMs: number, checksums = false) => ({
+    job: jobMessage(await backups.submit({ kind, backup: textOf(name), checksums }, { deadlineMs })),
   });
   return {
     getBackupStatus: unary(context, method.getBackupStatus, async (_request, deadlineMs) => {
@@ -56,8 +56,8 @@ export function backupHandlers(
     createBackup: unary(context, method.createBackup, async ({ name }, deadlineMs) =>
       create(CreateBackupResponseSchema, await submit('create', name, deadlineMs)),
     ),
-    verifyBackup: unary(context, method.verifyBackup, async ({ name }, deadlineMs) =>
-      create(VerifyBackupResponseSchema, await submit('verify', name, deadlineMs)),
+    verifyBackup: unary(context, method.verifyBackup, async ({ name, checksums }, deadlineMs) =>
+      create(VerifyBackupResponseSchema, await submit('verify', name, deadlineMs, checksums)),
     ),
     deleteBackup: unary(context, method.deleteBackup, async ({ name }, deadlineMs) =>
       create(DeleteBackupResponseSchema, await submit('delete', name, deadlineMs)),

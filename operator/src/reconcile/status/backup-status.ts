@@ -13,7 +13,7 @@ const minuteMs = 60_000;
 /** The Kubernetes event for each result of a backup job, with its meaning for the reference page. */
 export const backupEventTable = {
   create: { type: 'Normal', reason: 'BackupCompleted', meaning: 'A backup is complete.' },
-  verify: { type: 'Normal', reason: 'BackupVerified', meaning: 'Every row of a backup was read, and is intact.' },
+  verify: { type: 'Normal', reason: 'BackupVerified', meaning: 'Every object of a backup was read, and is intact.' },
   delete: { type: 'Normal', reason: 'BackupDeleted', meaning: 'A backup was deleted on request.' },
   failed: {
     type: 'Warning',
@@ -32,6 +32,7 @@ export function backupStatus({ status }: ShortLinkCluster, report: BackupReport 
   if (report === undefined) return status?.backup;
   const { earliestMs, last, verifiedAtMs } = report;
   const lastJobID = endedJobs(report).at(-1)?.id;
+  const overtakenJobIDs = report.jobs.filter((job) => !hasEnded(job) && job.id < (lastJobID ?? 0)).map(({ id }) => id);
   const backup: BackupStatus = {
     // Rounded up to a whole minute, because the start of the retention window moves continuously and every status
     // change triggers another reconciliation.
@@ -39,6 +40,7 @@ export function backupStatus({ status }: ShortLinkCluster, report: BackupReport 
     ...(last === undefined ? {} : { last: timeText(last.startedAtMs), lastName: last.name }),
     ...(verifiedAtMs === undefined ? {} : { verifiedAt: timeText(verifiedAtMs) }),
     ...(lastJobID === undefined ? {} : { lastJobID }),
+    ...(overtakenJobIDs.length === 0 ? {} : { overtakenJobIDs }),
   };
   return Object.keys(backup).length === 0 ? undefined : backup;
 }
@@ -72,10 +74,10 @@ function firstBackupText(url: string, { jobs }: BackupReport, isScheduled: boole
 
 /** Returns the events for the jobs that the status does not yet record as published. */
 export function newBackupEvents(cluster: ShortLinkCluster, report: BackupReport | undefined): readonly ClusterEvent[] {
-  const published = cluster.status?.backup?.lastJobID ?? 0;
+  const { lastJobID = 0, overtakenJobIDs = [] } = cluster.status?.backup ?? {};
   const url = cluster.spec.backup?.url ?? 'the backup bucket';
   return endedJobs(report)
-    .filter(({ id }) => id > published)
+    .filter(({ id }) => id > lastJobID || overtakenJobIDs.includes(id))
     .flatMap(({ kind, backupName, state, message }): ClusterEvent[] => {
       const about = { regarding: cluster, action: 'Backup' };
       if (state === 'failed') {
@@ -89,7 +91,6 @@ export function newBackupEvents(cluster: ShortLinkCluster, report: BackupReport 
     });
 }
 
-/** Jobs run one at a time, so they end in the order of their IDs. */
 function endedJobs(report: BackupReport | undefined): readonly BackupJob[] {
   return report?.jobs.filter(hasEnded) ?? [];
 }

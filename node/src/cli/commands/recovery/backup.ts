@@ -107,16 +107,29 @@ export const backupVerify = command({
     'Exits with code 1 and names the objects if any are missing or corrupt. Interrupting the command does not stop the job.',
   ],
   args: [{ name: 'name', optional: true, help: 'name of the backup; by default the newest one' }],
-  flags: waitingJobFlags,
+  flags: {
+    checksums: {
+      kind: 'bool',
+      default: false,
+      help: 'Compare the checksums of chunks instead of decoding their rows, as scheduled verifications do.',
+    },
+    ...waitingJobFlags,
+  },
   run: async ({ flags, args, io }) => {
-    const queued = await clientOf(pollingApiOf(flags)).verifyBackup({ name: nameOf(args.name ?? latestBackup) });
+    const queued = await clientOf(pollingApiOf(flags)).verifyBackup({
+      name: nameOf(args.name ?? latestBackup),
+      ...(flags.checksums && { checksums: true }),
+    });
     const { job, status } = await waitForJob(queued, flags, io);
     const { verification } = status;
     const damaged = job.state === 'failed' && verification?.backup === job.backup ? verification.damaged : [];
     if (damaged.length === 0) throwIfFailed(job);
+    const evidence = flags.checksums
+      ? `the checksums of ${job.bytes} bytes match`
+      : `every row in ${job.bytes} bytes was read`;
     printResult(io, flags.output, { job, damaged }, () =>
       damaged.length === 0
-        ? `backup ${job.backup} is intact: every row in ${job.bytes} bytes was read`
+        ? `backup ${job.backup} is intact: ${evidence}`
         : renderTable(
             ['damaged object', 'problem'],
             damaged.map(({ name, problem }) => cells(name, problem)),

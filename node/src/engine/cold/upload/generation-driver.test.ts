@@ -20,6 +20,7 @@ const role: NodeRole = {
   terms: new Map(),
   leads: new Set([1]),
   lowDiskShards: new Set<number>(),
+  appliedIndexes: new Map(),
   replicas: new Map(),
   ring: buildRing(1, ringMembers(map.nodes)),
   placement: { ringEpoch: 1, nodes: ['n1'], redundancy: 1 },

@@ -32,7 +32,8 @@ export function backupHandlers(backups: Backups): Handlers<typeof backupOperatio
       return { backups: list.backups.map(backupJson), unreadable: list.unreadable };
     },
     createBackup: async ({ body }, { options }) => submit('create', body.name, options),
-    verifyBackup: async ({ name }, { options }) => submit('verify', name, options),
+    verifyBackup: async ({ name, checksums }, { options: { deadlineMs } }) =>
+      jobJson(await backups.submit({ kind: 'verify', backup: name, checksums }, { deadlineMs })),
     deleteBackup: async ({ name }, { options }) => submit('delete', name, options),
     keepHistory: async ({ body }, { options: { deadlineMs } }) =>
       backups.keepHistory({ skipDamaged: body.skipDamaged ?? false }, { deadlineMs }),

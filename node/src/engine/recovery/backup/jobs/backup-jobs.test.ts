@@ -7,75 +7,26 @@ import { describe, expect, it } from 'vitest';
 import { MemoryBucket } from '../../../../../sim/object-store/memory-bucket.ts';
 import type { ObjectFaults } from '../../../../../sim/object-store/object-faults.ts';
 import type { BackupPolicy } from '../../../../core/backup/backup-policy.ts';
-import type { BackupJob } from '../../../../core/backup/backup-state.ts';
 import { isClusterMap } from '../../../../core/cluster/map-shapes.ts';
-import type { BackupRequest, Backups } from '../../../../ports/backups.ts';
 import { callWithin, remainingMs } from '../../../../ports/deadline.ts';
 import { ObjectStoreError } from '../../../../ports/object-store.ts';
 import type { ObjectLock, ObjectStore } from '../../../../ports/object-store.ts';
 import type { CallOptions } from '../../../../ports/shards.ts';
-import type { TestBackups } from '../../../cold/testing/backup-ports.ts';
 import { ChunkCluster } from '../../../cold/testing/chunk-cluster.ts';
-import type { ChunkClusterOptions } from '../../../cold/testing/chunk-cluster.ts';
 import { engineAt } from '../../../testing/engine-client.ts';
 import { digestOf, during, incompressibleBytes, servingThread } from '../../../testing/large-messages.ts';
+import { addChunk, startBackupCluster } from '../testing/backup-cluster.ts';
 import { clusterWithBackups, firstNameIn, keysOf, namesIn, putKey, restoreInto } from '../testing/keys.ts';
 
 const dayMs = 86_400_000;
 const call = { deadlineMs: Infinity, timeoutMs: 20_000 };
 const query = { ...call, consistency: 'linearizable' } as const;
 
-/** Starts a cluster with a very long checkpoint interval, so that each backup must request its own checkpoint. */
-async function start(
-  policy: Partial<BackupPolicy> = {},
-  more: Partial<ChunkClusterOptions> & Pick<TestBackups, 'faults' | 'onStore'> = {},
-) {
-  const { faults, onStore, ...options } = more;
-  const bucket = new MemoryBucket();
-  const backups = {
-    bucket,
-    faults,
-    onStore,
-    policy: { intervalMs: 0, verifyIntervalMs: 0, keepMs: 30 * dayMs, ...policy },
-  };
-  const chunks = await clusterWithBackups({ nodes: 1, checkpointEveryMs: 100 * dayMs, backups, ...options });
-  const request = async <T>(use: (api: Backups) => Promise<T>): Promise<T> =>
-    during(
-      chunks,
-      use(
-        defined(
-          chunks.nodes.find(({ isUnavailable }) => !isUnavailable),
-          'a node',
-        ).backups,
-      ),
-    );
-  const status = async () => request(async (api) => api.status(call));
-  const ended = async (id: number): Promise<BackupJob> => {
-    for (let round = 0; round < 500; round++) {
-      const job = (await status()).jobs.find((one) => one.id === id);
-      if (job?.endedAtMs !== undefined) return job;
-    }
-    return expect.fail(`job ${id} did not end`);
-  };
-  const submit = async (kind: BackupRequest['kind'], backup?: string) =>
-    request(async (api) => api.submit({ kind, backup }, call));
-  const run = async (kind: BackupRequest['kind'], backup?: string) => ended((await submit(kind, backup)).id);
-  const names = async () => (await request(async (api) => api.list(call))).backups.map(({ name }) => name);
-  return { chunks, bucket, status, ended, submit, run, names };
-}
-
-async function addChunk(chunks: ChunkCluster, place: number): Promise<void> {
-  const version = (): number => chunks.nodes[0]?.driver.watch.latest[0]?.view.chunkSetVersion ?? 0;
-  const before = version();
-  await putKey(chunks, place, 'x'.repeat(5000));
-  await chunks.until('a chunk', () => version() > before);
-}
-
 const small = { sealAfterBytes: 4000 };
 
 describe('a backup (M-I10)', () => {
   it('contains every acknowledged write, and can be restored from the backup store alone', async () => {
-    const { chunks, bucket, run } = await start({}, small);
+    const { chunks, bucket, run } = await startBackupCluster({}, small);
     await addChunk(chunks, 0);
     const { large } = servingThread(defined(chunks.cluster.engines[0], 'engine'), chunks.nodes[0]?.cold);
     const settings = { contentType: 'video/mp4', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
@@ -104,7 +55,7 @@ describe('a backup (M-I10)', () => {
   });
 
   it('includes cache definitions, bans and token revocations even if the cluster map is not yet published', async () => {
-    const { chunks, bucket, run } = await start();
+    const { chunks, bucket, run } = await startBackupCluster();
     await run('create', 'earlier');
     const published = chunks.objects('/manifests/cluster/');
     const { member, volume } = engineAt(chunks.cluster, 0);
@@ -131,7 +82,7 @@ describe('a backup (M-I10)', () => {
   });
 
   it('is restored only with --backup, which is rejected if the store contains no backups', async () => {
-    const { chunks, bucket, run } = await start();
+    const { chunks, bucket, run } = await startBackupCluster();
     await run('create', 'first');
     for (const options of [{}, { cluster: 'c0ffee' }])
       await expect(restoreInto(bucket, 0, options)).rejects.toThrow('contains backups; add --backup latest');
@@ -146,7 +97,7 @@ describe('a backup (M-I10)', () => {
         return { delayMs: 0, fault: undefined };
       },
     };
-    const { chunks, run, status } = await start({}, { ...small, faults });
+    const { chunks, run, status } = await startBackupCluster({}, { ...small, faults });
     await addChunk(chunks, 0);
     await run('create', 'first');
     expect(puts.filter((name) => name.includes('/chunks/00000001/'))).toHaveLength(1);
@@ -167,7 +118,7 @@ describe('a backup (M-I10)', () => {
         return { delayMs: hangs ? 8000 : 0, fault: undefined };
       },
     };
-    const { chunks, bucket, submit, ended, run } = await start({}, { ...small, nodes: 3, faults });
+    const { chunks, bucket, submit, ended, run } = await startBackupCluster({}, { ...small, nodes: 3, faults });
     await addChunk(chunks, 0);
     const { id } = await submit('create', 'first');
     await chunks.until('the backup starts to copy a chunk', () => isReached);
@@ -189,7 +140,7 @@ describe('a backup (M-I10)', () => {
 it.each(['/chunks/', '/checkpoint-rows/'])(
   'verification reports a corrupt byte in an object under %s, and the next backup repairs the object',
   async (part) => {
-    const { chunks, bucket, run, status } = await start({}, small);
+    const { chunks, bucket, run, status } = await startBackupCluster({}, small);
     await addChunk(chunks, 0);
     await run('create', 'first');
     const name = firstNameIn(bucket, part);
@@ -221,7 +172,7 @@ it("a backup extends the manifest's object lock to all its objects, and reports 
       locks.set(name, wanted);
     };
   };
-  const { chunks, bucket, run, status } = await start({}, { ...small, onStore });
+  const { chunks, bucket, run, status } = await startBackupCluster({}, { ...small, onStore });
   await addChunk(chunks, 0);
   expect(await run('create', 'first')).toMatchObject({ state: 'done' });
   expect(await status()).toMatchObject({ lockedUntilMs: undefined, problem: { reason: 'BackupUnlocked' } });
@@ -234,7 +185,7 @@ it("a backup extends the manifest's object lock to all its objects, and reports 
 describe('the BackupDamaged problem in the backup status', () => {
   /** Returns a cluster in which the backup named `first` has just been reported as damaged. */
   async function damaged(policy: Partial<BackupPolicy>) {
-    const started = await start(policy);
+    const started = await startBackupCluster(policy);
     await putKey(started.chunks, 0, 'value');
     await started.run('create', 'first');
     started.bucket.corrupt(firstNameIn(started.bucket, '/checkpoint-rows/'), 20);
@@ -268,7 +219,7 @@ describe('the BackupDamaged problem in the backup status', () => {
 
 describe('pruning (M-I11)', () => {
   it('deletes objects that no remaining backup references, and never deletes the newest backup', async () => {
-    const { chunks, bucket, run, submit, names } = await start(
+    const { chunks, bucket, run, submit, names } = await startBackupCluster(
       {},
       { ...small, merges: { maxCandidates: 2, targetBytes: 1e6 } },
     );
@@ -290,7 +241,7 @@ describe('pruning (M-I11)', () => {
   });
 
   it('keeps the objects of an interrupted backup, so that a delayed delete cannot damage the next backup', async () => {
-    const { chunks, bucket, run } = await start({}, small);
+    const { chunks, bucket, run } = await startBackupCluster({}, small);
     await run('create', 'first');
     await run('create', 'second');
     await addChunk(chunks, 0);
@@ -301,7 +252,7 @@ describe('pruning (M-I11)', () => {
   });
 
   it('deletes no object while a manifest is unreadable', async () => {
-    const { chunks, bucket, run, status } = await start({}, small);
+    const { chunks, bucket, run, status } = await startBackupCluster({}, small);
     await addChunk(chunks, 0);
     await run('create', 'first');
     bucket.corrupt('backups/first.json', 200);
@@ -316,7 +267,7 @@ describe('pruning (M-I11)', () => {
   });
 
   it("keeps the source cluster's backups if this cluster was restored from another cluster", async () => {
-    const { chunks, bucket, run } = await start({}, small);
+    const { chunks, bucket, run } = await startBackupCluster({}, small);
     await addChunk(chunks, 0);
     await run('create', 'source');
     const before = namesIn(bucket);
@@ -329,7 +280,7 @@ describe('pruning (M-I11)', () => {
 });
 
 it('the schedule creates, verifies and expires backups', async () => {
-  const { chunks, ended, status, names } = await start({
+  const { chunks, ended, status, names } = await startBackupCluster({
     intervalMs: dayMs,
     verifyIntervalMs: 2 * dayMs,
     keepMs: 1.5 * dayMs,
@@ -348,7 +299,7 @@ it('the schedule creates, verifies and expires backups', async () => {
 });
 
 it('rejects invalid backup requests, and states the reason', async () => {
-  const { submit, run } = await start();
+  const { submit, run } = await startBackupCluster();
   await expect(submit('verify')).rejects.toThrow('this cluster has no backup yet');
   await expect(submit('create', '../x')).rejects.toMatchObject({ kind: 'invalid', field: 'name' });
   await expect(submit('create', 'latest')).rejects.toMatchObject({ kind: 'invalid' });
@@ -365,7 +316,7 @@ it('rejects invalid backup requests, and states the reason', async () => {
 });
 
 it('if the backup store does not respond, names it before the deadline of the request', async () => {
-  const { chunks } = await start({}, { faults: { next: () => ({ delayMs: 0, fault: 'timeoutBefore' }) } });
+  const { chunks } = await startBackupCluster({}, { faults: { next: () => ({ delayMs: 0, fault: 'timeoutBefore' }) } });
   const { backups, context } = defined(chunks.nodes[0], 'node');
   const requests = [
     async (options: CallOptions) => backups.list(options),

@@ -5,14 +5,16 @@
 // meta group leader also queues scheduled jobs, and runs all jobs in order. The leader claims a job by incrementing the
 // job's attempt count, and rechecks the count before each step that two nodes must not run concurrently. Every job can
 // be restarted at any point, so a new leader simply claims the interrupted job again.
+//
+// A verification can take days, so it has its own lane, pauses while a backup runs, and saves its position.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
-import { backupLevel } from '@shortlink/common/levels.ts';
+import { backupLevel, resumableVerificationLevel } from '@shortlink/common/levels.ts';
 import { backupHealth, backupProblem, dueJob } from '../../../../core/backup/backup-policy.ts';
-import { messageMaxLength, pendingJobs, withJob, withJobChanged } from '../../../../core/backup/backup-state.ts';
-import type { BackupJob, BackupState } from '../../../../core/backup/backup-state.ts';
+import { currentJob, messageMaxLength, withJob, withJobChanged } from '../../../../core/backup/backup-state.ts';
+import type { BackupJob, BackupState, JobLane } from '../../../../core/backup/backup-state.ts';
 import { levelOf } from '../../../../core/cluster/cluster-map.ts';
 import { callWithin, readWithin } from '../../../../ports/deadline.ts';
 import { ObjectStoreError } from '../../../../ports/object-store.ts';
@@ -30,7 +32,7 @@ const pollMs = 500;
 const progressEveryMs = 1000;
 /** The delay before resuming a job that was interrupted by an unavailable shard. */
 const resumeAfterMs = 5000;
-/** A job that keeps being interrupted, or that crashes its node, fails after this many attempts. */
+/** A job that keeps being interrupted, or that crashes its node, fails after this many attempts without progress. */
 const attemptsMax = 10;
 const timeoutMs = 10_000;
 
@@ -46,11 +48,13 @@ export class BackupJobs {
   #leads = false;
   #isStopped = false;
   /**
-   * The monotonic times at which the next poll and the next job are due. Each is Infinity while the poll or job is in
-   * progress.
+   * The monotonic times at which the next poll and each lane's next job are due. Each is Infinity while the poll or job
+   * is in progress.
    */
   #pollAtMs = -Infinity;
-  #runAtMs = -Infinity;
+  readonly #runAtMs: Record<JobLane, number> = { read: -Infinity, write: -Infinity };
+  /** Resolves when the write lane's job has ended. */
+  #writing: Promise<void> | undefined;
 
   constructor(context: ChunkContext, ports: BackupPorts) {
     this.#context = context;
@@ -82,9 +86,12 @@ export class BackupJobs {
     const state = this.#state;
     if (state === undefined) return;
     observer.seen(state, backupProblem(state, policy, clock.nowMs()));
-    if (!this.#leads || !mayWrite() || levelOf(map) < backupLevel || clock.monotonicMs() < this.#runAtMs) return;
-    if (pendingJobs(state).length > 0 || dueJob(state, policy, clock.nowMs()) !== undefined)
-      void this.#runNext(clusterId).catch(onFatal);
+    if (!this.#leads || !mayWrite() || levelOf(map) < backupLevel) return;
+    const scheduled = this.#withDueJob(state);
+    const isDue = (lane: JobLane): boolean =>
+      clock.monotonicMs() >= this.#runAtMs[lane] && currentJob(scheduled, lane) !== undefined;
+    if (isDue('write')) this.#writing = this.#runNext(clusterId, 'write').catch(onFatal);
+    if (isDue('read')) void this.#runNext(clusterId, 'read').catch(onFatal);
   }
 
   async #poll(clusterId: ClusterId): Promise<void> {
@@ -97,50 +104,70 @@ export class BackupJobs {
     this.#pollAtMs = this.#context.clock.monotonicMs() + pollMs;
   }
 
-  async #runNext(clusterId: ClusterId): Promise<void> {
-    this.#runAtMs = Infinity;
+  async #runNext(clusterId: ClusterId, lane: JobLane): Promise<void> {
+    this.#runAtMs[lane] = Infinity;
     let pauseMs = 0;
     try {
-      const [job] = pendingJobs(await this.#update(clusterId, (state) => this.#claim(state)));
-      if (job !== undefined) await this.#run(clusterId, job);
+      const job = currentJob(await this.#update(clusterId, (state) => this.#claim(state, lane)), lane);
+      if (job !== undefined) await this.#run(clusterId, lane, job);
     } catch (error) {
       if (!(error instanceof ServiceError || error instanceof TakenOverError)) throw error;
       pauseMs = resumeAfterMs;
     }
-    this.#runAtMs = this.#context.clock.monotonicMs() + pauseMs;
+    this.#runAtMs[lane] = this.#context.clock.monotonicMs() + pauseMs;
   }
 
-  #claim(before: BackupState): BackupState {
+  get #canResume(): boolean {
+    return levelOf(this.#context.shards.map()) >= resumableVerificationLevel;
+  }
+
+  #withDueJob(state: BackupState): BackupState {
     const nowMs = this.#context.clock.nowMs();
-    const due = dueJob(before, this.#ports.policy, nowMs);
-    const state = due === undefined ? before : withJob(before, due, nowMs);
-    const [job] = pendingJobs(state);
-    if (job === undefined) return state;
-    return withJobChanged(state, job.id, { state: 'running', attempts: job.attempts + 1, bytes: 0, bytesDone: 0 });
+    const due = dueJob(state, this.#ports.policy, nowMs);
+    return due === undefined
+      ? state
+      : withJob(state, { ...due, checksums: due.kind === 'verify' && this.#canResume }, nowMs);
   }
 
-  async #run(clusterId: ClusterId, job: BackupJob): Promise<void> {
+  #claim(before: BackupState, lane: JobLane): BackupState {
+    const state = this.#withDueJob(before);
+    const job = currentJob(state, lane);
+    if (job === undefined) return state;
+    const start = { wasNewest: job.backup === state.last?.name, manifest: '', checks: 0, attempt: 0 };
+    const verified = job.verified ?? (lane === 'read' && this.#canResume ? start : undefined);
+    return withJobChanged(state, job.id, {
+      state: 'running',
+      attempts: job.attempts + 1,
+      bytes: 0,
+      bytesDone: 0,
+      verified,
+    });
+  }
+
+  async #run(clusterId: ClusterId, lane: JobLane, job: BackupJob): Promise<void> {
     const context = this.#context;
     const ports = this.#ports;
-    const progress = { bytes: 0, bytesDone: 0 };
+    const progress = { bytes: 0, bytesDone: 0, verified: job.verified };
     let savedAtMs = context.clock.monotonicMs();
     const save: JobRun['save'] = async (change = (state) => state) => {
       savedAtMs = context.clock.monotonicMs();
       return this.#update(clusterId, (state) => {
-        const [current] = pendingJobs(state);
+        const current = currentJob(state, lane);
         if (!this.#leads || this.#isStopped || current?.id !== job.id || current.attempts !== job.attempts)
           throw new TakenOverError();
         return change(withJobChanged(state, job.id, progress));
       });
     };
     const pace = async (bytes: number): Promise<void> => {
+      // Both lanes share one thread and one rate limit.
+      if (lane === 'read') await this.#writing;
       await context.pace(bytes);
       progress.bytesDone = Math.min(progress.bytes, progress.bytesDone + bytes);
       if (context.clock.monotonicMs() - savedAtMs >= progressEveryMs) await save().catch(unlessUnavailable);
     };
     let message: string | undefined;
     try {
-      if (job.attempts > attemptsMax)
+      if (job.attempts - (job.verified?.attempt ?? 0) > attemptsMax)
         throw new BackupError(`the job was interrupted ${attemptsMax} times; check that every shard has a leader`);
       // A paused cluster fails its jobs, so that their clients learn the reason.
       const { timeline } = await context.history.assertOwn(clusterId);
@@ -153,7 +180,7 @@ export class BackupJobs {
         job,
         target,
         save,
-        expect: (bytes) => void (progress.bytes = bytes),
+        report: (change) => void Object.assign(progress, change),
       });
       progress.bytesDone = progress.bytes;
     } catch (error) {
@@ -164,8 +191,12 @@ export class BackupJobs {
       state: message === undefined ? 'done' : 'failed',
       endedAtMs: context.clock.nowMs(),
       message,
+      verified: undefined,
     } as const;
-    await save((state) => ({ ...withJobChanged(state, job.id, end), wantedCheckpoints: undefined }));
+    await save((state) => ({
+      ...withJobChanged(state, job.id, end),
+      ...(lane === 'write' && { wantedCheckpoints: undefined }),
+    }));
     ports.observer.ended({ ...job, ...end });
   }
 

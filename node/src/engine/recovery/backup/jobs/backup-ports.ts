@@ -45,8 +45,8 @@ export interface JobRun {
   readonly job: BackupJob;
   /** The backup store. Bytes passed to its `pace` function count as progress. */
   readonly target: BackupStore & Pacing;
-  /** Sets the total number of bytes that the job will read. */
-  readonly expect: (bytes: number) => void;
+  /** Changes the job's progress, which is saved about once a second. */
+  readonly report: (progress: Partial<Pick<BackupJob, 'bytes' | 'bytesDone' | 'verified'>>) => void;
   /** Saves a change to the backup state, which also confirms that this node still owns the job. */
   readonly save: (change?: (state: BackupState) => BackupState) => Promise<BackupState>;
 }

@@ -2,7 +2,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { checkBackupName, latestBackup } from '@shortlink/common/backup-name.ts';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
-import { backupLevel } from '@shortlink/common/levels.ts';
+import { backupLevel, resumableVerificationLevel } from '@shortlink/common/levels.ts';
 import { backupManifestName } from '../../../../core/backup/backup-names.ts';
 import { backupProblem } from '../../../../core/backup/backup-policy.ts';
 import { pendingJobs, pendingJobsMax, withJob } from '../../../../core/backup/backup-state.ts';
@@ -87,14 +87,18 @@ export class BackupRequests implements Backups {
     const before = await shared.read(clusterId, { ...options, consistency: 'linearizable' });
     const { kind } = request;
     const backup = backupOf(request, before);
+    const checksums = request.checksums === true && levelOf(this.#map()) >= resumableVerificationLevel;
+    // A job that compares checksums does not satisfy a request to read every row.
     const pendingIn = (state: BackupState): BackupJob | undefined =>
-      pendingJobs(state).find((job) => job.kind === kind && job.backup === backup);
+      pendingJobs(state).find(
+        (job) => job.kind === kind && job.backup === backup && (checksums || job.checksums !== true),
+      );
     const pending = pendingIn(before);
     if (pending !== undefined) return pending;
     if (backup !== undefined) await this.#checkExistence(kind, backup, options);
     const enqueue = (state: BackupState): BackupState => {
       if (pendingIn(state) !== undefined) return state;
-      if (pendingJobs(state).length < pendingJobsMax) return withJob(state, { kind, backup }, clock.nowMs());
+      if (pendingJobs(state).length < pendingJobsMax) return withJob(state, { kind, backup, checksums }, clock.nowMs());
       throw new ServiceError('overloaded', `${pendingJobsMax} backup jobs are pending; wait for them to finish`);
     };
     const after = await shared.update(clusterId, enqueue, options);

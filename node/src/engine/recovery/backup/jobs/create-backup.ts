@@ -55,7 +55,7 @@ async function copyAndPublish(run: JobRun): Promise<void> {
     shards: shards.map((shard) => asBackedUp(shard, clusterId)),
     copiedBytes,
   };
-  run.expect(copiedBytes + bytesOf(unchecked));
+  run.report({ bytes: copiedBytes + bytesOf(unchecked) });
   for (const one of unchecked) await storeCopy(run, one, nameOf(one));
   await publish(run, manifest);
 }

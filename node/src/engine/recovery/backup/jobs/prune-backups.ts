@@ -4,6 +4,7 @@
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import { objectsOf, summaryOf } from '../../../../core/backup/backup-contents.ts';
 import { backupManifestName, isRowsObjectOf } from '../../../../core/backup/backup-names.ts';
+import { pendingJobs } from '../../../../core/backup/backup-state.ts';
 import type { BackupSummary } from '../../../../core/backup/backup-state.ts';
 import { clusterPrefix } from '../../../../core/lifecycle/chunk-names.ts';
 import { listObjects } from '../../../cold/object-store/documents.ts';
@@ -47,11 +48,18 @@ export async function pruneBackups(run: JobRun, keepMs: number): Promise<void> {
   for await (const { manifest, modifiedMs } of backupsIn(target))
     if (!(manifest instanceof Error) && manifest.clusterId === clusterId)
       own.push({ ...summaryOf(manifest), modifiedMs });
-  const { last } = await run.save();
+  const saved = await run.save();
+  const { last } = saved;
+  // Deleting the backup of an overtaken verification would make it report missing objects.
+  const isAwaited = (name: string): boolean =>
+    pendingJobs(saved).some(({ id, kind, backup }) => id < run.job.id && kind === 'verify' && backup === name);
   const nowMs = await new StoreClock(target.objects, context.clock, async () => true).nowMs(clusterId, own);
   const older = own.filter(({ name }) => name !== last?.name);
   // If the newest backup is lost or unreadable, keep all of the older ones.
-  const expired = older.length < own.length ? older.filter(({ modifiedMs }) => nowMs - modifiedMs >= keepMs) : [];
+  const expired =
+    older.length < own.length
+      ? older.filter(({ name, modifiedMs }) => nowMs - modifiedMs >= keepMs && !isAwaited(name))
+      : [];
   await deleteAll(
     run,
     expired.map(({ name }) => backupManifestName(name)),

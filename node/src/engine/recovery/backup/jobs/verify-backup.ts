@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Verifies a backup by reading every row in the same way as a restore.
+// Verifies a backup as a sequence of checks: each object of a shard, and then its checkpoint as a whole. The rows of a
+// chunk were verified when it was written, so a job may compare only its checksums. Checkpoints are always decoded.
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { bytesOf, objectsOf } from '../../../../core/backup/backup-contents.ts';
 import type { BackedUpShard } from '../../../../core/backup/backup-contents.ts';
@@ -10,15 +11,22 @@ import { firstGeneration } from '../../../../core/statemachine/rows/keys.ts';
 import { ObjectMissingError, isDamage } from '../../../cold/object-store/object-source.ts';
 import { hotRows, placedRows } from '../../restore/hot-rows.ts';
 import { readBackupManifest } from '../catalog.ts';
-import { damageOf } from '../damage.ts';
+import { damageOf, damageOfBytes } from '../damage.ts';
 import { BackupError } from './backup-ports.ts';
 import type { BackupObserver, JobRun } from './backup-ports.ts';
+
+interface Check {
+  /** The object that is reported if the check fails. */
+  readonly name: string;
+  readonly bytes: number;
+  readonly findProblem: () => Promise<string | undefined>;
+}
 
 const problemMaxLength = 300;
 
 /** Records the result in the state. @throws BackupError if an object is damaged, ObjectStoreError, ServiceError */
 export async function verifyBackup(run: JobRun, observer: BackupObserver): Promise<void> {
-  const { backup } = run.job;
+  const { backup, verified } = run.job;
   const damaged: DamagedObject[] = [];
   for await (const { name, problem } of damageIn(run)) {
     observer.damaged(backup, { name, problem });
@@ -27,9 +35,12 @@ export async function verifyBackup(run: JobRun, observer: BackupObserver): Promi
   const atMs = run.context.clock.nowMs();
   const verification = { backup, atMs, damagedCount: damaged.length, damaged: damaged.slice(0, damagedListedMax) };
   // An intact older backup proves nothing about the newest backup, so do not record such a result as the latest
-  // verification.
+  // verification. A backup that was overtaken counts, because a long verification would otherwise repeat forever.
   const counts = (state: BackupState): boolean =>
-    damaged.length > 0 || backup === state.last?.name || backup === state.verification?.backup;
+    damaged.length > 0 ||
+    verified?.wasNewest === true ||
+    backup === state.last?.name ||
+    backup === state.verification?.backup;
   await run.save((state) => (counts(state) ? { ...state, verification } : state));
   const [first] = damaged;
   if (first === undefined) return;
@@ -43,18 +54,38 @@ async function* damageIn(run: JobRun): AsyncGenerator<DamagedObject> {
   if (manifest instanceof ObjectMissingError && (await run.save()).last?.name !== job.backup)
     throw new BackupError(`backup ${job.backup} no longer exists`);
   if (manifest instanceof Error) return yield { name: backupManifestName(job.backup), problem: manifest.message };
-  run.expect(bytesOf(objectsOf(manifest.shards)));
-  for (const shard of manifest.shards) {
-    let isIntact = true;
-    for (const one of objectsOf([shard])) {
-      const damage = await damageOf(target, one);
-      if (damage === undefined) continue;
-      isIntact = false;
-      yield { name: one.object.name, problem: damage.message };
-    }
-    const problem = isIntact ? await hotRowsProblem(run, shard) : undefined;
-    if (problem !== undefined) yield { name: backupManifestName(job.backup), problem };
+  const checks = manifest.shards.flatMap((shard) => checksOf(run, shard));
+  const identity = `${manifest.clusterId} ${manifest.jobId} ${manifest.startedAtMs}`;
+  const { verified } = job;
+  const first = verified?.manifest === identity ? verified.checks : 0;
+  const bytesDone = checks.slice(0, first).reduce((sum, { bytes }) => sum + bytes, 0);
+  run.report({ bytes: bytesOf(objectsOf(manifest.shards)), bytesDone });
+  let isIntact = true;
+  for (const [i, { name, findProblem }] of checks.slice(first).entries()) {
+    const problem = await findProblem();
+    isIntact &&= problem === undefined;
+    if (problem !== undefined) yield { name, problem };
+    // M-I15: The position never passes damage, so an attempt that resumes from it finds that damage again.
+    if (isIntact && verified !== undefined)
+      run.report({ verified: { ...verified, manifest: identity, checks: first + i + 1, attempt: job.attempts } });
   }
+}
+
+/** The order of the checks is part of the stored format, because a saved position counts them. */
+function checksOf(run: JobRun, shard: BackedUpShard): readonly Check[] {
+  const { target, job } = run;
+  let isIntact = true;
+  const objects = objectsOf([shard]).map((one): Check => {
+    const isByChecksum = job.checksums === true && one.kind === 'chunk';
+    const findProblem = async (): Promise<string | undefined> => {
+      const damage = await (isByChecksum ? damageOfBytes(target, one.object) : damageOf(target, one));
+      isIntact &&= damage === undefined;
+      return damage?.message;
+    };
+    return { name: one.object.name, bytes: one.object.sizeBytes, findProblem };
+  });
+  const findProblem = async (): Promise<string | undefined> => (isIntact ? hotRowsProblem(run, shard) : undefined);
+  return [...objects, { name: backupManifestName(job.backup), bytes: 0, findProblem }];
 }
 
 /** Merges the checkpoint's parts and derives the index rows, as a restore does before writing the rows. */
