@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { planMembership } from './membership-plan.ts';
 import { replicasOf } from './meta-state.ts';
 import { FakeGroups } from './testing/fake-groups.ts';
@@ -186,4 +186,15 @@ describe('a shard with a learner', () => {
     cluster.settle();
     expect([1, 2, 3].map((shard) => cluster.leaderNode(shard))).toEqual(['n1', 'n0', 'n2']);
   });
+});
+
+it('the work of a plan grows only linearly with the number of shards', () => {
+  const weightLookups = (shards: number): number => {
+    const groups = new FakeGroups(formed({ nodes: 8, shards }));
+    groups.settle();
+    const lookups = vi.spyOn(groups.weights, 'get');
+    groups.plan();
+    return lookups.mock.calls.length;
+  };
+  expect(weightLookups(64)).toBeLessThan(5 * weightLookups(16));
 });

@@ -68,8 +68,8 @@ export function spreadReplicas(fleet: Fleet, groups: readonly GroupView[]): Repl
       const crowding = fleet.crowding(others, from.nodeId);
       const isBetter = ({ id }: NodeInfo): boolean =>
         fleet.crowding(others, id) < crowding && others.every(({ nodeId }) => nodeId !== id);
-      // This check is cheaper than `bestNode` and rules out almost every group.
-      if (!fleet.map.nodes.some(isBetter)) continue;
+      // These checks are cheaper than `bestNode` and rule out almost every group.
+      if (crowding === 0 || !fleet.map.nodes.some(isBetter)) continue;
       const to = bestNode(fleet, others);
       if (to === undefined || fleet.isFull(to.id) || !isBetter(to)) continue;
       return {
@@ -99,9 +99,12 @@ export function balanceReplicas(fleet: Fleet, shards: readonly GroupView[]): Rep
   for (const to of targets) {
     for (const { shard, planned, observed } of heaviestFirst) {
       if (planned.some(({ nodeId }) => nodeId === to.id)) continue;
+      const isWorthMoving = (id: NodeId): boolean => gainOf(fleet.weightOf(shard), load(id), load(to.id)) > 0;
+      // This check is cheaper than `surplusReplica`, and rules out most moves in a balanced cluster.
+      if (!planned.some(({ nodeId }) => isWorthMoving(nodeId))) continue;
       const grown = [...planned, { id: Number.MAX_SAFE_INTEGER, nodeId: to.id, role: 'voter' as const }];
       const from = surplusReplica(fleet, grown, [observed.leader])?.nodeId;
-      if (from === undefined || gainOf(fleet.weightOf(shard), load(from), load(to.id)) === 0) continue;
+      if (from === undefined || !isWorthMoving(from)) continue;
       const reason = `node ${from} holds replicas of weight ${load(from)}, node ${to.id} of weight ${load(to.id)}`;
       return { shard, toNodeId: to.id, reason };
     }

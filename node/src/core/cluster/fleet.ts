@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { metaShardId } from '@shortlink/common/ids.ts';
 import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import { overlap } from '../placement/failure-domains.ts';
 import { acceptsData } from './cluster-map.ts';
@@ -31,6 +32,7 @@ export class Fleet {
   readonly #paused: ReadonlySet<ReplicaId>;
   readonly #full: ReadonlySet<NodeId>;
   readonly #weights: PlacementConstraints['weights'];
+  readonly #loads = new Map<NodeId, number>();
 
   constructor(
     map: ClusterMap,
@@ -49,6 +51,8 @@ export class Fleet {
       liveness.nodes.filter(({ state, hasHeartbeat }) => state === 'ALIVE' && hasHeartbeat).map(({ id }) => id),
     );
     this.#silent = new Set(liveness.nodes.filter(({ isSilent }) => isSilent).map(({ id }) => id));
+    for (const { id, replicas } of [{ id: metaShardId, replicas: map.meta }, ...map.shards])
+      for (const { nodeId } of replicas) this.#loads.set(nodeId, this.loadOf(nodeId) + this.weightOf(id));
   }
 
   /** Returns true if replicas may stay on the node: it is in this region and is neither draining nor OUT. */
@@ -76,6 +80,11 @@ export class Fleet {
 
   weightOf(shard: ShardId): number {
     return this.#weights?.get(shard) ?? 1;
+  }
+
+  /** Returns the total weight of the node's replicas, over all groups. */
+  loadOf(id: NodeId): number {
+    return this.#loads.get(id) ?? 0;
   }
 
   /** Returns true if leadership may be transferred to the replica. */
