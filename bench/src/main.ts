@@ -26,6 +26,7 @@ import { benchLinkReads } from './workloads/link-reads.ts';
 import { benchLoad } from './workloads/load.ts';
 import { benchMessages } from './workloads/messages.ts';
 import type { BenchPlan } from './workloads/plan.ts';
+import { benchPlanners } from './workloads/planners.ts';
 import { profileNode } from './workloads/profile.ts';
 import { benchRedirects } from './workloads/redirects.ts';
 import { benchRegions } from './workloads/regions.ts';
@@ -115,6 +116,7 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     size: async () => size(sized, flags, processes),
     search: async () => benchSearch({ ...sized, settings: flags.set }, processes),
     series: async () => benchSeries(),
+    planners: async () => benchPlanners(),
     import: async () => benchImport({ ...sized, nodes: flags.nodes, settings: flags.set }, processes),
     split: async () => benchSplit({ ...served, nodes: flags.nodes }, processes),
     regions: async () => benchRegions({ ...plan, roundTripMs: flags['round-trip'] }, processes),

@@ -31,6 +31,7 @@ export const workloads = [
   'event-reads',
   'load',
   'scale',
+  'planners',
   'size',
   'search',
   'series',

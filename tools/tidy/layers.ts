@@ -113,6 +113,8 @@ export const allowed: Readonly<
     values: [
       'e2e',
       'compat',
+      'config',
+      'threads',
       'core',
       'engine',
       'services',
@@ -164,6 +166,21 @@ const exceptions: readonly { readonly from: string; readonly to: string; readonl
     from: 'bench/src/shortlink/metered-shard.ts',
     to: 'node/src/services/testing/fake-shards.ts',
     reason: 'the benchmark needs a cluster map and a simulated clock, but no Raft',
+  },
+  {
+    from: 'bench/src/planners/chunk-rounds.ts',
+    to: 'node/src/engine/cold/testing/chunk-cluster.ts',
+    reason: 'the benchmark runs the chunk driver on in-memory ports, because its chunks do not exist',
+  },
+  {
+    from: 'bench/src/workloads/planners.ts',
+    to: 'node/src/core/cluster/testing/fake-groups.ts',
+    reason: 'the benchmark carries out membership plans without Raft',
+  },
+  {
+    from: 'bench/src/workloads/planners.ts',
+    to: 'node/src/threads/testing/config.ts',
+    reason: 'the benchmark needs the default options, but starts no node',
   },
   {
     from: 'e2e/harness/s3-server.ts',

@@ -46,3 +46,11 @@ export function ticksIn(stat: string): number {
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return Number(fields[11]) + Number(fields[12]);
 }
+
+/** Returns this thread's average CPU time for one call of `work`. */
+export async function cpuMsPerCall(calls: number, work: () => unknown): Promise<number> {
+  const before = process.threadCpuUsage();
+  for (let call = 0; call < calls; call++) await work();
+  const { user, system } = process.threadCpuUsage(before);
+  return (user + system) / 1000 / calls;
+}

@@ -30,7 +30,7 @@ const writes: ReadonlySet<ChunkEvent> = new Set(['exported', 'merged', 'manifest
 /** Turns events from the chunk thread's background work into metrics and log lines. */
 export function meteredChunks(
   metrics: MetricsSink,
-  logger: Logger,
+  logger: Pick<Logger, 'warn' | 'error'>,
   { self, onFacts, storeHealth }: ChunkWorkStatus,
 ): ChunkMeters {
   const shards = new Set<string>();
