@@ -4,6 +4,9 @@ import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { ExclusiveLast } from './tools/ci/exclusive-last.ts';
 
+// Workers and the programs that they start inherit this, so that no test uses the developer's saved login.
+process.env['SHORTLINK_LOGIN_FILE'] = '';
+
 /** The levels of the Kubernetes scenarios. Each level includes the scenarios of the levels before it. */
 const levels = ['smoke', 'full', 'soak'];
 const level = process.env['LEVEL'] ?? 'smoke';

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { defined } from '@shortlink/common/assert.ts';
 import { ioOf } from '@shortlink/common/cli/io.ts';
+import { findLogin } from '../node/src/cli/client/saved-login.ts';
 import { devAddresses, devDefaultBasePort } from '../node/src/cli/dev/layout.ts';
 import { firstTaken } from '../node/src/cli/dev/taken-address.ts';
 import { reachLoopbackDirectly } from '../node/src/cli/loopback.ts';
@@ -82,7 +83,7 @@ async function createLink(): Promise<string> {
 }
 
 function nextSteps(code: string): string {
-  const usual = basePort === devDefaultBasePort;
+  const usual = basePort === devDefaultBasePort && findLogin(process.env) === undefined;
   return `Open the web console: ${api}/console/
 
 Try in another terminal:${usual ? '' : `\n  export SHORTLINK_API=${api}`}

@@ -10,7 +10,7 @@ import { pluginProgram } from '../../operator/src/cli/program.ts';
 import { code, page, table } from './base/markdown.ts';
 
 const intro =
-  'The [quickstart](../quickstart.md#install-with-npm) explains how to install `shortlink`. Results go to standard output and diagnostics to standard error. `--output json` prints the API response.';
+  'The [quickstart](../quickstart.md#install-with-npm) explains how to install `shortlink`, and [Use the command line](../cli.md) how to log in. Results go to standard output and diagnostics to standard error. `--output json` prints the API response.';
 
 const pluginIntro =
   'See the [plugin guide](../operations/kubectl-plugin.md) for installation and examples. Results go to standard output and diagnostics to standard error.';

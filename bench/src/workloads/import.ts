@@ -51,7 +51,7 @@ async function measureCluster(plan: ImportPlan, processes: Processes): Promise<s
   await pipeline(csvOf(links), createWriteStream(input));
   const nodeCpu = (): number => cpuSeconds(cluster.pids()) ?? Number.NaN;
   const measure = async (expected: string, ...args: string[]): Promise<string[]> => {
-    const env = { ...probedEnv, SHORTLINK_API: cluster.node(0).api };
+    const env = { ...probedEnv, SHORTLINK_LOGIN_FILE: '', SHORTLINK_API: cluster.node(0).api };
     const [startMs, startCpu] = [performance.now(), nodeCpu()];
     const child = spawn(cluster.node(0).program, args, { env });
     const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);

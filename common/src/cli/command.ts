@@ -11,6 +11,8 @@ export interface ArgumentSpec {
   readonly name: string;
   readonly help: string;
   readonly optional?: true;
+  /** The values that shell completion offers for a first argument. */
+  readonly suggestions?: readonly string[];
   /** The argument may be given zero or more times. Only valid for the last argument. */
   readonly repeated?: true;
   /** Use the value as given, without stripping trailing line breaks. */
@@ -29,9 +31,21 @@ export interface Invocation<F extends OptionTable, A extends readonly ArgumentSp
   readonly flags: RawValues<F>;
   /** The names of the flags on the command line. */
   readonly given: ReadonlySet<string>;
+  /** The names of the flags whose values come from `SavedFlags`. */
+  readonly saved: ReadonlySet<string>;
   readonly args: Arguments<A>;
   readonly io: Io;
 }
+
+/**
+ * Returns stored values for a command's flags. `explicit` has the values from the command line and the environment,
+ * which take precedence. @throws CliError
+ */
+export type SavedFlags = (
+  flags: OptionTable,
+  explicit: ReadonlyMap<string, unknown>,
+  io: Io,
+) => OptionLayer | undefined;
 
 /** A command, with the descriptions used by `--help` and the reference page. */
 export interface Command {
@@ -46,7 +60,7 @@ export interface Command {
   readonly flags: OptionTable;
   /** The flags that `--help` lists first, for a command that has very many. */
   readonly commonFlags?: readonly string[];
-  readonly invoke: (argv: readonly string[], io: Io) => Promise<void>;
+  readonly invoke: (argv: readonly string[], io: Io, savedFlags?: SavedFlags) => Promise<void>;
 }
 
 interface CommandSpec<F extends OptionTable, A extends readonly ArgumentSpec[]> {
@@ -56,6 +70,7 @@ interface CommandSpec<F extends OptionTable, A extends readonly ArgumentSpec[]> 
   readonly details?: readonly string[];
   readonly args: A;
   readonly flags: F;
+  readonly ignoresSavedFlags?: true;
   /** Returns a line to print on standard error before the command runs. */
   readonly warning?: (flags: RawValues<NoInfer<F>>) => string | undefined;
   /** @throws CliError */
@@ -76,12 +91,17 @@ export function command<const F extends OptionTable, const A extends readonly Ar
     details: spec.details ?? [],
     args: spec.args,
     flags: spec.flags,
-    invoke: (argv, io) => {
+    invoke: (argv, io, savedFlags) => {
       const parsed = parseFlags(spec.flags, argv);
-      const resolved = resolveOptions(spec.flags, [parsed.layer, variableLayer(spec.flags, io.env)]);
-      const wrong = [...parsed.problems, ...resolved.problems].map(flagProblem);
+      const layers = [parsed.layer, variableLayer(spec.flags, io.env)];
+      const explicit = resolveOptions(spec.flags, layers);
+      const wrong = [...parsed.problems, ...explicit.problems].map(flagProblem);
       wrong.push(...argumentProblems(spec, parsed.positionals));
       if (wrong.length > 0) throw new CliError('usage', wrong.join('\n'));
+      const values = new Map(Object.entries(explicit.values).filter(([name]) => explicit.given.has(name)));
+      const layer = spec.ignoresSavedFlags === true ? undefined : savedFlags?.(spec.flags, values, io);
+      const resolved = layer === undefined ? explicit : resolveOptions(spec.flags, [...layers, layer]);
+      const saved = new Set([...resolved.given].filter((name) => !explicit.given.has(name)));
       const args = Object.fromEntries(
         spec.args.map((arg, i) => [
           arg.name,
@@ -93,7 +113,7 @@ export function command<const F extends OptionTable, const A extends readonly Ar
       const warning = spec.warning?.(resolved.values);
       if (warning !== undefined) io.err(warning);
       const given = new Set(parsed.layer.raw.keys());
-      return spec.run({ flags: resolved.values, given, args: args as Arguments<A>, io });
+      return spec.run({ flags: resolved.values, given, saved, args: args as Arguments<A>, io });
     },
   };
 }

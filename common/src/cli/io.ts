@@ -23,6 +23,8 @@ export interface Io {
   readonly hasPipedInput?: () => boolean;
   /** Asks the user a question, and returns the reply. Undefined unless all three standard streams are a terminal. */
   readonly ask?: ((question: string) => Promise<string>) | undefined;
+  /** Reads a line from standard input. A terminal shows the question, but not the reply. */
+  readonly readSecret?: (question: string) => Promise<string>;
   /** Prints a line to standard error. Use it for all output that is not a result. */
   readonly err: (line: string) => void;
   /** Rewrites the terminal's last line. Undefined if standard error is not a terminal. */

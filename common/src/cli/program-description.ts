@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Command } from './command.ts';
+import type { Command, SavedFlags } from './command.ts';
 
 interface ExternalCommand extends Pick<Command, 'path' | 'summary'> {
   /** Advice to print if the launcher cannot find the other program. */
@@ -23,4 +23,5 @@ export interface Program {
    * program.
    */
   readonly elsewhere?: readonly ExternalCommand[];
+  readonly savedFlags?: SavedFlags;
 }

@@ -43,7 +43,7 @@ async function dispatch(program: Program, argv: readonly string[], io: Io): Prom
   const flagsEnd = rest.indexOf('--');
   const flags = flagsEnd < 0 ? rest : rest.slice(0, flagsEnd);
   if (flags.includes('--help') || flags.includes('-h')) io.out(helpOf(program.name, found));
-  else await found.invoke(rest, io);
+  else await found.invoke(rest, io, program.savedFlags);
 }
 
 function overviewOrError(program: Program, words: readonly string[], io: Io): void {

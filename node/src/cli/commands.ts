@@ -2,6 +2,7 @@
 // Lists all `shortlink` commands.
 import { fileURLToPath } from 'node:url';
 import type { Program } from '@shortlink/common/cli/program-description.ts';
+import { savedLoginFlags } from './client/saved-login.ts';
 import {
   apiKeyCreate,
   apiKeyExpire,
@@ -10,6 +11,7 @@ import {
   apiKeyRevoke,
   whoamiCommand,
 } from './commands/access/api-key.ts';
+import { loginCommand, logoutCommand } from './commands/access/login.ts';
 import { teamDelete, teamList, teamSet } from './commands/access/team.ts';
 import {
   userDelete,
@@ -40,6 +42,7 @@ import { regionList, regionSet, shardHome } from './commands/cluster/region.ts';
 import { removeNodeCommand } from './commands/cluster/remove-node.ts';
 import { ringHasten, ringHold, ringRelease, ringStatus } from './commands/cluster/ring.ts';
 import { shardCancel, shardList, shardMerge, shardSplit } from './commands/cluster/shard.ts';
+import { completionCommand } from './commands/completion.ts';
 import { eventsCommand } from './commands/events/events.ts';
 import { webhookCommands } from './commands/events/webhook.ts';
 import { exportCommand } from './commands/import-export/export.ts';
@@ -49,9 +52,10 @@ import { domainAdd, domainList, domainRemove, domainUpdate } from './commands/li
 import { linkCheck } from './commands/links/link-check.ts';
 import { linkBlock, linkTransfer, linkUnblock } from './commands/links/link-control.ts';
 import { linkHistory, linkPurge, linkRestore, linkTrash } from './commands/links/link-history.ts';
+import { linkList } from './commands/links/link-list.ts';
 import { linkQr } from './commands/links/link-qr.ts';
 import { linkSearch, linkTags } from './commands/links/link-search.ts';
-import { linkCreate, linkDelete, linkGet, linkList, linkUpdate } from './commands/links/link.ts';
+import { linkCreate, linkDelete, linkGet, linkUpdate } from './commands/links/link.ts';
 import { backupCreate, backupDelete, backupList, backupStatus, backupVerify } from './commands/recovery/backup.ts';
 import { clusterKeepHistoryCommand } from './commands/recovery/cluster-keep-history.ts';
 import { clusterRebuildVolumeCommand } from './commands/recovery/cluster-rebuild-volume.ts';
@@ -83,6 +87,7 @@ const dev = devCommand(main);
 /** The `shortlink` command line program. */
 export const shortlink: Program = {
   ...programHeader,
+  savedFlags: savedLoginFlags,
   commands: [
     linkCreate,
     linkGet,
@@ -162,6 +167,8 @@ export const shortlink: Program = {
     userEnable,
     userDelete,
     userIntegrations,
+    loginCommand,
+    logoutCommand,
     whoamiCommand,
     ...webhookCommands,
     infoCommand,
@@ -201,12 +208,15 @@ export const shortlink: Program = {
     ringHasten,
     nodeCommand,
     dev,
+    completionCommand(() => shortlink),
   ],
   commonCommands: [
+    loginCommand,
     linkCreate,
     linkGet,
     linkUpdate,
     linkDelete,
+    linkList,
     linkSearch,
     linkStats,
     importCommand,

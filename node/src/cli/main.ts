@@ -32,6 +32,7 @@ const io = {
   ...ioOf(process),
   hasPipedInput,
   ask: [0, 1, 2].every((fd) => isatty(fd)) ? ask : undefined,
+  readSecret: async (question: string) => (await import('./read-secret.ts')).readSecret(question),
   abandonOutput: () => void setTimeout(() => process.exit(), lastOutputMs).unref(),
 };
 const wrong = unreadableArgument() ?? (serverCommands.has(argv[0] ?? '') ? undefined : trustExtraAuthorities(io.env));

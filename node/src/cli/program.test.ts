@@ -14,7 +14,7 @@ describe('usage errors', () => {
     [['link', 'get'], 'missing argument CODE: the code of the link'],
     [['link', 'get', 'a', 'b'], 'unexpected argument "b"'],
     [['link', 'get', 'a', '--outptu', 'json'], '--outptu: unknown option; did you mean output?'],
-    [['link', 'list'], '--creator-id: is required'],
+    [['api-key', 'limit', 'a'], '--requests-per-minute: is required'],
     [['link', 'delete', 'a', '--idempotency-key', '€'], '"€" is not a valid HTTP header value'],
     [['link', 'update', 'a'], 'nothing to change'],
     [['link', 'create', 'u', '--expires-in', '1d', '--expires-at', 'x'], 'cannot be combined'],
@@ -47,7 +47,7 @@ describe('usage errors', () => {
   });
 
   test('all problems are reported at once', async () => {
-    const result = await runCli(['link', 'list', '--limit', '0', '--output', 'xml']);
+    const result = await runCli(['link', 'list', 'a', '--limit', '0', '--output', 'xml']);
     expect(result.err.split('\n')).toHaveLength(3);
   });
 });
@@ -65,7 +65,7 @@ describe('help', () => {
 
   test('lists the common commands and node options before the others', async () => {
     expect((await runCli(['--help'])).out).toMatch(
-      /common commands\n {2}link create .*\n {2}dev .*other commands.*ring hold/s,
+      /common commands\n {2}login .*\n {2}dev .*other commands.*ring hold/s,
     );
     expect((await runCli(['node', '--help'])).out).toMatch(
       /common flags.*--links\.publicUrl .*other flags.*--node\.zone /s,

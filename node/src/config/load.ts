@@ -80,7 +80,13 @@ export function variableOf(name: string): string {
 }
 
 /** Variables that only the CLI's client commands read. */
-const clientVariables = new Set(['SHORTLINK_API', 'SHORTLINK_CA', 'SHORTLINK_TOKEN', 'SHORTLINK_GRPC']);
+const clientVariables = new Set([
+  'SHORTLINK_API',
+  'SHORTLINK_CA',
+  'SHORTLINK_TOKEN',
+  'SHORTLINK_GRPC',
+  'SHORTLINK_LOGIN_FILE',
+]);
 /**
  * Kubernetes injects these variables into every pod for each Service. A Service named `shortlink-…` must not cause
  * warnings.

@@ -138,6 +138,15 @@ export function isForbidden(error: unknown): error is CliError {
   return error instanceof CliError && isRecord(error.cause) && error.cause['status'] === 403;
 }
 
+/** Whether a call failed because the token is missing or invalid. */
+export function isUnauthenticated(error: unknown): boolean {
+  return error instanceof CliError && isRecord(error.cause) && error.cause['status'] === 401;
+}
+
+/** Replaces the message of a node, which advises an HTTP header. */
+export const unauthenticatedText =
+  'the token is missing, invalid, expired or revoked; run shortlink login for this address, or set SHORTLINK_TOKEN';
+
 type Reply = { readonly result: unknown } | (Failure & { readonly isRejected?: boolean });
 
 function mayHaveExecuted({ isConnectionRefused, isRejected }: Extract<Reply, Failure>): boolean {
@@ -235,6 +244,7 @@ function parseObject(text: string): JsonRecord | undefined {
 function problemText(body: JsonRecord | undefined): string | undefined {
   const [title, detail, field] = ['title', 'detail', 'field'].map((name) => textOf(body?.[name]));
   if (title === undefined) return detail;
+  if (hasType(body, 'unauthenticated')) return `${title}: ${unauthenticatedText}`;
   const where = field === undefined ? '' : ` (${field})`;
   return detail === undefined || detail === title ? `${title}${where}` : `${title}: ${detail}${where}`;
 }

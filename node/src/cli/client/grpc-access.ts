@@ -9,7 +9,7 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { textOf } from '@shortlink/common/cli/json.ts';
 import { errorKinds } from '@shortlink/common/errors.ts';
 import { checkedHostPort } from '@shortlink/common/host-port.ts';
-import { isForbidden } from './api-client.ts';
+import { isForbidden, unauthenticatedText } from './api-client.ts';
 import type { Api } from './api-client.ts';
 import { tokenOf } from './client-flags.ts';
 import type { GrpcTlsFlags } from './client-flags.ts';
@@ -81,7 +81,8 @@ export function grpcFailure(error: unknown): GrpcFailure {
   const trailers = 'metadata' in error && error.metadata instanceof Metadata ? error.metadata : undefined;
   const kind = textOf(trailers?.get('shortlink-error-kind')[0]);
   const httpStatus = Object.entries(errorKinds).find(([name]) => name === kind)?.[1].http ?? 0;
-  const traced = withRequestId(details, httpStatus, textOf(trailers?.get('x-request-id')[0]));
+  const text = kind === 'unauthenticated' ? unauthenticatedText : details;
+  const traced = withRequestId(text, httpStatus, textOf(trailers?.get('x-request-id')[0]));
   return {
     code: error.code,
     reason: reason === undefined ? traced : explainConnectionError(reason),

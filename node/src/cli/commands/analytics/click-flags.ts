@@ -9,7 +9,7 @@ const utm = (name: string) =>
 export const clickFlags = {
   tag: { kind: 'string', unit: 'TAG', help: 'Only links with this tag.' },
   tags: list('TAG,TAG', 'Only links with one of these tags.'),
-  codes: list('CODE,CODE', 'Only the links with these codes.'),
+  codes: list('CODE,CODE', 'Only the links with these codes or short URLs.'),
   'creator-id': { kind: 'string', verbatim: true, unit: 'ID', help: 'Only links of this creator, such as team:NAME.' },
   domain: { kind: 'string', unit: 'HOST', help: 'Only links on this domain.' },
   'current-links': {

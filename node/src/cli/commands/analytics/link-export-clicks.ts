@@ -7,6 +7,7 @@ import { exportText } from '../../../services/clicks/export/click-csv.ts';
 import { queryClientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
+import { codeArgument, codeOf, codesOf } from '../../client/typed-codes.ts';
 import { formatOfFile, write } from '../import-export/export.ts';
 import { clickFlags, selectionOf } from './click-flags.ts';
 
@@ -16,7 +17,7 @@ export const linkExportClicks = command({
   details: [
     'Without a code, the export covers all links that match the flags, including expired ones. That of a creator or of the cluster also includes deleted links.',
   ],
-  args: [{ name: 'code', optional: true, help: 'the code of the link' }],
+  args: [{ ...codeArgument, optional: true }],
   flags: {
     rows: {
       kind: 'enum',
@@ -49,7 +50,9 @@ export const linkExportClicks = command({
     await checkOwners(apiOf(flags), io, [flags['creator-id']]);
     const api = queryClientOf(apiOf(flags), io);
     // Fix the last day, so that all pages cover the same period even if the export passes midnight.
-    const query = { ...selectionOf(flags), to: flags.to ?? new Date().toISOString(), code: args.code, rows };
+    const codes = await codesOf(apiOf(flags), flags.codes);
+    const code = await codeOf(apiOf(flags), args.code);
+    const query = { ...selectionOf({ ...flags, codes }), to: flags.to ?? new Date().toISOString(), code, rows };
     const { header, linesOf } = exportText(rows, format);
     const caveats = new Set<Caveat>();
     async function* texts(): AsyncGenerator<string> {

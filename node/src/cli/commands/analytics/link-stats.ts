@@ -10,6 +10,7 @@ import { LocalDays } from '../../../services/clicks/read/local-days.ts';
 import { queryClientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
+import { codeArgument, codeOf, codesOf } from '../../client/typed-codes.ts';
 import { cells } from '../../output/cells.ts';
 import { printResult } from '../../output/print-result.ts';
 import { clickFlags, selectionOf } from './click-flags.ts';
@@ -23,7 +24,7 @@ export const linkStats = command({
   details: [
     'Without a code, the statistics cover all links that match the flags. The table omits intervals without clicks, and shows the top 10 of each breakdown.',
   ],
-  args: [{ name: 'code', optional: true, help: 'the code of the link' }],
+  args: [{ ...codeArgument, optional: true }],
   flags: {
     ...clickFlags,
     previous: { kind: 'bool', default: false, help: 'Also show the clicks of the previous period.' },
@@ -51,7 +52,9 @@ export const linkStats = command({
   },
   run: async ({ flags, given, args, io }) => {
     const { top, interval, output } = flags;
-    const query = { ...selectionOf(flags), code: args.code, top, interval };
+    const codes = await codesOf(apiOf(flags), flags.codes);
+    const code = await codeOf(apiOf(flags), args.code);
+    const query = { ...selectionOf({ ...flags, codes }), code, top, interval };
     // Nodes of release 0.3 reject parameters that they do not know.
     const previousBy = given.has('previous-by') ? flags['previous-by'] : undefined;
     const includePrevious = flags.previous || previousBy !== undefined || undefined;

@@ -9,18 +9,18 @@ import { clientOf, queryClientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { expiryFlags, expiryOf } from '../../client/expiry-flags.ts';
+import { codeArgument, codeOf } from '../../client/typed-codes.ts';
 import { cells } from '../../output/cells.ts';
 import { ownerNames } from '../../output/owner-names.ts';
 import { printResult } from '../../output/print-result.ts';
 
-const codeArgument = { name: 'code', optional: true, help: 'the code of the link' } as const;
 const requestFlags = { ...teamFlags, ...clientFlags };
 
 export const reportShare = command({
   path: ['report', 'share'],
   summary: 'Create a read-only URL for the statistics of a link, tag or campaign',
   details: ['The URL is printed only once. It works for as long as your key or token may change the links.'],
-  args: [codeArgument],
+  args: [{ ...codeArgument, optional: true }],
   flags: {
     tag: { kind: 'string', unit: 'TAG', help: 'Share the links with this tag instead of one link.' },
     'utm-campaign': { kind: 'string', unit: 'VALUE', help: 'Share this utm_campaign instead of one link.' },
@@ -42,7 +42,8 @@ export const reportShare = command({
     const client = clientOf(api);
     const period = { from: flags.from, to: flags.to, timeZone: flags['time-zone'] };
     const view = await viewOf(client, period);
-    const subject = { code: args.code, tag: flags.tag, utmCampaign: flags['utm-campaign'] };
+    const code = await codeOf(apiOf(flags), args.code);
+    const subject = { code, tag: flags.tag, utmCampaign: flags['utm-campaign'] };
     const body = { ...subject, title: flags.title, creatorId: flags['creator-id'], expiresAt: expiryOf(flags) };
     const report = await client.createSharedReport({ body });
     const url = (report.url ?? `${api.endpoints[0]?.replace(/\/+$/, '')}/console/#/shared/${report.token}`) + view;
@@ -87,7 +88,7 @@ async function coverageOf(client: Methods, { tag, utmCampaign, creatorId }: Shar
 export const reportList = command({
   path: ['report', 'list'],
   summary: 'List shared reports',
-  args: [codeArgument],
+  args: [{ ...codeArgument, optional: true }],
   flags: {
     tag: { kind: 'string', unit: 'TAG', help: 'Only reports of this tag.' },
     'utm-campaign': { kind: 'string', unit: 'VALUE', help: 'Only reports of this campaign.' },
@@ -95,11 +96,12 @@ export const reportList = command({
   },
   run: async ({ flags, args, io }) => {
     const client = queryClientOf(apiOf(flags), io);
+    const selectedCode = await codeOf(apiOf(flags), args.code);
     const reports: SharedReport[] = [];
     let cursor: string | undefined;
     do {
       const page = await client.listSharedReports({
-        code: args.code,
+        code: selectedCode,
         tag: flags.tag,
         utmCampaign: flags['utm-campaign'],
         cursor,

@@ -4,7 +4,7 @@ import type { Node } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
-import { clientOf } from '../../client/api-client.ts';
+import { clientOf, isUnauthenticated } from '../../client/api-client.ts';
 import type { Api } from '../../client/api-client.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
 import { endpointOf, findNode, readCluster, unreachableNodes } from '../../client/read-cluster.ts';
@@ -50,10 +50,10 @@ export const pingCommand = command({
   summary: 'Ping every node and show the response times',
   args: [],
   flags: clientFlags,
-  run: async ({ flags, io }) => {
+  run: async ({ flags, saved, io }) => {
     const api = apiOf(flags);
     const cluster = await readCluster(api);
-    const results = await Promise.all(cluster.nodes.map((node) => pingNode(api, node)));
+    const results = await Promise.all(cluster.nodes.map((node) => pingNode(api, node, saved.has('token'))));
     printResult(io, flags.output, results, () =>
       renderTable(
         ['node', 'api', 'ms', 'problem'],
@@ -65,11 +65,16 @@ export const pingCommand = command({
   },
 });
 
-async function pingNode(api: Api, node: Node) {
+/** A saved key is not sent to an advertised address, so the node's request for a token counts as a response. */
+async function pingNode(api: Api, node: Node, isKeySaved: boolean) {
   const endpoint = endpointOf(api, node);
   const started = performance.now();
   try {
-    await clientOf({ ...api, endpoints: [endpoint], timeoutMs: Math.min(api.timeoutMs, 2000) }).getCluster();
+    const token = isKeySaved ? undefined : api.token;
+    const client = clientOf({ ...api, token, endpoints: [endpoint], timeoutMs: Math.min(api.timeoutMs, 2000) });
+    await client.getCluster().catch((error: unknown) => {
+      if (!isKeySaved || !isUnauthenticated(error)) throw error;
+    });
     return { name: node.name, api: endpoint, ms: performance.now() - started, problem: undefined };
   } catch (error) {
     if (!(error instanceof CliError)) throw error;

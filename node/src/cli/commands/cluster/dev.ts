@@ -7,6 +7,7 @@ import { checkObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
 import type { OptionValue } from '@shortlink/common/option-values.ts';
 import type { RawValues } from '@shortlink/common/options.ts';
 import { containerMemory } from '../../../config/container-memory.ts';
+import { findLogin } from '../../client/saved-login.ts';
 import { devMaxNodes } from '../../dev/layout.ts';
 import type { GivenOptions } from '../../dev/layout.ts';
 import { withMemoryShares } from '../../dev/memory-share.ts';
@@ -80,7 +81,13 @@ export function devCommand(program: string): Command {
     ],
     args: [],
     flags,
-    run: async ({ flags: values, io }) => runNodes(await nodesToRun(values, io), program, io, values),
+    run: async ({ flags: values, io }) => {
+      if (findLogin(io.env) !== undefined)
+        io.err(
+          'shortlink: warning: other commands use your saved login; set SHORTLINK_API to use this cluster instead',
+        );
+      await runNodes(await nodesToRun(values, io), program, io, values);
+    },
   });
 }
 

@@ -34,12 +34,16 @@ export const removeNodeCommand = command({
     },
     cancel: { kind: 'bool', default: false, help: 'Cancel the removal of a node that is still a member.' },
   },
-  run: async ({ flags, args, io }) => {
+  run: async ({ flags, saved, args, io }) => {
     const api = pollingApiOf(flags);
     const cluster = await readCluster(api);
     const node = findNode(cluster, args.node);
+    // A saved key is not sent to advertised addresses.
+    const others = saved.has('token') ? [] : cluster.nodes.filter((one) => one.id !== node.id);
+    const endpoints = [...new Set([...api.endpoints, ...others.map((one) => endpointOf(api, one))])];
     await clientOf(api)[flags.cancel ? 'cancelRemoveNode' : 'removeNode']({ id: node.id });
-    if (!flags.cancel && flags.wait) await waitForRemoval({ api, cluster, node }, flags.timeout, io);
+    if (!flags.cancel && flags.wait)
+      await waitForRemoval({ api: { ...api, endpoints }, cluster, node }, flags.timeout, io);
     const done = flags.wait ? `${node.name} is removed` : `the removal of ${node.name} has begun`;
     printResult(io, flags.output, { nodeId: node.id }, () => (flags.cancel ? `${node.name} stays` : done));
   },
@@ -77,9 +81,8 @@ async function waitForRemoval(removal: Removal, timeoutMs: number, io: Io): Prom
  * Reads the cluster status from a node other than the one being removed, which may be the last to learn of it.
  * Returns undefined if no other node responds.
  */
-async function readFromOtherNodes({ api, cluster, node }: Removal): Promise<ClusterView | undefined> {
-  const others = cluster.nodes.filter((one) => one.id !== node.id).map((one) => endpointOf(api, one));
-  for (const endpoint of new Set([...api.endpoints, ...others])) {
+async function readFromOtherNodes({ api, node }: Removal): Promise<ClusterView | undefined> {
+  for (const endpoint of api.endpoints) {
     try {
       const view = await readCluster({ ...api, endpoints: [endpoint], timeoutMs: requestTimeoutMs });
       if (view.selfNodeId !== node.id) return view;

@@ -16,6 +16,7 @@ import { queryClientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
 import { findUser } from '../../client/find-owner.ts';
+import { codeOf } from '../../client/typed-codes.ts';
 import { parseRestoreTime } from '../../object-store/restore-time.ts';
 import { eventCells, eventHead, namedRows } from '../../output/event-rows.ts';
 import type { EventRow } from '../../output/event-rows.ts';
@@ -60,10 +61,11 @@ export const eventsCommand = command({
     output: { kind: 'enum', values: ['table', 'json', 'ndjson'], default: 'table', help: 'Output format.' },
   },
   run: async ({ flags, io }) => {
-    const { code, order, follow, output } = flags;
+    const { order, follow, output } = flags;
     if (follow && order === 'newest') throw new CliError('usage', '--follow cannot be combined with --order newest');
     if (follow && output === 'json') throw new CliError('usage', '--follow needs --output ndjson instead of json');
     const type = flags.type as readonly EventType[];
+    const code = await codeOf(apiOf(flags), flags.code);
     const query: EventQuery = { code, type, order, since: sinceOf(flags.since) };
     const printer = printerOf(io, output);
     let { cursor } = flags;

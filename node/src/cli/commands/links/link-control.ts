@@ -9,12 +9,13 @@ import { clientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { ackFlags, apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { findOwner } from '../../client/find-owner.ts';
+import { codeArgument, codeOf } from '../../client/typed-codes.ts';
 import { longProgress } from '../../output/long-progress.ts';
 import { ownerNames } from '../../output/owner-names.ts';
 import { exampleLines, showPreview } from '../../output/preview.ts';
 import { printResult } from '../../output/print-result.ts';
 import { printWarnings } from '../../output/print-warnings.ts';
-import { codeArgument, mutationFlags } from './link.ts';
+import { mutationFlags } from './link.ts';
 
 const ownerFlag = { kind: 'string', verbatim: true, unit: 'ID' } as const;
 
@@ -35,7 +36,8 @@ export const linkTransfer = command({
     ...teamFlags,
     ...clientFlags,
   },
-  run: async ({ flags, args: { code }, io }) => {
+  run: async ({ flags, args, io }) => {
+    const code = await codeOf(apiOf(flags), args.code);
     if (flags.to === undefined) throw new CliError('usage', 'specify the new owner with --to');
     if ((code === undefined) === (flags.from === undefined))
       throw new CliError('usage', 'specify either a code or --from');
@@ -109,7 +111,8 @@ export const linkBlock = command({
   details: ['The link stops redirecting, and rejects all changes. Works on deleted and expired links too.'],
   args: [codeArgument],
   flags: { ...mutationFlags, ...clientFlags },
-  run: async ({ flags, args: { code }, io }) => {
+  run: async ({ flags, args, io }) => {
+    const code = await codeOf(apiOf(flags), args.code);
     const state = await clientOf(apiOf(flags)).blockLink({ body: { code }, idempotencyKey: flags['idempotency-key'] });
     printResult(io, flags.output, state, () => `blocked ${code}`);
   },
@@ -120,7 +123,8 @@ export const linkUnblock = command({
   summary: 'Return a blocked link to its previous state',
   args: [codeArgument],
   flags: { ...mutationFlags, ...clientFlags },
-  run: async ({ flags, args: { code }, io }) => {
+  run: async ({ flags, args, io }) => {
+    const code = await codeOf(apiOf(flags), args.code);
     const state = await clientOf(apiOf(flags)).unblockLink({
       body: { code },
       idempotencyKey: flags['idempotency-key'],

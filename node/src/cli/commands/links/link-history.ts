@@ -6,12 +6,13 @@ import { limits } from '@shortlink/common/limits.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { ackFlags, apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
+import { codeArgument, codeOf } from '../../client/typed-codes.ts';
 import { cells } from '../../output/cells.ts';
 import { linkText } from '../../output/link-text.ts';
 import { actorNames } from '../../output/owner-names.ts';
 import { printResult } from '../../output/print-result.ts';
 import { printWarnings } from '../../output/print-warnings.ts';
-import { codeArgument, mutationFlags } from './link.ts';
+import { mutationFlags } from './link.ts';
 
 export const linkHistory = command({
   path: ['link', 'history'],
@@ -20,7 +21,8 @@ export const linkHistory = command({
   flags: { ...teamFlags, ...clientFlags },
   run: async ({ flags, args, io }) => {
     const client = clientOf(apiOf(flags));
-    const history = await client.linkHistory({ code: args.code });
+    const code = await codeOf(apiOf(flags), args.code);
+    const history = await client.linkHistory({ code });
     const nameOf = await actorNames(
       client,
       history.versions.flatMap(({ actor, link }) => [actor, link.creatorId]),
@@ -62,7 +64,8 @@ export const linkRestore = command({
     ...clientFlags,
   },
   run: async ({ flags, args, io }) => {
-    const body = { code: args.code, revision: flags.revision, ifRevision: flags['if-revision'] };
+    const code = await codeOf(apiOf(flags), args.code);
+    const body = { code, revision: flags.revision, ifRevision: flags['if-revision'] };
     const link = await clientOf(apiOf(flags)).restoreLink({ body, idempotencyKey: flags['idempotency-key'] });
     printWarnings(io, link);
     printResult(io, flags.output, link, () => linkText(link));
@@ -79,7 +82,8 @@ export const linkPurge = command({
   args: [codeArgument],
   flags: { ...ackFlags, ...clientFlags },
   run: async ({ flags, args, io }) => {
-    const purged = await clientOf(apiOf(flags)).purgeLink({ body: { code: args.code } });
+    const code = await codeOf(apiOf(flags), args.code);
+    const purged = await clientOf(apiOf(flags)).purgeLink({ body: { code } });
     const { objectStoreUntil, backupsUntil } = purged;
     const lines = [
       `purged ${args.code}`,

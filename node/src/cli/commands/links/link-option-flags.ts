@@ -14,6 +14,7 @@ import {
 import type { BooleanOptionName, settableOptionNames, TextOptionName } from '@shortlink/common/link-attributes.ts';
 import { readSmallFile } from '@shortlink/common/read-small-file.ts';
 import { maxRules } from '@shortlink/common/redirect-rules.ts';
+import { timestampOf } from '../../client/typed-time.ts';
 import { parseRule } from '../../output/rule-text.ts';
 import { switchOf } from './switch-flags.ts';
 
@@ -45,7 +46,11 @@ const textFlags = Object.fromEntries(
 ) as Record<TextFlag, { readonly kind: 'string'; readonly unit: string; readonly help: string }>;
 
 export const optionFlags = {
-  'valid-from': { kind: 'string', unit: 'TIME', help: `${validFromMs.description} Use RFC 3339. ${removal}` },
+  'valid-from': {
+    kind: 'string',
+    unit: 'TIME',
+    help: `${validFromMs.description} Without a zone it is local, and a date alone means 00:00. ${removal}`,
+  },
   ...textFlags,
   password: { kind: 'string', verbatim: true, help: 'Password that visitors must enter.' },
   'password-file': {
@@ -84,7 +89,7 @@ type Options = { readonly [Name in (typeof settableOptionNames)[number]]: LinkCh
 export async function optionsOfFlags(flags: OptionFlags): Promise<Options> {
   const { rule: rules } = flags;
   return {
-    validFrom: orRemoval(flags['valid-from'], (text) => text),
+    validFrom: orRemoval(flags['valid-from'], (text) => timestampOf('valid-from', text, '00:00')),
     ...mapTextOptions((name) => orRemoval(flags[textOptions[name].flag], (text) => text)),
     password: await passwordOf(flags),
     maxVisits: orRemoval(flags['max-visits'], (text) => wholeNumberOf('max-visits', text)),

@@ -7,7 +7,7 @@ import { CliError, systemFailure } from '@shortlink/common/cli/exit-codes.ts';
 import { qrCorrections, qrFormats, qrPixels } from '@shortlink/common/qr-options.ts';
 import { fetchImage } from '../../client/api-client.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
-import { codeArgument } from './link.ts';
+import { codeArgument, codeOf } from '../../client/typed-codes.ts';
 
 export const linkQr = command({
   path: ['link', 'qr'],
@@ -32,7 +32,8 @@ export const linkQr = command({
   run: async ({ flags, args, io }) => {
     const { out = '-', pixels, correction } = flags;
     const format = flags.format === 'auto' ? formatOf(out) : flags.format;
-    const query = new URLSearchParams({ code: args.code, format, pixels: String(pixels), correction });
+    const code = await codeOf(apiOf(flags), args.code);
+    const query = new URLSearchParams({ code, format, pixels: String(pixels), correction });
     const image = await fetchImage(apiOf(flags), `/api/v1/links:qr?${query.toString()}`);
     if (out === '-') return io.outBytes(image);
     await writeFile(out, image).catch((cause: unknown) => {

@@ -15,7 +15,7 @@ import { printResult } from '../../output/print-result.ts';
 
 const creatorFlag = { kind: 'string', verbatim: true, help: 'Only links of this creator.' } as const;
 const limitFlag = { kind: 'int', min: 1, max: limits.listMaxLinks } as const;
-const incompleteWarning =
+export const incompleteWarning =
   'warning: results may be incomplete: the search index is being built, is behind, or has exceeded search.maxLinks';
 
 function truncatedWarning(at: string | undefined): string {

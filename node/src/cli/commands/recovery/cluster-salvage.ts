@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { command } from '@shortlink/common/cli/command.ts';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { SalvageBucket } from '@shortlink/common/salvage/messages.ts';
@@ -41,7 +42,12 @@ export const clusterSalvageCommand = command({
     ...grpcFlags,
   },
   warning: plaintextWarning,
-  run: async ({ flags, args, io }) => {
+  run: async ({ flags, saved, args, io }) => {
+    if (saved.has('token'))
+      throw new CliError(
+        'usage',
+        'this command contacts every survivor, and the saved key is sent only to saved addresses; set SHORTLINK_TOKEN',
+      );
     const lost = lostNodesOf(flags, args.node);
     const bucket = bucketOf(flags, io.env);
     const { salvageCaller } = await import('../../client/salvage-client.ts');

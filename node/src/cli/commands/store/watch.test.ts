@@ -211,7 +211,7 @@ test('an oversized watch is a usage error', async () => {
 test('exits with 1 if the token is invalid', async () => {
   const result = await runCli(['watch', 'a', '--grpc', `127.0.0.1:${grpc.port}`], { SHORTLINK_TOKEN: 'wrong' });
   expect(result).toMatchObject({ exitCode: 1, out: '' });
-  expect(result.err).toContain('valid token');
+  expect(result.err).toContain('set SHORTLINK_TOKEN');
 });
 
 test.each(['news/*', 'news*'])('watches %s as a literal stream name, with a warning', async (name) => {

@@ -5,6 +5,7 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags, grpcFlags, plaintextWarning } from '../../client/client-flags.ts';
+import { codesOf } from '../../client/typed-codes.ts';
 import { clusterTimeoutMs, untilStopped } from '../../output/until-stopped.ts';
 
 const namesFlag = { kind: 'list', default: [], maxItems: 1000, oneItemPerFlag: true, verbatim: true } as const;
@@ -16,7 +17,7 @@ export const watchCommand = command({
     'Prints the current state of each item, and again whenever it changes. Intermediate states may be skipped. Runs until interrupted. If a node fails, resumes on another node.',
     'With --json, each line is a change, mark or reset event, as in the HTTP API. A mark is a bookmark at which the reported state is consistent. After a reset, discard your copy: the full state is sent again.',
   ],
-  args: [{ name: 'code', help: 'link codes', repeated: true }],
+  args: [{ name: 'code', help: 'link codes or short URLs', repeated: true }],
   flags: {
     key: { ...namesFlag, unit: 'KEY', help: 'Watch a key. Can be repeated.' },
     prefix: { ...namesFlag, unit: 'TEXT', help: 'Watch all keys with this prefix. Can be repeated.' },
@@ -39,7 +40,7 @@ export const watchCommand = command({
   warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     const watched = {
-      codes: [...args.code],
+      codes: await codesOf(apiOf({ ...flags, timeout: clusterTimeoutMs }), args.code),
       keys: flags.key.map(utf8),
       prefixes: flags.prefix.map(utf8),
       creators: [...flags['creator-id']],

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// Lists links (`shortlink link list`). Only the search index can order the links of all creators.
+import type { Link } from '@shortlink/client/api.gen.ts';
+import { command } from '@shortlink/common/cli/command.ts';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { clientOf } from '../../client/api-client.ts';
+import { checkOwners } from '../../client/check-owners.ts';
+import { apiOf, readFlags, teamFlags } from '../../client/client-flags.ts';
+import { linkListText } from '../../output/link-text.ts';
+import { printResult } from '../../output/print-result.ts';
+import { StalenessWarning } from '../../output/staleness-warning.ts';
+import { incompleteWarning } from './link-search.ts';
+
+export const linkList = command({
+  path: ['link', 'list'],
+  summary: 'List the links that you can see, or those of a creator',
+  details: [
+    'The newest links come first. With --creator-id, the oldest come first, and the search index is not needed.',
+  ],
+  args: [],
+  flags: {
+    'creator-id': { kind: 'string', verbatim: true, help: 'Only links of this creator.' },
+    limit: { kind: 'int', default: 100, min: 1, max: limits.listMaxLinks, help: 'Maximum number of links per page.' },
+    cursor: { kind: 'string', help: 'Cursor from the previous page.' },
+    all: { kind: 'bool', default: false, help: 'List all links, in pages of --limit.' },
+    ...teamFlags,
+    ...readFlags,
+  },
+  run: async ({ flags, given, io }) => {
+    const { 'creator-id': creatorId, limit, consistency } = flags;
+    if (creatorId === undefined && given.has('consistency'))
+      throw new CliError('usage', '--consistency requires --creator-id');
+    const age = new StalenessWarning();
+    const client = clientOf({ ...apiOf(flags), onAge: age.add });
+    const links: Link[] = [];
+    let { cursor } = flags;
+    let isComplete = true;
+    do {
+      if (creatorId === undefined) {
+        const page = await client.searchLinks({ sort: 'newest', limit, cursor });
+        links.push(...page.links);
+        cursor = page.nextCursor;
+        isComplete &&= page.complete;
+      } else {
+        const page = await client.listLinks({ creatorId, limit, consistency, cursor });
+        links.push(...page.links);
+        cursor = page.cursor ?? undefined;
+      }
+      if (flags.all) showProgress(io, `${links.length} links`, 0, 0);
+    } while (flags.all && cursor !== undefined);
+    clearProgress(io);
+    printResult(io, flags.output, { links, cursor }, () => linkListText(links, cursor));
+    if (links.length === 0) await checkOwners(apiOf(flags), io, [creatorId]);
+    if (!isComplete) io.err(incompleteWarning);
+    age.print(io);
+  },
+});
