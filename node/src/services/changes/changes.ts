@@ -20,6 +20,7 @@ import type { LinkChanges } from '../links/write/change-links.ts';
 import { withWarnings } from '../links/write/link-warnings.ts';
 import { checkNewLink, createLinkCommand } from '../links/write/new-links.ts';
 import type { CreateContext } from '../links/write/new-links.ts';
+import { spellingWarnings, withSpellingWarning } from '../links/write/other-spellings.ts';
 import { checkTransaction } from '../links/write/write-rules.ts';
 import type { MutationOptions, ServiceDependencies } from '../shared/dependencies.ts';
 import { noDedup, requestDedup, requestKey } from '../shared/idempotency-keys.ts';
@@ -82,11 +83,18 @@ export function newChangeService(dependencies: ServiceDependencies, policy: Link
         else await requireKnownCode(dependencies, part.code, options);
       }
       if (linkParts.length > 0) await checkTransaction(context, linkParts, options);
+      const newCodes = linkParts.filter(({ type }) => type === 'createLink').map(({ code }) => code);
+      const spellings = await spellingWarnings(context, newCodes, options);
       const result = await proposeCommand(dependencies.shards, command, options);
       if (result.kind === 'atomicChangeRefused') throw errorOfPart(result.part, failureOfPart(result.reason));
       if (result.kind !== 'atomicChange') throw failureOf(result);
       const results = (result.results as readonly ChangeResult[]).map((one, i) =>
-        one.kind === 'link' ? { ...one, link: withWarnings(policy, one.link, parts[i]?.type === 'createLink') } : one,
+        one.kind === 'link'
+          ? {
+              ...one,
+              link: withSpellingWarning(withWarnings(policy, one.link, parts[i]?.type === 'createLink'), spellings),
+            }
+          : one,
       );
       return { revision: result.revision, results };
     },

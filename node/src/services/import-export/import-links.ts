@@ -12,6 +12,7 @@ import { LinkFinder } from '../links/reuse/link-finder.ts';
 import type { FinderDependencies } from '../links/reuse/link-finder.ts';
 import { withWarnings } from '../links/write/link-warnings.ts';
 import type { CreateContext } from '../links/write/new-links.ts';
+import { spellingWarnings, withSpellingWarning } from '../links/write/other-spellings.ts';
 import type { ReuseContext } from '../links/write/reuse-links.ts';
 import { checkReplacement, creationErrors } from '../links/write/write-rules.ts';
 import { requireLevel } from '../shared/require-level.ts';
@@ -142,6 +143,8 @@ async function permitted(context: CreateContext, plans: readonly Plan[], options
     };
   });
   const errors = await creationErrors(context, creations, options);
+  const codes = creating.map(({ code }) => code);
+  const spellings = await spellingWarnings(context, codes, options);
   let next = 0;
   return plans.map((plan) => {
     const { code = '', create, message } = plan;
@@ -149,7 +152,7 @@ async function permitted(context: CreateContext, plans: readonly Plan[], options
     if (error?.kind === 'forbidden') return { status: 'invalid', message: error.message };
     if (error !== undefined) throw error;
     if (create?.link === undefined) return plan;
-    const { warnings } = withWarnings(context.policy, { ...create.link, code }, true);
+    const { warnings } = withSpellingWarning(withWarnings(context.policy, { ...create.link, code }, true), spellings);
     return warnings === undefined ? plan : withNotes(plan, message, ...warnings);
   });
 }

@@ -44,6 +44,7 @@ import type {
 import { withWarnings } from './link-warnings.ts';
 import { checkNewLink, createLinkCommand, createLinksCommand } from './new-links.ts';
 import type { CheckedLink, CreateContext } from './new-links.ts';
+import { spellingWarnings, withSpellingWarning } from './other-spellings.ts';
 import { reuseOrCreate } from './reuse-links.ts';
 import type { ReuseContext } from './reuse-links.ts';
 import { drawRoutingHint, routedTo } from './routing-hint.ts';
@@ -102,17 +103,32 @@ async function createAll(
   for (const [i, error] of errors.entries())
     if (error !== undefined) settle(defined(supported[i], 'request').index, { ok: false, error });
   const permitted = supported.filter((_, i) => errors[i] === undefined);
+  const warned = context.policy.caseInsensitiveDomains?.size
+    ? await warnOfSpellings(context, permitted, options, settle)
+    : settle;
   const create = (some: readonly CheckedRequest[], onOutcome: Settle): Promise<unknown> =>
     Promise.all(groupLinks(context, some).map((units) => propose(context, { units, options, redraws: 0 }, onOutcome)));
   if (permitted.some(hasReuse)) {
     const ordinary = permitted.filter((request) => !hasReuse(request));
     await Promise.all([
-      create(ordinary, settle),
-      reuseOrCreate(context, permitted.filter(hasReuse), { options, settle, create }),
+      create(ordinary, warned),
+      reuseOrCreate(context, permitted.filter(hasReuse), { options, settle: warned, create }),
     ]);
   } else {
-    await create(permitted, settle);
+    await create(permitted, warned);
   }
+}
+
+async function warnOfSpellings(
+  context: CreateContext,
+  requests: readonly CheckedRequest[],
+  options: CallOptions,
+  settle: Settle,
+): Promise<Settle> {
+  const codes = requests.map(({ link }) => link.code);
+  const warnings = await spellingWarnings(context, codes, options);
+  return (index, outcome) =>
+    settle(index, outcome.ok ? { ok: true, link: withSpellingWarning(outcome.link, warnings) } : outcome);
 }
 
 function hasReuse({ link }: CheckedRequest): boolean {

@@ -158,7 +158,9 @@ it('rejects a template on a code with capitals on a case-insensitive domain, in 
   const rejected = 'forwardPath requires a custom code in lower case';
   const forwardPath = true;
   await expect(links.create({ url, code: 'Ops', forwardPath }, bob)).rejects.toThrow(rejected);
-  await expect(links.create({ url, forwardPath }, bob)).rejects.toThrow(rejected);
+  await expect(links.create({ url, forwardPath }, bob)).resolves.toMatchObject({
+    code: expect.stringMatching(/^[a-z\d]+$/),
+  });
   expect((await importLinks([{ url, code: 'Ops', forwardPath }], bob))[0]?.message).toContain(rejected);
   const update = { type: 'updateLink', code: 'Ops', changes: { forwardPath } } as const;
   const create = { type: 'createLink', link: { url, code: 'Ops' } } as const;
@@ -172,6 +174,17 @@ it('rejects a template on a code with capitals on a case-insensitive domain, in 
   await expect(links.restore('Ops', bob)).rejects.toThrow('requires a custom code in lower case');
 });
 
+it('warns of a link whose code differs only in case, regardless of how the code is created', async () => {
+  const { links, changes, importLinks } = await withTemplates(['default']);
+  const warning = (code: string) => ({ warnings: [expect.stringContaining(`"${code}" is a different link`)] });
+  for (const code of ['Menu', 'SUMMER', 'Black-Friday']) await links.create({ url, code }, ann);
+  expect(await links.create({ url, code: 'menu' }, bob)).toMatchObject(warning('Menu'));
+  const { results } = await changes.change([{ type: 'createLink', link: { url, code: 'summer' } }], bob);
+  expect(results).toMatchObject([{ link: warning('SUMMER') }]);
+  expect((await importLinks([{ url, code: 'black-friday' }], bob))[0]?.message).toContain('"Black-Friday"');
+  expect(await links.create({ url, code: 'winter' }, bob)).not.toHaveProperty('warnings');
+});
+
 it('confines the links of ShortLink resources to their namespace', async () => {
   const { links } = await withTemplates(['default']);
   await links.create({ url, code: 'wiki', creatorId: 'k8s:web/wiki' }, admin);
@@ -179,14 +192,14 @@ it('confines the links of ShortLink resources to their namespace', async () => {
   await expect(links.create({ url, code: 'Wiki', creatorId: 'k8s:web/a' }, admin)).resolves.toBeDefined();
 });
 
-it('reads nothing for generated codes, unrestricted callers, and codes that cannot divert a path', async () => {
+it('reads only the other spellings of a new lower-case code, if the write cannot divert a path or is unrestricted', async () => {
   const { links, shards } = await withTemplates(['default']);
   shards.calls.length = 0;
   await links.create({ url }, bob);
   await links.create({ url, code: 'Jira/a' }, admin);
   await links.create({ url, code: 'lunch' }, bob);
   await links.update('lunch', { url: `${url}new` }, bob);
-  expect(shards.calls.map(({ type }) => type)).toEqual(['write', 'write', 'write', 'write']);
+  expect(shards.calls.map(({ type }) => type)).toEqual(['write', 'write', 'read', 'write', 'write']);
 });
 
 describe('a link whose destination was added to the block list', () => {

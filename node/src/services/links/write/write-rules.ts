@@ -12,7 +12,7 @@
 //
 // The reads are not atomic with the write, so two concurrent creates may both succeed.
 import { defined } from '@shortlink/common/assert.ts';
-import { joinCode, splitCode } from '@shortlink/common/domains.ts';
+import { splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { attributesOf } from '@shortlink/common/link-attributes.ts';
 import { acceptsRemainder } from '@shortlink/common/url-template.ts';
@@ -37,7 +37,7 @@ import { checkNotBanned, checkPlacement } from './brand-rules.ts';
 import { holderOf, readHolders } from './code-holders.ts';
 import type { Holder } from './code-holders.ts';
 import type { CreateContext } from './new-links.ts';
-import { divertedCodes, isCaseInsensitive, matchesOneCase, relatedCodes } from './path-owners.ts';
+import { divertedCodes, matchesOneCase, relatedCodes } from './path-owners.ts';
 
 interface Creation {
   readonly link: {
@@ -117,7 +117,7 @@ export async function creationErrors(
     try {
       checkWriter(context, actor, creatorId);
       if (!isExempt) checkPlacement(currentMap(context.shards), { code, domain, creatorId });
-      if (owns !== undefined && acceptsRemainder(attributes)) checkTemplateCode(context, code, domain, attributes);
+      if (owns !== undefined && acceptsRemainder(attributes)) checkTemplateCode(context, code, attributes);
     } catch (error) {
       return asServiceError(error);
     }
@@ -275,7 +275,7 @@ async function checkChange(context: CreateContext, change: Change, options: Call
   const { domain } = splitCode(code);
   const { owns } = writer;
   if (owns !== undefined && acceptsRemainder(after) && !acceptsRemainder(before.link))
-    checkTemplateCode(context, code, domain, after);
+    checkTemplateCode(context, code, after);
   const nowMs = context.clock.nowMs();
   if (owns !== undefined && before.link.disabled && after.disabled && expiresSooner(before.link, after, nowMs))
     await checkClaim(context, { code, owns, by: 'removal' }, options);
@@ -306,18 +306,12 @@ function admitsMoreVisits(before: Link, after: Link, nowMs: number): boolean {
 
 /**
  * On a case-insensitive domain, `hr/x` would divert visitors of a template `HR`, and its creator cannot be expected to find every
- * such spelling. @throws ServiceError forbidden
+ * such spelling. Generated codes have no capitals. @throws ServiceError forbidden
  */
-function checkTemplateCode(
-  { policy }: CreateContext,
-  code: string | undefined,
-  domain: string | undefined,
-  { urlTemplate }: PathOptions,
-): void {
-  if (code === undefined ? !isCaseInsensitive(policy, domain) : !matchesOneCase(policy, code)) return;
+function checkTemplateCode({ policy }: CreateContext, code: string | undefined, { urlTemplate }: PathOptions): void {
+  if (code === undefined || !matchesOneCase(policy, code)) return;
   const field = urlTemplate ? 'urlTemplate' : 'forwardPath';
-  const example = code === undefined ? '' : `, such as "${joinCode(splitCode(code).path.toLowerCase(), domain)}"`;
-  const message = `on a case-insensitive domain, ${field} requires a custom code in lower case${example}`;
+  const message = `on a case-insensitive domain, ${field} requires a custom code in lower case, such as "${code.toLowerCase()}"`;
   throw new ServiceError('forbidden', message, { field });
 }
 
