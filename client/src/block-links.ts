@@ -4,6 +4,8 @@ import type { Ban, MatchingLink, MatchingLinks, Methods } from './api.gen.ts';
 import { examplesMax } from './link-examples.ts';
 
 export interface BlockAll extends Omit<MatchingLinks, 'cursor'> {
+  /** The response to the first request, if the caller has already sent it. */
+  readonly firstPage?: Awaited<ReturnType<Methods['blockMatchingLinks']>> | undefined;
   readonly onProgress?: (count: number) => void;
   readonly signal?: AbortSignal;
 }
@@ -21,11 +23,17 @@ export interface BlockResult {
 /** Twice the default interval of the heartbeats with which nodes learn of a ban. */
 const spreadMs = 2000;
 
-export async function blockLinks(api: Methods, { onProgress, signal, ...scan }: BlockAll): Promise<BlockResult> {
+export async function blockLinks(
+  api: Methods,
+  { firstPage, onProgress, signal, ...scan }: BlockAll,
+): Promise<BlockResult> {
   const all = { codes: [] as string[], examples: [] as MatchingLink[], unconfirmed: [] as MatchingLink[], kept: 0 };
   let cursor: string | undefined;
   for (;;) {
-    const page = await api.blockMatchingLinks({ body: { ...scan, cursor } }, { signal });
+    const page =
+      cursor === undefined && firstPage !== undefined
+        ? firstPage
+        : await api.blockMatchingLinks({ body: { ...scan, cursor } }, { signal });
     all.codes.push(...page.codes);
     all.examples = all.examples.concat(page.examples ?? []).slice(0, examplesMax);
     all.unconfirmed.push(...(page.unconfirmed ?? []));

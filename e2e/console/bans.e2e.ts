@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { useSite } from './testing/site.ts';
 import { capture, expectAccessible, expectCodes, expectText, field, navigate, press } from './testing/steps.ts';
 
-const site = useSite({ authentication: false });
+const site = useSite({ authentication: false, set: ['events.keepDays=1'] });
 
 test('a ban shows its links first, and lifting it leaves individual blocks', async () => {
   const url = 'https://shop.example.com/uploads/phish';
@@ -27,6 +27,8 @@ test('a ban shows its links first, and lifting it leaves individual blocks', asy
   await expectText(page, 'A ban covers the whole host');
   await capture(page, 'ban-review', 'Blocks 21 links to shop.example.com');
   expect([await site.api.listBans(), await site.visit('item-0')]).toEqual([{ bans: [] }, links[0]?.url]);
+  const { events } = await site.api.listEvents({ type: ['admin.request'] });
+  expect(events.filter(({ details }) => details?.['dryRun'] === true)).toHaveLength(1);
   await press(page, 'Ban and block 21 links');
   await expectText(page, 'Added the ban, and blocked 21 links');
   expect(await site.visit('item-0')).toBe(404);

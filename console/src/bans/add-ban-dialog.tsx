@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
+import type { BlockAll } from '@shortlink/client/block-links.ts';
 import { addBan, blockLinks, namesPage } from '@shortlink/client/block-links.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
@@ -28,7 +29,7 @@ const blockChoices = [
 export function AddBanDialog({ onClose }: { readonly onClose: () => void }): VNode {
   const [ban, setBan] = useState<Api.Ban>({ kind: 'host', value: '' });
   const [blocks, setBlocks] = useState(true);
-  const [reviewed, setReviewed] = useState<Api.Ban>();
+  const [reviewed, setReviewed] = useState<Pick<ReviewProps, 'ban' | 'firstPage'>>();
   const owners = useOwners();
   const idsOf = useTypedOwners();
   const setValue = (value: string): void => setBan({ ...ban, value });
@@ -36,14 +37,13 @@ export function AddBanDialog({ onClose }: { readonly onClose: () => void }): VNo
     const text = ban.value.trim();
     if (text === '') throw new Error(ban.kind === 'host' ? 'enter a host' : 'choose an owner');
     // The first page of a dry run validates the host, and returns its canonical form.
-    const [value = text] =
-      ban.kind === 'owner'
-        ? await idsOf([text])
-        : [(await api.blockMatchingLinks({ body: { ...ban, dryRun: true } })).value];
-    setReviewed({ ...ban, value });
+    const firstPage =
+      ban.kind === 'host' ? await api.blockMatchingLinks({ body: { ...ban, dryRun: true } }) : undefined;
+    const [value = text] = firstPage === undefined ? await idsOf([text]) : [firstPage.value];
+    setReviewed({ ban: { ...ban, value }, firstPage });
   };
   if (reviewed !== undefined)
-    return <ReviewDialog ban={reviewed} blocks={blocks} isFromPage={namesPage(ban)} onClose={onClose} />;
+    return <ReviewDialog {...reviewed} blocks={blocks} isFromPage={namesPage(ban)} onClose={onClose} />;
   return (
     <Dialog title="New ban" action={{ label: 'Review', hasNextStep: true, run }} onClose={onClose}>
       <Select label="Kind" options={kinds} value={ban.kind} onChange={(kind) => setBan({ kind, value: '' })} />
@@ -65,18 +65,19 @@ export function AddBanDialog({ onClose }: { readonly onClose: () => void }): VNo
 
 interface ReviewProps {
   readonly ban: Api.Ban;
+  readonly firstPage: BlockAll['firstPage'];
   readonly blocks: boolean;
   /** Whether the user entered the URL of one page. */
   readonly isFromPage: boolean;
   readonly onClose: () => void;
 }
 
-function ReviewDialog({ ban, blocks, isFromPage, onClose }: ReviewProps): VNode {
+function ReviewDialog({ ban, firstPage, blocks, isFromPage, onClose }: ReviewProps): VNode {
   const [done, setDone] = useState(0);
   const nameOf = useOwnerNames();
   const name = ban.kind === 'host' ? ban.value : nameOf(ban.value);
   const scope = `${ban.kind === 'host' ? 'to' : 'of'} ${name}`;
-  const preview = usePreview(async (signal) => blockLinks(api, { ...ban, dryRun: true, signal }));
+  const preview = usePreview(async (signal) => blockLinks(api, { ...ban, dryRun: true, firstPage, signal }));
   const count = preview.data?.codes.length ?? 0;
   const run = async (): Promise<void> => {
     await addBan(api, ban);

@@ -148,6 +148,19 @@ describe('access changes', () => {
     expect(await changes()).toMatchObject([true, false].map((disabled) => ({ target, details: { disabled } })));
   });
 
+  it('a scan for a ban records its first page, and the later ones that change links', async () => {
+    // Each shard with a match ends a page.
+    for (const code of ['ant', 'zoo']) await send('POST', 'links', { code, url });
+    for (const dryRun of [true, false, false]) {
+      let cursor: string | undefined;
+      do {
+        const scan = { kind: 'host', value: url, dryRun, cursor };
+        cursor = (await send<{ nextCursor?: string }>('POST', 'links:blockMatching', scan)).nextCursor;
+      } while (cursor !== undefined);
+    }
+    expect(await changes()).toMatchObject([true, false, false, false].map((dryRun) => ({ details: { dryRun } })));
+  });
+
   it('the events of bans and domain restrictions name what they apply to, and auditors can read both', async () => {
     await send('PUT', 'bans/host/Phish.Example');
     await send('POST', 'links:blockMatching', { kind: 'host', value: 'https://phish.example/login?id=1' });

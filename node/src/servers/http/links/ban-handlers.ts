@@ -23,6 +23,8 @@ export function banHandlers(bans: BanService): Handlers<typeof banOperations> {
         ...(scan.includeUnconfirmed === true && { includeUnconfirmed: true }),
       });
       const page = await bans.blockMatching({ ...scan, blocked, dryRun }, options);
+      const isRepeat = Boolean(scan.cursor) && (dryRun || page.codes.length === 0);
+      describeChange(targetOf(scan), {}, { isRepeat });
       const domains = bans.matchingDomains(scan);
       return { ...page, domains: domains.length === 0 ? undefined : domains };
     },

@@ -28,8 +28,12 @@ export async function audited<T>(
 ): Promise<T> {
   let outcome = 'ok';
   let change: { readonly target: string; readonly details: EventDetails } | undefined;
+  let isRepeat = false;
   try {
-    return await run((target, details) => void (change = { target, details: { ...change?.details, ...details } }));
+    return await run((target, details, options) => {
+      change = { target, details: { ...change?.details, ...details } };
+      isRepeat = options?.isRepeat === true;
+    });
   } catch (error) {
     outcome = error instanceof ServiceError || error instanceof HttpError ? error.kind : 'internal';
     throw error;
@@ -37,7 +41,7 @@ export async function audited<T>(
     const principal = request.principal();
     // A failed request is recorded without its path parameters, because a secret may have been pasted as an ID.
     const subject = `${request.operation.method} ${outcome === 'ok' ? request.path : request.operation.path}`;
-    if (principal !== undefined) {
+    if (principal !== undefined && !isRepeat) {
       const actor = principal.name;
       const credential = credentialOf(principal);
       events.record({ type: 'admin.request', actor, credential, subject, outcome, ...change });

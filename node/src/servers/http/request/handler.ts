@@ -23,9 +23,9 @@ export interface RequestOptions extends MutationOptions, QueryOptions, FilterOpt
 /**
  * Tells the audit log what an administrative request changes: a target such as `key:ID`, and what it gains or loses.
  * Later calls replace the target and add details. Call it before the write where possible, because a request that times
- * out may still take effect.
+ * out may still take effect. `isRepeat` omits the event of a later page that changed nothing.
  */
-export type DescribeChange = (target: string, details?: EventDetails) => void;
+export type DescribeChange = (target: string, details?: EventDetails, options?: { readonly isRepeat: boolean }) => void;
 
 /** The parts of a request that a handler may read. */
 export type RequestMessage = Pick<IncomingMessage, 'headers' | 'socket' | 'url'>;
