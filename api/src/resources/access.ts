@@ -65,6 +65,12 @@ export const apiKey = z
     requestsPerMinute: requestsPerMinute.optional(),
     revokedAt: timestamp.optional(),
     lastUsedAt: timestamp.optional().describe('Updated about once an hour.'),
+    managed: z
+      .boolean()
+      .optional()
+      .describe(
+        'True if a ShortLinkAPIKey declares the key. Its operator reverts changes, and replaces a revoked key.',
+      ),
   })
   .meta({ id: 'ApiKey' });
 

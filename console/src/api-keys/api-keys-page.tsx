@@ -2,6 +2,7 @@
 import type { Api } from '@shortlink/client';
 import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { KubernetesBadge } from '../link/managed.tsx';
 import { OwnerName } from '../owners/owner-name.tsx';
 import { api } from '../state/api.ts';
 import { canAdminister, session } from '../state/session.ts';
@@ -48,6 +49,14 @@ export function ApiKeysPage({ user }: { readonly user: Api.Session }): VNode {
 async function loadKeys(page: { limit: number; cursor?: string }, options: { signal: AbortSignal }) {
   const { apiKeys, nextCursor } = await api.listApiKeys(page, options);
   return { keys: apiKeys.toSorted((a, b) => b.createdAt.localeCompare(a.createdAt)), nextCursor };
+}
+
+function roleCell({ role, grants, managed }: Api.ApiKey): VNode {
+  return (
+    <span title={grants?.join('\n')}>
+      {capitalize(role)} {managed && <KubernetesBadge />}
+    </span>
+  );
 }
 
 function KeyTables(): VNode {
@@ -101,7 +110,7 @@ function KeyTables(): VNode {
               {table(
                 'Service keys',
                 keys.filter(({ userId }) => userId === undefined),
-                { Role: (key) => <span title={key.grants?.join('\n')}>{capitalize(key.role)}</span> },
+                { Role: roleCell },
               )}
               {table(
                 'Personal keys',

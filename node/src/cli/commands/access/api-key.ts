@@ -3,6 +3,7 @@
 import type { ApiKey, PersonalKey } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { roles, rolesHelp } from '@shortlink/common/roles.ts';
@@ -130,6 +131,7 @@ export const apiKeyExpire = command({
     // The node replaces a past time with its own current time, so this machine's clock does not matter.
     const expiresAt = flags['no-expiry'] ? null : (at ?? new Date(0).toISOString());
     const key = await clientOf(apiOf(flags)).updateApiKey({ id: idOf(args), body: { expiresAt } });
+    warnIfManaged(io, key, 'replace a key that has an expiry; delete the ShortLinkAPIKey to revoke access');
     printResult(io, flags.output, key, () => keyText(key));
   },
 });
@@ -142,6 +144,7 @@ export const apiKeyLimit = command({
   run: async ({ flags, args, io }) => {
     const body = { requestsPerMinute: flags['requests-per-minute'] || null };
     const key = await clientOf(apiOf(flags)).updateApiKey({ id: idOf(args), body });
+    warnIfManaged(io, key, 'undo this change; edit the ShortLinkAPIKey instead');
     printResult(io, flags.output, key, () => keyText(key));
   },
 });
@@ -153,7 +156,10 @@ export const apiKeyRevoke = command({
   flags: { personal: personalFlag, ...clientFlags },
   run: async ({ flags, args, io }) => {
     const [id, client] = [idOf(args), clientOf(apiOf(flags))];
+    // A key cannot read itself after it is revoked.
+    const key = flags.personal ? undefined : await client.getApiKey({ id });
     await (flags.personal ? client.revokePersonalKey({ id }) : client.revokeApiKey({ id }));
+    warnIfManaged(io, key, 'issue a new key; delete the ShortLinkAPIKey to revoke access');
     printResult(io, flags.output, { id }, () => `revoked ${id}`);
   },
 });
@@ -205,6 +211,11 @@ async function personalKeyPage(api: Api, fields: Readonly<Record<string, string 
   for (const [name, value] of Object.entries(fields)) if (value !== undefined) query.set(name, value);
   const consoleUrl = (oidc ?? invitations)?.consoleUrl ?? `${api.endpoints[0]?.replace(/\/+$/, '')}/console/`;
   return `${consoleUrl}#/personal-keys?${query.toString()}`;
+}
+
+function warnIfManaged(io: Io, key: ApiKey | undefined, effect: string): void {
+  if (key?.managed === true)
+    io.err(`shortlink: warning: ${key.name} is managed by Kubernetes, so the operator will ${effect}`);
 }
 
 function keyText(key: ApiKey): string {

@@ -29,6 +29,7 @@ export function apiKeyJson(apiKeys: ApiKeys, key: ApiKey): Json<typeof apiKey> {
     requestsPerMinute: key.requestsPerMinute,
     revokedAt: optionalTimestamp(key.revokedAtMs),
     lastUsedAt: optionalTimestamp(key.lastUsedAtMs),
+    managed: key.managedRegion === undefined ? undefined : true,
   };
 }
 
