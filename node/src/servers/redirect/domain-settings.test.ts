@@ -51,14 +51,28 @@ describe('the preview page', () => {
     }
   });
 
-  it('is tried after forwarded paths and templates', async () => {
+  it('leaves a forwarded path or template the paths that belong to no other link', async () => {
     const { create, visit } = await startRedirects({ domain });
     await create('docs', { forwardPath: true });
-    await create('docs/c');
     await create('find', { urlTemplate: 'https://example.org/?q={path}' });
     expect(await visit('/docs/c+')).toBe('302 https://example.org/docs/c+');
     expect(await visit('/find/c++')).toContain('302 https://example.org/?q=c');
     expect(await visit('/docs+')).toBe('200');
+  });
+
+  it('is not captured by a later template, even if the link has no preview', async () => {
+    const { create, visit } = await startRedirects({ domain: { ...domain, caseInsensitive: true } });
+    await create('hr/pay');
+    await create('hr/secret', { confirmVisit: true });
+    await create('hr', { forwardPath: true });
+    for (const path of ['/hr/pay+', '/HR/Pay%2B', '/hr/pay+/']) expect(await visit(path), path).toBe('200');
+    expect(await visit('/hr/secret+')).toBe('404');
+  });
+
+  it('shows the host of a template', async () => {
+    const { create, get } = await startRedirects({ domain });
+    await create('find', { urlTemplate: 'https://other.example/?q={path}' });
+    expect(await get('/find+')).toContain('<strong>other.example</strong>/?q={path}');
   });
 
   it('treats restricted and removed links exactly like unknown codes', async () => {

@@ -32,7 +32,8 @@ export function previewPage({ code, resolution }: Match, head: string): Page | u
 function publicDestinations(link: Resolution): readonly string[] {
   if (link.kind === 'found' || link.kind === 'stale') return [link.url];
   if (link.kind !== 'conditional' || link.isEarly || acceptsForm(link)) return [];
-  return [...new Set([link, ...(link.options.rules ?? [])].map(({ url }) => url))];
+  const { rules = [], urlTemplate = link.url } = link.options;
+  return [...new Set([link.url, ...rules.map(({ url }) => url), urlTemplate])];
 }
 
 /** Emphasizes the host. It stays in Punycode, so that it cannot imitate another name. */

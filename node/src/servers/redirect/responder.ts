@@ -116,21 +116,29 @@ export class Responder {
     const rawPath = path.includes('/') ? rawPathOf(textOf(head)) : '';
     const query = { path, rawPath, domain: domain?.name, ignoresCase: this.#ignoresCase(slot), exact };
     findLink(batcher, query, (match) => {
-      const previewed = match.resolution.kind === 'notFound' ? previewedPath(slot) : undefined;
+      const previewed =
+        match.resolution.kind === 'notFound' || match.remainder !== undefined ? previewedPath(slot) : undefined;
       if (previewed === undefined) this.#respond(slot, match.code, match.resolution, match.remainder);
       else this.#preview(slot, { ...query, path: previewed, exact: undefined }, match);
     });
   }
 
-  /** A link without a preview gets `miss`, which is the result on a domain that has no preview pages. */
-  #preview(slot: Slot, query: LinkQuery, miss: Match): void {
+  /**
+   * `usual` is the result on a domain without preview pages. If it is a template, it keeps only the paths that it would
+   * also receive without the plus sign, so that it cannot capture another link's preview.
+   */
+  #preview(slot: Slot, query: LinkQuery, usual: Match): void {
     const { batcher, count, pages, responses } = this.#context;
     findLink(batcher, query, (match) => {
       if (this.#socket.destroyed || this.#rejectIfBlocked(slot)) return;
       if (match.resolution.kind === 'unavailable') return this.#withoutRedirect(slot, match.resolution);
+      const isTemplate = usual.remainder !== undefined;
+      if (isTemplate && (match.code === usual.code || match.code === ''))
+        return this.#respond(slot, usual.code, usual.resolution, usual.remainder);
       const head = textOf(slot.head);
       const page = previewPage(match, head);
-      if (page === undefined) return this.#respond(slot, miss.code, miss.resolution);
+      if (page === undefined)
+        return isTemplate ? this.#notFound(slot) : this.#respond(slot, usual.code, usual.resolution);
       count('preview');
       this.#send(slot, responses.preview(pages.render(page, head), slot));
     });
@@ -190,7 +198,7 @@ export class Responder {
       if (response === undefined) return this.#notFound(slot);
       count(ageMs === undefined ? 'found' : 'stale');
       const { destination: url, ruleUrl } = outcome;
-      const linkUrl = ruleUrl === undefined && url === link.url ? undefined : link.url;
+      const linkUrl = options.rules === undefined && url === link.url ? undefined : link.url;
       if (outcome.isRepeat !== true) onVisit?.(code, { ...link, url, ruleUrl, linkUrl }, this.#socket, slot.head);
       this.#send(slot, response);
     };

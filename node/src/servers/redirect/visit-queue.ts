@@ -16,7 +16,7 @@ export interface VisitedLink extends LinkIdentity {
   readonly url: string;
   /** The destination of the rule that matched, if any. */
   readonly ruleUrl?: string | undefined;
-  /** The link's own URL, if a rule or the template supplied the destination. */
+  /** The link's own URL, if the link has rules, or its template supplied the destination. */
   readonly linkUrl?: string | undefined;
 }
 
