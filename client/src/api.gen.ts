@@ -281,6 +281,8 @@ export interface Methods {
     readonly previousBy?: "days" | "week" | "month" | undefined;
     /** Also return this many of the most clicked links of the period. */
     readonly top?: number | undefined;
+    /** With code, only visits since the link’s A/B test started at this time. Visits are stored by quarter hour, so in a partial one, those count that arrived while the link had rules. Below feature level 8, none of them count. */
+    readonly testStart?: string | undefined;
     /** Add imported click totals to the total of a creator or of all links. Other selections always include them. */
     readonly includeImported?: boolean | undefined;
     /** Leave out blocked links, as a shared report does. Implies currentLinks. */
@@ -1020,6 +1022,8 @@ export interface ApiKey {
   readonly revokedAt?: string;
   /** Updated about once an hour. */
   readonly lastUsedAt?: string;
+  /** True if a ShortLinkAPIKey declares the key. Its operator reverts changes, and replaces a revoked key. */
+  readonly managed?: boolean;
 }
 
 export interface ApiKeyChanges {
@@ -1649,6 +1653,8 @@ export interface CreatedApiKey {
   readonly revokedAt?: string;
   /** Updated about once an hour. */
   readonly lastUsedAt?: string;
+  /** True if a ShortLinkAPIKey declares the key. Its operator reverts changes, and replaces a revoked key. */
+  readonly managed?: boolean;
   readonly token: string;
 }
 

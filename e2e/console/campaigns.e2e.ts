@@ -2,6 +2,7 @@
 // Tests UTM parameters, channels, presets, duplicates and fetched titles in the forms.
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
+import { userAgents } from '../harness/user-agents.ts';
 import { useSite } from './testing/site.ts';
 import { capture, choose, expectAccessible, expectText, field, press } from './testing/steps.ts';
 
@@ -33,6 +34,7 @@ test('UTM values reach every destination, and survive a new destination and a du
   await press(page, 'Add A/B variant');
   await page.getByRole('textbox', { name: 'Variant B' }).fill('example.com/b');
   await expectText(page, 'Variant A: 50% · Variant B: 50%');
+  await page.getByRole('checkbox', { name: 'Tag each variant' }).uncheck();
   await page.getByText('Access and schedule').click();
   await field(page, 'Fallback URL').fill(`${url}over`);
   await expectAccessible(page);
@@ -67,7 +69,6 @@ test('an A/B test splits evenly, tags its variants, and keeps their clicks after
   await press(page, 'Save changes');
   await expectText(page, 'shares total 113%');
   await press(page, 'Split evenly');
-  await page.getByRole('checkbox', { name: 'Tag each variant' }).check();
   await press(page, 'Save changes');
   await expectText(page, 'Saved /tested');
   await capture(page, 'ab-test-settings', 'Split evenly');
@@ -95,13 +96,35 @@ test('an A/B test splits evenly, tags its variants, and keeps their clicks after
   });
   await page.goto(`console/#/links/${code}`);
   await page.reload();
-  await capture(page, 'ab-test-analytics', 'Variant A, 34% share');
+  await expectText(page, 'Clicks only reflect the 34/33/33 split');
   await press(page, 'End A/B test');
   await field(page, 'Winner').selectOption('Variant B: example.com/b');
   await capture(page, 'ab-test-end', 'The winner becomes');
   await press(page, 'End test');
-  await page.getByRole('link', { name: /^Former example.com\/a\S+ 3 75%/ }).waitFor();
+  await page.getByRole('link', { name: /^Former example.com\/a .*variant-a 3 75%/ }).waitFor();
   expect(await destinationsOf(code)).toEqual([`${url}b?${utm}`, undefined, undefined]);
+});
+
+test('the card of an A/B test counts from its start, even if variant A keeps its URL', async () => {
+  const code = 'running';
+  const [a, b] = ['classic', 'redesign'].map((name) => `https://shop.example.com/spring/${name}?${utm}`) as [
+    string,
+    string,
+  ];
+  const visit = async (length: number) =>
+    Promise.all(Array.from({ length }, async () => site.visit(code, userAgents.chrome)));
+  await site.api.createLink({ body: { code, url: a } });
+  await visit(120);
+  await site.api.updateLink({ code, body: { rules: [{ percent: 50, url: b }] } });
+  const reached = await visit(100);
+  await site.api.updateLink({ code, body: { title: 'Spring sale' } });
+  const page = await open(`/links/${code}`);
+  const card = page.getByRole('region', { name: 'A/B test' });
+  const counts = [a, b].map((one) => String(reached.filter((other) => other === one).length));
+  await expect.poll(async () => card.locator('.amount').allInnerTexts(), { timeout: 30_000 }).toEqual(counts);
+  expect(await card.innerText()).not.toContain('utm_');
+  await capture(page, 'ab-test-analytics', 'when the test started. Clicks only reflect the 50/50 split');
+  await card.locator('..').screenshot({ path: '.reports/manual/ab-test.png' });
 });
 
 test('offers to add the UTM values to a rule that lacks them', async () => {

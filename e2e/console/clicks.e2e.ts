@@ -219,13 +219,9 @@ test("a link's page shows the clicks of each destination, in UTC if the browser 
   }`);
   await page.reload();
   await signIn(page, adminToken);
-  await expectRanking(page, 'Destinations', [
-    'Variant A, 60% share example.com/a 5 50%',
-    'Variant B, 40% share example.com/b 3 30%',
-    'Former example.com/c 2 20%',
-  ]);
+  await expectRanking(page, 'Destinations', ['Former example.com/c 2 20%', 'URLs of the A/B test 8 80%']);
   expect(await field(page, 'Time zone').locator(':checked').innerText()).toBe('UTC');
-  await select(page, 'Destinations', 'Variant B');
+  await select(page, 'A/B test', 'Variant B');
   await expectRanking(page, 'Countries', ['France 3 100%']);
 });
 

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { read } from '../permissions.ts';
-import { boundedArray, cursor, filterWarnings, natural, positive, timestamp } from '../schemas.ts';
+import { boundedArray, cursor, filterWarnings, natural, positive, timestamp, timestampMs } from '../schemas.ts';
 import { parseTimestamp } from '../timestamp.ts';
 import { caveats, clickStats, interval } from './click-stats.ts';
 import { truncated } from './search.ts';
@@ -202,6 +202,11 @@ export const clickOperations = {
     parameters: {
       ...selection,
       ...statsParameters,
+      testStart: timestampMs
+        .optional()
+        .describe(
+          'With code, only visits since the link’s A/B test started at this time. Visits are stored by quarter hour, so in a partial one, those count that arrived while the link had rules. Below feature level 8, none of them count.',
+        ),
       includeImported: z
         .boolean()
         .optional()

@@ -22,12 +22,12 @@ export function BreakdownCards({ cards }: { readonly cards: readonly BreakdownCa
     <>
       <div class="rankings screen-only">
         {shown.map((card) => (
-          <Card key={card.breakdowns[0]?.filter} {...card} />
+          <Card key={card.breakdowns[0]?.title} {...card} />
         ))}
       </div>
       <div class="rankings print-only">
         {shown.flatMap(({ breakdowns }) =>
-          breakdowns.map((one) => <Card key={one.filter} breakdowns={[{ ...one, shownRows: printedRows }]} />),
+          breakdowns.map((one) => <Card key={one.title} breakdowns={[{ ...one, shownRows: printedRows }]} />),
         )}
       </div>
     </>

@@ -133,35 +133,45 @@ export function utmBreakdowns(stats: Stats): readonly Breakdown[] {
   return all.some(({ rows }) => rows.some(({ value }) => value !== 'none')) ? all : [];
 }
 
-/** Lists every current destination, also without clicks, and the former ones that had clicks. */
-export function destinationBreakdown({ destinations }: Stats, link: Api.Link): Breakdown {
+/** Returns a row for each URL. Rules with the same destination are counted together. */
+export function destinationRows(
+  { destinations }: Stats,
+  uses: readonly Readonly<Record<'url' | 'name', string>>[],
+): readonly RankedRow[] {
+  return [...Map.groupBy(uses, ({ url }) => url)].map(([url, same]) => ({
+    value: url,
+    label: same.map(({ name }) => name).join('; '),
+    destination: URL.canParse(url) ? url : undefined,
+    clicks: destinations?.find(({ name }) => name === url)?.clicks ?? 0,
+  }));
+}
+
+/**
+ * Lists every current destination, also without clicks, and the former ones that had clicks. The variants of a test
+ * share one row, because their clicks from before the test would suggest a winner.
+ */
+export function destinationBreakdown(stats: Stats, link: Api.Link): Breakdown {
   const { url, rules = [], urlTemplate } = link;
-  const { labelOf } = filters.destination;
-  const row = (value: string, label: string): RankedRow => ({
-    value,
-    label,
-    detail: URL.canParse(value) ? labelOf(value) : undefined,
-    clicks: destinations?.find(({ name }) => name === value)?.clicks ?? 0,
-  });
-  const variants = variantsOf(link).map((one) => ({ url: one.url, name: `${one.name}, ${one.share}% share` }));
-  const uses = [
+  const variants = variantsOf(link);
+  const current = [
     ...rules.slice(0, firstVariantOf(rules)).map((rule, i) => ({ url: rule.url, name: `Rule ${i + 1}` })),
-    ...(variants.length > 0 ? variants : [{ url, name: rules.length > 0 ? 'Default' : 'Current' }]),
+    { url, name: rules.length > 0 ? 'Default' : 'Current' },
     ...(urlTemplate === undefined ? [] : [{ url: urlTemplate, name: 'Template' }]),
   ];
-  // Rules with the same destination are counted together.
-  const byUrl = Map.groupBy(uses, (use) => use.url);
-  const current = [...byUrl].map(([one, same]) => row(one, same.map(({ name }) => name).join('; ')));
-  const former = destinations?.filter(({ name }) => name !== 'other' && !byUrl.has(name));
+  const former = stats.destinations
+    ?.filter(({ name }) => name !== 'other' && !current.some((use) => use.url === name))
+    .map(({ name }) => ({ url: name, name: 'Former' }));
+  // A node of an earlier release reports no destinations.
+  const uses = former === undefined ? [] : [...current, ...former];
+  const untested = uses.filter((use) => !variants.some((variant) => variant.url === use.url));
+  const unrecorded = stats.destinations?.find(({ name }) => name === 'other')?.clicks ?? 0;
   return {
     title: 'Destinations',
     filter: 'destination',
-    // A node of an earlier release reports no destinations.
-    rows: former === undefined ? [] : [...current, ...former.map(({ name }) => row(name, 'Former'))],
-    remainders: [{ ...row('other', labelOf('other')), value: undefined }],
-    note:
-      variants.length > 0
-        ? 'A URL also keeps its clicks from before the test, so choose a period within the test.'
-        : undefined,
+    rows: destinationRows(stats, untested),
+    remainders: [
+      { label: 'URLs of the A/B test', clicks: sumOf(destinationRows(stats, variants)) },
+      { label: filters.destination.labelOf('other'), clicks: unrecorded },
+    ],
   };
 }

@@ -11,6 +11,7 @@ import { ExportMenu } from './export-menu.tsx';
 import { chosenIn, queryOf, visitFilters } from './filters.ts';
 import { ShareButton } from './share-dialog.tsx';
 import { Statistics, visitCards } from './statistics.tsx';
+import { useTestBreakdown } from './test-breakdown.ts';
 import { useClicks } from './use-clicks.ts';
 
 /** The statistics of one link, with its clicks per destination if it has had several. */
@@ -18,13 +19,15 @@ export function LinkStatistics({ link, canEdit }: { readonly link: Api.Link; rea
   const chosen = chosenIn(useStore(route).params, [...visitFilters, 'rule', 'destination']);
   const selection = { ...queryOf(chosen), code: link.code };
   const query = useClicks(selection, async (period, options) => api.getClicks({ ...period, ...selection }, options));
+  const test = useTestBreakdown(link, chosen);
+  const hasTest = variantsOf(link).length > 0;
   return (
     <Statistics
       query={query}
       chosen={chosen}
       actions={
         <>
-          {canEdit && variantsOf(link).length > 0 && <EndTestButton link={link} />}
+          {canEdit && hasTest && <EndTestButton link={link} />}
           {canEdit && <ShareButton subject={{ code: link.code }} />}
           <ExportMenu selection={selection} />
         </>
@@ -32,7 +35,8 @@ export function LinkStatistics({ link, canEdit }: { readonly link: Api.Link; rea
       cardsOf={(stats) => {
         const destinations = destinationBreakdown(stats, link);
         return [
-          { breakdowns: destinations.rows.length > 1 ? [destinations] : [], isWide: true },
+          { breakdowns: test === undefined ? [] : [test], isWide: true },
+          { breakdowns: destinations.rows.length > (hasTest ? 0 : 1) ? [destinations] : [], isWide: true },
           ...visitCards(stats, 4),
         ];
       }}

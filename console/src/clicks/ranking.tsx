@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { CampaignChips, DestinationText } from '../link/destination.tsx';
 import { route } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
 import { linkName } from '../text/link-name.ts';
@@ -13,6 +14,8 @@ export interface RankedRow {
   readonly value?: string | undefined;
   readonly label: string;
   readonly detail?: string | undefined;
+  /** A URL, which is shown with chips for its campaign. */
+  readonly destination?: string | undefined;
   readonly picture?: VNode | undefined;
   /** The row's own screen. Referrers are never linked, because visitors choose them. */
   readonly href?: string | undefined;
@@ -29,6 +32,7 @@ export interface Breakdown {
   /** Set if the rows overlap. By default, percentages refer to the sum of the rows. */
   readonly total?: number;
   readonly note?: string | undefined;
+  readonly emptyText?: string;
   /** Further rows are collapsed. */
   readonly shownRows?: number;
 }
@@ -42,7 +46,8 @@ export function countText(count: number, isLowerBound = false): string {
 }
 
 /** Bars with their clicks. A row sums those that are collapsed, so that the visible figures add up. */
-export function Ranking({ filter, rows, remainders = [], total: overlapping, note, shownRows = 6 }: Breakdown): VNode {
+export function Ranking(breakdown: Breakdown): VNode {
+  const { filter, rows, remainders = [], total: overlapping, note, emptyText = 'No clicks', shownRows = 6 } = breakdown;
   const [isExpanded, setExpanded] = useState(false);
   const total = overlapping ?? sumOf([...rows, ...remainders]);
   const most = Math.max(1, ...rows.map(({ clicks }) => clicks));
@@ -53,7 +58,7 @@ export function Ranking({ filter, rows, remainders = [], total: overlapping, not
   );
   return (
     <>
-      {total === 0 && rows.length === 0 && <p class="ranking-empty muted">No clicks</p>}
+      {total === 0 && rows.length === 0 && <p class="ranking-empty muted">{emptyText}</p>}
       <ol class="ranking">
         {rows.slice(0, rows.length - collapsed.length).map(item)}
         {canCollapse && (
@@ -74,15 +79,21 @@ export function Ranking({ filter, rows, remainders = [], total: overlapping, not
 }
 
 function Row(props: RankedRow & { readonly filter: FilterName; readonly total: number; readonly most: number }): VNode {
-  const { value, label, detail, picture, href, clicks, isLowerBound, filter, total, most } = props;
+  const { value, label, detail, destination, picture, href, clicks, isLowerBound, filter, total, most } = props;
   const current = useStore(route);
   const isChosen = value !== undefined && current.params.has(filter, value);
   const content = (
     <>
       {picture}
-      <span class="grow truncate" title={[label, detail].join(' ').trim()}>
-        <bdi>{label}</bdi> {detail && <bdi class="muted">{detail}</bdi>}
-      </span>{' '}
+      {destination === undefined ? (
+        <span class="grow truncate" title={[label, detail].join(' ').trim()}>
+          <bdi>{label}</bdi> {detail && <bdi class="muted">{detail}</bdi>}
+        </span>
+      ) : (
+        <span class="grow ranked-destination">
+          {label} <DestinationText url={destination} /> <CampaignChips url={destination} />
+        </span>
+      )}{' '}
       <Amount clicks={clicks} isLowerBound={isLowerBound} total={total} />
     </>
   );

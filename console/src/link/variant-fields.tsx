@@ -32,14 +32,19 @@ function testOf(bind: Props['bind']) {
   const setVariants = (next: readonly RuleRow[]): void =>
     next.length === 0 ? end(draft.url) : bind('rules').onChange(rowsText([...rules, ...next]));
   const setTagged = (isOn: boolean): void => change({ utm: withVariantTag(draft.utm, isOn ? 0 : undefined) });
-  return { draft, rules, variants, end, setVariants, setTagged };
+  const addVariant = (): void => {
+    const next = splitEvenly([...variants, blankRow]);
+    if (variants.length > 0) setVariants(next);
+    else change({ utm: withVariantTag(draft.utm, 0), rules: rowsText([...partsOf(draft.rules).rules, ...next]) });
+  };
+  return { draft, rules, variants, addVariant, end, setVariants, setTagged };
 }
 
 export function VariantFields({ bind, canEnd }: Props): VNode {
-  const { draft, rules, variants, end, setVariants, setTagged } = testOf(bind);
+  const { draft, rules, variants, addVariant, end, setVariants, setTagged } = testOf(bind);
   const { readOnly = false } = bind('rules');
   const add = !readOnly && rules.length + variants.length < maxRules && (
-    <Button icon="plus" onClick={() => setVariants(splitEvenly([...variants, blankRow]))}>
+    <Button icon="plus" onClick={addVariant}>
       Add A/B variant
     </Button>
   );

@@ -20,7 +20,7 @@ export interface Site {
   /** Opens a route in a new browser profile. The test fails on a script error, a CSP violation or a request outside `baseURL`. */
   open(route?: string, options?: BrowserContextOptions): Promise<Page>;
   /** Requests a short link and returns its destination, or the HTTP status if the response is not a redirect. */
-  visit(code: string): Promise<string | number>;
+  visit(code: string, userAgent?: string): Promise<string | number>;
 }
 
 export function useSite({ authentication, ...options }: Partial<ClusterOptions> & { authentication: boolean }): Site {
@@ -42,8 +42,11 @@ export function useSite({ authentication, ...options }: Partial<ClusterOptions> 
       return connect({ nodes: [cluster.node(0).api], token: authentication ? adminToken : undefined }).api;
     },
     open: async (route = '/', more = {}) => openPage(browser, route, { baseURL: `${cluster.node(0).api}/`, ...more }),
-    visit: async (code) => {
-      const response = await fetch(`${cluster.node(0).redirect}/${code}`, { redirect: 'manual' });
+    visit: async (code, userAgent = 'node') => {
+      const response = await fetch(`${cluster.node(0).redirect}/${code}`, {
+        redirect: 'manual',
+        headers: { 'user-agent': userAgent },
+      });
       return response.headers.get('location') ?? response.status;
     },
   };

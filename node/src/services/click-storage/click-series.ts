@@ -54,7 +54,7 @@ export function overviewSeries(creatorId: string | undefined): string {
 export interface VisitTarget {
   readonly ruleId?: number | undefined;
   readonly destinationId?: number | undefined;
-  /** The ID of the link's own URL, if a rule or the template supplied the destination. Otherwise, it is 0 or absent. */
+  /** The ID of the link's own URL, if it has rules, or its template supplied the destination. Otherwise 0 or absent. */
   readonly linkUrlId?: number | undefined;
 }
 

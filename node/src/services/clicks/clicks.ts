@@ -206,7 +206,7 @@ export class ClickService {
     // The ID of a rule that the link never had would lead to no UTM values.
     const attributed = visits.map((one) => {
       const id = one.ruleId ?? ruleIdOf(link.url);
-      const linkUrlId = one.ruleId !== undefined && storesLinkUrls(shards) ? ruleIdOf(link.url) : 0;
+      const linkUrlId = (one.ruleId ?? link.rules) !== undefined && storesLinkUrls(shards) ? ruleIdOf(link.url) : 0;
       return { ...one, destinationId: known.has(id) ? id : undefined, linkUrlId };
     });
     await importVisits(this.#dependencies, { link, keepDays: this.#settings.keepDays }, attributed, options);
@@ -220,6 +220,8 @@ export class ClickService {
   async #begin(query: ClickQuery, options: ClickOptions): Promise<ExportRequest> {
     const { clock } = this.#dependencies;
     checkSelector(query, options);
+    if (query.testStart !== undefined && query.code === undefined)
+      throw new ServiceError('invalid', 'testStart requires code', { field: 'testStart' });
     const period = periodOf(query, clock.nowMs());
     await requireLevel(this.#dependencies, requirement, options);
     const firstDay = firstKeptDay(this.#settings.keepDays, clock.nowMs());

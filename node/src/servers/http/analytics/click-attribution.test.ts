@@ -236,3 +236,20 @@ test('saving percents that total 100 stores them unchanged, and warns with the e
   const { body } = await api.request('PATCH', '/api/v1/links/hello', { body: { rules } });
   expect(body).toMatchObject({ rules, warnings: [expect.stringContaining('70%, 9%')] });
 });
+
+test('testStart leaves out the clicks before an A/B test, also those of the same quarter hour', async () => {
+  const visit = async (time: string, count: number, rule?: string) =>
+    post('clicks:import', { code: 'hello', visits: [{ at: `2030-03-12T${time}:00Z`, count, rule }] });
+  await visit('10:01', 120);
+  await api.request('PATCH', '/api/v1/links/hello', { body: { rules: [{ percent: 50, url: summer }] } });
+  await visit('09:59', 9, summer);
+  await visit('10:06', 40);
+  await visit('10:06', 53, summer);
+  await visit('10:15', 7);
+  expect((await get('?code=hello&testStart=2030-03-12T10:05:00Z')).destinations).toEqual([
+    { name: summer, clicks: 53 },
+    { name: spring, clicks: 47 },
+  ]);
+  expect((await get('?code=hello')).destinations?.[0]).toEqual({ name: spring, clicks: 167 });
+  expect(await get('?testStart=2030-03-12T10:05:00Z')).toMatchObject({ status: 422, field: 'testStart' });
+});

@@ -23,10 +23,11 @@ const visitFields = [
 
 /** Returns an entry such as `country=DE,AT` for each selector and filter that is set. */
 export function filterTexts(filters: Filters): string[] {
-  return [...linkFields, ...utmFields, ...visitFields].flatMap((name) => {
+  const texts = [...linkFields, ...utmFields, ...visitFields].flatMap((name) => {
     const text = String(filters[name] ?? '');
     return text === '' ? [] : `${name}=${text}`;
   });
+  return filters.testStart === undefined ? texts : [...texts, `testStart=${new Date(filters.testStart).toISOString()}`];
 }
 
 /** Returns the parameters that select the same days again. */

@@ -131,6 +131,7 @@ export class PeriodSums {
       if (profile === undefined || route === undefined || referrer === undefined) return;
       if (quarter < this.#base || quarter >= this.#end) return;
       const { country, destination } = route;
+      if (this.#matcher.precedesTest(quarter, destination)) return;
       const target = targetOf(recordedTarget(destination, profile.rule) || profile.assumedTarget);
       const byReferrer = referrer === direct ? profile.directMatch : referrer.match;
       const match = Math.min(profile.match, country.match, target.match, byReferrer);

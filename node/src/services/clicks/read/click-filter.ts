@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides whether a combination matches the filters of a query. A filter accepts the names that its breakdown shows.
-import { omitted, ruleIdOf, ruleName } from '../../click-storage/combinations.ts';
+import { linkUrlSeparator, omitted, quarterMs, ruleIdOf, ruleName } from '../../click-storage/combinations.ts';
 import type { Profile } from '../../click-storage/combinations.ts';
 import { sourceOf } from '../../visitors/sources.ts';
 
@@ -14,6 +14,8 @@ export interface ClickFilter {
   readonly source?: readonly string[] | undefined;
   readonly rule?: readonly string[] | undefined;
   readonly scan?: boolean | undefined;
+  /** When the link's A/B test started, in milliseconds since the Unix epoch. */
+  readonly testStart?: number | undefined;
 }
 
 /** The result of several conditions is their minimum. `undecided` means that a required detail was not stored. */
@@ -22,9 +24,11 @@ export const matches = { no: 0, undecided: 1, yes: 2 } as const;
 export class Matcher {
   readonly isEmpty: boolean;
   readonly #scan: boolean | undefined;
+  /** In quarter hours, with a fraction. */
+  readonly #testStart: number;
   readonly #names: ReadonlyMap<string, ReadonlySet<string>>;
 
-  constructor({ country, device, os, browser, referrer, source, rule, scan }: ClickFilter) {
+  constructor({ country, device, os, browser, referrer, source, rule, scan, testStart }: ClickFilter) {
     const lists = {
       country,
       device,
@@ -37,7 +41,13 @@ export class Matcher {
     const given = Object.entries(lists).filter(([, names = []]) => names.length > 0);
     this.#names = new Map(given.map(([field, names]) => [field, new Set(names?.map((name) => name.toLowerCase()))]));
     this.#scan = scan;
-    this.isEmpty = given.length === 0 && scan === undefined;
+    this.#testStart = (testStart ?? 0) / quarterMs;
+    this.isEmpty = given.length === 0 && scan === undefined && testStart === undefined;
+  }
+
+  /** Within the test's first quarter hour, its visits are those that recorded the link's own URL too. */
+  precedesTest(quarter: number, destination: string): boolean {
+    return quarter < this.#testStart && (quarter + 1 <= this.#testStart || !destination.includes(linkUrlSeparator));
   }
 
   profile({ device, os, browser, rule, isScan }: Profile): number {
