@@ -53,7 +53,7 @@ it(
       shards: 1,
       data,
       program,
-      set: [`auth.adminTokenFile=${data}/token`],
+      set: [`auth.adminTokenFile=${data}/token`, 'events.keepDays=1'],
     });
     const publicUrl = cluster.node(0).api;
     await using provider = await startOidcProvider({

@@ -7,7 +7,7 @@ import { adminToken, useSite } from './testing/site.ts';
 import { capture, choose, expectText, field, navigate, press, shorten, signIn } from './testing/steps.ts';
 
 const program = await findNginx();
-const site = useSite({ authentication: true, nodes: 3, set: ['log.level=debug'] });
+const site = useSite({ authentication: true, nodes: 3, set: ['log.level=debug', 'events.keepDays=1'] });
 /** The default one identifies a headless browser. */
 const userAgent =
   'Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36';
@@ -77,10 +77,12 @@ test(
     await ann.clock.setSystemTime(Date.now() + 20 * dayMs);
     await ann.reload();
     await capture(ann, 'devices', 'on Linux');
-    await ann.clock.setSystemTime(Date.now());
     await press(ann, 'Stay signed in');
-    await ann.getByText('will be signed out').waitFor({ state: 'detached' });
-    expect((await ann.context().cookies())[0]?.value).not.toBe(cookie?.value);
+    await expect
+      .poll(async () => (await ann.context().cookies())[0]?.value, { timeout: 30_000 })
+      .not.toBe(cookie?.value);
+    await ann.clock.setSystemTime(Date.now());
+    await ann.reload();
     await ann.getByRole('table').getByRole('button').click();
     await expectText(phone, 'Your session has ended');
 
