@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares uniform redirects of links in chunks with a query to PostgreSQL. A second node has memory for only half of
 // its filters and indexes.
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
@@ -14,21 +14,16 @@ import { renderTable } from '../report/text.ts';
 import { startPostgresBaseline } from '../shorteners/postgres-baseline.ts';
 import type { Redirector } from '../shorteners/shortener.ts';
 import { clickCounts, metricsMs, untilCounted } from '../shortlink/click-counts.ts';
-import { hasAllCopies, loadedStore, openRebuilt, rebuildFrom } from '../shortlink/loaded-store.ts';
+import { hasAllCopies, openRebuilt, rebuildFrom } from '../shortlink/loaded-store.ts';
 import type { LoadedStore, RebuildPlan } from '../shortlink/loaded-store.ts';
 import { codeOf, urlOf } from '../shortlink/numbered-links.ts';
 import { writeUniformCodes } from '../shortlink/uniform-codes.ts';
 import { gauge } from '../shortlink/uploads.ts';
+import { numberedStore } from './load.ts';
+import type { LoadPlan } from './load.ts';
 import { secondPorts } from './plan.ts';
-import type { BenchPlan } from './plan.ts';
 import { rowsOf, runRounds } from './shorteners-rounds.ts';
 import type { Rounds } from './shorteners-rounds.ts';
-
-export interface OldLinksPlan extends BenchPlan {
-  readonly links: number;
-  /** The directory that keeps the loaded links, or an empty string. */
-  readonly loaded: string;
-}
 
 interface LoadedNode extends Redirector {
   readonly node: TestNode;
@@ -38,13 +33,12 @@ const copiesTimeoutMs = 600_000;
 const tailCacheMinBytes = 2 ** 20;
 const sample = Array.from({ length: 200 }, (_, number) => ({ code: codeOf(number), url: urlOf(number) }));
 
-export async function compareOldLinks(plan: OldLinksPlan, processes: Processes): Promise<string> {
+export async function compareOldLinks(plan: LoadPlan, processes: Processes): Promise<string> {
   const { directory, links, basePort } = plan;
   plan.progress(`loading ${links} links`);
   const baseline = await startPostgresBaseline(processes, plan);
   await checkRedirects(baseline.redirect.url, sample);
-  const loaded = plan.loaded === '' ? join(directory, 'loaded') : resolve(plan.loaded);
-  const store = await loadedStore({ directory: loaded, links, urlFor: urlOf, settings: [] });
+  const store = await numberedStore(plan);
   const full = await startNode(processes, store, 'shortlink', {
     directory: join(directory, 'full'),
     basePort,

@@ -17,11 +17,11 @@ import { startKutt } from '../shorteners/kutt.ts';
 import type { Shortener } from '../shorteners/shortener.ts';
 import { startSingleNode } from '../shorteners/single-node.ts';
 import type { SeededLink } from '../shortlink/seed-links.ts';
+import type { LoadPlan } from './load.ts';
 import { compareOldLinks } from './shorteners-old-links.ts';
-import type { OldLinksPlan } from './shorteners-old-links.ts';
 import { rowsOf, runRounds } from './shorteners-rounds.ts';
 
-interface ShortenersPlan extends OldLinksPlan {
+interface ShortenersPlan extends LoadPlan {
   /** The directory in which Kutt is installed, or an empty string. */
   readonly kutt: string;
 }
