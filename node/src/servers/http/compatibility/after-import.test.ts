@@ -86,13 +86,3 @@ test('findIfExists finds imported and tagged links on a custom domain', async ()
   expect(await find()).toMatchObject({ shortCode: 'branded', domain });
   for (const tag of ['a', 'b']) expect(await find(tag)).toEqual(await find(tag));
 });
-
-test('a past validUntil is accepted with findIfExists, however long a search would take', async () => {
-  const { api, shlink } = await startCompatibleApi();
-  vi.spyOn(api.search, 'links').mockImplementation(async () => {
-    api.shards.nowMs += 1100;
-    return { links: [], nextCursor: undefined, complete: false };
-  });
-  const body = { longUrl: url, findIfExists: true, validUntil: '1970-01-01T00:00:00Z' };
-  expect((await shlink('POST', '/short-urls', body)).status).toBe(200);
-});

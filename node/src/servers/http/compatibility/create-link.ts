@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Creates a link or returns its duplicate, as YOURLS and Shlink do. They find the duplicates of all users, whereas `reuse`
-// considers one owner and ignores tags. Candidates are therefore looked up first, among the links that the key may change.
+// considers one owner. Candidates are therefore looked up first, among the links that the key may change.
 // Only `reuse` decides whether the candidate is the same link, and whether the caller may have it.
 import { defaultDomain, joinCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { normalizeTag } from '@shortlink/common/link-attributes.ts';
 import { anonymousCreatorId } from '../../../services/links/fields/link-fields.ts';
+import { hasWantedTags } from '../../../services/links/reuse/link-identity.ts';
 import type { Exchange, Output } from './exchange.ts';
 import { clicksOf, hasKind } from './link-calls.ts';
 import type { CountedLink } from './link-calls.ts';
@@ -30,7 +31,11 @@ const lookupLimit = { share: 0.25 };
 
 export async function createLink(exchange: Exchange, fields: NewFields, reuse: boolean): Promise<Creation> {
   if (!reuse) return create(exchange, fields);
-  for (const { code, creatorId, redirectStatus, forwardQuery = false } of await candidates(exchange, fields)) {
+  const found = await lookUp(exchange, fields).catch((error: unknown) => {
+    if (!(error instanceof ServiceError)) throw error;
+    return undefined;
+  });
+  for (const { code, creatorId, redirectStatus, forwardQuery = false } of candidates(exchange, fields, found)) {
     // An import sets these two options from the source's behavior, and clients cannot or do not state them.
     const options = { redirectStatus, forwardQuery: fields['forwardQuery'] ?? forwardQuery };
     // The code of a link includes its domain.
@@ -42,8 +47,9 @@ export async function createLink(exchange: Exchange, fields: NewFields, reuse: b
     }
   }
   try {
-    const creation = await create(exchange, { ...fields, reuse });
-    if (!creation.isReused || fields.code !== undefined || hasTags(creation.link, fields['tags'])) return creation;
+    // If the page was full, the links of other owners may have displaced the caller's own.
+    const skipsSearch = found !== undefined && found.length < maxCandidates;
+    return await create(exchange, { ...fields, reuse }, skipsSearch);
   } catch (error) {
     // Reuse requires read permission and a feature level. Without them, the client can still have a new link.
     if (!hasKind(error, 'forbidden', 'preconditionFailed')) throw error;
@@ -51,21 +57,19 @@ export async function createLink(exchange: Exchange, fields: NewFields, reuse: b
   return create(exchange, fields);
 }
 
-async function create(exchange: Exchange, fields: NewFields): Promise<Creation> {
-  const { status, value } = await exchange.call('createLink', {}, fields);
+async function create(exchange: Exchange, fields: NewFields, skipsSearch = false): Promise<Creation> {
+  const write = { allowsPastExpiry: true, reuseRules: { comparesTags: true, skipsSearch } };
+  const { status, value } = await exchange.call('createLink', {}, fields, { write });
   const isReused = status === 200;
   return { link: { ...value, clicks: isReused ? await clicksOf(exchange, value.code) : 0 }, isReused };
 }
 
 /** The caller's own links come first, and then the oldest, so that a later duplicate does not change the result. */
-async function candidates(exchange: Exchange, fields: NewFields): Promise<readonly Link[]> {
+function candidates(exchange: Exchange, { tags }: NewFields, links: readonly Link[] = []): readonly Link[] {
   const { creatorId = anonymousCreatorId } = exchange.principal;
-  const links = await lookUp(exchange, fields).catch((error: unknown) => {
-    if (error instanceof ServiceError) return [];
-    throw error;
-  });
+  const wanted = Array.isArray(tags) ? tags.filter((tag) => typeof tag === 'string').map(normalizeTag) : [];
   const rank = (link: Link): string => `${link.creatorId === creatorId ? 0 : 1} ${link.createdAt}`;
-  return links.filter((link) => hasTags(link, fields['tags'])).toSorted((a, b) => rank(a).localeCompare(rank(b)));
+  return links.filter((link) => hasWantedTags(link, wanted)).toSorted((a, b) => rank(a).localeCompare(rank(b)));
 }
 
 async function lookUp(exchange: Exchange, { code, domain = defaultDomain, url }: NewFields): Promise<readonly Link[]> {
@@ -73,11 +77,4 @@ async function lookUp(exchange: Exchange, { code, domain = defaultDomain, url }:
   if (typeof url !== 'string' || url === '') return [];
   const search = { url, domain, creatorId: exchange.principal.writeOwner, disabled: false, limit: maxCandidates };
   return (await exchange.call('searchLinks', search, undefined, lookupLimit)).value.links;
-}
-
-/** Shlink compares tags only if the request has some. */
-function hasTags({ tags = [] }: Link, given: unknown): boolean {
-  if (!Array.isArray(given) || given.length === 0) return true;
-  const wanted = new Set(given.map((tag: unknown) => (typeof tag === 'string' ? normalizeTag(tag) : tag)));
-  return wanted.size === tags.length && tags.every((tag) => wanted.has(tag));
 }

@@ -7,6 +7,7 @@ import type { Operation, OutputOf } from '@shortlink/api/operation.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
 import { assert, defined } from '@shortlink/common/assert.ts';
 import { shortened } from '../../../ports/deadline.ts';
+import type { CompatibleWrite } from '../../../services/links/fields/link-fields.ts';
 import type { Principal } from '../../auth/principals.ts';
 import { measureJson } from '../../memory/body-cost.ts';
 import { RequestBody } from '../../shared/request-body.ts';
@@ -14,7 +15,7 @@ import type { ServedRequest } from '../../shared/served-request.ts';
 import type { ApiServerOptions } from '../api-server.ts';
 import { isAudited } from '../request/audited-requests.ts';
 import type { JsonBody } from '../request/body.ts';
-import type { Handlers } from '../request/handler.ts';
+import type { Context, Handlers } from '../request/handler.ts';
 import { invoke } from '../request/invoke.ts';
 import type { ApiResponse } from '../request/invoke.ts';
 import { RequestAuthentication } from '../request/request-authentication.ts';
@@ -24,6 +25,13 @@ type ApiHandlers = Handlers<typeof operations>;
 export type Output<Id extends keyof ApiHandlers> = OutputOf<(typeof operations)[Id]>;
 /** Path and query parameters. */
 export type CallParameters = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;
+
+interface SubrequestOptions {
+  /** The fraction of the remaining time that the subrequest may use. */
+  readonly share?: number;
+  /** Added to the body of `createLink` or `updateLink` after its validation, which rejects these fields. */
+  readonly write?: CompatibleWrite;
+}
 
 export const bodyMaxBytes = 64 * 1024;
 
@@ -74,12 +82,12 @@ export class Exchange {
     await this.#served.admit();
   }
 
-  /** Makes a subrequest, within a share of the remaining time. @throws the errors of the operation */
+  /** Makes a subrequest. @throws the errors of the operation */
   async call<Id extends keyof ApiHandlers>(
     id: Id,
     parameters: CallParameters = {},
     body?: object,
-    limit: { readonly share?: number } = {},
+    { write, ...limit }: SubrequestOptions = {},
   ): Promise<{ readonly status: number; readonly value: Output<Id> }> {
     const operation: Operation = operations[id];
     assert(!isAudited(id, operation), 'a subrequest is not recorded as an administrative request');
@@ -104,7 +112,10 @@ export class Exchange {
       receive: async () => body && jsonBodyOf(body),
       reserveValues: (bytes: number) => this.body.reserveValues(bytes),
     };
-    const { status, text } = await invoke(request, this.#handlers[id], () => undefined);
+    const handler: (input: never, context: Context) => Promise<unknown> = this.#handlers[id];
+    const handle = async (input: { readonly body?: object }, context: Context): Promise<unknown> =>
+      handler((write ? { ...input, body: { ...input.body, ...write } } : input) as never, context);
+    const { status, text } = await invoke(request, handle, () => undefined);
     // The response of a subrequest can be far larger than the one that the client receives.
     this.#served.responseBytes = Math.max(this.#served.responseBytes, text?.length ?? 0);
     return { status, value: (text === undefined ? undefined : JSON.parse(text)) as Output<Id> };

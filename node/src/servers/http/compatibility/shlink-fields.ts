@@ -75,14 +75,13 @@ export async function newLinkOf(
   const link = {
     ...changes,
     forwardQuery: changes['forwardQuery'] ?? true,
-    expiresAt: hasEnded ? earliestExpiry(exchange) : changes['expiresAt'],
     code,
     codeLength: slug === undefined ? scalarOf(fields['shortCodeLength']) : undefined,
     domain: domain === defaultDomain ? undefined : domain,
   };
   return {
     link: Object.fromEntries(Object.entries(link).filter(([, value]) => value !== null)),
-    // The recipients of a limited link must not share its visits. The earliest expiry would pass during a search.
+    // The recipients of a limited link must not share its visits, and an expired link is never reused.
     reuse: reuse && !hasEnded && !isSet(changes['maxVisits']),
   };
 }
@@ -96,11 +95,6 @@ async function codeOfSlug(exchange: Exchange, slug: string, domain: string | und
 
 export function isPast({ services }: Exchange, time: unknown): boolean {
   return (timestampMs.safeParse(time).data ?? Infinity) <= services.clock.nowMs();
-}
-
-/** Clients end a link with a past `validUntil`, but an expiry must be in the future when it is validated. */
-export function earliestExpiry({ services }: Exchange): string {
-  return new Date(services.clock.nowMs() + 1000).toISOString();
 }
 
 export function defaultHost(exchange: Exchange): string {

@@ -9,16 +9,7 @@ import type { Exchange } from './exchange.ts';
 import { clicksOf, countedLink, hasKind, shortUrl, storedCode, totalClicks } from './link-calls.ts';
 import type { CountedLink } from './link-calls.ts';
 import { fieldsOfForm } from './shlink-body.ts';
-import {
-  changesOf,
-  defaultHost,
-  domainOf,
-  earliestExpiry,
-  isPast,
-  newLinkOf,
-  shortUrlJson,
-  visitsJson,
-} from './shlink-fields.ts';
+import { changesOf, defaultHost, domainOf, isPast, newLinkOf, shortUrlJson, visitsJson } from './shlink-fields.ts';
 import { listShortUrls, listTags } from './shlink-lists.ts';
 
 interface ShlinkRequest {
@@ -136,7 +127,7 @@ async function readLink(exchange: Exchange, code: string): Promise<CountedLink> 
   }
 }
 
-/** A form resends the past expiry of an expired link, which must not revive it. */
+/** A form resends the past expiry of an expired link, which must not extend its retention. */
 async function expiryOfEdit(exchange: Exchange, code: string, given: unknown): Promise<unknown> {
   if (!isPast(exchange, given)) return given;
   try {
@@ -145,7 +136,7 @@ async function expiryOfEdit(exchange: Exchange, code: string, given: unknown): P
     if (hasKind(error, 'gone')) return undefined;
     if (!hasKind(error, 'forbidden')) throw error;
   }
-  return earliestExpiry(exchange);
+  return given;
 }
 
 async function edit(request: ShlinkRequest): Promise<ApiResponse> {
@@ -159,7 +150,7 @@ async function edit(request: ShlinkRequest): Promise<ApiResponse> {
   });
   const changes = { ...given, expiresAt: await expiryOfEdit(exchange, code, given['expiresAt']) };
   if (Object.values(changes).every((value) => value === undefined)) return get(request);
-  const { value } = await exchange.call('updateLink', { code }, changes);
+  const { value } = await exchange.call('updateLink', { code }, changes, { write: { allowsPastExpiry: true } });
   return json(shortUrlJson(exchange, { ...value, clicks }));
 }
 

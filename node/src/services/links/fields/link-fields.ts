@@ -9,7 +9,21 @@ import { describeCharacter } from './describe-character.ts';
 import type { LinkRetention } from './link-retention.ts';
 import type { PasswordChange } from './passwords.ts';
 
-export interface NewLink extends LinkAttributeChanges, PasswordChange {
+/** Variations of a write that only the APIs of YOURLS and Shlink can request. */
+export interface CompatibleWrite {
+  /** A past expiry ends the link at once, instead of being invalid. */
+  readonly allowsPastExpiry?: boolean | undefined;
+  readonly reuseRules?: ReuseRules | undefined;
+}
+
+interface ReuseRules {
+  /** If the request has tags and no code, only a link with the same tags is reused. */
+  readonly comparesTags: boolean;
+  /** The caller has already tried every link that the search index has for the destination. */
+  readonly skipsSearch: boolean;
+}
+
+export interface NewLink extends LinkAttributeChanges, PasswordChange, CompatibleWrite {
   readonly url: string;
   /** If undefined, a code is generated. */
   readonly code?: string | undefined;
@@ -46,6 +60,8 @@ export const anonymousCreatorId = 'anonymous';
 
 /** 9999-12-31T23:59:59.999Z, the latest time that RFC 3339 can express. */
 const latestMs = 253_402_300_799_999;
+/** Exceeds the differences between the nodes' clocks, so that none of them still redirects. */
+const maxBackdatingMs = 60_000;
 
 export function checkCodeLength(length: number): void {
   const { generatedCodeMinLength: min, generatedCodeMaxLength: max } = limits;
@@ -62,6 +78,17 @@ export function checkExpiry(expiresAtMs: number, nowMs: number): void {
       field: 'expiresAt',
     });
   }
+}
+
+/**
+ * Returns the expiry to store. A past one is at most `maxBackdatingMs` old, because the retention of an expired link
+ * counts from its expiry. @throws ServiceError invalid
+ */
+export function storedExpiry(expiresAtMs: number, nowMs: number, { allowsPastExpiry }: CompatibleWrite): number {
+  if (allowsPastExpiry === true && expiresAtMs <= nowMs)
+    return Math.max(expiresAtMs, Math.floor(nowMs) - maxBackdatingMs);
+  checkExpiry(expiresAtMs, nowMs);
+  return expiresAtMs;
 }
 
 export function checkCreatorId(creatorId: string): void {

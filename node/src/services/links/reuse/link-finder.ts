@@ -79,7 +79,10 @@ export class LinkFinder {
     };
     const findings = await this.#probe(all, sequence, options);
     const missing = all.filter(
-      (wanted) => wanted.code === undefined && (findings.get(wanted)?.kind ?? 'unused') === 'unused',
+      (wanted) =>
+        wanted.code === undefined &&
+        wanted.skipsSearch !== true &&
+        (findings.get(wanted)?.kind ?? 'unused') === 'unused',
     );
     const older = await this.#search(missing, options);
     return all.map((wanted) => older.get(wanted) ?? findings.get(wanted) ?? { kind: 'exhausted' });

@@ -21,6 +21,10 @@ export interface WantedLink {
   readonly prefix?: string | undefined;
   /** If set, the code must have this many characters after the prefix. */
   readonly codeLength?: number | undefined;
+  /** If there are any, the link must have exactly these tags. */
+  readonly tags?: readonly string[] | undefined;
+  /** Only derived codes are considered. */
+  readonly skipsSearch?: boolean | undefined;
 }
 
 /** Returns the option that prevents reuse: the recipients of such links must not share a secret or a quota. */
@@ -52,7 +56,16 @@ export function visibleDifferences(a: Behavior, b: Behavior): readonly string[] 
 }
 
 export function isReusable(link: Link, wanted: WantedLink): boolean {
-  return hasWantedPlace(link, wanted) && visibleDifferences(link, wanted.link).length === 0;
+  return (
+    hasWantedPlace(link, wanted) &&
+    hasWantedTags(link, wanted.tags) &&
+    visibleDifferences(link, wanted.link).length === 0
+  );
+}
+
+/** A request without tags matches any link. */
+export function hasWantedTags({ tags = [] }: Pick<WantedLink, 'tags'>, wanted: readonly string[] = []): boolean {
+  return wanted.length === 0 || (new Set(wanted).size === tags.length && tags.every((tag) => wanted.includes(tag)));
 }
 
 /** Whether the link has the wanted owner, domain and form of code. */
@@ -81,8 +94,11 @@ export function derivedCode(
   wanted: WantedLink & { readonly codeLength: number },
   position: number,
 ): string {
-  const { prefix = '', codeLength, domain } = wanted;
-  const digest = sha256(new ByteWriter().raw(identityOf(wanted)).text(prefix).uint8(codeLength).finish());
+  const { prefix = '', codeLength, domain, tags = [] } = wanted;
+  const input = new ByteWriter().raw(identityOf(wanted)).text(prefix).uint8(codeLength);
+  // All sets of tags share the first code, where requests without tags meet them. Sharing more would exhaust the sequence.
+  if (position > 0) for (const tag of tags.toSorted()) input.text(tag);
+  const digest = sha256(input.finish());
   // The longest code needs more bits than one hash has.
   const halves = [0, 1].map((half) => toHex(sha256(concatBytes(key, digest, Uint8Array.of(position, half)))));
   const digits = BigInt(`0x${halves.join('')}`).toString(36);

@@ -18,12 +18,12 @@ import type { Keyed } from '../../shared/idempotency-keys.ts';
 import { checkUrl } from '../fields/allowed-urls.ts';
 import { checkAttributes, checkValidity } from '../fields/check-attributes.ts';
 import { knownCode } from '../fields/link-codes.ts';
-import { checkExpiry } from '../fields/link-fields.ts';
-import type { OwnerRestriction } from '../fields/link-fields.ts';
+import { storedExpiry } from '../fields/link-fields.ts';
+import type { CompatibleWrite, OwnerRestriction } from '../fields/link-fields.ts';
 import type { PasswordChange } from '../fields/passwords.ts';
 import type { CreateContext } from './new-links.ts';
 
-export interface LinkChanges extends LinkAttributeChanges, PasswordChange {
+export interface LinkChanges extends LinkAttributeChanges, PasswordChange, Pick<CompatibleWrite, 'allowsPastExpiry'> {
   readonly url?: string | undefined;
   /** Null removes the expiry; undefined leaves it as it is. */
   readonly expiresAtMs?: number | null | undefined;
@@ -38,12 +38,12 @@ export function updateCommand(
   changes: LinkChanges,
   options: Keyed & OwnerRestriction,
 ): UpdateLink {
-  const { expiresAtMs, disabled, ifRevision } = changes;
+  const { expiresAtMs: expiry, disabled, ifRevision } = changes;
   const extension = { attributes: checkAttributes(changes, context.policy.destinations), ifCreator: options.ifCreator };
   if (
     changes.url === undefined &&
     extension.attributes === undefined &&
-    expiresAtMs === undefined &&
+    expiry === undefined &&
     disabled === undefined
   ) {
     const fields = ['url', 'expiresAt', 'disabled', ...publicAttributeNames, ...settableOptionNames].join(', ');
@@ -52,8 +52,8 @@ export function updateCommand(
   const code = knownCode(given);
   checkRevision(ifRevision);
   const url = changes.url === undefined ? undefined : checkUrl(changes.url, context.policy.destinations);
-  if (expiresAtMs !== null && expiresAtMs !== undefined) checkExpiry(expiresAtMs, context.clock.nowMs());
-  checkValidity(changes);
+  const expiresAtMs = typeof expiry === 'number' ? storedExpiry(expiry, context.clock.nowMs(), changes) : expiry;
+  checkValidity({ validFromMs: changes.validFromMs, expiresAtMs });
   const canonical = new ByteWriter().text('updateLink').text(code);
   writeOptionalText(canonical, url).uint8(expiresAtMs === null ? 1 : 0);
   writeOptionalNumber(canonical, expiresAtMs ?? undefined).uint8(disabled === undefined ? 2 : Number(disabled));

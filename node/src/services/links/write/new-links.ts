@@ -24,7 +24,7 @@ import { checkUrl } from '../fields/allowed-urls.ts';
 import { checkAttributes, checkValidity } from '../fields/check-attributes.ts';
 import { checkNewCode } from '../fields/link-codes.ts';
 import { checkHost } from '../fields/link-domains.ts';
-import { anonymousCreatorId, checkCodeLength, checkCreatorId, checkExpiry } from '../fields/link-fields.ts';
+import { anonymousCreatorId, checkCodeLength, checkCreatorId, storedExpiry } from '../fields/link-fields.ts';
 import type { LinkPolicy, NewLink } from '../fields/link-fields.ts';
 import { exclusiveOption } from '../reuse/link-identity.ts';
 
@@ -41,7 +41,7 @@ export interface CheckedLink extends Omit<NewLink, LinkAttributeName | 'password
 
 /** @throws ServiceError invalid */
 export function checkNewLink({ policy, clock }: CreateContext, link: NewLink, actor?: Caller): CheckedLink {
-  const { codeLength, expiresAtMs, creatorId = actor?.creatorId } = link;
+  const { codeLength, creatorId = actor?.creatorId } = link;
   const url = checkUrl(link.url, policy.destinations);
   const domain = link.domain === undefined ? defaultDomain : checkHost(link.domain, 'domain');
   const code = link.code === undefined ? undefined : checkNewCode(joinCode(link.code, domain));
@@ -51,9 +51,9 @@ export function checkNewLink({ policy, clock }: CreateContext, link: NewLink, ac
       field: 'codeLength',
     });
   }
-  if (expiresAtMs !== undefined) checkExpiry(expiresAtMs, clock.nowMs());
+  const expiresAtMs = link.expiresAtMs === undefined ? undefined : storedExpiry(link.expiresAtMs, clock.nowMs(), link);
   if (creatorId !== undefined) checkCreatorId(creatorId);
-  checkValidity(link);
+  checkValidity({ validFromMs: link.validFromMs, expiresAtMs });
   const attributes = checkAttributes(link, policy.destinations);
   const exclusive = link.reuse === true ? exclusiveOption(attributes ?? {}) : undefined;
   if (exclusive !== undefined)
@@ -68,6 +68,7 @@ export function checkNewLink({ policy, clock }: CreateContext, link: NewLink, ac
     expiresAtMs,
     creatorId,
     reuse: link.reuse,
+    reuseRules: link.reuseRules,
   };
 }
 

@@ -66,9 +66,11 @@ export async function reuseOrCreate(
 }
 
 function wantedOf({ link }: CheckedRequest): WantedLink {
-  const { url, code, codeLength, expiresAtMs, creatorId = anonymousCreatorId, attributes } = link;
+  const { url, code, codeLength, expiresAtMs, creatorId = anonymousCreatorId, attributes, reuseRules } = link;
   const domain = code === undefined ? link.domain : splitCode(code).domain;
-  return { link: { ...attributes, url, creatorId, expiresAtMs }, domain, code, codeLength };
+  const tags = reuseRules?.comparesTags === true && code === undefined ? attributes?.tags : undefined;
+  const skipsSearch = reuseRules?.skipsSearch;
+  return { link: { ...attributes, url, creatorId, expiresAtMs }, domain, code, codeLength, tags, skipsSearch };
 }
 
 /** The client's idempotency key is not used, because a shard would reject it with a second code. */

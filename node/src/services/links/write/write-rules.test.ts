@@ -124,6 +124,7 @@ it('keeps a disabled code from becoming gone while its visitors reach another ow
   await links.update('own.', { disabled: true }, bob);
   for (const code of ['wiki', 'live']) await links.create({ url, code }, ann);
   await expect(links.delete('wiki.', bob)).rejects.toThrow('removing "wiki." would divert its visitors');
+  await expect(links.update('wiki.', { expiresAtMs: 0, allowsPastExpiry: true }, bob)).rejects.toMatchObject(forbidden);
   await expect(changes.change([{ type: 'deleteLink', code: 'wiki.' }], bob)).rejects.toMatchObject(forbidden);
   await expect(links.update('wiki.', { expiresAtMs }, bob)).rejects.toMatchObject(forbidden);
   await expect(links.restore('wiki.', { ...bob, revision })).rejects.toMatchObject(forbidden);

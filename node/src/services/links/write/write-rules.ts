@@ -25,6 +25,7 @@ import type { UpdateLink } from '../../../core/statemachine/commands/links/updat
 import { withAttributeChanges } from '../../../core/statemachine/rows/attribute-block.ts';
 import { withBlock } from '../../../core/statemachine/rows/link-block.ts';
 import type { LinkVersion } from '../../../core/statemachine/rows/link-history.ts';
+import { isExpired } from '../../../core/statemachine/rows/link-row.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import type { Caller, ServiceDependencies, WriteOptions } from '../../shared/dependencies.ts';
@@ -208,7 +209,9 @@ export async function checkRestore(
   const before = holderOf(latest);
   if (before.isBlocked) return;
   checkDestinations(version, context.policy.destinations);
-  const after = { ...withBlock(version, false), creatorId: before.link.creatorId };
+  // A restore discards an expiry in the past.
+  const { expiresAtMs } = isExpired(version, context.clock.nowMs()) ? before.link : version;
+  const after = { ...withBlock(version, false), creatorId: before.link.creatorId, expiresAtMs };
   const endsRemoval = before.removal !== undefined;
   await checkChange(context, { before, after, endsRemoval, writer: writerOf(options.actor) }, options);
 }
@@ -293,9 +296,8 @@ async function checkClaim(context: CreateContext, claim: Claim, options: CallOpt
   if (error !== undefined) throw error;
 }
 
-/** An expiry in the past does not count, because a restore discards it. */
 function expiresSooner(before: Link, { expiresAtMs = Infinity }: Link, nowMs: number): boolean {
-  return nowMs < expiresAtMs && expiresAtMs < (before.expiresAtMs ?? Infinity);
+  return Math.max(expiresAtMs, nowMs) < (before.expiresAtMs ?? Infinity);
 }
 
 /** Whether an enabled link starts earlier, or has a higher visit limit. */
