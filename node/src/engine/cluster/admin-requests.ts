@@ -238,10 +238,10 @@ export class Admin {
   }
 
   async #advanceHistory(command: AdvanceHistory): Promise<AdminResponse> {
-    const result = await this.#deps.member.driver.propose(command);
-    return result?.ok === true && result.historyToken !== undefined
+    const result = await this.#deps.member.driver.submit(command);
+    return typeof result === 'object' && result.ok && result.historyToken !== undefined
       ? { type: 'historyToken', token: result.historyToken }
-      : toAdminResponse(result ?? 'timeout');
+      : toAdminResponse(result);
   }
 
   /** Proposes a command only if the cluster has reached `level`, because replicas on older releases cannot apply it. */
