@@ -32,6 +32,11 @@ export const leaseMutants: readonly Mutant[] = [
     source: [{ file: 'core/statemachine/changed-links.ts', from: "case 'restoreLink':", to: '' }],
   }),
   broken({
+    name: 'an import does not wait for leases',
+    knownFrom: 'invariant L-I1: every command that changes a link must wait for the lease holders',
+    source: [{ file: 'core/statemachine/changed-links.ts', from: "case 'replaceLink':", to: '' }],
+  }),
+  broken({
     name: 'changes do not wait for leases',
     knownFrom: 'invariant L-I1: a change waits for every replica with a lease',
     source: [{ file: engine, from: 'Math.max(before, grantor.ackedByHolders(nowMs))', to: 'Number.POSITIVE_INFINITY' }],

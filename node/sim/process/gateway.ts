@@ -21,6 +21,8 @@ import { Acks } from '../../src/services/acks/acks.ts';
 import { newChangeService } from '../../src/services/changes/changes.ts';
 import type { ChangeService } from '../../src/services/changes/changes.ts';
 import { EventService } from '../../src/services/events/events.ts';
+import { newImportLinks } from '../../src/services/import-export/import-links.ts';
+import type { ImportLinks } from '../../src/services/import-export/import-links.ts';
 import { newKvService } from '../../src/services/kv/kv.ts';
 import type { KvService } from '../../src/services/kv/kv.ts';
 import type { KvWriteResult, KvWriteRequest } from '../../src/services/kv/write-many.ts';
@@ -93,6 +95,7 @@ export class Gateway {
   readonly #thread: SimThread;
   readonly #shards: ShardsClient;
   readonly #kv: KvService;
+  readonly #importLinks: ImportLinks;
   readonly #redirects: Resolver;
   readonly #localChunks: LocalChunkReader | undefined;
   /** Number of redirects served from memory under a read lease. */
@@ -153,6 +156,7 @@ export class Gateway {
     const destinations = { schemes: new Set(['https']), ownHosts: new Set<string>() };
     this.links = newLinksService(dependencies, { codeLength: 8, destinations });
     this.changes = newChangeService(dependencies, { codeLength: 8, destinations });
+    this.#importLinks = newImportLinks({ ...dependencies, policy: { codeLength: 8, destinations } });
     this.events = new EventService(dependencies, 0);
     this.#kv = newKvService(dependencies);
     this.tools = { ...dependencies, timers };
@@ -264,6 +268,14 @@ export class Gateway {
 
   async restoreLink(code: string, idempotencyKey: string | undefined): Promise<void> {
     await this.links.restore(code, { deadlineMs: this.deadlineMs, idempotencyKey });
+  }
+
+  /** Gives a live or deleted link a destination by an import, which needs no idempotency key to be repeated. */
+  async replaceLink(code: string, url: string): Promise<void> {
+    const row = { code, url, source: { emptyFields: ['forwardQuery'] } };
+    const [result] = await this.#importLinks([row], { deadlineMs: this.deadlineMs, onConflict: 'update' });
+    if (result?.status !== 'updated' && result?.status !== 'restored' && result?.status !== 'exists')
+      throw new Error(`the import of ${code} returned ${JSON.stringify(result)}`);
   }
 
   async getKey(key: Uint8Array): Promise<KvRow | undefined> {

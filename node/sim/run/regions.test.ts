@@ -257,3 +257,25 @@ it('during a partition, a read-only region reports servesStale until staleMaxMs 
   await pass(60 * second);
   expect(servesStale()).toEqual([false, false, false]);
 });
+
+it('a link that an import updates or restores redirects at once in the other region', slow, async () => {
+  const run = await startRegions({ roundTripUs: 80_000, hasTwoHomes: false });
+  const { cluster, finish, pass, gatewayOf } = run;
+  const home = gatewayOf(cluster.founders[0]);
+  const remote = gatewayOf(cluster.remotes[0]);
+  const code = await finish(home.create({ url }, undefined));
+  for (const [importer, visitor, path] of [
+    [home, remote, 'home'],
+    [remote, home, 'remote'],
+  ] as const) {
+    // The visitor's node caches the link under a lease.
+    await pass(second);
+    await finish(visitor.redirect(code));
+    await finish(importer.replaceLink(code, url + path));
+    expect(await finish(visitor.redirect(code))).toBe(url + path);
+    await finish(importer.deleteLink(code, undefined));
+    await finish(importer.replaceLink(code, url));
+    expect(await finish(visitor.redirect(code))).toBe(url);
+  }
+  expect(run.violations.found).toEqual([]);
+});

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { eventLevel, recordLevel } from '@shortlink/common/levels.ts';
+import { eventLevel, importUpdateLevel, recordLevel } from '@shortlink/common/levels.ts';
 import type { ChunkEvent } from '../../src/engine/cold/base/chunk-context.ts';
 import { storedRowsOf } from '../checkers/hot-tier.ts';
 import { checkLinearizability } from '../checkers/linearizability.ts';
@@ -237,6 +237,7 @@ function usersOf(
       workload,
       firstProcess: firstVisitor,
       hasHistory: () => haveShardsReached(cluster, recordLevel),
+      hasImportUpdates: () => haveShardsReached(cluster, importUpdateLevel),
     }),
     new ExpiringLinks({ cluster, violations, isWanted: profile.hasExpiringLinks }),
     new CacheUsers({ ...connections, newestMap, isWanted: profile.hasCacheUsers }),

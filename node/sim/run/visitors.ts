@@ -24,6 +24,7 @@ export interface VisitorsOptions {
   readonly workload: Pick<Workload, 'edit'>;
   /** Whether every shard records link history. */
   readonly hasHistory: () => boolean;
+  readonly hasImportUpdates: () => boolean;
   /** The process number of the first editor in the operation history. Visitors are numbered after the editors. */
   readonly firstProcess: number;
 }
@@ -68,7 +69,7 @@ export class Visitors {
   }
 
   async #edit(editor: number): Promise<void> {
-    const { world, workload, firstProcess, popularity, hasHistory } = this.#options;
+    const { world, workload, firstProcess, popularity, hasHistory, hasImportUpdates } = this.#options;
     const random = world.random(`editor ${editor}`);
     const edit = async (change: OperationInput): Promise<boolean> => {
       if (change.f !== 'create') await world.sleep(random.int(2 * popularity.editEveryUs));
@@ -86,7 +87,8 @@ export class Visitors {
         const update = { f: 'update', key, value: `https://example.com/${key}/${changes}${suffix}` } as const;
         if (hasHistory() && random.chance(undoChance)) {
           const temporaryChange = random.pick<OperationInput>([update, { f: 'delete', key }]);
-          isKnown = (await edit(temporaryChange)) && (await edit({ f: 'restore', key, value }));
+          const byImport = hasImportUpdates() && changes % 2 === 1;
+          isKnown = (await edit(temporaryChange)) && (await edit({ f: 'restore', key, value, byImport }));
         } else {
           isKnown = await edit(update);
           value = update.value;

@@ -351,7 +351,9 @@ export class Workload {
         await gateway.updateLink(key, input.value, idempotencyKey);
         return { result: 'ok' };
       case 'restore':
-        await gateway.restoreLink(key, idempotencyKey);
+        await (input.byImport === true
+          ? gateway.replaceLink(key, input.value)
+          : gateway.restoreLink(key, idempotencyKey));
         return { result: 'ok' };
       case 'delete': {
         if (kind === 'kv') return { result: (await gateway.deleteKey(utf8(key), idempotencyKey)) ? 'ok' : 'absent' };

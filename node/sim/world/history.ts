@@ -11,9 +11,9 @@ export type OperationInput =
   | { readonly f: 'update'; readonly key: string; readonly value: string }
   /**
    * Links only. The operation undoes the last update or deletion. `value` is the destination that the link had before
-   * that change.
+   * that change. With `byImport`, it imports that destination instead of reading it from the link's history.
    */
-  | { readonly f: 'restore'; readonly key: string; readonly value: string }
+  | { readonly f: 'restore'; readonly key: string; readonly value: string; readonly byImport?: boolean }
   | { readonly f: 'put'; readonly key: string; readonly value: string }
   /** If `from` is null, the key must be absent. */
   | { readonly f: 'cas'; readonly key: string; readonly from: string | null; readonly to: string };
