@@ -1470,6 +1470,8 @@ export interface ClickExportPage {
   readonly nextCursor?: string;
   /** Why a filter value can match nothing. */
   readonly warnings?: ReadonlyArray<string>;
+  /** Why a node holds recent clicks in memory. The rows lack them. */
+  readonly clicksHeld?: string;
 }
 
 export interface ClickImport {

@@ -78,6 +78,7 @@ test(
     const held = await stats();
     expect(held).toMatchObject({ partial: true, total: 0 });
     expect(held.clicksHeld).toContain(cause);
+    expect(await get('clicks:export?code=held&format=json')).toMatchObject({ clicksHeld: held.clicksHeld });
     expect(await get('availability')).toMatchObject({
       changes: 'available',
       health: 'warning',

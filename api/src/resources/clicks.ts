@@ -276,6 +276,7 @@ export const clickOperations = {
           truncated,
           nextCursor: z.string().optional(),
           warnings: filterWarnings,
+          clicksHeld: z.string().optional().describe('Why a node holds recent clicks in memory. The rows lack them.'),
         })
         .meta({ id: 'ClickExportPage' }),
       csv: 'All rows, with their field names in the first line.',

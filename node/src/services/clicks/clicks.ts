@@ -212,8 +212,13 @@ export class ClickService {
     await importVisits(this.#dependencies, { link, keepDays: this.#settings.keepDays }, attributed, options);
   }
 
+  /** Returns why a node holds recent clicks in memory. Statistics and exports lack those clicks. */
+  async whyHeld(): Promise<string | undefined> {
+    return this.#dependencies.recentProblems?.().then(whyClicksAreHeld);
+  }
+
   async #completeness(isPartial: boolean): Promise<Pick<ClickStats, 'partial' | 'clicksHeld'>> {
-    const clicksHeld = await this.#dependencies.recentProblems?.().then(whyClicksAreHeld);
+    const clicksHeld = await this.whyHeld();
     return { partial: isPartial || clicksHeld !== undefined, clicksHeld };
   }
 

@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { adminToken, startApi } from '../../../servers/testing/api-fixture.ts';
 import { runCli } from '../../testing/fake-io.ts';
 
@@ -59,4 +59,20 @@ test.each([
   };
   expect(await csvWith()).toContain(row);
   expect(await csvWith(flag)).not.toContain(row);
+});
+
+test('every export reports clicks that are held in memory', async () => {
+  const whyHeld = vi.spyOn(api.clicks, 'whyHeld').mockResolvedValue('a node’s disk is full');
+  onTestFinished(() => whyHeld.mockRestore());
+  const warning = 'recent clicks are held in memory: a node’s disk is full';
+  for (const rows of ['links', 'combinations']) {
+    const { err } = await runCli(['link', 'export-clicks', '--rows', rows], environment);
+    expect(err).toContain(warning);
+  }
+  for (const path of ['clicks?format=csv', 'clicks:export?format=csv', 'clicks:export?format=ndjson']) {
+    const { headers } = await fetch(`${api.origin}/api/v1/${path}`, {
+      headers: { authorization: `Bearer ${adminToken}` },
+    });
+    expect(headers.get('x-shortlink-warning')).toBe(warning.replace('’', "'"));
+  }
 });

@@ -55,16 +55,19 @@ export const linkExportClicks = command({
     const query = { ...selectionOf({ ...flags, codes }), to: flags.to ?? new Date().toISOString(), code, rows };
     const { header, linesOf } = exportText(rows, format);
     const caveats = new Set<Caveat>();
+    let clicksHeld: string | undefined;
     async function* texts(): AsyncGenerator<string> {
       let cursor: string | undefined;
       do {
         const page = await api.exportClicks({ ...query, cursor });
         yield (cursor === undefined ? mark + header : '') + linesOf(page[rows] ?? []);
         for (const caveat of page.caveats ?? []) caveats.add(caveat);
+        clicksHeld ??= page.clicksHeld;
         cursor = page.nextCursor;
       } while (cursor !== undefined);
     }
     await write(io, out, texts());
+    if (clicksHeld !== undefined) io.err(`warning: recent clicks are held in memory: ${clicksHeld}`);
     for (const caveat of caveats) io.err(`warning: ${caveatTexts[caveat] ?? caveat}`);
   },
 });

@@ -24,6 +24,7 @@ export function clickHandlers(clicks: ClickService, shortUrlBase = ''): Handlers
       const isCsv =
         format === undefined ? /^text\/csv\b/i.test(context.message.headers.accept ?? '') : format === 'csv';
       if (!isCsv) return stats;
+      warnIfHeld(context, stats.clicksHeld);
       for (const [name, value] of downloadHeaders('clicks', query, 'csv')) context.setHeader(name, value);
       return new JsonText(clickCsv(stats, omitSelection === true ? undefined : query));
     }),
@@ -32,8 +33,10 @@ export function clickHandlers(clicks: ClickService, shortUrlBase = ''): Handlers
       const query = clicks.withLastDay({ ...stored, interval: 'day' } as const);
       const options = () => ({ ...optionsOf(context), ...context.newDeadline() });
       const request = { clicks, shortUrlBase, rows, query, options };
-      if (format === 'json') return exportPage(request, cursor);
+      const clicksHeld = await clicks.whyHeld();
+      if (format === 'json') return { ...(await exportPage(request, cursor)), clicksHeld };
       const pieces = await exportPieces(request, format, cursor);
+      warnIfHeld(context, clicksHeld);
       const prefix = rows === 'links' ? 'link-clicks' : 'click-combinations';
       for (const [name, value] of downloadHeaders(prefix, query, format)) context.setHeader(name, value);
       return new StreamedText(pieces);
@@ -57,6 +60,11 @@ export function clickHandlers(clicks: ClickService, shortUrlBase = ''): Handlers
       return { accepted: visits.length };
     },
   };
+}
+
+/** A file has no field for the cause, so it becomes the response's warning. */
+function warnIfHeld({ options }: Context, cause: string | undefined): void {
+  if (cause !== undefined) options.onWarning?.(`recent clicks are held in memory: ${cause}`);
 }
 
 function optionsOf({ options, principal }: Context): ClickOptions {

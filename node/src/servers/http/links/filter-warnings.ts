@@ -20,7 +20,7 @@ export function withFilterWarnings<Input, Output extends object>(
     const [first] = warnings;
     if (first === undefined) return output;
     if (!(output instanceof JsonText || output instanceof StreamedText)) return { ...output, warnings: [...warnings] };
-    context.setHeader('x-shortlink-warning', first.replaceAll(/[^ -~]/gu, '?'));
+    context.setHeader('x-shortlink-warning', first.replaceAll('’', "'").replaceAll(/[^ -~]/gu, '?'));
     return output;
   };
 }
