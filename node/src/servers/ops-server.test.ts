@@ -13,13 +13,16 @@ let started: boolean;
 let metrics: LocalMetrics;
 let server: OpsServer;
 let origin: string;
+let dropped: string[];
 
 beforeEach(async () => {
   readiness = { ready: true, waitingFor: undefined };
   live = true;
   started = true;
   metrics = new LocalMetrics();
+  dropped = [];
   server = new OpsServer({
+    onDropped: (reason) => dropped.push(reason),
     maxConnections: 10,
     readiness: () => readiness,
     isStarted: () => started,
@@ -46,6 +49,7 @@ test('pipelined requests share one rendering of the metrics, and too many close 
   socket.resume().write('GET /metrics HTTP/1.1\r\nHost: a\r\n\r\n'.repeat(20));
   await expect.poll(() => socket.closed).toBe(true);
   expect(socket.bytesRead).toBe(0);
+  expect(dropped).toEqual(['pipelining']);
   expect(snapshot).toHaveBeenCalledTimes(1);
   expect((await get('/metrics')).status).toBe(200);
   expect(snapshot).toHaveBeenCalledTimes(2);
@@ -129,6 +133,7 @@ test('unknown paths and POST requests are rejected, but HEAD requests are accept
 test('connections beyond the limit are closed', async () => {
   const small = new OpsServer({
     maxConnections: 1,
+    onDropped: (reason) => dropped.push(reason),
     readiness: () => readiness,
     isStarted: () => true,
     isLive: () => true,
@@ -140,6 +145,7 @@ test('connections beyond the limit are closed', async () => {
   const idle = connect(port, '127.0.0.1');
   await once(idle, 'connect');
   await expect(request()).rejects.toThrow('fetch failed');
+  expect(dropped).toEqual(['limit']);
   idle.destroy();
   await expect
     .poll(async () =>

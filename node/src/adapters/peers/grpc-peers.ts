@@ -10,6 +10,8 @@ import type { sendUnaryData, ServerUnaryCall, ServerDuplexStream, ServerReadable
 import { BytePacer } from '@shortlink/common/byte-pacer.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { observeConnectionErrors } from '@shortlink/proto/connection-errors.ts';
+import type { OnConnectionError } from '@shortlink/proto/connection-errors.ts';
 import { serviceDefinition } from '@shortlink/proto/grpc-service.ts';
 import { FormationResponseSchema, Peer } from '@shortlink/proto/peer.ts';
 import type { FormationRequest, FormationResponse, SnapshotChunk, SnapshotDone } from '@shortlink/proto/peer.ts';
@@ -62,6 +64,7 @@ export interface GrpcPeersOptions {
   readonly queueMaxBytes: number;
   readonly handler: PeerHandler;
   readonly observer: PeersObserver;
+  readonly onDropped?: OnConnectionError;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
@@ -131,6 +134,7 @@ class GrpcTransport implements Peers {
         error === null ? resolve(bound) : reject(listenError(listen, error)),
       );
     });
+    observeConnectionErrors(this.#server, this.#options.onDropped);
     this.#started = true;
     this.#stopWidening = widenServerWindows();
     this.#dialPeers();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
@@ -138,5 +140,28 @@ describe.skipIf(!hasOpenssl())('mutual TLS between nodes (needs openssl)', () =>
     const cause = peer === 'a listener without TLS' ? /wrong version number/ : /respond: [^.]*certificate[^.]*$/;
     await expect(a.peers.call(b.address, utf8('who'), 2000)).rejects.toThrow(cause);
     expect(a.peers.isConnected('node-b') || b.peers.isConnected('node-a')).toBe(false);
+  });
+
+  it.each(['no TLS', 'a certificate from another CA', 'TLS on a plaintext port'])(
+    'counts a caller with %s',
+    async (kind) => {
+      const caller = kind === 'no TLS' ? undefined : { ...theirs, ca: ours.ca };
+      const { b } = await nodes({ a: caller, b: kind === 'TLS on a plaintext port' ? undefined : ours });
+      await expect.poll(() => b.dropped).toContain('malformed');
+    },
+  );
+
+  it('does not count a valid peer or a TCP health check', async () => {
+    const { a, b } = await nodes({ a: ours, b: ours });
+    await once(
+      connect(Number(b.address.split(':')[1]), '127.0.0.1')
+        .resume()
+        .end(),
+      'close',
+    );
+    await fixture.until(() => b.peers.isConnected('node-a'));
+    await a.peers.close();
+    await fixture.until(() => !b.peers.isConnected('node-a'));
+    expect(b.dropped).toEqual([]);
   });
 });

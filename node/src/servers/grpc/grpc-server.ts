@@ -14,6 +14,7 @@ import { limits as sharedLimits } from '@shortlink/common/limits.ts';
 import { AdminService as AdminContract } from '@shortlink/proto/admin.ts';
 import { CacheAdminService as CacheAdminContract, CacheService as CacheContract } from '@shortlink/proto/caches.ts';
 import { ChangeService as ChangesContract } from '@shortlink/proto/changes.ts';
+import { observeConnectionErrors } from '@shortlink/proto/connection-errors.ts';
 import { Health } from '@shortlink/proto/health.ts';
 import { KvService as KvContract } from '@shortlink/proto/kv.ts';
 import { LinkAdminService, LinksService as LinksContract } from '@shortlink/proto/links.ts';
@@ -224,6 +225,8 @@ export class GrpcServer {
     this.#injector = this.#grpc.createConnectionInjector(ServerCredentials.createInsecure());
     const inject = (socket: Socket): void => {
       socket.setNoDelay(true);
+      // The injector may have been replaced since the last connection.
+      observeConnectionErrors(this.#grpc, options.onDropped);
       this.#injector.injectConnection(socket);
     };
     this.#listener = tls === undefined ? createServer(inject) : newTlsListener(tls, inject, options.onDropped);

@@ -47,9 +47,11 @@ test('connections are closed once the streams of one turn exceed the memory', as
 });
 
 test('without spare memory, only the guaranteed connections are accepted', async () => {
-  const limits = new Http2Limits({ spareBytes: 0 }, () => {});
+  const dropped: string[] = [];
+  const limits = new Http2Limits({ spareBytes: 0 }, (reason) => dropped.push(reason));
   onTestFinished(() => limits.stop());
   const sockets = Array.from({ length: 200 }, () => new Socket());
   for (const socket of sockets) limits.admit(socket);
   expect(sockets.filter(({ destroyed }) => !destroyed)).toHaveLength(160);
+  expect(dropped).toEqual(Array(40).fill('memory'));
 });

@@ -312,3 +312,11 @@ test('the admin operations are essential, and work under overload unless their b
   expect((await hold(`[]${' '.repeat(300_000)}`)).status).toBe(503);
   expect((await api.request('GET', '/api/v1/links/a', { token: adminToken })).status).toBe(503);
 });
+
+test.each(['input', 'output'] as const)('a connection that is closed for its buffered %s is counted', (direction) => {
+  const dropped: string[] = [];
+  const budget = new RequestMemory(mib, () => 0, { onDropped: (reason) => dropped.push(reason) })[direction];
+  budget.cover(() => [{ bytes: 1024 * mib, close: () => {} }]);
+  budget.charge(1024 * mib);
+  expect(dropped).toEqual(['buffers']);
+});

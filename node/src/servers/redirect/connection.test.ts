@@ -39,6 +39,7 @@ function connected() {
     },
     () => {},
   );
+  const dropped: string[] = [];
   let isDirty = false;
   const connection = new Connection(socket, {
     batcher,
@@ -48,6 +49,7 @@ function connected() {
     monotonicMs,
     isDraining: () => server.isDraining,
     count: () => {},
+    onDropped: (reason) => dropped.push(reason),
     dirty: () => void (isDirty = true),
   });
   const flush = (): readonly string[] => {
@@ -64,7 +66,7 @@ function connected() {
     connection.sweep(nowMs);
     return flush();
   };
-  return { server, send, sweepAt };
+  return { server, socket, send, sweepAt, dropped };
 }
 
 test('during a drain, a new connection stays open until its first request has been served', () => {
@@ -114,4 +116,15 @@ test('leading empty lines count toward the size limit of the request headers', (
   const { send } = connected();
   expect(send('\r\n'.repeat(8000))).toEqual([]);
   expect(send('\r\n'.repeat(200))).toEqual(['414', 'end']);
+});
+
+test('a client that stops reading is dropped and counted after the write timeout', () => {
+  const { socket, send, sweepAt, dropped } = connected();
+  vi.spyOn(socket, 'write').mockReturnValue(false);
+  send(request);
+  sweepAt(limits.writeTimeoutMs - 1);
+  expect(dropped).toEqual([]);
+  sweepAt(limits.writeTimeoutMs);
+  expect(dropped).toEqual(['timeout']);
+  expect(socket.destroyed).toBe(true);
 });

@@ -250,11 +250,13 @@ describe('connections', () => {
   });
 
   test('rejects connections beyond maxConnections', async () => {
-    const { open } = await start({ maxConnections: 1 });
+    const dropped: string[] = [];
+    const { open } = await start({ maxConnections: 1, onDropped: (reason) => dropped.push(reason) });
     const first = open();
     first.write(get('a'));
     await readUntil(first, '\r\n\r\n');
     expect(await readAll(open())).toBe('');
+    expect(dropped).toEqual(['limit']);
   });
 
   test('on timeout, a connection with incomplete headers gets 408, and an idle connection is closed silently', async () => {

@@ -16,12 +16,14 @@ async function start(outputMaxBytes?: number) {
   let tokens = [pageEntry('read room=chat.*'), ...apiTokens];
   const setPageGrants = (grants: string): void => void (tokens = [pageEntry(grants), ...apiTokens]);
   const errors: unknown[] = [];
+  const dropped: string[] = [];
   const server = new RespServer({
     caches,
     commands: { ...connectionCommands(caches), ...pubsubCommands(rooms) },
     authenticator: newAuthenticator(() => tokens),
     authenticationTimeoutMs: 60_000,
     outputBudget: new BufferBudget(outputMaxBytes ?? 128 * 2 ** 20),
+    onDropped: (reason) => dropped.push(reason),
     onError: (error) => errors.push(error),
   });
   const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
@@ -34,7 +36,7 @@ async function start(outputMaxBytes?: number) {
     await client.call(['AUTH', token]);
     return client;
   };
-  return { rooms, setPageGrants, server, connect };
+  return { rooms, setPageGrants, server, connect, dropped };
 }
 
 it('acknowledges subscriptions in order, and delivers a binary message once per matching subscription', async () => {
@@ -121,4 +123,15 @@ it('closes the connection of a subscriber whose grant is revoked', { tags: ['slo
   await client.call('SUBSCRIBE chat.a');
   setPageGrants('read room=other');
   await expect.poll(() => client.socket.closed).toBe(true);
+});
+
+it('closes and counts a subscriber whose own unread output exceeds the limit', { tags: ['integration'] }, async () => {
+  const { server, connect, dropped } = await start();
+  using stalled = await connect();
+  using publisher = await connect();
+  await stalled.call('SUBSCRIBE a');
+  stalled.socket.pause();
+  const message = 'x'.repeat(2 ** 19);
+  for (let i = 0; i < 200 && server.connectionCount === 2; i++) await publisher.call(['PUBLISH', 'a', message]);
+  expect(dropped).toEqual(['buffers']);
 });

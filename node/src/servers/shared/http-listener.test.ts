@@ -121,13 +121,20 @@ describe.for(['plain', 'TLS'])('with a %s connection', (kind) => {
 
   it('the server closes the connection if the client stops reading a response', async () => {
     const closed = Promise.withResolvers<void>();
-    const { open } = await start(10, (_, response) => {
+    const { open, dropped } = await start(10, (_, response) => {
       response.once('close', closed.resolve).end(Buffer.alloc(32 * 2 ** 20));
     });
     const socket = await open();
     socket.on('error', () => {}).write(request);
     await closed.promise;
     expect(socket.bytesRead).toBeLessThan(2 ** 20);
+    expect(dropped).toEqual(['timeout']);
+  });
+
+  it('counts a connection beyond the limit', async () => {
+    const { port, dropped } = await start(600_000, (_, response) => response.end());
+    for (let i = 0; i < 11; i++) connect({ host, port }).on('error', () => {});
+    await expect.poll(() => dropped).toEqual(['limit']);
   });
 
   it('counts a stalled client that a handler disconnects', async () => {

@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
-import type { Socket } from 'node:net';
-import { afterEach, expect, it } from 'vitest';
+import { connect, createServer, Socket } from 'node:net';
+import { afterEach, expect, it, vi } from 'vitest';
 import { RecordingObserver } from '../../adapters/peers/testing/grpc-fixture.ts';
 import { boundAddress } from '../../servers/shared/listen.ts';
-import { limitConnections, limitPeerConnections, newConnectionPool } from './connection-budget.ts';
+import { LocalMetrics } from '../../telemetry/local-metrics.ts';
+import {
+  countConnection,
+  limitConnections,
+  limitPeerConnections,
+  newConnectionPool,
+  reportDrops,
+} from './connection-budget.ts';
 
 const closers: (() => void)[] = [];
 afterEach(() => {
@@ -74,4 +80,27 @@ it('counts every rejected peer connection, but logs each address at most once an
   nowMs = 3_600_000;
   expect((await visit(port)).outcome).toBe('closed');
   expect({ rejected, lines: observer.lines }).toEqual({ rejected: 4, lines: [line, line] });
+});
+
+it('drops the connections beyond 1,000 while memory is short', () => {
+  const dropped: string[] = [];
+  closers.push(limitConnections({ max: 2000, memory: { isShort: true }, onDropped: (reason) => dropped.push(reason) }));
+  for (let i = 0; i < 1001; i++) countConnection(new Socket());
+  expect(dropped).toEqual(['memory']);
+});
+
+it("counts every drop, but only those for capacity in the port's counter and the log", () => {
+  const metrics = new LocalMetrics();
+  const add = vi.spyOn(metrics, 'add');
+  const logged: object[] = [];
+  const onDropped = reportDrops('engine', { metrics, logger: { warn: (fields) => logged.push(fields) } });
+  onDropped('malformed');
+  onDropped('limit');
+  expect(add.mock.calls).toEqual([
+    ['shortlink_node_connections_dropped_total', 1, { thread: 'engine', reason: 'malformed' }],
+    ['shortlink_node_connections_dropped_total', 1, { thread: 'engine', reason: 'limit' }],
+    ['shortlink_node_peer_connections_dropped_total', 1],
+  ]);
+  onDropped('limit');
+  expect(logged).toEqual([{ reason: 'limit' }]);
 });

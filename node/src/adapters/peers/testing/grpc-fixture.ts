@@ -47,6 +47,8 @@ export class RecordingObserver implements PeersObserver {
 
 export interface GrpcNode extends ContractNode {
   readonly observer: RecordingObserver;
+  /** The reason for each dropped connection. */
+  readonly dropped: readonly string[];
 }
 
 /** In-process nodes that communicate over the loopback interface. */
@@ -55,6 +57,7 @@ export class GrpcFixture implements PeersFixture {
 
   async addNode(options: NodeOptions): Promise<GrpcNode> {
     const observer = new RecordingObserver();
+    const dropped: string[] = [];
     const { clusterId } = options;
     const settings: GrpcPeersOptions = {
       self: {
@@ -68,13 +71,14 @@ export class GrpcFixture implements PeersFixture {
       queueMaxBytes: options.queueMaxBytes ?? 64e6,
       handler: options.handler,
       observer,
+      onDropped: (reason) => dropped.push(reason),
       clock: options.time ?? systemClock,
       timers: options.time ?? systemTimers,
       random: new SystemRandom(),
     };
     const { peers, start } = createGrpcPeers(settings);
     const address = `127.0.0.1:${await start()}`;
-    const node = { peers, address, observer, crash: async () => peers.close() };
+    const node = { peers, address, observer, dropped, crash: async () => peers.close() };
     this.#nodes.push(node);
     return node;
   }
