@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-import { execFileSync } from 'node:child_process';
-import { existsSync, statSync } from 'node:fs';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { defined } from '@shortlink/common/assert.ts';
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { freeBasePort } from '../harness/ports.ts';
+import { freeBasePort, freePorts } from '../harness/ports.ts';
 import { root } from '../harness/program.ts';
+import { eventually } from '../harness/wait.ts';
 import { Installation } from './installation.ts';
 
 /**
@@ -56,6 +59,37 @@ describe('npm archive', () => {
       expect(await followFirstLink(installation)).toBe(destination);
     },
   );
+});
+
+test("the manual's systemd unit starts a node from the installed package, which exits cleanly on SIGTERM", async () => {
+  installation = new Installation('system');
+  const { folder } = installation;
+  const page = readFileSync(join(root, 'docs/operations/hosts.md'), 'utf8');
+  const wordsOf = (line: RegExp): string[] =>
+    defined(line.exec(page)?.[1], `${line.source} in the manual`)
+      .split(' ')
+      .map((word) => (word.endsWith('.tgz') ? archive : word.replace(/^\/(?:opt|etc)\/shortlink/, folder)));
+  await installation.install(...wordsOf(/^npm install (.*)$/m));
+
+  const [peer, redirect, api, grpc, ops] = (await freePorts(5)).map((port) => ({ address: `127.0.0.1:${port}` }));
+  const cluster = { initialNodes: [`a=${peer?.address}`] };
+  const config = { node: { name: 'a' }, data: { dir: join(folder, 'data') }, cluster, peer, redirect, api, grpc, ops };
+  writeFileSync(join(folder, 'node.yaml'), JSON.stringify(config));
+  const [program, ...args] = wordsOf(/^ExecStart=(.*)$/m);
+  // systemd starts a service in the root directory, and without the user's environment.
+  const env = { PATH: '/usr/bin:/bin' };
+  const node = spawn(defined(program, 'program'), args, { cwd: '/', env, stdio: ['ignore', 'ignore', 'inherit'] });
+  await once(node, 'spawn');
+  const exited = once(node, 'exit');
+  try {
+    await eventually('the node is ready', async () => {
+      expect(node.exitCode).toBeNull();
+      return (await fetch(`http://${ops?.address}/readyz`).catch(() => undefined))?.ok === true;
+    });
+  } finally {
+    node.kill('SIGTERM');
+  }
+  expect(await exited).toEqual([0, null]);
 });
 
 test.skipIf(!existsSync(join(root, '.git')))('npm installs the latest commit from Git', async () => {
