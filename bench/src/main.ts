@@ -19,12 +19,11 @@ import { benchCosts } from './workloads/costs.ts';
 import { benchEventReads, benchEventWrites } from './workloads/events.ts';
 import { benchEveryday } from './workloads/everyday.ts';
 import { benchFailover } from './workloads/failover.ts';
+import { benchNodes, benchShards } from './workloads/growth.ts';
 import { benchIdleStreams } from './workloads/idle-streams.ts';
 import { benchIdle } from './workloads/idle.ts';
 import { benchImport } from './workloads/import.ts';
-import { benchLinkReads } from './workloads/link-reads.ts';
 import { benchLoad } from './workloads/load.ts';
-import { benchMessages } from './workloads/messages.ts';
 import type { BenchPlan } from './workloads/plan.ts';
 import { benchPlanners } from './workloads/planners.ts';
 import { profileNode } from './workloads/profile.ts';
@@ -41,12 +40,10 @@ import { benchSize } from './workloads/size.ts';
 import type { SizePlan } from './workloads/size.ts';
 import { benchSoak } from './workloads/soak.ts';
 import { benchSplit } from './workloads/split.ts';
-import { benchStoppedFollower } from './workloads/stopped-follower.ts';
 import { benchStreamClients } from './workloads/stream-clients.ts';
 import { benchStreams } from './workloads/streams.ts';
 import { benchWatchers } from './workloads/watchers.ts';
 import { benchWrites } from './workloads/writes.ts';
-import { benchZipf } from './workloads/zipf.ts';
 
 const exitUsage = 2;
 const exitFailure = 1;
@@ -110,7 +107,6 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     caches: async () => benchCaches(plan, processes),
     backup: async () => benchBackup({ ...sized, settings: flags.set }, processes),
     failover: async () => benchFailover(plan, processes),
-    'stopped-follower': async () => benchStoppedFollower(plan, processes),
     load: async () => benchLoad({ ...sized, loaded: flags.loaded, settings: flags.set }),
     scale: async () => scale(served, processes),
     size: async () => size(sized, flags, processes),
@@ -120,8 +116,8 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     import: async () => benchImport({ ...sized, nodes: flags.nodes, settings: flags.set }, processes),
     split: async () => benchSplit({ ...served, nodes: flags.nodes }, processes),
     regions: async () => benchRegions({ ...plan, roundTripMs: flags['round-trip'] }, processes),
-    'link-reads': async () => benchLinkReads(sized, processes),
-    zipf: async () => benchZipf(plan, processes),
+    nodes: async () => benchNodes(plan, processes),
+    shards: async () => benchShards(plan, processes),
     events: async () => benchEventWrites({ ...sized, nodes: flags.nodes }, processes),
     'event-reads': async () => benchEventReads({ ...sized, nodes: flags.nodes }, processes),
     'click-cpu': async () => benchClickCpu(),
@@ -129,7 +125,6 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     clicks: async () => benchClicks(sized, processes),
     everyday: async () => benchEveryday({ ...sized, loaded: flags.loaded }, processes),
     idle: async () => benchIdle(plan, processes),
-    messages: async () => benchMessages(plan, processes),
     watchers: async () => benchWatchers({ ...plan, watchers: flags.watchers }, processes),
     'stream-clients': async () => benchStreamClients({ ...plan, consumers: flags.watchers }, processes),
     rooms: async () => benchRooms(plan, processes),

@@ -9,6 +9,7 @@ import type { Build } from './build.ts';
 interface ClusterPlan extends Omit<Launch, 'program'> {
   readonly directory: string;
   readonly nodes: number;
+  readonly shards?: number;
   readonly basePort: number;
   readonly regions?: string;
   readonly regionDelayMs?: number;

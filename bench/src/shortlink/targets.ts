@@ -42,20 +42,6 @@ export function createTarget(cluster: Servers, seed: number): Target {
   });
 }
 
-/** Each message updates the same link with a new URL. */
-export function updateTarget(cluster: Servers, code: string, seed: number): Target {
-  return target(cluster, seed, (connection) => {
-    const calls = new PipelinedCalls<MutateRequest, MutateResponse>(
-      (events) => new GrpcStream(connection, LinksService.method.mutate, events),
-    );
-    return async (requestId, { url }) => {
-      const mutation = { case: 'update', value: { code, url } } as const;
-      const response = await calls.call(requestId, create(MutateRequestSchema, { requestId, mutation }));
-      expectOutcome(response.outcome, 'update');
-    };
-  });
-}
-
 /** Puts new keys, one in each message. */
 export function putTarget(cluster: Servers, seed: number): Target {
   return target(cluster, seed, (connection) => {
