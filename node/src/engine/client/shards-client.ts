@@ -34,9 +34,9 @@ import { decodeList, encodeList, readModes } from '../wire/shard-payload.ts';
 import { ColdResolver } from './link-cache/cold-resolver.ts';
 import type { ColdResolverOptions, Resolutions } from './link-cache/cold-resolver.ts';
 import { ConfirmedResolver } from './link-cache/confirmed-resolver.ts';
+import { ForwardingResolver } from './link-cache/forwarding-resolver.ts';
 import { LeasedLinkReader } from './link-cache/leased-link-reader.ts';
 import type { LinkCache } from './link-cache/link-cache.ts';
-import { RegionalResolver } from './link-cache/regional-resolver.ts';
 import { LocalChanges } from './local-changes.ts';
 import { isSeparable, isUnapplied, movedError, ownersOfCommands, ownersOfReads, sendToOwners } from './new-owners.ts';
 import { ReleaseCheck } from './release-check.ts';
@@ -98,8 +98,7 @@ export class ShardsClient implements Shards {
   /** Undefined if this thread cannot use the node's read leases. */
   readonly #leased: LeasedLinkReader | undefined;
   readonly #changes: LocalChanges | undefined;
-  readonly #cold: ColdResolver;
-  readonly #regional: RegionalResolver;
+  readonly #forwarding: ForwardingResolver;
   #map: ClusterMap | undefined;
 
   constructor(options: ShardsClientOptions) {
@@ -110,8 +109,8 @@ export class ShardsClient implements Shards {
     this.#changes = reader && pulse && new LocalChanges(reader, pulse, clock);
     this.#leased =
       reader && tiers && leases && versions && new LeasedLinkReader({ reader, tiers, leases, versions, clock });
-    this.#cold = new ColdResolver({ leased: this.#leased, known: options.knownLinks, cache: options.linkCache });
-    this.#regional = new RegionalResolver({ engine: options.engine, leased: this.#leased, cold: this.#cold });
+    const cold = new ColdResolver({ leased: this.#leased, known: options.knownLinks, cache: options.linkCache });
+    this.#forwarding = new ForwardingResolver({ ...options, map: () => this.#map, leased: this.#leased, cold });
     options.engine.onMap((map) => {
       this.#map = map;
     });
@@ -207,7 +206,7 @@ export class ShardsClient implements Shards {
     if (options.consistency === 'lease' && only?.type === 'link' && operations.length === 1) {
       const link =
         (await this.#leased?.find(shard, only.code, deadlineMs)) ??
-        (this.#map?.regions && (await this.#regional.findInRegion(shard, only.code)));
+        (await this.#forwarding.find(shard, only.code, deadlineMs));
       if (link !== undefined) return [link];
     }
     if (options.consistency !== 'stale' && tiers !== undefined) {
@@ -231,8 +230,7 @@ export class ShardsClient implements Shards {
       return this.#resolve(shard, codes, options);
     const { deadlineMs } = options;
     const confirm = async (some: readonly string[]): Promise<Resolutions> => this.#resolve(shard, some, options);
-    const resolver = this.#map?.regions === undefined ? this.#cold : this.#regional;
-    return resolver.resolve(codes, { shard, deadlineMs, confirm });
+    return this.#forwarding.resolve(codes, { shard, deadlineMs, confirm });
   }
 
   async #resolve(shard: ShardId, codes: readonly string[], options: ReadOptions): Promise<Resolutions> {

@@ -14,7 +14,9 @@ export function replicaNodes(map: ClusterMap | undefined, shard: ShardId, isStal
   return (isStale ? replicas : withoutReaders(replicas)).map(({ nodeId }) => nodeId);
 }
 
-/** Filters `nodes` to the region of `self`. Returns no nodes in a cluster without regions. */
+/** Filters `nodes` to the region of `self`. */
 export function inSameRegion(map: ClusterMap | undefined, self: NodeId, nodes: readonly NodeId[]): readonly NodeId[] {
-  return map?.regions === undefined ? [] : nodes.filter((node) => regionOfNode(map, node) === regionOfNode(map, self));
+  return map?.regions === undefined
+    ? nodes
+    : nodes.filter((node) => regionOfNode(map, node) === regionOfNode(map, self));
 }

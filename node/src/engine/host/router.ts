@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { firstLevel, newestLevel, releaseFor } from '@shortlink/common/levels.ts';
@@ -8,7 +7,7 @@ import { nodeName } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { encodeJson } from '../../core/cluster/map-codec.ts';
 import { isReader } from '../../core/cluster/regions.ts';
-import type { ChunkCopies, ChunkCopyRange } from '../../ports/chunk-peers.ts';
+import type { ChunkCopies } from '../../ports/chunk-peers.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ColdTier } from '../../ports/cold-tier.ts';
 import type { ForwardKind, ForwardRequest, ForwardStatus, Peers } from '../../ports/peers.ts';
@@ -16,7 +15,6 @@ import type { Random } from '../../ports/random.ts';
 import type { SearchEndpoint } from '../../ports/search-index.ts';
 import type { EngineEvent, EngineObserver } from '../contract/engine-observer.ts';
 import type { NoResult } from '../wire/admin-response.ts';
-import { decodeChunkCopyRange } from '../wire/chunk-copy-range-codec.ts';
 import { levelOfRead } from '../wire/read-level.ts';
 import { errorPayload } from '../wire/respond.ts';
 import type { Respond } from '../wire/respond.ts';
@@ -26,6 +24,7 @@ import { departureTexts } from './departure.ts';
 import type { Forwarder } from './forwarder.ts';
 import { noLease, readLeased } from './leased-read.ts';
 import type { QuorumLossDetector } from './quorum-loss-detector.ts';
+import { readCopy } from './read-copy.ts';
 import { inSameRegion, replicaNodes } from './replica-choices.ts';
 import type { Replica } from './replica.ts';
 import type { Replicas } from './replicas.ts';
@@ -95,15 +94,6 @@ function isStaleRead({ kind, payload }: RoutedRequest): boolean {
   return kind === 'read' && payload[0] === readModes.stale;
 }
 
-function rangeOf(payload: Uint8Array): ChunkCopyRange | undefined {
-  try {
-    return decodeChunkCopyRange(payload);
-  } catch (error) {
-    if (error instanceof DecodeError) return undefined;
-    throw error;
-  }
-}
-
 /**
  * Serves each request locally, or forwards it to another node.
  *
@@ -123,7 +113,7 @@ export class Router {
   }
 
   route(request: RoutedRequest, respond: Respond): void {
-    if (request.kind === 'copy') return this.#readCopy(request.payload, respond);
+    if (request.kind === 'copy') return readCopy(this.#options.chunkCopies, request.payload, respond);
     if (request.kind === 'search') return void this.#search(request, respond);
     if (request.kind === 'map') return respond('ok', encodeJson(this.#options.map() ?? null));
     const { departure } = this.#options.replicas;
@@ -196,16 +186,6 @@ export class Router {
     else respond('ok', response);
   }
 
-  #readCopy(payload: Uint8Array, respond: Respond): void {
-    const range = rangeOf(payload);
-    if (range === undefined) return respond('refused', errorPayload('malformed chunk copy request'));
-    const { name, offset, length } = range;
-    void this.#options.chunkCopies.read(name, offset, length).then((bytes) => {
-      if (bytes === undefined) respond('unavailable', errorPayload(`this node has no copy of ${name}`));
-      else respond('ok', bytes);
-    });
-  }
-
   /** Returns the node that leads a shard, as far as this node knows. */
   leaderOf(shard: ShardId): NodeId | undefined {
     const replica = this.#options.replicas.byShard.get(shard);
@@ -258,13 +238,15 @@ export class Router {
 
   /** Serves a read under the local replica's lease, or forwards it to one other replica in this region. */
   #readLeased(replica: Replica | undefined, request: RoutedRequest, respond: Respond): void {
-    const { clock, readNowMs, random, ring } = this.#options;
+    const { clock, readNowMs, random, ring, map } = this.#options;
     if (replica?.canRead === true && replica.leases.isHeld) {
       const payload = request.payload.subarray(1);
       const read = { payload, isHot: false, deadlineMs: clock.monotonicMs() + request.timeoutMs, nowMs: readNowMs };
       return readLeased(replica.leases, payload, (to) => this.#coldChecks.read(replica, read, to), respond);
     }
-    const nodes = request.hops > 0 ? [] : this.#replicasInRegion(request).filter((node) => !ring.isSilent(node));
+    // Within one region, a local replica without a lease confirms the read, so that it can use its cache.
+    const isLocal = request.hops > 0 || (replica?.canRead === true && map()?.regions === undefined);
+    const nodes = isLocal ? [] : this.#replicasInRegion(request).filter((node) => !ring.isSilent(node));
     const node = nodes[random.int(Math.max(1, nodes.length))];
     if (node === undefined) return respond('unavailable', errorPayload(noLease));
     this.sendToNode(node, { ...request, hops: 1 }, respond);
@@ -292,7 +274,7 @@ export class Router {
    * tell which connected nodes are hung.
    */
   #toAnyReplica(request: RoutedRequest, respond: Respond): void {
-    const near = this.#replicasInRegion(request);
+    const near = this.#options.map()?.regions === undefined ? [] : this.#replicasInRegion(request);
     const isConnected = (node: NodeId): boolean => this.#options.peers.isConnected(node);
     const nodes = near.length > 0 ? near : this.#otherReplicas(request).filter(isConnected);
     const known = this.#leaderByShard.get(request.shard);

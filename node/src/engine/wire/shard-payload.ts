@@ -7,7 +7,7 @@ import { ByteWriter } from '@shortlink/common/byte-writer.ts';
  * The read mode, which is the first byte of a read payload.
  * - `hot` is linearizable, but returns the result `cold` instead of reading chunks. A node that does not support this
  *   mode reads the chunks anyway.
- * - `lease` reads links under a read lease in a multi-region cluster; see `readLeased`.
+ * - `lease` reads links under a read lease; see `readLeased`.
  */
 export const readModes = { linearizable: 0, stale: 1, hot: 2, lease: 3 } as const;
 
