@@ -18,6 +18,9 @@ export const signedTokenLevel = 3;
  */
 export const leaseLevel = 2;
 
+/** From this level on, the leader of a quiet group omits most heartbeats (docs/spec/wire-peer.md). */
+export const quietGroupLevel = 8;
+
 /** From this level on, several key-value writes may share one idempotency key (the `kvWrites` command). */
 export const sharedKvKeyLevel = 2;
 

@@ -135,6 +135,7 @@ function copyFrame(frame: PeerFrame): PeerFrame {
     packet: frame.packet,
     heartbeat: frame.heartbeat === undefined ? undefined : { ...frame.heartbeat },
     silentNodes: frame.silentNodes?.slice(),
+    quietGroups: frame.quietGroups?.slice(),
     isSalvaged: frame.isSalvaged,
     clockMs: frame.clockMs,
     mapEpoch: frame.mapEpoch,

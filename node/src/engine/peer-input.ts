@@ -52,6 +52,7 @@ export class PeerInput implements PeerHandler {
       replicas.locations.observe(shard, message.from, from);
       replicas.deliver(shard, message);
     }
+    for (const shard of frame.quietGroups ?? []) replicas.deliverQuiet(shard, from);
     for (const { shard, message } of frame.leases ?? []) {
       const replica = replicas.byShard.get(shard);
       if (replica?.replicaId === message.to) replica.leases.receive(message);

@@ -150,7 +150,7 @@ it.for([
 
 it('lease: a read uses a barrier if the link changes or the lease is withdrawn during the read', async () => {
   const { cluster, follower } = await leasedCluster();
-  const { linkVersions, leaseBoard } = follower.deps;
+  const { linkVersions } = follower.deps;
   const place = linkVersions.bucketOf(shard, 'a');
   let isChanging = false;
   const recording = apiAt(cluster, follower, () => {
@@ -160,7 +160,7 @@ it('lease: a read uses a barrier if the link changes or the lease is withdrawn d
   expect(await recording.read('lease')).toMatchObject({ usedBarrier: true });
   linkVersions.changed(place);
   expect(await recording.read('lease')).toMatchObject({ usedBarrier: false });
-  const ending = apiAt(cluster, follower, () => leaseBoard.withdraw(shard));
+  const ending = apiAt(cluster, follower, () => void follower.replicas.byShard.get(shard)?.leases.end());
   expect(await ending.read('lease')).toMatchObject({ usedBarrier: true });
 });
 

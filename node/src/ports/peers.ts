@@ -100,6 +100,8 @@ export interface PeerFrame {
   readonly requests: readonly ForwardRequest[];
   readonly replies: readonly ForwardReply[];
   readonly leases?: readonly GroupLease[] | undefined;
+  /** The groups that the sender still leads, and whose heartbeats it has omitted. */
+  readonly quietGroups?: readonly ShardId[] | undefined;
   /** Sent in a frame of its own, which a congested transport drops before any Raft message. */
   readonly packet?: ChannelPacket | undefined;
   readonly heartbeat?: NodeHeartbeat | undefined;

@@ -27,10 +27,12 @@ function decoded(parts: readonly Uint8Array[]): PeerFrame {
     if ('fault' in frame) throw new Error(frame.fault);
     return frame;
   });
+  const quietGroups = frames.flatMap((frame) => frame.quietGroups ?? []);
   const leases = frames.flatMap((frame) => frame.leases ?? []);
   return {
     raft: frames.flatMap((frame) => frame.raft),
     leases: leases.length === 0 ? undefined : leases,
+    quietGroups: quietGroups.length === 0 ? undefined : quietGroups,
     requests: frames.flatMap((frame) => frame.requests),
     replies: frames.flatMap((frame) => frame.replies),
     packet: frames.find((frame) => frame.packet !== undefined)?.packet,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes and decodes peer frames, which carry all traffic on the stream between two nodes. Snapshots use a separate
 // call. A large frame is split into gRPC messages of limited size.
-import type { NodeId } from '@shortlink/common/ids.ts';
+import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import type {
   ChannelPacket,
   ForwardReply,
@@ -38,6 +38,7 @@ const fields = {
   silence: 10,
   isSalvaged: 35,
   leases: 11,
+  quietGroups: 12,
   packet: 65,
 } as const;
 
@@ -82,6 +83,7 @@ export class FrameEncoder {
     if (frame.isSalvaged === true) this.#add(frame, 1, (writer, flag) => writer.uint(fields.isSalvaged, flag));
     for (const message of frame.raft) this.#add(frame, message, writeGroupMessage);
     for (const lease of frame.leases ?? []) this.#add(frame, lease, writeLeaseField);
+    for (const shard of frame.quietGroups ?? []) this.#add(frame, shard, writeQuietGroupField);
     for (const request of frame.requests) this.#add(frame, request, writeRequestField);
     for (const reply of frame.replies) this.#add(frame, reply, writeReplyField);
     if (frame.packet !== undefined) this.#add(frame, frame.packet, writePacketField);
@@ -148,6 +150,10 @@ function writeLeaseField(writer: WireWriter, lease: GroupLease): void {
   writeLease(writer, fields.leases, lease);
 }
 
+function writeQuietGroupField(writer: WireWriter, shard: ShardId): void {
+  writer.presentUint(fields.quietGroups, shard);
+}
+
 function writeHeartbeatField(writer: WireWriter, heartbeat: NodeHeartbeat): void {
   writeNodeHeartbeat(writer, fields.heartbeat, heartbeat);
 }
@@ -194,6 +200,7 @@ function readFrame(reader: WireReader): PeerFrame {
   const requests: ForwardRequest[] = [];
   const replies: ForwardReply[] = [];
   let leases: GroupLease[] | undefined;
+  let quietGroups: ShardId[] | undefined;
   let packet: ChannelPacket | undefined;
   let clockMs = 0;
   let mapEpoch = 0;
@@ -207,6 +214,7 @@ function readFrame(reader: WireReader): PeerFrame {
     else if (field === fields.heartbeats) raft.push(reader.nested((r) => readHeartbeat(r, 'MsgHeartbeat')));
     else if (field === fields.heartbeatResponses) raft.push(reader.nested((r) => readHeartbeat(r, 'MsgHeartbeatResp')));
     else if (field === fields.leases) (leases ??= []).push(reader.nested(readLease));
+    else if (field === fields.quietGroups) (quietGroups ??= []).push(reader.uint32());
     else if (field === fields.clockMs) clockMs = reader.uint();
     else if (field === fields.mapEpoch) mapEpoch = reader.uint();
     else if (field === fields.heartbeat) heartbeat = reader.nested(readNodeHeartbeat);
@@ -214,12 +222,27 @@ function readFrame(reader: WireReader): PeerFrame {
     else if (field === fields.silence) silentNodes = reader.nested(readSilentNodes);
     else if (field === fields.packet) packet = reader.nested(readPacket);
     else reader.skip();
-    if (raft.length + requests.length + replies.length + (leases?.length ?? 0) > partMaxItems)
+    if (
+      raft.length + requests.length + replies.length + (leases?.length ?? 0) + (quietGroups?.length ?? 0) >
+      partMaxItems
+    )
       throw new WireError(`the batch has more than ${partMaxItems} messages`);
   }
   for (const { message } of raft) {
     const fault = faultOf(message);
     if (fault !== undefined) throw new WireError(fault);
   }
-  return { raft, requests, replies, leases, packet, heartbeat, silentNodes, isSalvaged, clockMs, mapEpoch };
+  return {
+    raft,
+    requests,
+    replies,
+    leases,
+    quietGroups,
+    packet,
+    heartbeat,
+    silentNodes,
+    isSalvaged,
+    clockMs,
+    mapEpoch,
+  };
 }

@@ -37,9 +37,17 @@ export class RawNode {
     this.#readyState = newReadyState(this.#raft);
   }
 
-  /** Advances the logical clock. */
-  tick(ticks = 1): void {
-    tick(this.#raft, ticks);
+  /**
+   * Advances the logical clock. With `mayOmitHeartbeats`, a leader omits heartbeats whose responses it does not need,
+   * and then returns true. The driver must instead have `restartElectionTimer` called on each follower.
+   */
+  tick(ticks = 1, mayOmitHeartbeats = false): boolean {
+    return tick(this.#raft, ticks, mayOmitHeartbeats);
+  }
+
+  /** Reports that this follower's leader is still leading. */
+  restartElectionTimer(): void {
+    if (this.#raft.role === 'follower') this.#raft.electionElapsed = 0;
   }
 
   /** The number of ticks since this replica last received a message from its leader. Always 0 on the leader. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { quietGroupLevel } from '@shortlink/common/levels.ts';
 import type { HardState, Message } from '../../core/raft/model/types.ts';
 import type { CancelTimer, Clock, Timers } from '../../ports/clock.ts';
 import type { KvEngine, WriteBatch } from '../../ports/kv-engine.ts';
@@ -100,6 +101,7 @@ export class Host implements TurnPhases {
       observer,
       stampMs: clockGuard.trustedNowMs(replicas.clusterSize),
       nowMs: clock.monotonicMs(),
+      announceQuiet: replicas.level >= quietGroupLevel ? this.#announceQuiet : undefined,
       stepLater: (replica, delayMs) => this.#activateLater(replica, delayMs),
     };
     const work = newTurnWork();
@@ -226,6 +228,14 @@ export class Host implements TurnPhases {
     else if (replica.spares.mayWait(message)) outbox.appendLater(node, grouped);
     else outbox.raft(node, grouped);
   }
+
+  readonly #announceQuiet = ({ shard, replicaId, raw }: Replica): void => {
+    const { replicas, outbox } = this.#options;
+    for (const member of raw.members()) {
+      const node = member === replicaId ? undefined : replicas.locations.nodeOf(shard, member);
+      if (node !== undefined) outbox.quiet(node, shard);
+    }
+  };
 
   #activateLater(replica: Replica, delayMs: number): void {
     if (replica.isPaced) return;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { NodeId } from '@shortlink/common/ids.ts';
+import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type {
   ForwardReply,
@@ -16,6 +16,7 @@ interface PendingFrame {
   readonly requests: ForwardRequest[];
   readonly replies: ForwardReply[];
   leases?: GroupLease[];
+  quietGroups?: ShardId[];
   heartbeat?: NodeHeartbeat;
   silentNodes?: readonly NodeId[];
   isSalvaged?: true;
@@ -66,6 +67,11 @@ export class Outbox {
   lease(to: NodeId, lease: GroupLease): void {
     if (lease.message.kind === 'released') this.#held(to).releases.set(lease.shard, lease);
     else (this.#frameFor(to).leases ??= []).push(lease);
+  }
+
+  /** Names a quiet group that this node leads, instead of sending its heartbeat. */
+  quiet(to: NodeId, shard: ShardId): void {
+    (this.#frameFor(to).quietGroups ??= []).push(shard);
   }
 
   /** The monotonic time at which the next delayed message must be sent, or undefined if there is none. */

@@ -23,6 +23,7 @@ import type { LeaseDeps } from './lease-deps.ts';
 import { isLowPriorityWrite } from './low-priority.ts';
 import { ProposalPace } from './proposal-pace.ts';
 import { ProposalQueue } from './proposal-queue.ts';
+import { Quiescence } from './quiescence.ts';
 import { ReadTracker } from './read-tracker.ts';
 import { ReplicaLeases } from './replica-leases.ts';
 import { SnapshotPauses } from './snapshot-pauses.ts';
@@ -70,6 +71,7 @@ export class Replica {
   readonly leases: ReplicaLeases;
   readonly spares: SpareFollowers;
   readonly silence: FollowerSilence;
+  readonly quiescence: Quiescence;
   readonly lags: LearnerLags;
   readonly snapshotPauses: SnapshotPauses;
   readonly meter: LoadMeter;
@@ -137,6 +139,7 @@ export class Replica {
     });
     this.spares = new SpareFollowers(options.key.replicaId, this.raw);
     this.silence = new FollowerSilence(options.settings.electionTicks);
+    this.quiescence = new Quiescence(this.raw);
     this.lags = new LearnerLags(this.raw, this.silence);
     this.snapshotPauses = new SnapshotPauses(options.settings.electionTicks);
     this.leases = new ReplicaLeases(this, options.leases, this.log.knownChanges(), salt);
@@ -212,13 +215,15 @@ export class Replica {
     this.#campaignInTicks = bootstrapCampaignTicks;
   }
 
-  tick(nowMs: number, ticks: number): void {
+  /** Returns true if this replica leads a quiet group, and has omitted the heartbeats that were due. */
+  tick(nowMs: number, ticks: number, hasQuietGroups: boolean): boolean {
+    const mayOmit = hasQuietGroups && this.isLeader && !this.isMeta && this.quiescence.check();
     this.acknowledgements.tick();
-    this.silence.tick(ticks);
     for (const follower of this.snapshotPauses.tick(ticks)) this.raw.reportSnapshot(follower, 'failed');
     // A diverged replica must not lead. Without ticks, it starts no elections and, if it is the leader, stops sending
     // heartbeats.
-    if (this.healthy) this.raw.tick(ticks);
+    const isQuiet = this.healthy && this.raw.tick(ticks, mayOmit);
+    if (!isQuiet) this.silence.tick(ticks);
     if (this.#campaignInTicks > 0 && --this.#campaignInTicks === 0 && this.lead === 0) this.raw.campaign();
     for (const context of this.reads.tick(nowMs)) this.raw.readIndex(context);
     if (!this.isLeader) this.reads.failBehind();
@@ -226,6 +231,7 @@ export class Replica {
     this.leases.tick(nowMs);
     this.lags.tick(this.isLeader ? this.machine.confState.learners : [], nowMs);
     if (this.#offered !== undefined && ++this.#offered.ticks > offeredSnapshotTicks) this.#dropOffered();
+    return isQuiet;
   }
 
   /** Takes ownership of the snapshot reader for a MsgSnap. Returns undefined if the reader has since been closed. */

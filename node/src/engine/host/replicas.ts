@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { ShardId } from '@shortlink/common/ids.ts';
+import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
+import { firstLevel } from '@shortlink/common/levels.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { Message } from '../../core/raft/model/types.ts';
 import { ReplicaLocations } from './replica-locations.ts';
@@ -14,6 +16,8 @@ export class Replicas {
   readonly locations = new ReplicaLocations();
   /** The epoch of the current cluster map, or 0 before the first map. */
   mapEpoch = 0;
+  /** The feature level of the current map. */
+  level: number = firstLevel;
   /** The number of nodes in the current map. */
   clusterSize = 1;
   /** Set once the node has left Raft for a salvage: see `Departure`. Its replicas are never stepped again. */
@@ -31,6 +35,7 @@ export class Replicas {
   /** Updates the replica locations and peer addresses from the map. */
   useMap(map: ClusterMap): void {
     this.mapEpoch = map.epoch;
+    this.level = levelOf(map);
     this.clusterSize = map.nodes.length;
     this.sourceShards = map.succession?.from ?? [];
     this.locations.useMap(map);
@@ -66,6 +71,17 @@ export class Replicas {
     if (replica === undefined || replica.key.replicaId !== message.to || this.departure !== undefined) return;
     replica.inbox.push(message);
     this.activate(replica);
+  }
+
+  /** Handles the notice that a node still leads a quiet group; see `Quiescence`. */
+  deliverQuiet(shard: ShardId, from: NodeId): void {
+    const replica = this.byShard.get(shard);
+    const heartbeat = replica?.quiescence.lastHeartbeat;
+    if (replica === undefined || heartbeat === undefined) return;
+    if (this.locations.nodeOf(shard, heartbeat.from) !== from) return;
+    if (replica.lead === heartbeat.from) replica.raw.restartElectionTimer();
+    // The replica has forgotten this leader. Repeating a message is safe, because the network may do the same.
+    else this.deliver(shard, heartbeat);
   }
 
   /** Returns false once the replica has been destroyed, even if this node has a newer replica of the same shard. */

@@ -13,6 +13,8 @@ export interface StepContext {
   readonly stampMs: number | undefined;
   readonly nowMs: number;
   readonly observer: EngineObserver;
+  /** Notifies the followers of a quiet group. Undefined while a node may not support that. */
+  readonly announceQuiet: ((replica: Replica) => void) | undefined;
   /** Steps the replica again after a delay. */
   readonly stepLater: (replica: Replica, delayMs: number) => void;
 }
@@ -22,13 +24,16 @@ export function stepReplica(replica: Replica, context: StepContext): void {
   const { raw } = replica;
   const inbox = replica.inbox;
   replica.inbox = [];
-  for (const message of inbox) replica.silence.observe(message);
+  for (const message of inbox) {
+    replica.silence.observe(message);
+    replica.quiescence.observe(message);
+  }
   // A diverged replica must not lead, so it ignores leadership transfers (P-I17).
   for (const message of inbox) if (replica.healthy || message.type !== 'MsgTimeoutNow') raw.step(message);
   if (replica.ticksPending > 0) {
     const ticks = replica.ticksPending;
     replica.ticksPending = 0;
-    replica.tick(context.nowMs, ticks);
+    if (replica.tick(context.nowMs, ticks, context.announceQuiet !== undefined)) context.announceQuiet?.(replica);
   }
   replica.lead = raw.basicStatus().lead;
   replica.meter.setLeading(replica.isLeader, context.nowMs);

@@ -167,6 +167,7 @@ export const arbitraryFrame: fc.Arbitrary<PeerFrame> = fc.record({
   leases: fc.option(fc.array(fc.record({ shard: uint32, message: lease }), { minLength: 1, maxLength: 4 }), {
     nil: undefined,
   }),
+  quietGroups: fc.option(fc.array(uint32, { minLength: 1, maxLength: 4 }), { nil: undefined }),
   packet: fc.option(fc.record({ service: uint32, payload: bytes }), { nil: undefined }),
   heartbeat: fc.option(heartbeat, { nil: undefined }),
   silentNodes: fc.option(fc.array(fc.stringMatching(/^[0-9a-f]{16}$/), { maxLength: 5 }), { nil: undefined }),
