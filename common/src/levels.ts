@@ -18,6 +18,9 @@ export const signedTokenLevel = 3;
  */
 export const leaseLevel = 2;
 
+/** From this level on, nodes without a replica may hold read leases too. */
+export const gatewayLeaseLevel = 8;
+
 /** From this level on, the leader of a quiet group omits most heartbeats (docs/spec/wire-peer.md). */
 export const quietGroupLevel = 8;
 

@@ -66,3 +66,43 @@ it('nodes serve redirects from memory under a read lease, and add an Age header 
     return /^shortlink_node_redirects_total\{result="stale"\} [1-9]/m.test(text);
   });
 });
+
+it('a node without a replica serves redirects from its cache, and never an outdated one', async () => {
+  await using cluster = await TestCluster.start({ nodes: 2, replicas: 1, set: ['clicks.enabled=false'] });
+  expect((await createLink(cluster.node(0), { url, code: 'known' })).status).toBe(201);
+  let leases: number[] = [];
+  await eventually('the replica’s lease', async () => {
+    leases = await Promise.all(cluster.nodes.map(async (node) => metric(node, 'shortlink_node_read_lease')));
+    return leases.includes(1);
+  });
+  const leader = cluster.node(leases.indexOf(1));
+  const gateway = cluster.node(leases.indexOf(0));
+  const destination = async (): Promise<string | null> =>
+    (await fetch(`${gateway.redirect}/known`, { redirect: 'manual' })).headers.get('location');
+  const untilCached = async (): Promise<void> => {
+    const before = await metric(gateway, 'shortlink_node_leased_redirects_total');
+    await eventually('redirects from the cache', async () => {
+      await destination();
+      return (await metric(gateway, 'shortlink_node_leased_redirects_total')) > before;
+    });
+  };
+  const update = async (path: string): Promise<void> => {
+    const request = { method: 'PATCH', headers: { 'content-type': 'application/json' } };
+    const body = JSON.stringify({ url: url + path });
+    expect((await fetch(`${leader.api}/api/v1/links/known`, { ...request, body })).status).toBe(200);
+  };
+
+  await untilCached();
+  await update('running');
+  expect(await destination()).toBe(`${url}running`);
+
+  await untilCached();
+  gateway.signal('SIGSTOP');
+  await update('frozen').finally(() => gateway.signal('SIGCONT'));
+  expect(await destination()).toBe(`${url}frozen`);
+
+  await untilCached();
+  expect(await destination()).toBe(`${url}frozen`);
+  await fetch(`${leader.api}/api/v1/links/known`, { method: 'DELETE' });
+  expect(await followEverywhere([gateway], 'known')).toEqual([410]);
+});

@@ -6,6 +6,7 @@ import { decodeHello, encodeHello } from '../../node/src/adapters/peers/hello.ts
 import { arbitraryFrame } from '../../node/src/adapters/peers/testing/arbitrary-frames.ts';
 import { decodeMap, encodeJson } from '../../node/src/core/cluster/map-codec.ts';
 import { formed, mapOf, nodeInfo } from '../../node/src/core/cluster/testing/maps.ts';
+import type { GatewayRequest, GatewayResponse } from '../../node/src/core/lease/gateway-message.ts';
 import { newMessage } from '../../node/src/core/raft/model/message.ts';
 import { decodeCommand, encodeCommand } from '../../node/src/core/statemachine/command-codec.ts';
 import {
@@ -27,6 +28,12 @@ import {
   encodeRowsPart,
 } from '../../node/src/engine/snapshots/snapshot-codec.ts';
 import { decodeChunkCopyRange, encodeChunkCopyRange } from '../../node/src/engine/wire/chunk-copy-range-codec.ts';
+import {
+  decodeGatewayRequest,
+  decodeGatewayResponse,
+  encodeGatewayRequest,
+  encodeGatewayResponse,
+} from '../../node/src/engine/wire/gateway-lease-codec.ts';
 import { decodeList, encodeList } from '../../node/src/engine/wire/shard-payload.ts';
 import type { PeerFrame } from '../../node/src/ports/peers.ts';
 import { decodeHubMessage, encodeHubMessage } from '../../node/src/services/rooms/room-codec.ts';
@@ -128,6 +135,22 @@ export const targets: readonly Target[] = [
     values: [{ name: 'c/chunks/1', offset: 7, length: 4096 }],
     encode: encodeChunkCopyRange,
     decode: decodeChunkCopyRange,
+  }),
+  codecTarget<GatewayRequest>('gateway-request', {
+    values: [
+      { kind: 'poll', id: 2 ** 50, term: 3, acked: 9, settled: 7 },
+      { kind: 'return', id: 1 },
+    ],
+    encode: encodeGatewayRequest,
+    decode: decodeGatewayRequest,
+  }),
+  codecTarget<GatewayResponse>('gateway-response', {
+    values: [
+      { kind: 'grant', term: 3, durationMs: 900, timeMs: 5, settled: 7, changed: [1, 300], through: 9, changing: [4] },
+      { kind: 'denial', lead: 2 },
+    ],
+    encode: encodeGatewayResponse,
+    decode: decodeGatewayResponse,
   }),
   codecTarget('cluster-map', {
     values: [mapOf(formed({ nodes: 3, shards: 4 })), undefined],

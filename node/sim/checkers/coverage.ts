@@ -16,6 +16,7 @@ const branchesByText = new Map([
   ['lease is not expired', 'a vote is withheld while there is a leader'],
   ['stepped down to follower since quorum is not active', 'a leader steps down without a quorum'],
   ['starts an election to get leadership', 'leadership is transferred'],
+  ['gateway lease acquired', 'a node without a replica acquires a lease'],
   ['] restored snapshot', 'a snapshot is installed'],
   ['transition out of joint configuration', 'a joint configuration is left'],
   ['empty replica added', 'a replica is added'],

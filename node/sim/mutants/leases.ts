@@ -25,6 +25,9 @@ const fewEditors = {
   popularity: { links: 2, editEveryUs: 700_000, visitEveryUs: 10_000 },
 };
 
+/** Two of the five nodes have no replica. */
+const withGateways = { founders: 5 };
+
 export const leaseMutants: readonly Mutant[] = [
   broken({
     name: 'a restore does not wait for leases',
@@ -129,12 +132,42 @@ export const leaseMutants: readonly Mutant[] = [
       },
     ],
   }),
+  broken({
+    name: 'changes do not wait for gateways',
+    knownFrom: 'invariant L-I11: a change waits for every gateway with a lease',
+    source: [{ file: engine, from: 'acked, ackedByGateways, ', to: 'acked, ' }],
+    profile: { ...withGateways, faults: ['isolate', 'slow link'] },
+  }),
+  broken({
+    name: 'a gateway invalidates a link before its change is released',
+    knownFrom: 'invariant L-I12: until the release, a replica may still return the previous destination',
+    source: [
+      {
+        file: 'engine/host/gateway-lease.ts',
+        from: 'of grant.changed) linkVersions.invalidate',
+        to: 'of grant.changing) linkVersions.invalidate',
+      },
+    ],
+    profile: withGateways,
+  }),
+  broken({
+    name: 'a new leader ignores the gateways of its predecessor',
+    knownFrom: 'invariant L-I13: the acknowledgements of all members do not cover gateways',
+    source: [
+      { file: 'core/lease/earlier-leases.ts', from: 'if (!this.#gatewayFreeMembers.has(member)) return 0;', to: '' },
+    ],
+    profile: { ...withGateways, faults: ['transfer without a gateway'] },
+  }),
   {
     name: 'a replica with an expired lease reports that it is up to date',
     knownFrom: 'invariant L-I7: a stale read reflects every write that is older than its reported age',
     breaks: 'bounded staleness',
     source: [
-      { file: engine, from: 'clock.monotonicMs() - this.#publishedEndMs + leaseLengthMs - driftMarginMs', to: '0' },
+      {
+        file: 'engine/host/lease-publisher.ts',
+        from: 'clock.monotonicMs() - this.#publishedEndMs + leaseLengthMs - driftMarginMs',
+        to: '0',
+      },
     ],
     mutation: { profile: busyShard(['isolate'], { clients: 1, thinkMs: 1_000, hasStaleReaders: true }) },
   },

@@ -139,6 +139,8 @@ export class Faults {
       case 'transfer leadership':
         void this.membership.transfer(random);
         return true;
+      case 'transfer without a gateway':
+        return this.#transferWithoutGateway();
       case 'move a shard':
         return moveShard(this.#cluster, random);
       case 'wipe':
@@ -181,6 +183,25 @@ export class Faults {
       (node) => node.process === undefined || node.process.pausedUntilUs > this.#cluster.world.nowUs,
     );
     return this.#partitions > 0 || unavailable.length >= Math.floor((this.#profile.founders - 1) / 2);
+  }
+
+  /** Transfers a shard's leadership while a node without a replica is isolated, and cannot return its lease. */
+  #transferWithoutGateway(): boolean {
+    const { live } = this.#cluster;
+    const shard = this.#cluster.newestMap()?.shards[0];
+    if (shard === undefined || this.#isStrained()) return false;
+    const replicas = live.map(({ process }) => process?.engine.replicas.byShard.get(shard.id));
+    const gateway = live[replicas.indexOf(undefined)];
+    const follower = replicas.find((replica) => replica?.isLeader === false);
+    if (gateway === undefined || follower === undefined) return false;
+    follower.raw.transferLeader(follower.replicaId);
+    return this.#block(
+      between(
+        [gateway],
+        live.filter((node) => node !== gateway),
+      ),
+      2 * second,
+    );
   }
 
   #disturbNetwork(name: FaultName, node: SimNode): boolean {

@@ -36,6 +36,7 @@ const nodeFaultNames = [
 export type FaultName =
   | (typeof nodeFaultNames)[number]
   | 'disconnect'
+  | 'transfer without a gateway'
   | 'quick restarts'
   | RegionFaultName
   | ChunkFaultName;

@@ -162,7 +162,7 @@ it('confirms all unknown codes of a batch with one barrier, and cold links only 
   barrier.mockClear();
   expect(await resolve('c1-x', 'c0', 'c2-x', 'c3-x')).toEqual(['notFound', next, 'notFound', 'notFound']);
   expect(barrier).toHaveBeenCalledOnce();
-  holder.engine.deps.leaseBoard.withdraw(1);
+  holder.engine.replicas.byShard.get(1)?.leases.end();
   expect(await follow('c0')).toEqual([next, 'after a barrier']);
 });
 

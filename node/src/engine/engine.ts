@@ -26,6 +26,7 @@ import { healthCheck } from './health.ts';
 import { ClockGuard } from './host/clock-guard.ts';
 import { Departure } from './host/departure.ts';
 import { Forwarder } from './host/forwarder.ts';
+import { GatewayLeases } from './host/gateway-leases.ts';
 import { Host } from './host/host.ts';
 import { isHousekeepingUrgent, proposeHousekeeping } from './host/housekeeping.ts';
 import { drainLeaderships, handOverLeaderships } from './host/leaderships.ts';
@@ -69,6 +70,7 @@ export class Engine implements EngineApi, PeerHandler {
   readonly #config: EngineConfig;
   readonly #clockGuard: ClockGuard;
   readonly #forwarder: Forwarder;
+  readonly #gatewayLeases: GatewayLeases;
   /** The components that handle a lost leader, a lost quorum or a salvage on each tick. */
   readonly #failureHandlers: readonly { tick(ticks: number): void }[];
   readonly #barrier: ReadBarrier;
@@ -121,7 +123,8 @@ export class Engine implements EngineApi, PeerHandler {
     const lifecycle = new ReplicaLifecycle({ ...base, transfers, openMachine, settings: config.raft });
     const quorumLoss = new QuorumLossDetector({ ...base, electionTicks: config.raft.electionTicks });
     const control = new GroupControl(replicas, ring, clock, new ShardProbe(base));
-    const router = new Router({ ...base, ring, quorumLoss, control });
+    this.#gatewayLeases = new GatewayLeases(base);
+    const router = new Router({ ...base, ring, quorumLoss, control, gatewayLeases: this.#gatewayLeases });
     const parts = { ...base, config, self, router, quorumLoss };
     const member = new ClusterMember({ ...parts, peerAddresses, ring, lifecycle, disk: host.disk });
     const health = healthCheck({ ...parts, formation: member.formation });
@@ -158,9 +161,9 @@ export class Engine implements EngineApi, PeerHandler {
     return this.volume.nodeId;
   }
 
-  /** The number of forwarded requests in flight. */
+  /** The number of forwarded requests in flight, except for the polls of gateway leases. */
   get forwardsWaiting(): number {
-    return this.#forwarder.waitingCount;
+    return this.#forwarder.waitingCount - this.#gatewayLeases.pollCount;
   }
 
   /** The largest offset from another node's wall clock, or undefined if there is no recent reading. */
@@ -178,6 +181,7 @@ export class Engine implements EngineApi, PeerHandler {
     for (const handler of this.#failureHandlers) handler.tick(ticks);
     this.host.tick(ticks);
     this.#forwarder.tick();
+    this.#gatewayLeases.tick();
     this.relay.tick();
     for (const run of this.#onTick.splice(0)) run();
     // Without a trusted clock, this node cannot timestamp writes, so another node should lead.
@@ -247,6 +251,7 @@ export class Engine implements EngineApi, PeerHandler {
    */
   async drain(ticks: number): Promise<void> {
     const nextTick = async (): Promise<void> => new Promise((resolve) => void this.#onTick.push(resolve));
+    this.#gatewayLeases.leave();
     await drainLeaderships(this.replicas, ticks, nextTick);
     for (const replica of this.replicas.byShard.values()) replica.leases.leave();
     this.replicas.wake();

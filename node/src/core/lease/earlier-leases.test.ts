@@ -10,6 +10,7 @@ function group(acked: Record<number, number>) {
   const known = new Map(Object.entries(acked).map(([id, index]) => [Number(id), index]));
   const leases = new EarlierLeases({ members: () => known.keys(), ackedIndex: (id) => known.get(id) }, startMs);
   leases.becomeLeader();
+  for (const id of [1, 2, 3]) leases.markGatewayFree(id);
   return { known, leases };
 }
 
@@ -22,6 +23,10 @@ it('a new leader makes a change visible once each member has acknowledged it or 
   expect(leases.ackedByAll(laterMs)).toBe(8);
   // Another leader may have granted a lease to a member since this replica was last the leader.
   leases.becomeLeader();
+  for (const id of [1, 2, 3]) {
+    expect(leases.ackedByAll(laterMs)).toBe(0);
+    leases.markGatewayFree(id);
+  }
   expect(leases.ackedByAll(laterMs)).toBe(7);
 });
 

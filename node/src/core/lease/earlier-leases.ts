@@ -11,8 +11,9 @@ export interface GroupMembers extends Pick<GroupKnowledge, 'ackedIndex'> {
 }
 
 /**
- * A new leader does not know which leases earlier leaders granted, but only members can hold a lease. A change is
- * therefore safe to release once every member has acknowledged it, provided that no member left recently.
+ * A new leader does not know which leases earlier leaders granted, but only members and their gateways can hold one. A
+ * change is therefore safe to release once every member has acknowledged it and has no gateways left, provided that no
+ * member left recently.
  */
 export class EarlierLeases {
   readonly #group: GroupMembers;
@@ -21,6 +22,8 @@ export class EarlierLeases {
   #leftUntilMs: number;
   /** Members that reported, in this leader's term, that they hold no lease. */
   readonly #leaseFreeMembers = new Set<ReplicaId>();
+  /** Members that reported, in this leader's term, that all gateway leases from their own terms have ended. */
+  readonly #gatewayFreeMembers = new Set<ReplicaId>();
 
   /**
    * @param nowMs the time at which this replica started. The replica cannot know which members left the group before
@@ -51,6 +54,11 @@ export class EarlierLeases {
   /** Call when this replica becomes leader. */
   becomeLeader(): void {
     this.#leaseFreeMembers.clear();
+    this.#gatewayFreeMembers.clear();
+  }
+
+  markGatewayFree(replica: ReplicaId): void {
+    this.#gatewayFreeMembers.add(replica);
   }
 
   /** Records that a replica holds no lease and can no longer obtain one from an earlier leader. */
@@ -62,8 +70,10 @@ export class EarlierLeases {
   ackedByAll(nowMs: number): number {
     if (nowMs < this.#leftUntilMs) return 0;
     let index = Number.POSITIVE_INFINITY;
-    for (const member of this.#group.members())
+    for (const member of this.#group.members()) {
+      if (!this.#gatewayFreeMembers.has(member)) return 0;
       if (!this.#leaseFreeMembers.has(member)) index = Math.min(index, this.#group.ackedIndex(member) ?? 0);
+    }
     return index;
   }
 }

@@ -8,8 +8,13 @@ interface BetweenReplicas {
   readonly term: number;
 }
 
+interface ToLeader extends BetweenReplicas {
+  /** True while gateway leases that the sender granted as a leader may be active. */
+  readonly hasGateways?: boolean;
+}
+
 /** Asks the leader to grant or renew a lease. */
-export interface LeaseRequest extends BetweenReplicas {
+export interface LeaseRequest extends ToLeader {
   readonly kind: 'ask';
   /**
    * The request number, which the sender later uses to look up the time at which it sent the request. The value 0 asks
@@ -49,7 +54,7 @@ export interface ReleasedNotice extends BetweenReplicas {
  * Sent by a replica that is shutting down, to give back its lease. `ask` is the number of the request for which the
  * lease was granted.
  */
-export interface LeaseReturn extends BetweenReplicas {
+export interface LeaseReturn extends ToLeader {
   readonly kind: 'return';
   readonly ask: number;
 }

@@ -27,3 +27,6 @@ export const maxRoundTripMs = 300;
  * interval would leave gaps between leases.
  */
 export const remoteRenewIntervalMs = 150;
+
+/** How long the leader keeps a gateway's poll waiting. A lease starts at the poll, so it must span two intervals. */
+export const gatewayRenewIntervalMs = 300;

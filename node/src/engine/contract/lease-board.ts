@@ -16,6 +16,9 @@ export interface SharedLease {
   readonly publishedMs: number;
 }
 
+/** A gateway lease has no rows. It tags cached links with a number that no storage slot reaches. */
+export const firstGatewaySlot = 2 ** 30;
+
 /** The table size, a power of two. If two shards collide, one is served without a lease. */
 const entryCount = 2 ** 11;
 const wordsPerEntry = 8;
@@ -88,7 +91,7 @@ export class LeaseBoard {
   /** Returns whether a previously read lease has been held continuously until `nowMs`. */
   holds(lease: SharedLease, shard: ShardId, nowMs: number): boolean {
     const present = this.read(shard);
-    return present?.number === lease.number && leftMs(present.endMs, nowMs) > 0;
+    return present?.number === lease.number && present.slot === lease.slot && leftMs(present.endMs, nowMs) > 0;
   }
 
   /** Returns the time since the shard's lease lapsed; undefined if it is active or was never held. */

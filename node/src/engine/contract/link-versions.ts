@@ -3,8 +3,11 @@ import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 
-/** The table size, a power of two. Collisions only cause extra cache misses. */
-const bucketCount = 2 ** 18;
+/**
+ * The table size, a power of two. Collisions only cause extra cache misses. Nodes exchange buckets, so neither the size
+ * nor the hash function may change.
+ */
+export const bucketCount = 2 ** 18;
 /** The word after the table. */
 const epochIndex = 2 * bucketCount;
 
@@ -27,7 +30,12 @@ export class LinkVersions {
 
   /** Increments the version of a code, given as the bytes in its row key. Only the engine calls this. */
   increment(shard: ShardId, code: Uint8Array): void {
-    Atomics.add(this.words, 2 * bucketOfBytes(shard, code), 1);
+    this.invalidate(bucketOfBytes(shard, code));
+  }
+
+  /** Increments the version of a bucket. Only the engine calls this. */
+  invalidate(bucket: number): void {
+    Atomics.add(this.words, 2 * bucket, 1);
   }
 
   /** Records an unsettled change to a link in this bucket. Only the engine calls this. */

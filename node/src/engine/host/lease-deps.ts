@@ -1,9 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import type { LeaseMessage } from '../../core/lease/lease-message.ts';
+import type { RawNode } from '../../core/raft/raw-node.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { LeaseBoard } from '../contract/lease-board.ts';
 import type { LinkVersions } from '../contract/link-versions.ts';
+import type { Machine } from '../machines/machine.ts';
+import type { GroupLog } from '../storage/group-log.ts';
+
+/** The replica that the leases belong to. */
+export interface LeasedReplica {
+  readonly shard: ShardId;
+  readonly replicaId: ReplicaId;
+  readonly raw: Pick<RawNode, 'basicStatus' | 'members' | 'ackedIndex' | 'quorumValue' | 'termAt' | 'isReconfiguring'>;
+  readonly log: Pick<GroupLog, 'hardState'>;
+  readonly machine: Machine;
+  readonly healthy: boolean;
+}
 
 /** Dependencies shared by all replicas on a node. */
 export interface LeaseDeps {

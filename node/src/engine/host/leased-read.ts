@@ -2,10 +2,12 @@
 import { decodeReadOp, decodeReadResult, encodeReadResult } from '../../core/statemachine/reads/read-codec.ts';
 import type { ReadOp, ReadResult } from '../../core/statemachine/reads/reads.ts';
 import { decodeRequest } from '../machines/shard-machine.ts';
+import { decodeGatewayRequest, encodeGatewayResponse } from '../wire/gateway-lease-codec.ts';
 import { errorPayload } from '../wire/respond.ts';
 import type { Respond } from '../wire/respond.ts';
 import { decodeList, encodeList } from '../wire/shard-payload.ts';
 import type { ReplicaLeases } from './replica-leases.ts';
+import type { Replica } from './replica.ts';
 
 export const noLease = 'no replica in this region holds a read lease';
 
@@ -34,4 +36,15 @@ export function readLeased(
     );
     respond('ok', encodeList(results, encodeReadResult));
   });
+}
+
+/** Passes a request for a gateway lease to the local replica. */
+export function serveGateway(replica: Replica | undefined, payload: Uint8Array, respond: Respond): void {
+  const requests = decodeRequest(payload, decodeGatewayRequest);
+  const request = typeof requests === 'string' ? undefined : requests[0];
+  if (request === undefined) return respond('refused', errorPayload('malformed gateway lease request'));
+  if (replica === undefined) return respond('unavailable', errorPayload('this node has no replica of the shard'));
+  replica.leases.receiveFromGateway(request, (grant) =>
+    respond('ok', encodeGatewayResponse(grant ?? { kind: 'denial', lead: replica.lead })),
+  );
 }

@@ -4,38 +4,24 @@
 // committed, and acknowledged by every replica with an unexpired lease. Before acknowledging, a replica stops serving
 // that link from memory. It resumes once the change is *settled*: applied locally and known to be released. A failed
 // replica therefore delays changes by at most one lease. See docs/spec/read-leases.md.
-import type { ReplicaId, ShardId } from '@shortlink/common/ids.ts';
+import type { ReplicaId } from '@shortlink/common/ids.ts';
 import { ChangeLog } from '../../core/lease/change-log.ts';
 import { EarlierLeases } from '../../core/lease/earlier-leases.ts';
+import { GatewayGrantor } from '../../core/lease/gateway-grantor.ts';
+import type { Authority, RespondToGateway } from '../../core/lease/gateway-grantor.ts';
+import type { GatewayRequest } from '../../core/lease/gateway-message.ts';
 import { LeaseEligibility } from '../../core/lease/lease-eligibility.ts';
 import { LeaseGrantor } from '../../core/lease/lease-grantor.ts';
 import { LeaseHolder } from '../../core/lease/lease-holder.ts';
 import type { LeaseRequest, LeaseMessage } from '../../core/lease/lease-message.ts';
 import { driftMarginMs, leaseLengthMs, maxRoundTripMs, remoteRenewIntervalMs } from '../../core/lease/lease-times.ts';
 import type { Entry, LogIndex } from '../../core/raft/model/types.ts';
-import type { RawNode } from '../../core/raft/raw-node.ts';
-import type { Machine } from '../machines/machine.ts';
 import { bootstrapEntry } from '../storage/bootstrap-log.ts';
-import type { GroupLog, KnownChanges } from '../storage/group-log.ts';
-import type { LeaseDeps } from './lease-deps.ts';
+import type { KnownChanges } from '../storage/group-log.ts';
+import type { LeaseDeps, LeasedReplica } from './lease-deps.ts';
+import { LeasePublisher } from './lease-publisher.ts';
 import { ReleaseQueue } from './release-queue.ts';
 import type { ReleaseWaiter } from './release-queue.ts';
-
-/**
- * An expired lease is withdrawn after this time. The value exceeds the maximum age of a stale redirect, and is half the
- * range of a signed 32-bit millisecond difference, so that comparisons never wrap around.
- */
-const longAgoMs = 2 ** 30;
-
-/** The replica that the leases belong to. */
-export interface LeasedReplica {
-  readonly shard: ShardId;
-  readonly replicaId: ReplicaId;
-  readonly raw: Pick<RawNode, 'basicStatus' | 'members' | 'ackedIndex' | 'quorumValue' | 'termAt' | 'isReconfiguring'>;
-  readonly log: Pick<GroupLog, 'hardState'>;
-  readonly machine: Machine;
-  readonly healthy: boolean;
-}
 
 /** Runs the lease protocol for one replica, as a holder and, while it leads, as the grantor. */
 export class ReplicaLeases {
@@ -65,7 +51,10 @@ export class ReplicaLeases {
   #isLeaving = false;
   /** Entries up to this index may close the shard, so the replica takes no lease until it has applied them. */
   #closingUpTo: LogIndex = 0;
-  #publishedEndMs = 0;
+  readonly #publisher: LeasePublisher;
+  readonly #gateways: GatewayGrantor;
+  /** The last term whose leader was notified that this replica has no gateways. */
+  #gatewayFreeTerm = 0;
   /** The reason why the replica was closed, or undefined while it is open. */
   #closedBecause: string | undefined;
 
@@ -78,6 +67,9 @@ export class ReplicaLeases {
     this.#released = known.released;
     this.#saved = known.released;
     this.#unknownUpTo = known.unknownUpTo;
+    this.#changes.forgetUpTo(Math.max(known.released, known.unknownUpTo));
+    this.#publisher = new LeasePublisher(replica, deps);
+    this.#gateways = new GatewayGrantor(this.#changes, (nowMs) => this.#authority(nowMs), deps.clock.monotonicMs());
     this.appended(known.entries);
   }
 
@@ -98,12 +90,7 @@ export class ReplicaLeases {
 
   /** An upper bound on the staleness of local rows: only writes younger than this may be missing (L-I7). */
   get ageMs(): number {
-    const { clock } = this.#deps;
-    const hadLease = this.#publishedEndMs > 0;
-    // Leadership was confirmed at the start of the last lease, and all earlier writes are applied locally.
-    if (hadLease) return Math.max(0, clock.monotonicMs() - this.#publishedEndMs + leaseLengthMs - driftMarginMs);
-    // Fall back to comparing the wall clocks of two nodes.
-    return Math.max(0, clock.nowMs() - this.#replica.machine.status().timeMs);
+    return this.#publisher.ageMs;
   }
 
   /** Returns the released index if it has advanced since the last call. */
@@ -131,6 +118,7 @@ export class ReplicaLeases {
       for (const bucket of buckets) linkVersions.changing(bucket);
       this.#changes.add({ index, buckets });
     }
+    if (!this.#changes.isEmpty) this.#gateways.notify(this.#deps.clock.monotonicMs());
   }
 
   /** Returns whether the entry at an index changes the link with this code. */
@@ -171,6 +159,7 @@ export class ReplicaLeases {
   tick(nowMs: number): void {
     const { machine, raw, healthy } = this.#replica;
     this.#waiting.expire(nowMs);
+    this.#gateways.tick(nowMs);
     if (!healthy) return void this.end();
     this.advance();
     this.#eligibility.tick(this.#released, nowMs);
@@ -185,7 +174,7 @@ export class ReplicaLeases {
       const intervalMs = this.#isRemote ? remoteRenewIntervalMs : undefined;
       if (this.#holder.isDue(hardState.term, nowMs, intervalMs)) this.#requestLease(lead, hardState.term, nowMs);
     }
-    this.#publish(nowMs);
+    this.#publisher.publish(this.#holder.lease(nowMs), nowMs);
   }
 
   receive(message: LeaseMessage): void {
@@ -196,6 +185,8 @@ export class ReplicaLeases {
         return this.#handleRequest(message, nowMs);
       case 'return':
         if (message.term === hardState.term) this.#earlier.markLeaseFree(message.from);
+        if (message.term === hardState.term && message.hasGateways !== true)
+          this.#earlier.markGatewayFree(message.from);
         return this.#grantor?.returned(message.from, message.ask);
       case 'released':
         this.#released = Math.max(this.#released, message.released);
@@ -208,11 +199,16 @@ export class ReplicaLeases {
     }
   }
 
+  receiveFromGateway(request: GatewayRequest, respond: RespondToGateway): void {
+    this.#gateways.receive(request, respond, this.#deps.clock.monotonicMs());
+    this.advance();
+  }
+
   /** Advances the released and settled indexes, and notifies waiters. */
   advance(): void {
     const nowMs = this.#deps.clock.monotonicMs();
     const { machine, raw } = this.#replica;
-    const { role, hardState } = raw.basicStatus();
+    const { role, hardState, lead } = raw.basicStatus();
     const applied = machine.appliedIndex;
     if (role !== 'leader') this.#grantor = undefined;
     else if (this.#grantor === undefined || this.#ledTerm !== hardState.term) this.#lead(hardState.term, nowMs);
@@ -224,7 +220,12 @@ export class ReplicaLeases {
     this.#forget(settled);
     if (this.#grantor !== undefined && machine.hasLeases && settled.length > 0) this.#announceReleased();
     const isExtended = this.#holder.settled(this.#settled, nowMs);
-    if (settled.length > 0 || (isExtended && this.#isRemote)) this.#publish(nowMs);
+    if (settled.length > 0 || (isExtended && this.#isRemote)) this.#publisher.publish(this.#holder.lease(nowMs), nowMs);
+    this.#gateways.notify(nowMs);
+    // L-I13: A new leader is waiting for this report, so do not delay it until the next renewal.
+    const isReportDue = this.#gatewayFreeTerm !== hardState.term && role === 'follower' && lead !== 0;
+    if (isReportDue && machine.hasLeases && this.#replica.healthy && !this.#gateways.mayHaveHolders(nowMs))
+      this.#requestLease(lead, hardState.term, nowMs);
     this.#waiting.release(this.#settled);
   }
 
@@ -239,6 +240,7 @@ export class ReplicaLeases {
     this.#earlier.replaced(this.#deps.clock.monotonicMs());
     this.#abandonChanges();
     this.#unknownUpTo = this.#replica.machine.appliedIndex;
+    this.#changes.forgetUpTo(this.#unknownUpTo);
     this.advance();
   }
 
@@ -257,7 +259,8 @@ export class ReplicaLeases {
     const ask = this.end();
     const { lead, hardState } = this.#replica.raw.basicStatus();
     if (lead === 0 || lead === this.#replica.replicaId || !this.#isSaved(hardState.term)) return;
-    this.#send(lead, { kind: 'return', ask, term: hardState.term });
+    const hasGateways = this.#gateways.mayHaveHolders(this.#deps.clock.monotonicMs());
+    this.#send(lead, { kind: 'return', ask, term: hardState.term, hasGateways });
   }
 
   /** Call when the replica is destroyed or the node shuts down. */
@@ -273,12 +276,22 @@ export class ReplicaLeases {
     return this.#deps.hasLeases && !this.#isLeaving && hasLeases && isOpen && appliedIndex >= this.#closingUpTo;
   }
 
+  #authority(nowMs: number): Authority | undefined {
+    const { raw, machine, healthy } = this.#replica;
+    const term = this.#ledTerm;
+    if (this.#grantor === undefined || raw.basicStatus().hardState.term !== term || !healthy) return undefined;
+    if (!this.#takesLeases() || raw.isReconfiguring || this.#settled < this.#unknownUpTo) return undefined;
+    const endMs = this.#grantor.authorityEndMs(nowMs);
+    return { term, endMs, settled: this.#settled, timeMs: machine.status().timeMs };
+  }
+
   /** Becomes the grantor. Replicas may still hold leases from earlier leaders, unknown to this leader. */
   #lead(term: number, nowMs: number): void {
     const { raw, replicaId } = this.#replica;
     this.#ledTerm = term;
     this.#eligibility.reset();
     this.#earlier.becomeLeader();
+    this.#earlier.markGatewayFree(replicaId);
     this.#grantor = new LeaseGrantor(replicaId, raw);
     // If no earlier leader wrote an entry, nothing was released, so no earlier lease can be active.
     const isFirst = raw.termAt(bootstrapEntry.index + 1) === term;
@@ -289,7 +302,8 @@ export class ReplicaLeases {
   #release(grantor: LeaseGrantor, applied: LogIndex, nowMs: number): void {
     const before = this.#released;
     const acked = Math.max(before, grantor.ackedByHolders(nowMs));
-    const free = Math.max(before, Math.min(acked, this.#ackedDespiteEarlier(applied, nowMs)));
+    const ackedByGateways = this.#gateways.ackedByHolders(this.#ledTerm);
+    const free = Math.max(before, Math.min(acked, ackedByGateways, this.#ackedDespiteEarlier(applied, nowMs)));
     this.#released = Math.max(before, this.#freeUpTo(applied, free));
     if (this.#released > before || this.#released === applied) this.#waitingSinceMs = nowMs;
   }
@@ -315,6 +329,8 @@ export class ReplicaLeases {
     if (grantor === undefined || ask.term !== hardState.term) return;
     grantor.recordRequest(ask);
     if (ask.ask === 0) this.#earlier.markLeaseFree(ask.from);
+    if (ask.hasGateways !== true) this.#earlier.markGatewayFree(ask.from);
+    if (nowMs < this.#quietUntilMs) this.advance();
     const mayGrant = ask.ask !== 0 && this.#takesLeases() && this.#isUpToDate(ask.from, nowMs);
     const durationMs = mayGrant ? grantor.grant(ask, nowMs) : 0;
     const round = grantor.newRound(nowMs);
@@ -344,7 +360,9 @@ export class ReplicaLeases {
     // from an earlier leader after a restart.
     if (!this.#takesLeases() && !this.#isSaved(term)) return;
     const { ask, round } = this.#holder.ask(term, nowMs);
-    this.#send(lead, { kind: 'ask', term, round, ask: this.#takesLeases() ? ask : 0 });
+    const hasGateways = this.#gateways.mayHaveHolders(nowMs);
+    if (!hasGateways) this.#gatewayFreeTerm = term;
+    this.#send(lead, { kind: 'ask', term, round, ask: this.#takesLeases() ? ask : 0, hasGateways });
   }
 
   /** Returns whether the term has been persisted. */
@@ -362,20 +380,6 @@ export class ReplicaLeases {
   #send(to: ReplicaId, message: WithoutReplicas<LeaseMessage>): void {
     const { shard, replicaId } = this.#replica;
     this.#deps.sendLease(shard, { ...message, from: replicaId, to });
-  }
-
-  /** Publishes the active lease to the serving threads. */
-  #publish(nowMs: number): void {
-    const lease = this.#holder.lease(nowMs);
-    if (lease === undefined) {
-      // Serving threads compare only 32 clock bits, so a very old lease would wrap around and look active.
-      if (nowMs - this.#publishedEndMs > longAgoMs) this.#deps.leaseBoard.withdraw(this.#replica.shard);
-      return;
-    }
-    this.#publishedEndMs = lease.endMs;
-    const { shard, machine } = this.#replica;
-    const timeMs = Math.max(machine.status().timeMs, this.#deps.readNowMs());
-    this.#deps.leaseBoard.publish(shard, { ...lease, slot: machine.slot, timeMs, publishedMs: nowMs });
   }
 
   /** L-I3: Reads in progress may have seen these changes, and can no longer wait for their release. */

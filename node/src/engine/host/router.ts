@@ -22,7 +22,8 @@ import { readModes } from '../wire/shard-payload.ts';
 import { ColdChecks } from './cold-checks.ts';
 import { departureTexts } from './departure.ts';
 import type { Forwarder } from './forwarder.ts';
-import { noLease, readLeased } from './leased-read.ts';
+import type { GatewayLeases } from './gateway-leases.ts';
+import { noLease, readLeased, serveGateway } from './leased-read.ts';
 import type { QuorumLossDetector } from './quorum-loss-detector.ts';
 import { readCopy } from './read-copy.ts';
 import { inSameRegion, replicaNodes } from './replica-choices.ts';
@@ -58,6 +59,7 @@ export interface RouterOptions {
   readonly nodeId: NodeId;
   readonly replicas: Replicas;
   readonly forwarder: Forwarder;
+  readonly gatewayLeases: Pick<GatewayLeases, 'use'>;
   readonly clock: Clock;
   /** Returns the time used for expiry checks, or 0 while the clock is untrusted. */
   readonly readNowMs: () => number;
@@ -122,6 +124,8 @@ export class Router {
     const replica = this.#options.replicas.byShard.get(request.shard);
     if (request.kind === 'read' && request.payload[0] === readModes.lease)
       return this.#readLeased(replica, request, respond);
+    if (request.kind === 'read' && request.payload[0] === readModes.gateway)
+      return serveGateway(replica, request.payload.subarray(1), respond);
     if (request.kind === 'read') return this.#read(replica, request, respond);
     if (replica?.isLeader !== true || !replica.healthy) return this.#toLeader(request, respond);
     if (request.kind === 'control') return this.#options.control.execute(replica, request.payload, respond);
@@ -249,6 +253,7 @@ export class Router {
     const nodes = isLocal ? [] : this.#replicasInRegion(request).filter((node) => !ring.isSilent(node));
     const node = nodes[random.int(Math.max(1, nodes.length))];
     if (node === undefined) return respond('unavailable', errorPayload(noLease));
+    this.#options.gatewayLeases.use(request.shard, nodes);
     this.sendToNode(node, { ...request, hops: 1 }, respond);
   }
 

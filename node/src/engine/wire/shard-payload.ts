@@ -8,8 +8,9 @@ import { ByteWriter } from '@shortlink/common/byte-writer.ts';
  * - `hot` is linearizable, but returns the result `cold` instead of reading chunks. A node that does not support this
  *   mode reads the chunks anyway.
  * - `lease` reads links under a read lease; see `readLeased`.
+ * - `gateway` reads no rows. It requests or returns a gateway lease; see `serveGateway`.
  */
-export const readModes = { linearizable: 0, stale: 1, hot: 2, lease: 3 } as const;
+export const readModes = { linearizable: 0, stale: 1, hot: 2, lease: 3, gateway: 4 } as const;
 
 /** Encodes a list of records, such as commands or results. */
 export function encodeList<T>(items: readonly T[], encode: (item: T) => Uint8Array): Uint8Array {

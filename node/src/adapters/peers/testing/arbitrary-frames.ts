@@ -127,8 +127,9 @@ const reply: fc.Arbitrary<ForwardReply> = fc.record({
 });
 
 const between = { from: positive32, to: positive32, term: counter };
+const toLeader = { ...between, hasGateways: fc.boolean() };
 const lease: fc.Arbitrary<LeaseMessage> = fc.oneof(
-  fc.record({ kind: fc.constant('ask' as const), ...between, ask: counter, round: counter }),
+  fc.record({ kind: fc.constant('ask' as const), ...toLeader, ask: counter, round: counter }),
   fc.record({
     kind: fc.constant('grant' as const),
     ...between,
@@ -139,7 +140,7 @@ const lease: fc.Arbitrary<LeaseMessage> = fc.oneof(
     released: counter,
   }),
   fc.record({ kind: fc.constant('released' as const), ...between, released: counter }),
-  fc.record({ kind: fc.constant('return' as const), ...between, ask: counter }),
+  fc.record({ kind: fc.constant('return' as const), ...toLeader, ask: counter }),
 );
 
 const heartbeat: fc.Arbitrary<NodeHeartbeat> = fc.record({

@@ -13,9 +13,12 @@ import { resolutionOf } from '../../../core/statemachine/reads/resolution.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { DeferredResolution } from '../../../ports/shards.ts';
 import type { EngineApi } from '../../contract/engine-api.ts';
+import { firstGatewaySlot } from '../../contract/lease-board.ts';
+import type { LeaseBoard } from '../../contract/lease-board.ts';
 import { decodeList, encodeList, readModes } from '../../wire/shard-payload.ts';
 import type { ColdResolver, Resolutions, ShardRead } from './cold-resolver.ts';
 import type { LeasedLinkReader } from './leased-link-reader.ts';
+import type { LinkCache } from './link-cache.ts';
 
 export interface ForwardingResolverOptions {
   readonly engine: Pick<EngineApi, 'submit'>;
@@ -23,6 +26,8 @@ export interface ForwardingResolverOptions {
   readonly map: () => ClusterMap | undefined;
   readonly leased: LeasedLinkReader | undefined;
   readonly cold: ColdResolver;
+  readonly leaseBoard?: LeaseBoard | undefined;
+  readonly linkCache?: LinkCache | undefined;
 }
 
 /** How long to wait for the other node. A node that takes longer may be hung, and a quorum read is then faster. */
@@ -49,7 +54,7 @@ export class ForwardingResolver {
       if (map()?.regions === undefined) return cold.resolve(codes, read);
       return codes.map(async (code) => cold.resolveOne(code, slot, read));
     }
-    const results = await this.#forward(read.shard, codes, read.deadlineMs);
+    const results = await this.#forwardAndCache(codes, read);
     if (results === undefined) return read.confirm(codes);
     const missing = codes.filter((_, i) => results[i]?.kind !== 'link');
     const confirmed = missing.length === 0 ? undefined : read.confirm(missing);
@@ -63,6 +68,25 @@ export class ForwardingResolver {
     if (this.#options.leased?.heldSlot(shard) !== undefined) return undefined;
     const [result] = (await this.#forward(shard, [code], deadlineMs)) ?? [];
     return result?.kind === 'link' ? result : undefined;
+  }
+
+  /** Under a gateway lease, caches the links with the slot and versions from before the read (L-I12). */
+  async #forwardAndCache(
+    codes: readonly string[],
+    { shard, deadlineMs }: ShardRead,
+  ): Promise<ReadResult[] | undefined> {
+    const { leaseBoard, linkCache: cache } = this.#options;
+    const slot = leaseBoard?.read(shard)?.slot;
+    if (cache === undefined || slot === undefined || slot < firstGatewaySlot)
+      return this.#forward(shard, codes, deadlineMs);
+    const stamped = codes.map((code) => ({ code, stamp: cache.stamp(shard, code) }));
+    const results = await this.#forward(shard, codes, deadlineMs);
+    for (const [i, { code, stamp }] of stamped.entries()) {
+      const result = results?.[i];
+      cache.missed();
+      if (result?.kind === 'link') cache.put(code, stamp, { slot, resolution: resolutionOf(result) });
+    }
+    return results;
   }
 
   async #forward(shard: ShardId, codes: readonly string[], deadlineMs: number): Promise<ReadResult[] | undefined> {

@@ -4,7 +4,7 @@ import type { ReadOp, ReadResult } from '../../../core/statemachine/reads/reads.
 import type { Clock } from '../../../ports/clock.ts';
 import type { KvReader } from '../../../ports/kv-engine.ts';
 import type { ReadView } from '../../contract/engine-api.ts';
-import { expiryClockMs } from '../../contract/lease-board.ts';
+import { expiryClockMs, firstGatewaySlot } from '../../contract/lease-board.ts';
 import type { LeaseBoard, SharedLease } from '../../contract/lease-board.ts';
 import type { LinkVersions } from '../../contract/link-versions.ts';
 import { ShardStates } from './shard-states.ts';
@@ -39,7 +39,8 @@ export class LeasedLinkReader {
   heldSlot(shard: ShardId): number | undefined {
     const { leases, clock } = this.#options;
     const lease = leases.read(shard);
-    return lease !== undefined && leases.holds(lease, shard, clock.monotonicMs()) ? lease.slot : undefined;
+    if (lease === undefined || lease.slot >= firstGatewaySlot) return undefined;
+    return leases.holds(lease, shard, clock.monotonicMs()) ? lease.slot : undefined;
   }
 
   /**
@@ -65,7 +66,7 @@ export class LeasedLinkReader {
   /** Returns the local view of the shard's state. */
   #view(shard: ShardId, lease: SharedLease): ReadView | undefined {
     const { slot } = lease;
-    const known = this.#states.read({ shard, slot });
+    const known = slot >= firstGatewaySlot ? undefined : this.#states.read({ shard, slot });
     if (known === undefined) return undefined;
     const { generations, revision, chunkSetVersion, timeMs } = known.state;
     const nowMs = expiryClockMs(lease, this.#options.clock.monotonicMs());

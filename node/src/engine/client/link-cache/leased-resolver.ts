@@ -5,7 +5,7 @@ import type { LinkResolution } from '../../../core/statemachine/reads/resolution
 import type { ShardScope } from '../../../core/statemachine/rows/keys.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { KvReader } from '../../../ports/kv-engine.ts';
-import { expiryClockMs } from '../../contract/lease-board.ts';
+import { expiryClockMs, firstGatewaySlot } from '../../contract/lease-board.ts';
 import type { LeaseBoard } from '../../contract/lease-board.ts';
 import type { LinkVersions } from '../../contract/link-versions.ts';
 import type { LinkCache } from './link-cache.ts';
@@ -64,6 +64,7 @@ export class LeasedResolver {
    */
   #read(shard: ShardId, code: string, slot: number): LinkResolution | undefined {
     const { versions, cache } = this.#options;
+    if (slot >= firstGatewaySlot) return undefined;
     // A code that is known not to exist needs a confirmed read anyway.
     if (cache.has(code, { slot })) return undefined;
     const stamp = cache.stamp(shard, code);

@@ -4,7 +4,8 @@
 // 1. `LeasedResolver` responds synchronously while this node holds the shard's read lease. It tries the cache, and then
 //    RocksDB and this node's copies of chunks (`LocalLinkReader`).
 // 2. `ColdResolver` reads other links in chunks asynchronously, still under the lease (`LeasedLinkReader`). On a node
-//    without a replica, `ForwardingResolver` asks a node that holds a lease instead.
+//    without a replica, `ForwardingResolver` asks a node that holds a lease instead. With a gateway lease, step 1
+//    then finds the link in the cache.
 // 3. `ConfirmedResolver` runs after a quorum has confirmed the read. It tries the cache, RocksDB, and then the chunks.
 //    Only this step can establish that a code does not exist.
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';

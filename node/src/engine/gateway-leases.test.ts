@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
+import { gatewayLeaseLevel } from '@shortlink/common/levels.ts';
+import { expect, it, vi } from 'vitest';
+import { leaseLengthMs } from '../core/lease/lease-times.ts';
+import type { LinkResolution } from '../core/statemachine/reads/resolution.ts';
+import { noColdTier } from '../ports/cold-tier.ts';
+import { LeasedResolver } from './client/link-cache/leased-resolver.ts';
+import { LinkCache } from './client/link-cache/link-cache.ts';
+import { ShardsClient } from './client/shards-client.ts';
+import type { EngineConfig } from './contract/engine-config.ts';
+import { LinkVersions } from './contract/link-versions.ts';
+import type { Engine } from './engine.ts';
+import { create, formedCluster, write } from './testing/engine-client.ts';
+import type { TestCluster } from './testing/test-cluster.ts';
+
+const shard = 1;
+const old = 'https://a.example/old';
+const next = 'https://a.example/next';
+const tickMs = 100;
+const urlOf = (link: LinkResolution | undefined): string | undefined =>
+  link?.kind === 'found' ? link.url : link?.kind;
+
+function servingThread(cluster: TestCluster, engine: Engine) {
+  const { kv: reader, linkVersions: versions, leaseBoard: leases, clock } = engine.deps;
+  const cache = new LinkCache(versions, 100_000);
+  const shards = new ShardsClient({ ...engine.deps, engine, reader, coldTier: noColdTier, linkCache: cache });
+  const known = new LeasedResolver({ leases, versions, cache, clock, reader });
+  const follow = async (code: string): Promise<string | undefined> => {
+    let url: string | undefined;
+    void shards
+      .resolve(shard, [code], { consistency: 'linearizable', deadlineMs: Infinity })
+      .then(async ([link]) => (url = urlOf(await link)));
+    await cluster.until('a redirect', () => url !== undefined);
+    return url;
+  };
+  /** Visits the link `b` for long enough to find the leader and acquire the lease. */
+  const acquire = async (): Promise<void> => {
+    for (let i = 0; i < 30 && known.find(shard, 'b') === undefined; i++) await follow('b');
+  };
+  return { follow, acquire, cached: (code: string) => urlOf(known.find(shard, code)) };
+}
+
+/** Starts four nodes, and follows the links `a`, `b` and `c` through the one without a replica. */
+async function gatewayCluster(config: Partial<EngineConfig> = {}) {
+  const cluster = await formedCluster(4, config);
+  await cluster.run(leaseLengthMs / tickMs);
+  const find = (test: (engine: Engine) => boolean): Engine => defined(cluster.engines.find(test), 'a node');
+  const leader = (): Engine => find(({ replicas }) => replicas.leads(shard));
+  const gateway = find(({ replicas }) => !replicas.byShard.has(shard));
+  const replicas = cluster.engines.flatMap((engine) => engine.replicas.byShard.get(shard) ?? []);
+  const thread = servingThread(cluster, gateway);
+  for (const code of ['a', 'b', 'c']) await write(cluster, leader(), create(code, old));
+  await thread.acquire();
+  for (const code of ['a', 'c']) await thread.follow(code);
+  /** Updates the link `a`, and returns the simulated time that this took. */
+  const update = async (expiresAtMs?: number): Promise<number> => {
+    const startMs = cluster.nowMs;
+    const dedup = { key: new Uint8Array(16).fill(0xdd), fingerprint: new Uint8Array(8) };
+    const fields = { code: 'a', url: next, expiresAtMs, ifRevision: undefined, disabled: undefined };
+    await write(cluster, leader(), { type: 'updateLink', dedup, ...fields });
+    return cluster.nowMs - startMs;
+  };
+  const transfer = async (): Promise<void> => {
+    const successor = defined(
+      replicas.find(({ isLeader }) => !isLeader),
+      'a follower',
+    );
+    successor.raw.transferLeader(successor.replicaId);
+    await cluster.until('the transfer', () => successor.isLeader);
+  };
+  return { cluster, gateway, replicas, update, transfer, ...thread };
+}
+
+it.each([gatewayLeaseLevel - 1, gatewayLeaseLevel])(
+  'at level %i, a node without a replica needs a quorum round only for an unknown code',
+  async (supportedLevel) => {
+    const { replicas, follow, cached } = await gatewayCluster({ supportedLevel });
+    const spies = replicas.map(({ raw }) => vi.spyOn(raw, 'readIndex'));
+    const rounds = (): number => spies.flatMap(({ mock }) => mock.calls).length;
+    for (let i = 0; i < 10; i++) expect(await follow('a')).toBe(old);
+    expect(rounds()).toBe(0);
+    expect(await follow('unknown')).toBe('notFound');
+    expect(rounds()).toBe(1);
+    expect(cached('a')).toBe(supportedLevel === gatewayLeaseLevel ? old : undefined);
+  },
+);
+
+it('a node with leases disabled caches no links of other nodes', async () => {
+  const { follow, cached } = await gatewayCluster({ hasLeases: false });
+  expect([await follow('a'), cached('a')]).toEqual([old, undefined]);
+});
+
+it('an update invalidates only its link, which is then cached until it expires', async () => {
+  const { cluster, update, follow, cached } = await gatewayCluster();
+  expect(await update(cluster.nowMs + 1000)).toBe(tickMs);
+  expect([cached('a'), cached('c')]).toEqual([undefined, old]);
+  await cluster.run(1);
+  expect([cached('a'), await follow('a'), cached('a')]).toEqual([undefined, next, next]);
+  await cluster.run(10);
+  expect([cached('a'), await follow('a')]).toEqual([undefined, 'gone']);
+});
+
+it.each([
+  { rule: 'L-I11: the leader', isTransferred: false },
+  { rule: 'L-I13: a new leader', isTransferred: true },
+])('$rule waits for the lease of a partitioned gateway, which later catches up', async ({ isTransferred }) => {
+  const { cluster, gateway, update, transfer, acquire, cached } = await gatewayCluster();
+  cluster.network.cut(gateway.nodeId);
+  if (isTransferred) await transfer();
+  expect(cached('a')).toBe(old);
+  expect(await update()).toBeLessThanOrEqual(leaseLengthMs + tickMs);
+  expect(cached('a')).toBeUndefined();
+  cluster.network.heal(gateway.nodeId);
+  await acquire();
+  expect([cached('a'), cached('c')]).toEqual([undefined, old]);
+});
+
+it('L-I12: a gateway discards its cache if the leader does not know which links it has missed', async () => {
+  const { cluster, gateway, replicas, update, acquire, cached } = await gatewayCluster();
+  cluster.network.cut(gateway.nodeId);
+  await update();
+  for (const { leases } of replicas) leases.replaced();
+  cluster.network.heal(gateway.nodeId);
+  await acquire();
+  expect(['a', 'b', 'c'].map(cached)).toEqual([undefined, old, undefined]);
+});
+
+it('a leadership transfer neither delays updates nor discards the cache', async () => {
+  const { update, transfer, acquire, cached } = await gatewayCluster();
+  await transfer();
+  expect(await update()).toBe(tickMs);
+  expect(cached('a')).toBeUndefined();
+  await acquire();
+  expect([cached('a'), cached('c')]).toEqual([undefined, old]);
+});
+
+it('a gateway returns its lease during a graceful shutdown', async () => {
+  const { cluster, gateway, update, cached } = await gatewayCluster();
+  await gateway.drain(0);
+  await cluster.pass(0);
+  cluster.network.cut(gateway.nodeId);
+  expect(cached('a')).toBeUndefined();
+  expect(await update()).toBe(tickMs);
+});
+
+it(
+  'a lease is renewed without gaps, and returned a minute after the last miss',
+  { tags: ['integration'] },
+  async () => {
+    const { cluster, gateway, acquire, cached } = await gatewayCluster();
+    const startMs = cluster.nowMs;
+    expect(gateway.forwardsWaiting).toBe(0);
+    await cluster.until('the return', () => cached('a') === undefined, 700);
+    expect((cluster.nowMs - startMs) / 1000).toBeCloseTo(60, 0);
+    await acquire();
+    expect(cached('a')).toBe(old);
+  },
+);
+
+it('the buckets that nodes exchange never change', () => {
+  const versions = new LinkVersions();
+  expect([versions.bucketOf(1, 'a'), versions.bucketOf(64, 'café')]).toEqual([172_042, 128_871]);
+});
