@@ -249,20 +249,21 @@ spec:
                     url:
                       type: string
                       description: >-
-                        Bucket and prefix, as `s3://BUCKET/PREFIX`. The prefix must be unique to this cluster.
+                        Bucket and prefix, as `s3://BUCKET/PREFIX` or, with nodes of release 0.7 or later,
+                        `gs://BUCKET/PREFIX` or `azure://ACCOUNT/CONTAINER/PREFIX`. The prefix must be unique to this cluster.
                       maxLength: 264
-                      pattern: ^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$
+                      pattern: ^(s3://[a-z0-9][a-z0-9.-]{1,61}|gs://[a-z0-9][a-z0-9._-]{1,220}|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61})[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$
                       x-kubernetes-validations:
                         - rule: self == oldSelf
                           message: is immutable, because existing chunks are stored there
                     endpoint:
                       type: string
-                      description: Address of an S3 server other than AWS, as `https://HOST:PORT`.
+                      description: Address of an S3-compatible server or a private endpoint, as `https://HOST:PORT`.
                       maxLength: 300
                       pattern: ^https?://([A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?|\[[0-9a-fA-F:]+\])(:[0-9]{1,5})?/?$
                     region:
                       type: string
-                      description: Region of the bucket. Defaults to us-east-1 if `endpoint` is set.
+                      description: Region of an S3 bucket. Defaults to us-east-1 if `endpoint` is set.
                       maxLength: 63
                       pattern: ^[a-z0-9-]+$
                     pathStyle:
@@ -276,7 +277,8 @@ spec:
                       type: object
                       description: >-
                         Secret with the keys `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and, optionally,
-                        `AWS_SESSION_TOKEN`. Nodes reload it without a restart. If unset, nodes use the IAM role of
+                        `AWS_SESSION_TOKEN` for S3; `GOOGLE_CREDENTIALS` for Google Cloud; or `AZURE_STORAGE_KEY` or
+                        `AZURE_STORAGE_SAS_TOKEN` for Azure. Nodes reload it without a restart. If unset, nodes use the identity of
                         their ServiceAccount or machine.
                       required: [name]
                       properties:
@@ -302,12 +304,14 @@ spec:
                           message: must be at most 8760h
                     url:
                       type: string
-                      description: Bucket and prefix for backups, as `s3://BUCKET/PREFIX`. If unset, no backups are made.
+                      description: >-
+                        Bucket and prefix for backups, in the format of `objectStore.url`. If unset, no backups are made.
+                        No setting is inherited from `objectStore` if the two URLs have different schemes.
                       maxLength: 264
-                      pattern: ^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$
+                      pattern: ^(s3://[a-z0-9][a-z0-9.-]{1,61}|gs://[a-z0-9][a-z0-9._-]{1,220}|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61})[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$
                     endpoint:
                       type: string
-                      description: Address of the S3 server with the backup bucket. Defaults to `objectStore.endpoint`.
+                      description: Address of the server with the backup bucket. Defaults to `objectStore.endpoint`.
                       maxLength: 300
                       pattern: ^https?://([A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?|\[[0-9a-fA-F:]+\])(:[0-9]{1,5})?/?$
                     region:
@@ -398,9 +402,10 @@ spec:
                           description: >-
                             The source cluster's `objectStore.url`. Defaults to this cluster's URL. The endpoint, region
                             and credentials are taken from `objectStore`. With `backup`, it is the source cluster's
-                            `backup.url` instead, and they are taken from `spec.backup` where that sets them.
+                            `backup.url` instead, and they are taken from `spec.backup` where that sets them. A source
+                            with another URL scheme than `objectStore.url` uses only the settings of `spec.backup`.
                           maxLength: 264
-                          pattern: ^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$
+                          pattern: ^(s3://[a-z0-9][a-z0-9.-]{1,61}|gs://[a-z0-9][a-z0-9._-]{1,220}|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61})[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$
                         at:
                           type: string
                           format: date-time

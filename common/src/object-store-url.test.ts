@@ -9,6 +9,9 @@ test.each([
   ['s3://chunks', { kind: 's3', bucket: 'chunks', prefix: '' }],
   ['s3://chunks/', { kind: 's3', bucket: 'chunks', prefix: '' }],
   ['s3://my.chunks-1/team/a/', { kind: 's3', bucket: 'my.chunks-1', prefix: 'team/a' }],
+  ['gs://my_chunks/a/', { kind: 'gs', bucket: 'my_chunks', prefix: 'a' }],
+  ['azure://account/chunks', { kind: 'azure', account: 'account', container: 'chunks', prefix: '' }],
+  ['azure://account/chunks/a/b/', { kind: 'azure', account: 'account', container: 'chunks', prefix: 'a/b' }],
 ])('parses the object store URL %s', (url, place) => {
   expect(parseObjectStoreUrl(url)).toEqual(place);
   expect(checkObjectStoreUrl(url)).toBeUndefined();
@@ -30,6 +33,11 @@ test.each([
   ['s3://chunks//x', /prefix/],
   ['s3://chunks/../x', /prefix/],
   [`s3://chunks/${'x'.repeat(256)}`, /longer/],
+  ['s3://my_chunks', /bucket name/],
+  ['gcs://chunks', /gs:\/\/BUCKET/],
+  ['azure://chunks', /container name/],
+  ['azure://account.blob.core.windows.net/chunks', /account name/],
+  ['azure://account/chunks/../x', /prefix/],
 ])('rejects %j with a reason', (url, problem) => {
   expect(checkObjectStoreUrl(url)).toMatch(problem);
 });

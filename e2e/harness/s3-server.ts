@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { buildS3Server } from '../../tools/ci/s3-servers.ts';
+import { installServer } from '../../tools/ci/s3-servers.ts';
 import type { S3ServerKind } from '../../tools/ci/s3-servers.ts';
 import { freePort } from './ports.ts';
 import { eventually } from './wait.ts';
@@ -52,7 +52,7 @@ export interface S3Server {
 
 /** Starts a real S3 server with an empty bucket on a free port. The first call compiles the server. */
 export async function startS3Server(kind: S3ServerKind): Promise<S3Server> {
-  const program = await buildS3Server(kind);
+  const program = await installServer(kind);
   const data = mkdtempSync(join(tmpdir(), `${kind}-`));
   const directory = join(data, 'objects');
   // Create the bucket. Both MinIO and versitygw treat a subdirectory as a bucket.
@@ -62,7 +62,7 @@ export async function startS3Server(kind: S3ServerKind): Promise<S3Server> {
   writeFileSync(credentialsFile, `[default]\n${lines.join('')}`);
   const address = `127.0.0.1:${await freePort()}`;
   const launch = { program, address, ...invocationOf(kind, address, directory) };
-  let down = await start(launch);
+  let down = await startServer(launch);
   return {
     credentials,
     folder: directory,
@@ -70,7 +70,7 @@ export async function startS3Server(kind: S3ServerKind): Promise<S3Server> {
     down: async () => down(),
     up: async () => {
       await down();
-      down = await start(launch);
+      down = await startServer(launch);
     },
     stop: async () => {
       await down();
@@ -123,7 +123,7 @@ function invocationOf(kind: S3ServerKind, address: string, directory: string): I
 }
 
 /** Starts the server and waits until it responds. Returns a function that stops the server. */
-async function start(launch: Invocation & { readonly program: string; readonly address: string }) {
+export async function startServer(launch: Invocation & { readonly program: string; readonly address: string }) {
   const { program, address, args, env } = launch;
   const child = spawn('/bin/sh', ['-c', supervisor, 'sh', program, ...args], {
     env: { ...process.env, ...env },
@@ -142,7 +142,7 @@ async function start(launch: Invocation & { readonly program: string; readonly a
     return response !== undefined && response.status !== 503;
   };
   try {
-    await eventually('the S3 server to respond', isServing, startTimeoutMs);
+    await eventually('the server to respond', isServing, startTimeoutMs);
   } catch (cause) {
     await stop();
     throw new Error(`${program} did not start: ${output}`, { cause });

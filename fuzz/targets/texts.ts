@@ -10,6 +10,7 @@ import { parseFlags } from '@shortlink/common/flags.ts';
 import { parseHostPort } from '@shortlink/common/host-port.ts';
 import { parseObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
 import { parseTokenId } from '@shortlink/common/token-id.ts';
+import { parseAzureSecret, parseGoogleKey } from '../../node/src/adapters/object-store/cloud-secrets.ts';
 import { CredentialsFile } from '../../node/src/adapters/object-store/s3-credentials.ts';
 import { queryTerms } from '../../node/src/adapters/search/terms.ts';
 import { TrustedProxies } from '../../node/src/adapters/visitors/trusted-proxies.ts';
@@ -127,7 +128,15 @@ const ofNode: readonly Target[] = [
     (text) => new CredentialsFile(fileOf(text)).read(),
     ['ObjectStoreError'],
   ),
-  textTarget('object-store-url', ['s3://links/a/b', 'file:///srv/a%20b'], parseObjectStoreUrl),
+  textTarget('google-key', ['{"client_email":"a@b","private_key":"c","private_key_id":"d"}'], parseGoogleKey, [
+    'ObjectStoreError',
+  ]),
+  textTarget('azure-secret', ['AccountName=a;AccountKey=a2V5', '?sp=r&sig=a'], parseAzureSecret, ['ObjectStoreError']),
+  textTarget(
+    'object-store-url',
+    ['s3://links/a/b', 'gs://a_b/c', 'azure://account/links/a', 'file:///srv/a%20b'],
+    parseObjectStoreUrl,
+  ),
   textTarget('host-port', ['a.example:80', '[::1]:80'], parseHostPort),
   textTarget('link-url', ['https://a.example/b?c#d', 'mailto:a@b.example'], (text) =>
     parseDestination(text, { schemes: new Set(['https', 'mailto']), ownHosts: new Set(['go.example']) }),

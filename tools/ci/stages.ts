@@ -3,7 +3,7 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { conformanceData } from '@shortlink/common/testing/conformance-data.ts';
-import { s3Servers } from './s3-servers.ts';
+import { storageServers } from './s3-servers.ts';
 import type { Stage } from './stage.ts';
 
 const hourMs = 3_600_000;
@@ -80,7 +80,7 @@ export function changedStages(commit: string): Stage[] {
  */
 export function integrationStages(): Stage[] {
   return [
-    ...Object.keys(s3Servers).map((server) => stage(`build-${server}`, [node, 'tools/ci/s3-servers.ts', server])),
+    ...Object.keys(storageServers).map((server) => stage(`build-${server}`, [node, 'tools/ci/s3-servers.ts', server])),
     onKind(stage('build-kind', ['kind', 'version'])),
     { ...simulator('sim-more', '--seeds=2..3', '--seconds=30'), isBackground: true },
     vitest('s3', ['object-store']),

@@ -30,7 +30,7 @@ helm install links charts/shortlink-cluster --set spec.storage.size=10Gi
 kubectl wait --for=condition=Ready --timeout=5m slc/links
 helm test links
 \`\`\``,
-      `To use an object store, first create a Secret containing \`AWS_ACCESS_KEY_ID\` and \`AWS_SECRET_ACCESS_KEY\`:`,
+      `To use an object store, first create a Secret with the [credentials](../../docs/operations/object-store.md#credentials) for S3, Google Cloud Storage or Azure Blob Storage:`,
       `\`\`\`yaml
 spec:
   replicas: 3

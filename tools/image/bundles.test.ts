@@ -50,13 +50,18 @@ test('an import that cannot be resolved fails the build', async () => {
   await expect(bundle({ 'src/cli/main.ts': `import 'missing';` })).rejects.toThrow('missing');
 });
 
-test('a package without a license file is rejected', async () => {
+test('a package without a license file is rejected, unless it names the holder of its MIT license', async () => {
   const modules = await bundle({
     'src/cli/main.ts': `import '@a/b';`,
     'node_modules/@a/b/package.json': '{ "name": "@a/b", "version": "1.0.0", "license": "MIT" }',
     'node_modules/@a/b/index.js': 'console.log(1);',
   });
   expect(() => licensesOf(modules)).toThrow('@a/b 1.0.0 cannot be bundled');
+  const manifest = '{ "name": "@a/b", "version": "1.0.0", "license": "MIT", "author": "Ann" }';
+  writeFileSync(join(directory, 'node_modules/@a/b/package.json'), manifest);
+  expect(licensesOf(modules)).toContain('Copyright (c) Ann\n\nPermission is hereby granted');
+  writeFileSync(join(directory, 'node_modules/@a/b/README.md'), '# b\nCopyright 2014 Bo\n');
+  expect(licensesOf(modules)).toContain('Copyright 2014 Bo\n\nPermission is hereby granted');
   writeFileSync(join(directory, 'node_modules/@a/b/LICENSE.md'), 'The text');
   expect(licensesOf(modules)).toBe('@a/b 1.0.0: MIT\n\nThe text\n');
 });
@@ -68,7 +73,16 @@ test('the SBOM of a release lists every bundled package', { tags: ['slow'] }, as
   const bundled = readdirSync(directory).flatMap(
     (name) => (JSON.parse(readFileSync(join(directory, name, 'npm.cdx.json'), 'utf8')) as Bill).components,
   );
-  const expected = ['@aws-sdk/client-s3', '@kubernetes/client-node', 'node-gyp-build', 'preact', 'zod'];
+  const expected = [
+    '@aws-sdk/client-s3',
+    '@azure/identity',
+    '@azure/storage-blob',
+    '@google-cloud/storage',
+    '@kubernetes/client-node',
+    'node-gyp-build',
+    'preact',
+    'zod',
+  ];
   expect(bundled.map(({ name }) => name)).toEqual(expect.arrayContaining(expected));
   const listed = new Set(npmBill(root).components.map(({ purl }) => purl));
   expect(bundled.filter(({ purl }) => !listed.has(purl))).toEqual([]);

@@ -183,6 +183,11 @@ const exceptions: readonly { readonly from: string; readonly to: string; readonl
     reason: 'the benchmark needs the default options, but starts no node',
   },
   {
+    from: 'e2e/harness/cloud-emulators.ts',
+    to: 'tools/ci/s3-servers.ts',
+    reason: 'the tests start the emulators, and must first install them unless a build stage already has',
+  },
+  {
     from: 'e2e/harness/s3-server.ts',
     to: 'tools/ci/s3-servers.ts',
     reason: 'the tests start the S3 servers, and must first compile them unless a build stage already has',

@@ -13,6 +13,7 @@ export interface SalvageBucket {
   readonly pathStyle: string;
   /** If empty, the node uses the credentials from its environment. */
   readonly accessKeyId: string;
+  /** For Google Cloud Storage and Azure Blob Storage, this field alone holds the credentials. */
   readonly secretAccessKey: string;
   readonly sessionToken: string;
 }

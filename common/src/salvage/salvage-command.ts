@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The flags and the output that `shortlink cluster salvage` and `kubectl shortlink salvage` share.
+import { defined } from '../assert.ts';
 import { CliError } from '../cli/exit-codes.ts';
 import { renderTable } from '../cli/table.ts';
-import { checkObjectStoreUrl } from '../object-store-url.ts';
+import { bucketServiceOf, bucketUrlForms, checkObjectStoreUrl, secretNames } from '../object-store-url.ts';
 import type { OptionTable, RawValues } from '../options.ts';
 import type { SalvageBucket } from './messages.ts';
 import { linkRollbackWarning } from './rollback-warning.ts';
@@ -24,10 +25,11 @@ export const salvageFlags = {
   to: {
     kind: 'string',
     unit: 'URL',
-    check: (text: string) => (text.startsWith('s3://') ? checkObjectStoreUrl(text) : 'not s3://BUCKET/PREFIX'),
-    help: 'Bucket for the salvaged data, as s3://BUCKET/PREFIX, if the cluster has no object store.',
+    check: (text: string) =>
+      bucketServiceOf(text) === undefined ? `not ${bucketUrlForms}` : checkObjectStoreUrl(text),
+    help: `Bucket for the salvaged data, as ${bucketUrlForms}, if the cluster has no object store.`,
   },
-  endpoint: { kind: 'string', unit: 'URL', help: 'S3 endpoint of --to. Defaults to Amazon S3.' },
+  endpoint: { kind: 'string', unit: 'URL', help: 'Endpoint of --to. Leave unset for AWS, Google Cloud and Azure.' },
   region: { kind: 'string', help: 'Region of --to.' },
   'path-style': {
     kind: 'enum',
@@ -52,7 +54,7 @@ export function lostNodesOf({ lost }: Flags, more: readonly string[]): readonly 
 }
 
 /**
- * `variables` provides the AWS credentials, such as `AWS_ACCESS_KEY_ID`.
+ * `variables` provides the credentials, such as `AWS_ACCESS_KEY_ID`. Only those of the bucket's service are used.
  * @throws CliError
  */
 export function bucketOf(
@@ -64,14 +66,15 @@ export function bucketOf(
     throw new CliError('usage', '--endpoint and --region require --to');
   }
   const value = (name: string): string => variables[name]?.trim() ?? '';
+  const service = defined(bucketServiceOf(to), 'the service of --to, which the flag has validated');
   return {
     url: to,
     endpoint: endpoint ?? '',
     region: region ?? '',
     pathStyle,
-    accessKeyId: value('AWS_ACCESS_KEY_ID'),
-    secretAccessKey: value('AWS_SECRET_ACCESS_KEY'),
-    sessionToken: value('AWS_SESSION_TOKEN'),
+    accessKeyId: service === 's3' ? value('AWS_ACCESS_KEY_ID') : '',
+    secretAccessKey: secretNames[service].map(value).find((text) => text !== '') ?? '',
+    sessionToken: service === 's3' ? value('AWS_SESSION_TOKEN') : '',
   };
 }
 

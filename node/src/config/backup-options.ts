@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { bucketServiceOf } from '@shortlink/common/object-store-url.ts';
 import type { Nested, OptionTable, Values } from '@shortlink/common/options.ts';
 import { objectStoreOptions } from './object-store-options.ts';
 
@@ -17,11 +18,11 @@ export const backupOptions = {
   },
   'backup.url': {
     ...objectStoreOptions['objectStore.url'],
-    help: 'Second object store, which receives backups. Must be the same on all nodes. If unset, no backups are made.',
+    help: 'Second object store, which receives backups. Must be the same on all nodes. If unset, no backups are made. It inherits no objectStore.* options if the two URLs have different schemes.',
   },
   'backup.endpoint': {
     ...objectStoreOptions['objectStore.endpoint'],
-    help: 'URL of the S3-compatible server with the backup bucket. Defaults to objectStore.endpoint.',
+    help: 'URL of the server with the backup bucket. Defaults to objectStore.endpoint.',
   },
   'backup.region': {
     ...objectStoreOptions['objectStore.region'],
@@ -67,14 +68,27 @@ export const backupOptions = {
 
 type StoreOptions = Nested<Values<typeof objectStoreOptions>>['objectStore'];
 
-/** Returns the backup store's connection settings. Unset options default to their `objectStore.*` counterparts. */
+/**
+ * Returns the settings with which `store`'s options reach `url`. The endpoint and credentials of one storage service
+ * are never used for another.
+ */
+function settingsFor(url: string, store: StoreOptions): StoreOptions {
+  const service = bucketServiceOf(store.url);
+  return service === undefined || service === bucketServiceOf(url)
+    ? { ...store, url }
+    : { url, endpoint: '', region: '', pathStyle: 'auto', credentialsFile: '' };
+}
+
+/** Returns the settings for the backups in `url`. Unset options default to their `objectStore.*` counterparts. */
 export function backupStoreSettings(
   config: Readonly<Record<'backup' | 'objectStore', StoreOptions>>,
+  url = config.backup.url,
 ): StoreOptions & { readonly isBackupStore: true } {
-  const { backup, objectStore } = config;
+  const backup = settingsFor(url, config.backup);
+  const objectStore = settingsFor(url, config.objectStore);
   return {
     isBackupStore: true,
-    url: backup.url,
+    url,
     endpoint: backup.endpoint || objectStore.endpoint,
     region: backup.region || objectStore.region,
     pathStyle: backup.pathStyle === 'auto' ? objectStore.pathStyle : backup.pathStyle,

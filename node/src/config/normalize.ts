@@ -10,7 +10,7 @@ import {
   loopbackAddress,
   parseHostPort,
 } from '@shortlink/common/host-port.ts';
-import { isSameObjectStore } from '@shortlink/common/object-store-url.ts';
+import { bucketServiceOf, bucketUrlForms, isSameObjectStore } from '@shortlink/common/object-store-url.ts';
 import type { OptionProblem } from '@shortlink/common/options.ts';
 import { parseNamedAddress } from './addresses.ts';
 import type { NamedAddress } from './addresses.ts';
@@ -45,7 +45,7 @@ const apiTls = ['tls.api.certFile', 'tls.api.keyFile'] as const;
 const authentication = ['auth.tokensFile', 'auth.adminTokenFile', 'auth.clientCaFile', 'oidc.issuer'] as const;
 const oidcRequires = ['oidc.clientId', 'api.publicUrl'] as const;
 
-const s3Only = ['objectStore.endpoint', 'objectStore.region', 'objectStore.credentialsFile'] as const;
+const bucketOnly = ['objectStore.endpoint', 'objectStore.region', 'objectStore.credentialsFile'] as const;
 
 const crossChecks: readonly CrossCheck[] = [
   { reads: membership, run: membershipProblems },
@@ -56,7 +56,7 @@ const crossChecks: readonly CrossCheck[] = [
   { reads: listeners, run: listenerProblems },
   { reads: [...peerTls, 'auth.clientCaFile'], run: tlsProblems },
   { reads: [...apiTlsListeners, ...apiTls], run: apiTlsProblems },
-  { reads: ['objectStore.url', ...s3Only], run: objectStoreProblems },
+  { reads: ['objectStore.url', ...bucketOnly], run: objectStoreProblems },
   { reads: ['chunks.sealAfterBytes', 'chunks.maxHotBytes'], run: hotLimitProblems },
   {
     reads: ['streams.eraseWithinMs', 'chunks.sealAfterMs', 'chunks.gcMinAgeMs', 'backup.windowMs'],
@@ -241,9 +241,9 @@ function apiTlsProblems(raw: RawConfig): OptionProblem[] {
 }
 
 function objectStoreProblems(raw: RawConfig): OptionProblem[] {
-  if (raw['objectStore.url'].startsWith('s3://')) return [];
-  const message = 'applies only when objectStore.url is s3://BUCKET/PREFIX';
-  return s3Only.filter((name) => raw[name] !== '').map((option) => ({ option, source: undefined, message }));
+  if (bucketServiceOf(raw['objectStore.url']) !== undefined) return [];
+  const message = `applies only when objectStore.url is ${bucketUrlForms}`;
+  return bucketOnly.filter((name) => raw[name] !== '').map((option) => ({ option, source: undefined, message }));
 }
 
 /** The time for rows to reach the object store, plus the time for replaced objects to be deleted from it. */

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import { checkObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
+import { checkObjectStoreUrl, objectStoreUrlForms } from '@shortlink/common/object-store-url.ts';
 import type { OptionTable } from '@shortlink/common/options.ts';
 
 function checkObjectStore(text: string): string | undefined {
   return text === '' ? undefined : checkObjectStoreUrl(text);
 }
 
-/** Accepts an empty string or the URL of an S3 server. */
+/** Accepts an empty string or the URL of a server. */
 export function checkEndpoint(text: string): string | undefined {
   return text === '' || (/^https?:\/\/[^/?#@]+\/?$/.test(text) && URL.canParse(text))
     ? undefined
@@ -24,10 +24,10 @@ export const objectStoreOptions = {
     kind: 'string',
     default: '',
     fileUrl: true,
-    unit: 'file:///FOLDER or s3://BUCKET/PREFIX',
+    unit: 'URL',
     check: checkObjectStore,
     help:
-      'Object store for cold data: a shared directory or a bucket. Must be the same on all nodes. In a ' +
+      `Object store for cold data: ${objectStoreUrlForms}. Must be the same on all nodes. In a ` +
       'configuration file, file:FOLDER is relative to that file. If unset, all data stays on the nodes.',
   },
   'objectStore.endpoint': {
@@ -35,27 +35,28 @@ export const objectStoreOptions = {
     default: '',
     unit: 'URL',
     check: checkEndpoint,
-    help: 'URL of an S3-compatible server. Leave unset for AWS.',
+    help: 'URL of an S3-compatible server or a private endpoint. Leave unset for AWS, Google Cloud and Azure.',
   },
   'objectStore.region': {
     kind: 'string',
     default: '',
     check: checkRegion,
-    help: 'Bucket region. Defaults to AWS_REGION or the AWS CLI configuration, or to us-east-1 when an endpoint is set.',
+    help: 'Region of an S3 bucket. Defaults to AWS_REGION or the AWS CLI configuration, or to us-east-1 when an endpoint is set.',
   },
   'objectStore.pathStyle': {
     kind: 'enum',
     values: ['auto', 'true', 'false'],
     default: 'auto',
-    help: 'Use path-style instead of virtual-hosted bucket URLs. auto uses path style only when an endpoint is set.',
+    help: 'Use path-style instead of virtual-hosted bucket URLs. auto uses path style only when an endpoint is set and, for Azure, its host name does not start with the account.',
   },
   'objectStore.credentialsFile': {
     kind: 'string',
     path: true,
     default: '',
     help:
-      'File with aws_access_key_id, aws_secret_access_key and optionally aws_session_token, or a directory, such as ' +
-      'a mounted Secret, with one file per value named in upper case. Reloaded when it changes. If unset, the node ' +
-      'tries AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, the AWS CLI configuration, and the instance role.',
+      'An AWS credentials file, a Google service account key, a file with an Azure account key or SAS token, or a ' +
+      'directory, such as a mounted Secret, with one file per variable. Reloaded when it changes. If unset, credentials ' +
+      'come from the variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, GOOGLE_CREDENTIALS, AZURE_STORAGE_KEY or ' +
+      'AZURE_STORAGE_SAS_TOKEN, or else from the identity of the pod, machine or user.',
   },
 } as const satisfies OptionTable;

@@ -62,7 +62,10 @@ export interface ListQuery {
   readonly cursor?: string | undefined;
 }
 
-/** A page of objects, sorted bytewise by name. A page may be empty even if more pages follow. */
+/**
+ * A page of objects, sorted by name (docs/spec/object-names.md#listing-order). An adapter may return a short or empty
+ * page even if more pages follow; `RetryingObjectStore` fills it.
+ */
 export interface ObjectPage {
   readonly objects: readonly ObjectInfo[];
   /** Undefined on the last page. */
@@ -70,20 +73,20 @@ export interface ObjectPage {
 }
 
 export interface UploadOptions extends StoreCallOptions {
-  /** The size of every part except the last. It must be at least the store's `minPartBytes`. */
+  /** The size of every part except the last. Every store accepts a whole number of MiB from `minPartBytes` up. */
   readonly partBytes: number;
 }
 
 /**
- * A multipart upload. The object becomes visible only after `complete`. Parts may be written concurrently and in any
- * order, and may be retried: the store keeps the last body written for each part number.
+ * A multipart upload. The object becomes visible only after `complete`. Write the parts one at a time and in order,
+ * as Google Cloud Storage requires. A part that failed may be retried with the same body.
  */
 export interface ObjectUpload {
   /** Part numbers range from 1 to `limits.objectMaxParts`. `complete` rejects gaps. */
   writePart(number: number, body: Uint8Array, options: BodyOptions): Promise<void>;
   /** Creates the object, unless one with the same name exists. */
   complete(options: StoreCallOptions): Promise<CompleteOutcome>;
-  /** Deletes the parts. Does nothing if the upload was completed or no longer exists. */
+  /** Discards the parts. Does nothing if the upload was completed or no longer exists. */
   abort(options: StoreCallOptions): Promise<void>;
 }
 
@@ -107,6 +110,8 @@ export interface StaleUploads {
 export interface ObjectStore {
   /** The minimum size of every upload part except the last. */
   readonly minPartBytes: number;
+  /** True if the service removes abandoned uploads automatically. `abortUploads` then finds none. */
+  readonly expiresUploads?: boolean;
   put(name: string, body: Uint8Array, options: BodyOptions): Promise<PutOutcome>;
   startUpload(name: string, options: UploadOptions): Promise<ObjectUpload>;
   /** Resolves with the whole object, or undefined if it does not exist. */

@@ -205,24 +205,29 @@ export interface InheritedMetadataSpec {
 
 /** Object store for cold data. If unset, all data stays on the volumes. It can be added later, but not removed. */
 export interface ObjectStoreSpec {
-  /** Bucket and prefix, as `s3://BUCKET/PREFIX`. The prefix must be unique to this cluster. */
+  /**
+   * Bucket and prefix, as `s3://BUCKET/PREFIX` or, with nodes of release 0.7 or later, `gs://BUCKET/PREFIX` or
+   * `azure://ACCOUNT/CONTAINER/PREFIX`. The prefix must be unique to this cluster.
+   */
   readonly url: string;
-  /** Address of an S3 server other than AWS, as `https://HOST:PORT`. */
+  /** Address of an S3-compatible server or a private endpoint, as `https://HOST:PORT`. */
   readonly endpoint?: string;
-  /** Region of the bucket. Defaults to us-east-1 if `endpoint` is set. */
+  /** Region of an S3 bucket. Defaults to us-east-1 if `endpoint` is set. */
   readonly region?: string;
   /** Whether to use path-style instead of virtual-hosted-style URLs. Auto uses path-style URLs if `endpoint` is set. */
   readonly pathStyle: 'Auto' | 'Always' | 'Never';
   /**
-   * Secret with the keys `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and, optionally, `AWS_SESSION_TOKEN`. Nodes
-   * reload it without a restart. If unset, nodes use the IAM role of their ServiceAccount or machine.
+   * Secret with the keys `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and, optionally, `AWS_SESSION_TOKEN` for S3;
+   * `GOOGLE_CREDENTIALS` for Google Cloud; or `AZURE_STORAGE_KEY` or `AZURE_STORAGE_SAS_TOKEN` for Azure. Nodes reload
+   * it without a restart. If unset, nodes use the identity of their ServiceAccount or machine.
    */
   readonly credentialsSecretRef?: ObjectStoreCredentialsSecretRefSpec;
 }
 
 /**
- * Secret with the keys `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and, optionally, `AWS_SESSION_TOKEN`. Nodes reload
- * it without a restart. If unset, nodes use the IAM role of their ServiceAccount or machine.
+ * Secret with the keys `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and, optionally, `AWS_SESSION_TOKEN` for S3;
+ * `GOOGLE_CREDENTIALS` for Google Cloud; or `AZURE_STORAGE_KEY` or `AZURE_STORAGE_SAS_TOKEN` for Azure. Nodes reload it
+ * without a restart. If unset, nodes use the identity of their ServiceAccount or machine.
  */
 export interface ObjectStoreCredentialsSecretRefSpec {
   /** Name of the Secret. */
@@ -236,9 +241,12 @@ export interface BackupSpec {
    * `chunks.eraseWithin` allows if that is less.
    */
   readonly window?: string;
-  /** Bucket and prefix for backups, as `s3://BUCKET/PREFIX`. If unset, no backups are made. */
+  /**
+   * Bucket and prefix for backups, in the format of `objectStore.url`. If unset, no backups are made. No setting is
+   * inherited from `objectStore` if the two URLs have different schemes.
+   */
   readonly url?: string;
-  /** Address of the S3 server with the backup bucket. Defaults to `objectStore.endpoint`. */
+  /** Address of the server with the backup bucket. Defaults to `objectStore.endpoint`. */
   readonly endpoint?: string;
   /** Region of the backup bucket. Defaults to `objectStore.region`. */
   readonly region?: string;
@@ -292,7 +300,8 @@ export interface BootstrapFromObjectStoreSpec {
   /**
    * The source cluster's `objectStore.url`. Defaults to this cluster's URL. The endpoint, region and credentials are
    * taken from `objectStore`. With `backup`, it is the source cluster's `backup.url` instead, and they are taken from
-   * `spec.backup` where that sets them.
+   * `spec.backup` where that sets them. A source with another URL scheme than `objectStore.url` uses only the settings
+   * of `spec.backup`.
    */
   readonly url?: string;
   /**

@@ -54,7 +54,7 @@ export interface PodInput {
   readonly lameDuckMs: number;
   readonly stopTimeoutMs: number;
   /**
-   * The Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY; undefined to use the instance's IAM role. Changing its
+   * The Secret with the object store's credentials; undefined to use the pod's or machine's identity. Changing its
    * content needs no restart, because nodes reload the mounted files.
    */
   readonly credentialsSecret?: string | undefined;

@@ -2,12 +2,12 @@
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { buildS3Server, s3Servers } from '../../../../tools/ci/s3-servers.ts';
+import { installServer, storageServers } from '../../../../tools/ci/s3-servers.ts';
 import type { ObjectStore } from '../../contract/provider.ts';
 import { docker, inspect } from './docker.ts';
 
 /** versitygw is an S3 server that keeps objects as files and needs only one container. */
-const { version } = s3Servers.versitygw;
+const { version } = storageServers.versitygw;
 const published = `versity/versitygw:${version}`;
 const program = '/usr/local/bin/versitygw';
 const entrypoint = `ENTRYPOINT ["${program}"]`;
@@ -77,7 +77,7 @@ async function serverLines(directory: string): Promise<readonly string[]> {
     if ((await inspect('image', published, '{{.Id}}')) === undefined) await docker('pull', '--quiet', published);
     return [`FROM ${published}`, entrypoint];
   } catch {
-    copyFileSync(await buildS3Server('versitygw'), join(directory, 'versitygw'));
+    copyFileSync(await installServer('versitygw'), join(directory, 'versitygw'));
     return ['FROM scratch', `COPY versitygw ${program}`, entrypoint];
   }
 }

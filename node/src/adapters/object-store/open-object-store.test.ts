@@ -65,16 +65,19 @@ it('rejects other URL schemes', async () => {
   await expect(openObjectStore({ ...nothing, url: 'ftp://chunks' })).rejects.toMatchObject({ kind: 'invalid' });
 });
 
-it('importing openObjectStore does not load the AWS SDK', () => {
+it.each([
+  ['file:///objects', ''],
+  ['s3://chunks', '@aws-sdk/client-s3'],
+  ['gs://chunks', '@google-cloud/storage'],
+  ['azure://account/chunks', '@azure/storage-blob'],
+])('opening %s loads no other service’s SDK', { tags: ['integration'] }, (url, sdk) => {
   const here = fileURLToPath(new URL('open-object-store.ts', import.meta.url));
-  const script = `import { openObjectStore } from ${JSON.stringify(here)};
-    import { createRequire } from 'node:module';
-    console.log(typeof openObjectStore, Object.keys(createRequire(import.meta.url).cache).filter((path) => /@aws-sdk/.test(path)).length)`;
-  const out = execFileSync(process.execPath, [
-    '--disable-warning=ExperimentalWarning',
-    '--input-type=module',
-    '-e',
-    script,
-  ]);
-  expect(out.toString().trim()).toBe('function 0');
+  const settings = { ...nothing, url, endpoint: 'http://127.0.0.1:1', credentialsFile: '/unused', isReader: true };
+  const script = `import { registerHooks } from 'node:module';
+    const loaded = new Set();
+    registerHooks({ resolve: (name, context, next) => (loaded.add(name), next(name, context)) });
+    await (await import(${JSON.stringify(here)})).openObjectStore(${JSON.stringify(settings)});
+    const sdks = ['@aws-sdk/client-s3', '@google-cloud/storage', '@azure/storage-blob', '@azure/identity'];
+    console.log(sdks.filter((name) => loaded.has(name)).join());`;
+  expect(execFileSync(process.execPath, ['--input-type=module', '-e', script], { encoding: 'utf8' }).trim()).toBe(sdk);
 });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Opens a file-based or S3 object store, depending on `objectStore.url` and the other `objectStore.*` options.
+// Opens a directory or a bucket, depending on `objectStore.url` and the other `objectStore.*` options.
 import { parseObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import type { ObjectStore } from '../../ports/object-store.ts';
@@ -8,21 +8,20 @@ import type { S3Credentials } from './s3-credentials.ts';
 
 /** The `objectStore.*` options. */
 export interface ObjectStoreSettings {
-  /** `file:///DIRECTORY`, `s3://BUCKET` or `s3://BUCKET/PREFIX`. */
+  /** See `parseObjectStoreUrl`. */
   readonly url: string;
-  /** The URL of the S3 server. Empty for Amazon S3. */
+  /** The URL of the server. Empty for the service's public endpoint. */
   readonly endpoint: string;
   /** If empty, the SDK's default region is used, or us-east-1 if an endpoint is set. */
   readonly region: string;
-  /** `auto` means true if an endpoint is set. */
+  /** For S3, `auto` means true if an endpoint is set. */
   readonly pathStyle: 'auto' | 'true' | 'false';
-  /**
-   * The path of a credentials file or directory (see `CredentialsFile`). If empty, the SDK's default credential chain
-   * is used, starting with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
-   */
+  /** The path of a credentials file or directory. If empty, credentials come from the environment. */
   readonly credentialsFile: string;
   /** Used if there is no credentials file. No configuration option sets this field. */
   readonly credentials?: Omit<S3Credentials, 'expiration'> | undefined;
+  /** Like `credentials`, for Google Cloud Storage and Azure Blob Storage. */
+  readonly secret?: string | undefined;
   /** True if the settings come from the `backup.*` options. */
   readonly isBackupStore?: boolean | undefined;
   /**
@@ -33,7 +32,7 @@ export interface ObjectStoreSettings {
   readonly mustExist?: boolean;
 }
 
-/** Opens the configured store, without sending any request to S3. @throws ObjectStoreError */
+/** Opens the configured store, without sending any request. @throws ObjectStoreError */
 export async function openObjectStore(settings: ObjectStoreSettings): Promise<ObjectStore> {
   const { url, endpoint, region, pathStyle, credentialsFile } = settings;
   const location = parseObjectStoreUrl(url);
@@ -45,7 +44,15 @@ export async function openObjectStore(settings: ObjectStoreSettings): Promise<Ob
       ? FileObjectStore.reopen(location.folder)
       : FileObjectStore.open(location.folder);
   }
-  // The SDK takes a few hundred milliseconds to load, so it is loaded only for S3.
+  // Each SDK takes a few hundred milliseconds and tens of megabytes to load, so only the one in use is loaded.
+  if (location.kind === 'azure') {
+    const { AzureObjectStore } = await import('./azure-store.ts');
+    return new AzureObjectStore({ ...settings, ...location });
+  }
+  if (location.kind === 'gs') {
+    const { GcsObjectStore } = await import('./gcs-store.ts');
+    return new GcsObjectStore({ ...settings, ...location });
+  }
   const { S3ObjectStore } = await import('./s3-store.ts');
   return new S3ObjectStore({
     bucket: location.bucket,

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Configures the AWS SDK's S3 client: endpoint, region, credentials, checksums and connections.
 import { S3Client } from '@aws-sdk/client-s3';
+import type { BucketSettings } from './bucket-calls.ts';
 import { CredentialsFile } from './s3-credentials.ts';
 import type { S3Credentials } from './s3-credentials.ts';
 
-export interface S3Settings {
+export interface S3Settings extends BucketSettings {
   readonly bucket: string;
-  /** Prepended to every object name, followed by `/`. May be empty. */
-  readonly prefix: string;
   /** The URL of the S3 server. Empty for Amazon S3. */
   readonly endpoint: string;
   /**
@@ -24,15 +23,13 @@ export interface S3Settings {
   readonly credentialsFile: string;
   /** Used if there is no credentials file. */
   readonly credentials?: Omit<S3Credentials, 'expiration'> | undefined;
-  /** If true, errors name the `backup.*` options instead of `objectStore.*`. */
-  readonly isBackupStore?: boolean | undefined;
 }
 
 /** The region to use if an endpoint is set but no region is. S3 servers that have no regions accept this value. */
 const defaultRegion = 'us-east-1';
 const connectionTimeoutMs = 5000;
 /**
- * The HTTP agent has no socket limit, because `S3Calls` already limits concurrency. With a limit, the agent would queue
+ * The HTTP agent has no socket limit, because `BucketCalls` already limits concurrency. With a limit, the agent would queue
  * requests, and the SDK would count their time in the queue towards the connection timeout.
  */
 const agent = { maxSockets: Number.POSITIVE_INFINITY };

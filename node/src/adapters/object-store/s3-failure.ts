@@ -1,24 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Extracts the error code, HTTP status and message from an S3 client error.
-import type { ObjectStoreErrorKind } from '../../ports/object-store.ts';
+import { propertyOf } from './call-failure.ts';
+import type { CallFailure } from './call-failure.ts';
 
-/** The details of a failed SDK call. */
-export interface S3Failure {
-  /** For example `NoSuchKey` or `ECONNRESET`. S3's codes are listed under "Error responses" in its API reference. */
-  readonly code: string;
-  /** The HTTP status. Undefined if there was no response. */
-  readonly status: number | undefined;
+/** S3's codes are listed under "Error responses" in its API reference. */
+export interface S3Failure extends CallFailure {
   /** False if the SDK failed before sending the request, in which case its error has no `$metadata`. */
   readonly wasSent: boolean;
-  /** The message as a single line. */
-  readonly message: string;
-}
-
-/** The classification of a failure: an error kind for callers, and advice for users. */
-export interface S3Meaning {
-  readonly kind: ObjectStoreErrorKind;
-  /** Advice for the user, if the store's own message gives none. */
-  readonly advice?: string;
 }
 
 export function s3Failure(error: unknown): S3Failure {
@@ -44,8 +32,4 @@ function oneLine(message: string): string {
     .replace(/; if the root CA is installed locally.*/s, '')
     .replaceAll(/\s+/g, ' ')
     .replace(/[\s.:]+$/, '');
-}
-
-function propertyOf(value: unknown, name: string): unknown {
-  return typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined;
 }

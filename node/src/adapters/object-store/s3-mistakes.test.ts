@@ -9,8 +9,10 @@ import { hasOpenssl, makePair } from '@shortlink/common/testing/certificates.ts'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { runCli } from '../../cli/testing/fake-io.ts';
 import type { ObjectStoreErrorKind } from '../../ports/object-store.ts';
+import { BucketCalls } from './bucket-calls.ts';
 import type { S3Settings } from './s3-client.ts';
-import { fromS3Error, unsupportedService } from './s3-errors.ts';
+import { s3Meaning, unsupportedService } from './s3-errors.ts';
+import { s3Failure } from './s3-failure.ts';
 import { S3ObjectStore } from './s3-store.ts';
 import { reply, errorResponse, StubS3 } from './testing/stub-s3.ts';
 import type { StubResponder } from './testing/stub-s3.ts';
@@ -101,6 +103,13 @@ describe('S3ObjectStore with a configuration error', () => {
   });
 });
 
+async function errorFor(sdkError: Error, note?: string): Promise<unknown> {
+  const calls = new BucketCalls('s3://chunks', { prefix: '' }, { failureOf: s3Failure, meaningOf: s3Meaning, note });
+  return calls
+    .run({ what: 'put a', timeoutMs: 60_000 }, async () => Promise.reject(sdkError))
+    .catch((error: unknown) => error);
+}
+
 describe('an error without an HTTP response', () => {
   it.each<[string, ObjectStoreErrorKind, string]>([
     ['SELF_SIGNED_CERT_IN_CHAIN', 'denied', 'NODE_EXTRA_CA_CERTS'],
@@ -110,16 +119,16 @@ describe('an error without an HTTP response', () => {
     ['ECONNREFUSED', 'unavailable', 'objectStore.endpoint'],
     ['ECONNRESET', 'unavailable', 'ECONNRESET'],
     ['ETIMEDOUT', 'unavailable', 'ETIMEDOUT'],
-  ])('with the code %s is mapped to the error kind %s', (code, kind, words) => {
+  ])('with the code %s is mapped to the error kind %s', async (code, kind, words) => {
     const error = Object.assign(new Error('the words of Node.js'), { code, $metadata: { attempts: 1 } });
-    expect(fromS3Error('put a', error)).toMatchObject({ kind, message: expect.stringContaining(words) });
+    expect(await errorFor(error)).toMatchObject({ kind, message: expect.stringContaining(words) });
   });
 
-  it('is classified as a configuration error only if the SDK throws it before sending the request', () => {
+  it('is classified as a configuration error only if the SDK throws it before sending the request', async () => {
     const unsent = new Error('Cannot load boolean');
-    expect(fromS3Error('put a', unsent)).toMatchObject({ kind: 'invalid', message: expect.stringContaining('AWS_*') });
+    expect(await errorFor(unsent)).toMatchObject({ kind: 'invalid', message: expect.stringContaining('AWS_*') });
     const sent = Object.assign(new Error('something'), { $metadata: { attempts: 1 } });
-    expect(fromS3Error('put a', sent)).toMatchObject({ kind: 'unavailable' });
+    expect(await errorFor(sent)).toMatchObject({ kind: 'unavailable' });
   });
 });
 
@@ -160,14 +169,14 @@ it('if a server overwrites objects, `object-store check` fails and cites Google 
   expect(result.err).toMatch(/^shortlink: UNSAFE: .*an object is never replaced.*Google Cloud Storage, cannot be used/);
 });
 
-it('if an error comes from Google Cloud Storage, the message says that the service is not supported', () => {
+it('if an error comes from Google Cloud Storage, the message says to use gs://', async () => {
   const rejected = Object.assign(new Error('Invalid argument'), {
     name: 'SignatureDoesNotMatch',
     $metadata: { httpStatusCode: 403 },
   });
   const note = unsupportedService('https://storage.googleapis.com');
-  expect(fromS3Error('put a', rejected, note).message).toMatch(
-    /Invalid argument; .*; Google Cloud Storage is not supp/,
+  expect(String(await errorFor(rejected, note))).toMatch(
+    /Invalid argument; .*; the S3 API of Google Cloud Storage is not supported: use gs:/,
   );
   expect(unsupportedService('https://links.storage.googleapis.com:443/')).toBe(note);
   expect(unsupportedService('https://s3.example.com/storage.googleapis.com')).toBeUndefined();

@@ -11,7 +11,6 @@ import {
 } from '@aws-sdk/client-s3';
 import { defined } from '@shortlink/common/assert.ts';
 import { copyBytes } from '@shortlink/common/bytes.ts';
-import { checkObjectName } from '@shortlink/common/object-name.ts';
 import {
   requireListQuery,
   requireNameStart,
@@ -35,9 +34,10 @@ import type {
   StoreCallOptions,
   UploadOptions,
 } from '../../ports/object-store.ts';
-import { readBody } from './s3-body.ts';
-import { isPreconditionFailed, S3Calls } from './s3-calls.ts';
-import type { S3Call } from './s3-calls.ts';
+import type { BucketCall } from './bucket-calls.ts';
+import { atMost, exactly, readBody } from './object-body.ts';
+import { isPreconditionFailed, newS3Bucket } from './s3-calls.ts';
+import type { S3Bucket } from './s3-calls.ts';
 import { checksumOf, reportedChecksum } from './s3-checksum.ts';
 import type { S3Settings } from './s3-client.ts';
 import type { S3Failure } from './s3-failure.ts';
@@ -49,10 +49,10 @@ const absent = { isAbsent: true } as const;
 export class S3ObjectStore implements ObjectStore {
   /** S3 rejects smaller parts with EntityTooSmall. */
   readonly minPartBytes = 5 * 2 ** 20;
-  readonly #calls: S3Calls;
+  readonly #s3: S3Bucket;
 
   constructor(settings: S3Settings) {
-    this.#calls = new S3Calls(settings);
+    this.#s3 = newS3Bucket(settings);
   }
 
   async put(name: string, body: Uint8Array, { crc32, timeoutMs }: BodyOptions): Promise<PutOutcome> {
@@ -66,10 +66,10 @@ export class S3ObjectStore implements ObjectStore {
       ChecksumCRC32: checksumOf(sent, crc32),
       IfNoneMatch: '*',
     });
-    return this.#calls.run<PutOutcome, PutOutcome>(
+    return this.#s3.calls.run<PutOutcome, PutOutcome>(
       { what: `put ${name}`, timeoutMs },
       async (abortSignal) => {
-        await this.#calls.client.send(command, { abortSignal });
+        await this.#s3.client.send(command, { abortSignal });
         return 'created';
       },
       (failure) => (isPreconditionFailed(failure) ? 'exists' : undefined),
@@ -83,43 +83,34 @@ export class S3ObjectStore implements ObjectStore {
       ContentType: 'application/octet-stream',
       ChecksumAlgorithm: 'CRC32',
     });
-    const { UploadId } = await this.#calls.run(
+    const { UploadId } = await this.#s3.calls.run(
       { what: `start ${name}`, timeoutMs: options.timeoutMs },
-      async (abortSignal) => this.#calls.client.send(command, { abortSignal }),
+      async (abortSignal) => this.#s3.client.send(command, { abortSignal }),
     );
     if (UploadId === undefined)
       throw new ObjectStoreError('unavailable', `start ${name}: the response has no upload ID`);
-    return new S3Upload(this.#calls, { name, uploadId: UploadId }, parts);
+    return new S3Upload(this.#s3, { name, uploadId: UploadId }, parts);
   }
 
   async get(name: string, { maxBytes, timeoutMs }: GetOptions): Promise<Uint8Array | undefined> {
     requireObjectName(name);
-    return this.#get(name, timeoutMs, undefined, (size) => {
-      if (size <= maxBytes) return;
-      throw new ObjectStoreError(
-        'invalid',
-        `${name} is ${size} bytes, which exceeds the limit of ${maxBytes}: use range reads`,
-      );
-    });
+    return this.#get(name, timeoutMs, undefined, atMost(name, maxBytes));
   }
 
   async getRange(name: string, range: ByteRange, { timeoutMs }: StoreCallOptions): Promise<Uint8Array | undefined> {
     requireObjectName(name);
     requireRange(name, range);
     const { offset, length } = range;
-    return this.#get(name, timeoutMs, `bytes=${offset}-${offset + length - 1}`, (size) => {
-      if (size === length) return;
-      throw new ObjectStoreError('corrupt', `${name} returned ${size} bytes at offset ${offset}, expected ${length}`);
-    });
+    return this.#get(name, timeoutMs, `bytes=${offset}-${offset + length - 1}`, exactly(name, range));
   }
 
   async head(name: string, { timeoutMs }: StoreCallOptions): Promise<ObjectHead | undefined> {
     requireObjectName(name);
     const command = new HeadObjectCommand({ ...this.#target(name), ChecksumMode: 'ENABLED' });
     const call = { what: `head ${name}`, timeoutMs };
-    const found = await this.#calls.run(
+    const found = await this.#s3.calls.run(
       call,
-      async (abortSignal) => this.#calls.client.send(command, { abortSignal }),
+      async (abortSignal) => this.#s3.client.send(command, { abortSignal }),
       (failure) => (failure.status === 404 ? absent : undefined),
     );
     if ('isAbsent' in found) {
@@ -141,18 +132,17 @@ export class S3ObjectStore implements ObjectStore {
   async list({ prefix, limit, cursor }: ListQuery, { timeoutMs }: StoreCallOptions): Promise<ObjectPage> {
     requireListQuery({ prefix, limit });
     const command = new ListObjectsV2Command({
-      Bucket: this.#calls.bucket,
-      Prefix: this.#calls.keyOf(prefix),
+      Bucket: this.#s3.bucket,
+      Prefix: this.#s3.calls.keyOf(prefix),
       MaxKeys: limit,
       ContinuationToken: cursor,
     });
-    const page = await this.#calls.run({ what: `list ${prefix}`.trimEnd(), timeoutMs }, async (abortSignal) =>
-      this.#calls.client.send(command, { abortSignal }),
+    const page = await this.#s3.calls.run({ what: `list ${prefix}`.trimEnd(), timeoutMs }, async (abortSignal) =>
+      this.#s3.client.send(command, { abortSignal }),
     );
     const objects = (page.Contents ?? []).flatMap(({ Key, Size, LastModified }) => {
-      const name = this.#calls.nameOf(Key);
-      // Skip objects with invalid names, which another program must have created.
-      if (name === undefined || checkObjectName(name) !== undefined) return [];
+      const name = this.#s3.calls.nameOf(Key);
+      if (name === undefined) return [];
       return [{ name, size: Size ?? 0, modifiedMs: LastModified?.getTime() ?? Date.now() }];
     });
     return { objects, nextCursor: page.IsTruncated === true ? page.NextContinuationToken : undefined };
@@ -161,9 +151,9 @@ export class S3ObjectStore implements ObjectStore {
   async delete(name: string, { timeoutMs }: StoreCallOptions): Promise<void> {
     requireObjectName(name);
     const command = new DeleteObjectCommand(this.#target(name));
-    await this.#calls.run<unknown, true>(
+    await this.#s3.calls.run<unknown, true>(
       { what: `delete ${name}`, timeoutMs },
-      async (abortSignal) => this.#calls.client.send(command, { abortSignal }),
+      async (abortSignal) => this.#s3.client.send(command, { abortSignal }),
       (failure) => (failure.code === 'NoSuchKey' ? true : undefined),
     );
   }
@@ -173,22 +163,23 @@ export class S3ObjectStore implements ObjectStore {
     // The SDK truncates the date to seconds, which could shorten a lock that ends within the same second.
     const Retention = { Mode: mode, RetainUntilDate: new Date(Math.ceil(untilMs / 1000) * 1000) };
     const command = new PutObjectRetentionCommand({ ...this.#target(name), Retention });
-    await this.#calls.run({ what: `extend the lock of ${name}`, timeoutMs }, async (abortSignal) =>
-      this.#calls.client.send(command, { abortSignal }),
+    await this.#s3.calls.run({ what: `extend the lock of ${name}`, timeoutMs }, async (abortSignal) =>
+      this.#s3.client.send(command, { abortSignal }),
     );
   }
 
   async abortUploads(stale: StaleUploads, options: StoreCallOptions): Promise<readonly string[]> {
     requireNameStart(stale.prefix);
-    return abortStaleUploads(this.#calls, stale, options);
+    return abortStaleUploads(this.#s3, stale, options);
   }
 
   async close(): Promise<void> {
-    this.#calls.close();
+    this.#s3.calls.close();
+    this.#s3.client.destroy();
   }
 
   #target(name: string) {
-    return { Bucket: this.#calls.bucket, Key: this.#calls.keyOf(name) };
+    return { Bucket: this.#s3.bucket, Key: this.#s3.calls.keyOf(name) };
   }
 
   /** `accept` receives the body's length, and throws to reject it. */
@@ -199,11 +190,11 @@ export class S3ObjectStore implements ObjectStore {
     accept: (size: number) => void,
   ): Promise<Uint8Array | undefined> {
     const command = new GetObjectCommand({ ...this.#target(name), Range: range, ChecksumMode: 'ENABLED' });
-    const found = await this.#calls.run(
+    const found = await this.#s3.calls.run(
       { what: `get ${name}`, timeoutMs },
       async (abortSignal) => {
-        const response = await this.#calls.client.send(command, { abortSignal });
-        return { body: await readBody(response, accept) };
+        const response = await this.#s3.client.send(command, { abortSignal });
+        return { body: await readBody(response.Body, response.ContentLength, accept) };
       },
       isAbsentKey,
     );
@@ -215,9 +206,9 @@ export class S3ObjectStore implements ObjectStore {
    * permission to list the whole bucket, which a cluster in a shared bucket often lacks.
    * @throws ObjectStoreError
    */
-  async #requireBucket(call: S3Call): Promise<void> {
-    const command = new ListObjectsV2Command({ Bucket: this.#calls.bucket, Prefix: this.#calls.keyOf(''), MaxKeys: 1 });
-    await this.#calls.run(call, async (abortSignal) => this.#calls.client.send(command, { abortSignal }));
+  async #requireBucket(call: BucketCall): Promise<void> {
+    const command = new ListObjectsV2Command({ Bucket: this.#s3.bucket, Prefix: this.#s3.calls.keyOf(''), MaxKeys: 1 });
+    await this.#s3.calls.run(call, async (abortSignal) => this.#s3.client.send(command, { abortSignal }));
   }
 }
 

@@ -18,7 +18,7 @@ import type {
   StoreCallOptions,
 } from '../../ports/object-store.ts';
 import { isPreconditionFailed } from './s3-calls.ts';
-import type { S3Calls } from './s3-calls.ts';
+import type { S3Bucket } from './s3-calls.ts';
 import { checksumOf } from './s3-checksum.ts';
 
 /** A soft limit on the uploads aborted per call. The current page of the listing is always processed in full. */
@@ -38,13 +38,13 @@ export interface S3UploadRef {
 
 /** A multipart upload. Each part is sent with its CRC-32, and the completion request lists all checksums again. */
 export class S3Upload implements ObjectUpload {
-  readonly #calls: S3Calls;
+  readonly #s3: S3Bucket;
   readonly #place: S3UploadRef;
   readonly #parts: UploadParts;
   readonly #completed = new Map<number, CompletedPart>();
 
-  constructor(calls: S3Calls, ref: S3UploadRef, parts: UploadParts) {
-    this.#calls = calls;
+  constructor(s3: S3Bucket, ref: S3UploadRef, parts: UploadParts) {
+    this.#s3 = s3;
     this.#place = ref;
     this.#parts = parts;
   }
@@ -61,8 +61,8 @@ export class S3Upload implements ObjectUpload {
       ChecksumCRC32: checksum,
     });
     const what = `part ${number} of ${this.#place.name}`;
-    const { ETag } = await this.#calls.run({ what, timeoutMs }, async (abortSignal) =>
-      this.#calls.client.send(command, { abortSignal }),
+    const { ETag } = await this.#s3.calls.run({ what, timeoutMs }, async (abortSignal) =>
+      this.#s3.client.send(command, { abortSignal }),
     );
     this.#completed.set(number, { PartNumber: number, ETag, ChecksumCRC32: checksum });
     this.#parts.written(number, sent.length);
@@ -76,10 +76,10 @@ export class S3Upload implements ObjectUpload {
       MultipartUpload: { Parts: parts },
       IfNoneMatch: '*',
     });
-    return this.#calls.run<CompleteOutcome, CompleteOutcome>(
+    return this.#s3.calls.run<CompleteOutcome, CompleteOutcome>(
       { what: `complete ${this.#place.name}`, timeoutMs },
       async (abortSignal) => {
-        await this.#calls.client.send(command, { abortSignal });
+        await this.#s3.client.send(command, { abortSignal });
         return 'created';
       },
       (failure) => {
@@ -90,18 +90,18 @@ export class S3Upload implements ObjectUpload {
   }
 
   async abort({ timeoutMs }: StoreCallOptions): Promise<void> {
-    await abortUpload(this.#calls, this.#place, timeoutMs);
+    await abortUpload(this.#s3, this.#place, timeoutMs);
   }
 
   get #target() {
     const { name, uploadId } = this.#place;
-    return { Bucket: this.#calls.bucket, Key: this.#calls.keyOf(name), UploadId: uploadId };
+    return { Bucket: this.#s3.bucket, Key: this.#s3.calls.keyOf(name), UploadId: uploadId };
   }
 }
 
 /** Returns the object names of the aborted uploads. */
 export async function abortStaleUploads(
-  calls: S3Calls,
+  s3: S3Bucket,
   { prefix, startedBeforeMs }: StaleUploads,
   { timeoutMs }: StoreCallOptions,
 ): Promise<string[]> {
@@ -109,20 +109,20 @@ export async function abortStaleUploads(
   let after: Pick<ListMultipartUploadsCommandOutput, 'NextKeyMarker' | 'NextUploadIdMarker'> | undefined = {};
   while (after !== undefined && aborted.length < abortMaxUploads) {
     const command = new ListMultipartUploadsCommand({
-      Bucket: calls.bucket,
-      Prefix: calls.keyOf(prefix),
+      Bucket: s3.bucket,
+      Prefix: s3.calls.keyOf(prefix),
       KeyMarker: after.NextKeyMarker,
       UploadIdMarker: after.NextUploadIdMarker,
     });
-    const page: ListMultipartUploadsCommandOutput = await calls.run(
+    const page: ListMultipartUploadsCommandOutput = await s3.calls.run(
       { what: 'list uploads', timeoutMs },
-      async (abortSignal) => calls.client.send(command, { abortSignal }),
+      async (abortSignal) => s3.client.send(command, { abortSignal }),
     );
     for (const { Key, UploadId, Initiated } of page.Uploads ?? []) {
-      const name = calls.nameOf(Key);
+      const name = s3.calls.nameOf(Key);
       if (name === undefined || UploadId === undefined || Initiated === undefined) continue;
       if (Initiated.getTime() >= startedBeforeMs) continue;
-      await abortUpload(calls, { name, uploadId: UploadId }, timeoutMs);
+      await abortUpload(s3, { name, uploadId: UploadId }, timeoutMs);
       aborted.push(name);
     }
     after = page.IsTruncated === true ? page : undefined;
@@ -130,11 +130,11 @@ export async function abortStaleUploads(
   return aborted;
 }
 
-async function abortUpload(calls: S3Calls, { name, uploadId }: S3UploadRef, timeoutMs: number): Promise<void> {
-  const command = new AbortMultipartUploadCommand({ Bucket: calls.bucket, Key: calls.keyOf(name), UploadId: uploadId });
-  await calls.run<unknown, true>(
+async function abortUpload(s3: S3Bucket, { name, uploadId }: S3UploadRef, timeoutMs: number): Promise<void> {
+  const command = new AbortMultipartUploadCommand({ Bucket: s3.bucket, Key: s3.calls.keyOf(name), UploadId: uploadId });
+  await s3.calls.run<unknown, true>(
     { what: `abort ${name}`, timeoutMs },
-    async (abortSignal) => calls.client.send(command, { abortSignal }),
+    async (abortSignal) => s3.client.send(command, { abortSignal }),
     (failure) => (failure.code === 'NoSuchUpload' ? true : undefined),
   );
 }

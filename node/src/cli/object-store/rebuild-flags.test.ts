@@ -62,3 +62,11 @@ it('connects to a backup store with the backup.* options, which default to the o
   });
   expect(() => choose({}, 's3://live/a', '--backup.url=s3://live/a/')).toThrow(/must differ from objectStore.url/);
 });
+
+it.each([{}, { backup: 'b' }])('with the flags %j, a source never gets the settings of another service', (flags) => {
+  const live = ['--objectStore.endpoint=http://live', '--objectStore.credentialsFile=/live'];
+  const source = (...options: string[]) => choose(flags, 'gs://old', ...live, ...options).from;
+  expect(source()).toMatchObject({ url: 'gs://old', endpoint: '', credentialsFile: '' });
+  expect(source('--backup.credentialsFile=/far')).toMatchObject({ endpoint: '', credentialsFile: '/far' });
+  expect(source('--backup.credentialsFile=/far', '--backup.url=s3://far')).toMatchObject({ credentialsFile: '' });
+});

@@ -2,7 +2,7 @@
 // Defines the flags that choose what `shortlink cluster rebuild` restores, and checks their combinations.
 import { checkBackupName } from '@shortlink/common/backup-name.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { isSameObjectStore } from '@shortlink/common/object-store-url.ts';
+import { bucketServiceOf, isSameObjectStore } from '@shortlink/common/object-store-url.ts';
 import type { OptionTable, RawValues } from '@shortlink/common/options.ts';
 import { backupStoreSettings } from '../../config/backup-options.ts';
 import type { Config } from '../../config/options.ts';
@@ -69,7 +69,11 @@ export function rebuildChoice(flags: RawValues<typeof rebuildFlags>, url: string
     throw new CliError('usage', '--adopt cannot be combined with --at, --backup or --copy');
   const takeOver = flags['take-over'];
   if (takeOver && copy) throw new CliError('usage', '--take-over cannot be combined with --copy');
-  const from = { ...(backup === undefined ? config.objectStore : backupStoreSettings(config)), url };
+  // The objectStore.* options cannot describe a source at another storage service, so the backup.* options do.
+  const [source, target] = [url, config.objectStore.url].map(bucketServiceOf);
+  const isOtherService = source !== undefined && target !== undefined && source !== target;
+  const from =
+    backup !== undefined || isOtherService ? backupStoreSettings(config, url) : { ...config.objectStore, url };
   if ((copy || backup !== undefined) && isSameObjectStore(from, config.objectStore)) {
     const flag = backup === undefined ? '--copy' : '--backup';
     throw new CliError('usage', `${flag} requires an objectStore.url for the new cluster that differs from ${url}`);

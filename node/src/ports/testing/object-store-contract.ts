@@ -27,7 +27,7 @@ export function describeObjectStoreContract(
     describeReads(stores);
     describeLists(stores);
     describeDeletes(stores, traits);
-    describeUploads(stores);
+    describeUploads(stores, traits);
     describeUploadCompletion(stores, traits);
   });
 }

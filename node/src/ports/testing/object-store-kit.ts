@@ -19,6 +19,12 @@ export interface StoreTraits {
   readonly listsUploadsByPrefix: boolean;
   /** True if a put may fail while the only other object in its directory is being deleted (versitygw). */
   readonly racesOnEmptyDirectories?: boolean;
+  /** True if parts are accepted only in order, which is all that the port promises (Google Cloud Storage). */
+  readonly needsOrderedParts?: boolean;
+  /** True if a put returns `exists` once an upload of the same name has written a part (Azurite). */
+  readonly partsBlockPuts?: boolean;
+  /** See `ObjectStore.expiresUploads`. */
+  readonly expiresUploads?: boolean;
 }
 
 export const call = { timeoutMs: 60_000 };

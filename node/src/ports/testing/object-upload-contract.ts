@@ -37,7 +37,8 @@ async function expectBody(store: ObjectStore, name: string, body: Uint8Array): P
   expect(found !== undefined && Buffer.compare(found, body)).toBe(0);
 }
 
-export function describeUploads(stores: Stores): void {
+export function describeUploads(stores: Stores, traits: StoreTraits): void {
+  if (traits.needsOrderedParts !== true) describeUnorderedParts(stores);
   describe('an upload', () => {
     it('is invisible until it is complete', async () => {
       const { store, other } = stores();
@@ -53,21 +54,12 @@ export function describeUploads(stores: Stores): void {
       expect(range).toEqual(whole.slice(partBytes - 10, partBytes + 10));
     });
 
-    it('accepts parts that are written out of order, concurrently or more than once', async () => {
+    it('creates an object whose last part is full', async () => {
       const { store } = stores();
-      const { upload, parts, whole } = await begin(store, 'a', 3);
-      const [first, second, third] = parts;
-      if (first === undefined || second === undefined || third === undefined)
-        throw new Error('expected the upload to have three parts');
-      await upload.writePart(3, pattern(400, 7), call);
-      await upload.writePart(2, pattern(second.length, 8), call);
-      await Promise.all([
-        upload.writePart(3, third, call),
-        upload.writePart(1, first, call),
-        upload.writePart(2, second, call),
-      ]);
+      const { upload, partBytes } = await begin(store, 'a', 1);
+      await upload.writePart(1, pattern(partBytes), call);
       expect(await upload.complete(call)).toBe('created');
-      await expectBody(store, 'a', whole);
+      await expectBody(store, 'a', pattern(partBytes));
     });
 
     it('creates an object from a single short part', async () => {
@@ -100,22 +92,15 @@ export function describeUploads(stores: Stores): void {
       await expectBody(store, 'a', whole);
     });
 
-    it('rejects invalid part numbers and sizes, and cannot be completed while a part is missing', async () => {
+    it('rejects invalid part numbers and sizes, and cannot be completed without parts', async () => {
       const { store } = stores();
-      const { upload, partBytes, parts } = await begin(store, 'a', 2);
+      const { upload, partBytes } = await begin(store, 'a', 2);
       for (const number of [0, -1, 1.5, 10_001]) {
         expect(await kindOf(upload.writePart(number, pattern(10), call))).toBe('invalid');
       }
       expect(await kindOf(upload.writePart(1, new Uint8Array(0), call))).toBe('invalid');
       expect(await kindOf(upload.writePart(1, pattern(partBytes + 1), call))).toBe('invalid');
       expect(await kindOf(upload.complete(call))).toBe('invalid');
-      await upload.writePart(2, parts[1] ?? new Uint8Array(0), call);
-      expect(await kindOf(upload.complete(call))).toBe('invalid');
-      await upload.writePart(1, pattern(10), call);
-      expect(await kindOf(upload.complete(call))).toBe('invalid');
-      expect(await store.head('a', call)).toBeUndefined();
-      await upload.writePart(1, parts[0] ?? new Uint8Array(0), call);
-      expect(await upload.complete(call)).toBe('created');
     });
 
     it("rejects a part size below the store's minimum", async () => {
@@ -126,13 +111,46 @@ export function describeUploads(stores: Stores): void {
   });
 }
 
+function describeUnorderedParts(stores: Stores): void {
+  describe('an upload', () => {
+    it('accepts parts that are written out of order, concurrently or more than once', async () => {
+      const { store } = stores();
+      const { upload, parts, whole } = await begin(store, 'a', 3);
+      const [first, second, third] = parts;
+      if (first === undefined || second === undefined || third === undefined)
+        throw new Error('expected the upload to have three parts');
+      await upload.writePart(3, pattern(400, 7), call);
+      await upload.writePart(2, pattern(second.length, 8), call);
+      await Promise.all([
+        upload.writePart(3, third, call),
+        upload.writePart(1, first, call),
+        upload.writePart(2, second, call),
+      ]);
+      expect(await upload.complete(call)).toBe('created');
+      await expectBody(store, 'a', whole);
+    });
+
+    it('cannot be completed while a part is missing', async () => {
+      const { store } = stores();
+      const { upload, parts } = await begin(store, 'a', 2);
+      await upload.writePart(2, parts[1] ?? new Uint8Array(0), call);
+      expect(await kindOf(upload.complete(call))).toBe('invalid');
+      await upload.writePart(1, pattern(10), call);
+      expect(await kindOf(upload.complete(call))).toBe('invalid');
+      expect(await store.head('a', call)).toBeUndefined();
+      await upload.writePart(1, parts[0] ?? new Uint8Array(0), call);
+      expect(await upload.complete(call)).toBe('created');
+    });
+  });
+}
+
 export function describeUploadCompletion(stores: Stores, traits: StoreTraits): void {
   describe('an upload', () => {
     it('never overwrites an existing object', async () => {
       const { store, other } = stores();
       const begun = await begin(store, 'a');
-      await writeAll(begun);
-      await putText(other, 'a', 'first');
+      const steps = [async () => writeAll(begun), async () => putText(other, 'a', 'first')];
+      for (const step of traits.partsBlockPuts === true ? steps.toReversed() : steps) await step();
       expect(await begun.upload.complete(call)).toBe('exists');
       expect(await textOf(store, 'a')).toBe('first');
       await begun.upload.abort(call);
@@ -179,7 +197,12 @@ export function describeUploadCompletion(stores: Stores, traits: StoreTraits): v
       expect(await namesIn(other, '')).toEqual([]);
       expect(await other.abortUploads({ prefix: 'a/b', startedBeforeMs: Date.now() + 3_600_000 }, call)).toEqual([]);
     });
+  });
+  if (traits.expiresUploads !== true) describeStaleUploads(stores, traits);
+}
 
+function describeStaleUploads(stores: Stores, traits: StoreTraits): void {
+  describe('an upload', () => {
     it('can be selected by name prefix and start time, and aborted by another process', async () => {
       const { store, other } = stores();
       const hourAgo = Date.now() - 3_600_000;

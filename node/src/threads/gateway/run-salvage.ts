@@ -3,6 +3,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { bucketServiceOf, bucketUrlForms, secretNames } from '@shortlink/common/object-store-url.ts';
 import type { SalvageBucket, SalvageRequest, SalvageResult } from '@shortlink/common/salvage/messages.ts';
 import type { ObjectStoreSettings } from '../../adapters/object-store/open-object-store.ts';
 import { dataDirPaths } from '../../adapters/system/data-dir.ts';
@@ -48,7 +49,8 @@ export async function runNodeSalvage(
   }
 }
 
-function destinationOf({ objectStore, data }: Config, bucket: SalvageBucket | undefined): ObjectStoreSettings {
+/** @throws ServiceError */
+export function destinationOf({ objectStore, data }: Config, bucket: SalvageBucket | undefined): ObjectStoreSettings {
   if (objectStore.url !== '') {
     if (bucket === undefined || bucket.url === objectStore.url) return { ...objectStore, mustExist: true };
     throw new ServiceError(
@@ -58,15 +60,21 @@ function destinationOf({ objectStore, data }: Config, bucket: SalvageBucket | un
   }
   if (bucket === undefined) return { ...objectStore, url: pathToFileURL(dataDirPaths(data.dir).salvage).href };
   const { url, endpoint, region, pathStyle, accessKeyId, secretAccessKey, sessionToken } = bucket;
+  const service = bucketServiceOf(url);
   // A client must not be able to make the node write to a directory of its choice.
-  if (!url.startsWith('s3://'))
-    throw new ServiceError('invalid', `${url} is not s3://BUCKET/PREFIX`, { field: 'bucket' });
+  if (service === undefined) throw new ServiceError('invalid', `${url} is not ${bucketUrlForms}`, { field: 'bucket' });
+  // Unlike an S3 signature, the node's own token could be reused by the server that receives it.
+  if (service !== 's3' && endpoint !== '' && secretAccessKey.trim() === '')
+    throw new ServiceError('invalid', `--endpoint requires credentials in ${secretNames[service].join(' or ')}`, {
+      field: 'bucket',
+    });
   return {
     url,
     endpoint,
     region,
     pathStyle: pathStyle === 'true' || pathStyle === 'false' ? pathStyle : 'auto',
     credentialsFile: '',
+    secret: secretAccessKey,
     credentials:
       accessKeyId === '' ? undefined : { accessKeyId, secretAccessKey, ...(sessionToken && { sessionToken }) },
   };

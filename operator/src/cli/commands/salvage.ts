@@ -4,6 +4,7 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
+import { bucketServiceOf, secretNames } from '@shortlink/common/object-store-url.ts';
 import type { RawValues } from '@shortlink/common/options.ts';
 import { runSalvage } from '@shortlink/common/salvage/run-salvage.ts';
 import type { KnownCluster, Member, SalvageOptions } from '@shortlink/common/salvage/run-salvage.ts';
@@ -31,7 +32,6 @@ import { withSession } from '../session/session.ts';
 import type { Connect, Session } from '../session/session.ts';
 
 const pollMs = 500;
-const credentialKeys = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN'];
 const pathStyles = { auto: undefined, true: 'Always', false: 'Never' } as const;
 
 const flags = {
@@ -74,7 +74,7 @@ export const salvageCommand = (connect: Connect) =>
             known.nodes.some(({ id, name: pod }) => id === node || pod === node) ? node : podNamed(found, node),
           ),
           dryRun: values['dry-run'],
-          bucket: bucketOf(values, await readCredentials(session, values['credentials-secret'], signal)),
+          bucket: bucketOf(values, await readCredentials(session, values, signal)),
           newId: () => toHex(session.random.bytes(16)),
           call,
           pause: async () => sleep(session.clock, pollMs, signal),
@@ -135,15 +135,17 @@ async function reachSurvivors(
 
 async function readCredentials(
   { kube, namespace }: Session,
-  name: string | undefined,
+  { to = '', 'credentials-secret': name }: Readonly<Record<'to' | 'credentials-secret', string | undefined>>,
   signal: AbortSignal,
 ): Promise<Readonly<Record<string, string>>> {
   if (name === undefined) return {};
   const secret = await kube.get(resources.secret, { namespace, name }, signal);
   if (secret === undefined) throw new CliError('notFound', `namespace ${namespace} has no Secret ${name}`);
-  const missing = credentialKeys.slice(0, 2).find((key) => secretText(secret, key) === '');
-  if (missing !== undefined) throw new CliError('usage', `Secret ${name} has no key ${missing}`);
-  return Object.fromEntries(credentialKeys.map((key) => [key, secretText(secret, key)]));
+  const service = bucketServiceOf(to) ?? 's3';
+  const required = [...(service === 's3' ? [['AWS_ACCESS_KEY_ID']] : []), secretNames[service]];
+  const missing = required.find((keys) => keys.every((key) => secretText(secret, key) === ''));
+  if (missing !== undefined) throw new CliError('usage', `Secret ${name} has no key ${missing.join(' or ')}`);
+  return Object.fromEntries([...required.flat(), 'AWS_SESSION_TOKEN'].map((key) => [key, secretText(secret, key)]));
 }
 
 function objectStoreOf(values: Flags): object {

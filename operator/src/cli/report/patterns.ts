@@ -6,7 +6,7 @@ export const removed = '[removed]';
 
 /** Matches the names of fields that hold secrets. `onlyNames` excludes fields that only refer to a secret. */
 const secretName =
-  /passw(?:or)?d|passphrase|secret|token|credential|authorization|signature|(?:api|access|private)[-_.]?key/i;
+  /passw(?:or)?d|passphrase|secret|token|credential|authorization|signature|^sig$|(?:api|access|account|private|storage)[-_.]?key/i;
 const onlyNames =
   /(?:ref|refs|name|names|file|folder|path|mode|policy|kind|type|id|digest|hash|age|ms|count|scope)s?$/i;
 /** An exception to `onlyNames`: an access key ID is part of the credentials, so it is redacted. */

@@ -118,5 +118,6 @@ describe('diagnostic information', () => {
       [],
     );
     expect(['token', 'AWS_SECRET_ACCESS_KEY', 'AWS_ACCESS_KEY_ID', 'x-api-key'].every(isSecretName)).toBe(true);
+    expect(['GOOGLE_CREDENTIALS', 'AZURE_STORAGE_KEY', 'AccountKey', 'sig'].every(isSecretName)).toBe(true);
   });
 });

@@ -33,7 +33,7 @@ export function errorResponse(status: number, code: string): StubResponder {
 /** Breaks the connection after `bytes` bytes of a 1,000-byte body. */
 export function cutResponse(bytes: number): StubResponder {
   return (response) => {
-    if (bytes > 0) response.writeHead(200, { 'content-length': '1000' }).write(Buffer.alloc(bytes));
+    if (bytes > 0) response.writeHead(200, { 'content-length': '1000', etag: '"1"' }).write(Buffer.alloc(bytes));
     setImmediate(() => response.destroy());
   };
 }
@@ -41,7 +41,7 @@ export function cutResponse(bytes: number): StubResponder {
 /** Hangs, either before responding or after the first `bytes` bytes of the body. */
 export function hangingResponse(bytes: number): StubResponder {
   return (response) => {
-    if (bytes > 0) response.writeHead(200, { 'content-length': '1000' }).write(Buffer.alloc(bytes));
+    if (bytes > 0) response.writeHead(200, { 'content-length': '1000', etag: '"1"' }).write(Buffer.alloc(bytes));
   };
 }
 

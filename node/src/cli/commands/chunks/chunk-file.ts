@@ -14,10 +14,10 @@ import { outputFlags, printResult } from '../../output/print-result.ts';
 
 const locationArgument = {
   name: 'chunk',
-  help: 'a file path, file:///PATH, or s3://BUCKET/NAME with the full object name',
+  help: 'a file path, file:///PATH, or the full object name in s3://BUCKET/NAME, gs://BUCKET/NAME or azure://ACCOUNT/CONTAINER/NAME',
 } as const;
 const credentials =
-  'A chunk in a bucket is read with ranged GETs; credentials come from --credentials-file, or from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.';
+  'A chunk in a bucket is read with ranged GETs; credentials come from --credentials-file or the environment.';
 
 export const chunkInspect = command({
   path: ['chunk', 'inspect'],
@@ -109,15 +109,18 @@ async function readChunk<T>(location: string, flags: StoreFlags, use: (reader: C
 
 function locationOf(location: string, flags: StoreFlags): ChunkLocation {
   if (location.startsWith('file:')) return { kind: 'file', path: pathOf(location) };
-  const [, bucket, name] = /^s3:\/\/([^/]+)\/(.+)$/.exec(location) ?? [];
+  const [, bucket, name] = /^((?:s3:\/|gs:\/|azure:\/\/[^/]+)\/[^/]+)\/(.+)$/.exec(location) ?? [];
   if (bucket === undefined || name === undefined) {
     if (/^[a-z0-9]+:\/\//i.test(location))
-      throw new CliError('usage', `${location} must be a file path, file:///PATH or s3://BUCKET/NAME`);
+      throw new CliError(
+        'usage',
+        `${location} must be a file path, file:///PATH, s3://BUCKET/NAME, gs://BUCKET/NAME or azure://ACCOUNT/CONTAINER/NAME`,
+      );
     return { kind: 'file', path: location };
   }
   const wrong = checkObjectName(name);
   if (wrong !== undefined) throw new CliError('usage', `the object name in ${location} is ${wrong}`);
-  return { kind: 'object', store: objectStoreSettings(`s3://${bucket}`, flags), name, timeoutMs: flags.timeout };
+  return { kind: 'object', store: objectStoreSettings(bucket, flags), name, timeoutMs: flags.timeout };
 }
 
 function pathOf(url: string): string {

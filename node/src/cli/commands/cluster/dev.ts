@@ -3,7 +3,7 @@ import { command } from '@shortlink/common/cli/command.ts';
 import type { Command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
-import { checkObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
+import { checkObjectStoreUrl, objectStoreUrlForms } from '@shortlink/common/object-store-url.ts';
 import type { OptionValue } from '@shortlink/common/option-values.ts';
 import type { RawValues } from '@shortlink/common/options.ts';
 import { containerMemory } from '../../../config/container-memory.ts';
@@ -58,8 +58,8 @@ const flags = {
     unit: 'URL',
     check: checkObjectStoreUrl,
     help:
-      'Object store for new nodes: file:///FOLDER or s3://BUCKET/PREFIX. Pass objectStore.* options with --set, and ' +
-      'credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Defaults to the existing nodes’ object store, or ' +
+      `Object store for new nodes: ${objectStoreUrlForms}. Pass objectStore.* options with --set, and ` +
+      'credentials in the environment. Defaults to the existing nodes’ object store, or ' +
       'DIR/objects.',
   },
   demo: { kind: 'bool', default: false, help: 'Add sample people, teams and links, with 90 days of invented clicks.' },

@@ -7,7 +7,7 @@ import type { Separator } from '@shortlink/client/import-export/model/source.ts'
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { domainLimits } from '@shortlink/common/domains.ts';
-import { checkObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
+import { checkObjectStoreUrl, objectStoreUrlForms } from '@shortlink/common/object-store-url.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { ackFlags, apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { settingsFlag } from '../../dev/settings-flag.ts';
@@ -118,7 +118,7 @@ export const importCommand = command({
       kind: 'string',
       unit: 'URL',
       check: checkObjectStoreUrl,
-      help: 'Write to this empty object store instead of a cluster: file:///FOLDER or s3://BUCKET/PREFIX.',
+      help: `Write to this empty object store instead of a cluster: ${objectStoreUrlForms}.`,
     },
     'add-domain': {
       kind: 'list',

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { checkObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
+import { checkObjectStoreUrl, objectStoreUrlForms } from '@shortlink/common/object-store-url.ts';
 import type { RawValues } from '@shortlink/common/options.ts';
 import { variableOf } from '../../../config/load.ts';
 import type { RebuildReport } from '../../../engine/recovery/restore/rebuild-cluster.ts';
@@ -33,8 +33,8 @@ const flags = {
     required: true,
     check: checkObjectStoreUrl,
     help:
-      'The objectStore.url of the source cluster, or its backup.url with --backup: file:///FOLDER or s3://BUCKET/PREFIX. Pass objectStore.* and backup.* options ' +
-      'with --set, and credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.',
+      `The objectStore.url of the source cluster, or its backup.url with --backup: ${objectStoreUrlForms}. Pass objectStore.* and backup.* options ` +
+      'with --set, and credentials in the environment.',
   },
   data: {
     kind: 'string',

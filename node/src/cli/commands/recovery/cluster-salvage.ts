@@ -32,7 +32,8 @@ export const clusterSalvageCommand = command({
       'cluster with cluster rebuild. Survivors keep their volumes, and serve stale redirects in the meantime.',
     'The command changes nothing if a lost node is still connected, the survivors have a quorum, or a survivor ' +
       'cannot write to the destination. If it is interrupted, run it again. Credentials for --to are read from ' +
-      'AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, and sent to the survivors.',
+      'AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, from GOOGLE_CREDENTIALS, or from ' +
+      'AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN, and sent to the survivors.',
   ],
   args: [moreLostArgument],
   flags: {

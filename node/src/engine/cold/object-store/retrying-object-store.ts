@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { copyBytes, equalBytes } from '@shortlink/common/bytes.ts';
+import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type {
   BodyOptions,
   ByteRange,
   GetOptions,
   ListQuery,
   ObjectHead,
+  ObjectInfo,
   ObjectLock,
   ObjectPage,
   ObjectStore,
@@ -51,6 +53,10 @@ export class RetryingObjectStore implements ObjectStore {
     return this.#store.minPartBytes;
   }
 
+  get expiresUploads(): boolean {
+    return this.#store.expiresUploads === true;
+  }
+
   async put(name: string, body: Uint8Array, { timeoutMs, crc32 }: BodyOptions): Promise<PutOutcome> {
     // Copy the body, so that all attempts send the same bytes.
     const sent = copyBytes(body);
@@ -88,8 +94,22 @@ export class RetryingObjectStore implements ObjectStore {
     return this.#retry(options, async (attempt) => this.#store.head(name, attempt));
   }
 
-  async list(query: ListQuery, options: StoreCallOptions): Promise<ObjectPage> {
-    return this.#retry(options, async (attempt) => this.#store.list(query, attempt));
+  /**
+   * Returns a short page only at the end of the listing, so that one call shows whether a prefix is empty. Services may
+   * end a page early, as Azure does at a partition boundary.
+   */
+  async list({ prefix, limit, cursor }: ListQuery, options: StoreCallOptions): Promise<ObjectPage> {
+    const deadline = this.#retrier.deadline(options.timeoutMs);
+    const objects: ObjectInfo[] = [];
+    for (let query = { prefix, limit, cursor }; ;) {
+      const page = await this.#retrier.run(deadline, 0, async (timeoutMs) => this.#store.list(query, { timeoutMs }));
+      const { nextCursor } = page;
+      objects.push(...page.objects);
+      if (nextCursor === undefined || objects.length >= limit) return { objects, nextCursor };
+      if (this.#deps.clock.monotonicMs() >= deadline)
+        throw new ObjectStoreError('timeout', `list ${prefix}: the store returned only short pages until the deadline`);
+      query = { prefix, limit: limit - objects.length, cursor: nextCursor };
+    }
   }
 
   /**

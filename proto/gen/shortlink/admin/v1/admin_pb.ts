@@ -1186,6 +1186,8 @@ export type SalvageBucket = Message<"shortlink.admin.v1.SalvageBucket"> & {
   accessKeyId: string;
 
   /**
+   * For gs:// and azure:// URLs: the service account key, or the account key or SAS token.
+   *
    * @generated from field: string secret_access_key = 6;
    */
   secretAccessKey: string;
