@@ -18,8 +18,6 @@ export interface Effort {
   readonly rounds: number;
   /** The number of writers that race to create one object. */
   readonly writers: number;
-  /** Whether to test two-part uploads. Parts have a minimum size, so these uploads transfer several megabytes. */
-  readonly hasLargeUploads: boolean;
 }
 
 export function passed(detail: string): Finding {

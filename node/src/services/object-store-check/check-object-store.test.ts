@@ -204,6 +204,27 @@ const dropsLastObjectOfPage: Break = ({ store }) =>
 const lowercasesNames: Break = ({ store }) =>
   changed(store, { put: async (name, body, options) => store.put(name.toLowerCase(), body, options) });
 
+const ignoresCase: Break = ({ store }) => {
+  const names = new Map<string, string>();
+  return changed(store, {
+    put: async (name, body, options) => {
+      const first = names.get(name.toLowerCase()) ?? name;
+      names.set(name.toLowerCase(), first);
+      return store.put(first, body, options);
+    },
+  });
+};
+
+function sortsBy(compare: (a: string, b: string) => number): Break {
+  return ({ store }) =>
+    changed(store, {
+      list: async (query, options) => {
+        const page = await store.list(query, options);
+        return { ...page, objects: page.objects.toSorted((a, b) => compare(a.name, b.name)) };
+      },
+    });
+}
+
 const ignoresChecksums: Break = ({ store }) =>
   changed(store, { put: async (name, body) => store.put(name, body, bodyless) });
 
@@ -224,44 +245,35 @@ describe('a store that violates a guarantee', () => {
     ['a rejected write still replaces the object', lastWriterReplaces, 'create-once'],
     ['uploads overwrite objects', completionReplaces, 'upload-no-overwrite'],
     ['all concurrent uploads succeed', completionAlwaysSucceeds, 'upload-once'],
-    ['a multipart upload is assembled incorrectly', mixesUpParts, 'upload-whole'],
     ['parts are visible before their upload completes', showsPartsEarly, 'upload-whole'],
     ['range reads are off by one byte', rangesAreOffByOne, 'ranges'],
     ['range reads return the whole object', ignoresRanges, 'ranges'],
     ['a cache keeps reporting a new object as missing', remembersAbsence, 'read-after-write'],
     ['a cache returns outdated objects', remembersObjects, 'read-after-write'],
     ['listings are stale', returnsStaleListings, 'list-after-write'],
+    ['listings are in reverse order', sortsBy((a, b) => (a < b ? 1 : -1)), 'pages'],
     ['pagination skips an object', dropsLastObjectOfPage, 'pages'],
     ['object names are converted to lowercase', lowercasesNames, 'names'],
-  ])('the full check reports "unsafe" if %s', async (_, breakIt, id) => {
+  ])('both scopes report "unsafe" if %s', async (_, breakIt, id) => {
     const setting = conforming();
     const report = await check(breakIt(setting));
     expect(brokenIds(report)).toContain(id);
     expect(report.verdict).toBe('unsafe');
     expect(verdictLine(report)).toMatch(/^UNSAFE: /);
+    expect((await check(breakIt(conforming()), 'short')).verdict).toBe('unsafe');
   });
 
   it.each<[string, Break, string]>([
     ['the store accepts bodies with wrong checksums', ignoresChecksums, 'checksums'],
     ['the store accepts parts with wrong checksums', ignoresPartChecksums, 'checksums'],
+    ['a multipart upload is assembled incorrectly', mixesUpParts, 'large-uploads'],
+    ['names that differ only in case collide', ignoresCase, 'any-name'],
     ['aborting an upload has no effect', abortsNothing, 'abort'],
     ['incomplete uploads are not listed', hidesUploads, 'stale-uploads'],
   ])('if %s, the check lists the violation but reports "safe"', async (_, breakIt, id) => {
     const report = await check(breakIt(conforming()));
     expect(brokenIds(report)).toEqual([id]);
     expect(report.verdict).toBe('safe');
-  });
-
-  it.each<[string, Break]>([
-    ['the store overwrites objects', overwrites],
-    ['all concurrent creates succeed', acceptsAllWriters],
-    ['a rejected write still replaces the object', lastWriterReplaces],
-    ['uploads overwrite objects', completionReplaces],
-    ['range reads are off by one byte', rangesAreOffByOne],
-    ['a cache keeps reporting a new object as missing', remembersAbsence],
-    ['listings are stale', returnsStaleListings],
-  ])('the short check reports "unsafe" if %s', async (_, breakIt) => {
-    expect((await check(breakIt(conforming()), 'short')).verdict).toBe('unsafe');
   });
 });
 
@@ -273,6 +285,23 @@ it('rates a store as safe even if it discards a multipart upload that has lost a
     },
   }));
   expect((await check(store)).verdict).toBe('safe');
+});
+
+it('rates a store as safe if it sorts each directory separately, as SeaweedFS does', async () => {
+  const store = sortsBy((a, b) => (a.replaceAll('/', ' ') < b.replaceAll('/', ' ') ? -1 : 1))(conforming());
+  expect((await check(store)).verdict).toBe('safe');
+});
+
+it.each([
+  ['throttled', 'kept'],
+  ['unavailable', 'unknown'],
+] as const)('if the losers of a race fail as %s, the guarantee is %s', async (kind, verdict) => {
+  const { store } = conforming();
+  const put: ObjectStore['put'] = async (...args) => {
+    if ((await store.put(...args)) === 'exists') throw new ObjectStoreError(kind, 'try again');
+    return 'created';
+  };
+  expect((await check(changed(store, { put }), 'short')).promises[0]).toMatchObject({ id: 'create-once', verdict });
 });
 
 it('rates a store that overwrites objects as unsafe, and mentions Google Cloud Storage in the reason', async () => {
@@ -322,12 +351,13 @@ describe('a store with failing requests', () => {
   });
 });
 
-it('reports progress for each guarantee', async () => {
+it('reports each result before it starts the next check', async () => {
   const seen: string[] = [];
   await checkObjectStore(conforming().store, new SimRandom(1), {
     scope: 'short',
     timeoutMs: 1000,
     onProgress: (done, total) => seen.push(`${done}/${total}`),
+    onResult: ({ id }) => seen.push(id),
   });
-  expect(seen).toEqual(['0/7', '1/7', '2/7', '3/7', '4/7', '5/7', '6/7']);
+  expect(seen.slice(0, 4)).toEqual(['0/10', 'create-once', '1/10', 'no-overwrite']);
 });

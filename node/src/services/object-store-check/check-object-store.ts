@@ -7,80 +7,46 @@ import { Bench } from './bench.ts';
 import type { Effort, Finding } from './bench.ts';
 import { checkOverwrite, checkPutRace, checkUploadOverwrite, checkUploadRace } from './creation-checks.ts';
 import { checkAbort, checkChecksums, checkStaleUploads } from './hygiene-checks.ts';
-import { checkLists, checkNames, checkPages } from './list-checks.ts';
-import { checkRanges, checkReadAfterWrite, checkUploads } from './read-checks.ts';
+import { checkLists, checkNames, checkPages, checkUnusualNames } from './list-checks.ts';
+import { checkLargeUploads, checkRanges, checkReadAfterWrite, checkUploads } from './read-checks.ts';
 
 interface GuaranteeCheck {
   readonly id: string;
   readonly title: string;
-  /** Whether data could be lost without this guarantee. Failures of other guarantees are only reported. */
+  /**
+   * Whether data could be lost without this guarantee. These checks decide the verdict, and every scope runs all of
+   * them. The others run only in the `full` scope.
+   */
   readonly isNeeded: boolean;
-  /** Whether the check belongs to the `short` scope, which a node runs at startup. */
-  readonly isShort: boolean;
   readonly run: (bench: Bench) => Promise<Finding>;
 }
 
+export const largeUploadsId = 'large-uploads';
+
 const promises: readonly GuaranteeCheck[] = [
-  { id: 'create-once', title: 'only one concurrent create succeeds', isNeeded: true, isShort: true, run: checkPutRace },
-  { id: 'no-overwrite', title: 'an object is never replaced', isNeeded: true, isShort: true, run: checkOverwrite },
-  {
-    id: 'upload-once',
-    title: 'only one concurrent upload succeeds',
-    isNeeded: true,
-    isShort: false,
-    run: checkUploadRace,
-  },
-  {
-    id: 'upload-no-overwrite',
-    title: 'uploads never overwrite an object',
-    isNeeded: true,
-    isShort: true,
-    run: checkUploadOverwrite,
-  },
-  {
-    id: 'upload-whole',
-    title: 'uploads become visible atomically',
-    isNeeded: true,
-    isShort: true,
-    run: checkUploads,
-  },
-  { id: 'ranges', title: 'range reads return the requested bytes', isNeeded: true, isShort: true, run: checkRanges },
-  {
-    id: 'read-after-write',
-    title: 'reads are strongly consistent',
-    isNeeded: true,
-    isShort: true,
-    run: checkReadAfterWrite,
-  },
-  {
-    id: 'list-after-write',
-    title: 'listings are strongly consistent',
-    isNeeded: true,
-    isShort: true,
-    run: checkLists,
-  },
-  { id: 'pages', title: 'paginated listings are complete and sorted', isNeeded: true, isShort: false, run: checkPages },
-  { id: 'names', title: 'object names are preserved', isNeeded: true, isShort: false, run: checkNames },
-  {
-    id: 'checksums',
-    title: 'data corrupted in transit is rejected',
-    isNeeded: false,
-    isShort: false,
-    run: checkChecksums,
-  },
-  { id: 'abort', title: 'an aborted upload leaves nothing', isNeeded: false, isShort: false, run: checkAbort },
-  {
-    id: 'stale-uploads',
-    title: 'incomplete uploads can be listed',
-    isNeeded: false,
-    isShort: false,
-    run: checkStaleUploads,
-  },
+  { id: 'create-once', title: 'only one concurrent create succeeds', isNeeded: true, run: checkPutRace },
+  { id: 'no-overwrite', title: 'an object is never replaced', isNeeded: true, run: checkOverwrite },
+  { id: 'upload-once', title: 'only one concurrent upload succeeds', isNeeded: true, run: checkUploadRace },
+  { id: 'upload-no-overwrite', title: 'uploads never overwrite an object', isNeeded: true, run: checkUploadOverwrite },
+  { id: 'upload-whole', title: 'uploads become visible atomically', isNeeded: true, run: checkUploads },
+  { id: 'ranges', title: 'range reads return the requested bytes', isNeeded: true, run: checkRanges },
+  { id: 'read-after-write', title: 'reads are strongly consistent', isNeeded: true, run: checkReadAfterWrite },
+  { id: 'list-after-write', title: 'listings are strongly consistent', isNeeded: true, run: checkLists },
+  { id: 'pages', title: 'paginated listings are complete and sorted', isNeeded: true, run: checkPages },
+  { id: 'names', title: 'object names are preserved', isNeeded: true, run: checkNames },
+  { id: 'checksums', title: 'data corrupted in transit is rejected', isNeeded: false, run: checkChecksums },
+  { id: 'abort', title: 'an aborted upload leaves nothing', isNeeded: false, run: checkAbort },
+  { id: 'stale-uploads', title: 'incomplete uploads can be listed', isNeeded: false, run: checkStaleUploads },
+  { id: 'any-name', title: 'long and case-sensitive names work', isNeeded: false, run: checkUnusualNames },
+  // Nodes verify what they upload, so they lose no data if large uploads fail.
+  { id: largeUploadsId, title: 'large uploads succeed', isNeeded: false, run: checkLargeUploads },
 ];
 
+export const longestTitle = Math.max(...promises.map(({ title }) => title.length));
+
 const efforts: Readonly<Record<CheckScope, Effort>> = {
-  short: { rounds: 3, writers: 8, hasLargeUploads: false },
-  full: { rounds: 10, writers: 32, hasLargeUploads: true },
+  short: { rounds: 3, writers: 8 },
+  full: { rounds: 10, writers: 32 },
 };
 
 export type CheckScope = 'short' | 'full';
@@ -111,6 +77,8 @@ export interface CheckOptions {
   readonly timeoutMs: number;
   /** Called before each guarantee is checked. */
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
+  /** Called after each guarantee is checked. */
+  readonly onResult?: ((report: GuaranteeReport, index: number) => void) | undefined;
 }
 
 /**
@@ -123,15 +91,17 @@ export async function checkObjectStore(
   random: Random,
   options: CheckOptions,
 ): Promise<StoreReport> {
-  const { scope, timeoutMs, onProgress } = options;
+  const { scope, timeoutMs, onProgress, onResult } = options;
   const bench = new Bench(store, random, efforts[scope], { timeoutMs });
-  const chosen = promises.filter((guarantee) => scope === 'full' || guarantee.isShort);
+  const chosen = promises.filter((guarantee) => scope === 'full' || guarantee.isNeeded);
   const reports: GuaranteeReport[] = [];
   try {
     await bench.list(bench.newDirectory());
     for (const [i, guarantee] of chosen.entries()) {
       onProgress?.(i, chosen.length);
-      reports.push(await reportOn(guarantee, bench));
+      const report = await reportOn(guarantee, bench);
+      reports.push(report);
+      onResult?.(report, i);
     }
   } catch (error) {
     await tryCleanUp(bench);

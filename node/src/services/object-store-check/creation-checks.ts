@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ObjectStoreError } from '../../ports/object-store.ts';
 import type { CompleteOutcome } from '../../ports/object-store.ts';
 import { failed, passed } from './bench.ts';
 import type { Bench, Finding } from './bench.ts';
@@ -10,8 +11,8 @@ interface Contender {
 
 const smallBytes = 100;
 const largeBytes = 64 * 1024;
-/** Appended to the finding if a store overwrites objects. Google Cloud Storage is the best-known such store. */
-const unusable = 'stores that do this, such as Google Cloud Storage, cannot be used';
+/** Appended to the finding if a store overwrites objects. Google's S3 API is the best-known such store. */
+const unusable = 'stores that do this, such as the S3 API of Google Cloud Storage, cannot be used';
 
 /**
  * Checks that exactly one of many concurrent writers creates an object, and that the object holds the winner's data.
@@ -63,7 +64,9 @@ export async function checkUploadOverwrite(bench: Bench): Promise<Finding> {
   const name = bench.newName();
   const first = bench.newBody(smallBytes);
   const upload = await bench.upload(name, [bench.newBody(smallBytes)]);
-  await bench.store.put(name, first, bench.call);
+  // Azurite rejects a put while an upload of the same name is open. That loses no data, and another upload can win.
+  if ((await bench.store.put(name, first, bench.call)) !== 'created')
+    await (await bench.upload(name, [first])).complete(bench.call);
   const outcome = await upload.complete(bench.call);
   if (!(await bench.hasContent(name, first)))
     return failed(`completing a multipart upload replaced the object; ${unusable}`);
@@ -89,9 +92,14 @@ async function raceProblem(bench: Bench, name: string, contenders: readonly Cont
   const winners = contenders.filter((_, i) => outcomes[i] === 'created');
   if (winners.length > 1)
     return `${winners.length} of ${contenders.length} writers succeeded in creating the same object; ${unusable}`;
-  // A failed call may still have created the object, so the result is inconclusive.
-  for (const one of settled) if (one.status === 'rejected') throw one.reason;
   const [winner] = winners;
+  // A failed call may still have created the object, so the result is inconclusive. But Google Cloud Storage allows one
+  // write per second to a name, and may throttle the losers instead of rejecting them.
+  for (const one of settled) {
+    if (one.status === 'fulfilled') continue;
+    const isThrottled = one.reason instanceof ObjectStoreError && one.reason.kind === 'throttled';
+    if (winner === undefined || !isThrottled) throw one.reason;
+  }
   if (winner === undefined) return 'no writer succeeded in creating the object';
   const isWinners = await bench.hasContent(name, winner.body);
   return isWinners ? undefined : 'the object does not contain the successful writer’s data';

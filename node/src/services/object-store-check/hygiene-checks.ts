@@ -33,12 +33,13 @@ export async function checkAbort(bench: Bench): Promise<Finding> {
   if ((await upload.complete(bench.call)) !== 'gone') return failed('an aborted upload could be completed');
   const names = await bench.list(directory);
   return names.length === 0
-    ? passed('no object or part remains')
+    ? passed('no object or part is listed')
     : failed(`an aborted upload left ${names.join(' ')} behind`);
 }
 
 /** Checks that incomplete uploads can be listed and aborted. */
 export async function checkStaleUploads(bench: Bench): Promise<Finding> {
+  if (bench.store.expiresUploads === true) return passed('not tested, because the service removes them automatically');
   const directory = bench.newDirectory();
   const name = `${directory}/object`;
   await bench.upload(name, [body]);

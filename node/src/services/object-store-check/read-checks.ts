@@ -52,8 +52,16 @@ export async function checkReadAfterWrite(bench: Bench): Promise<Finding> {
 
 /** Checks that an upload is invisible until it completes, and then contains all its parts in order. */
 export async function checkUploads(bench: Bench): Promise<Finding> {
+  return checkUpload(bench, 0);
+}
+
+/** Like `checkUploads`, with two parts. Parts have a minimum size, so it can transfer several megabytes. */
+export async function checkLargeUploads(bench: Bench): Promise<Finding> {
+  return checkUpload(bench, Math.max(bench.store.minPartBytes, smallBytes));
+}
+
+async function checkUpload(bench: Bench, firstBytes: number): Promise<Finding> {
   const name = bench.newName();
-  const firstBytes = bench.effort.hasLargeUploads ? Math.max(bench.store.minPartBytes, smallBytes) : 0;
   const parts = [firstBytes, smallBytes].filter((length) => length > 0).map((length) => bench.newBody(length));
   const upload = await bench.upload(name, parts);
   if ((await bench.store.head(name, bench.call)) !== undefined)

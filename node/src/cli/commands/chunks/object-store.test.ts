@@ -31,7 +31,7 @@ test('--short runs fewer checks, and JSON output has the full report', async () 
   const report: unknown = JSON.parse(result.out);
   expect(report).toMatchObject({ verdict: 'safe', url: pathToFileURL(directory).href });
   expect(report).toHaveProperty('promises.0', expect.objectContaining({ id: 'create-once', verdict: 'kept' }));
-  expect(report).toHaveProperty('promises.length', 7);
+  expect(report).toHaveProperty('promises.length', 10);
   expect(readdirSync(directory), 'an empty mount point must not become a store').toEqual([]);
 });
 
@@ -46,7 +46,8 @@ test('a server is reported as unsafe if it ignores the preconditions of conditio
   const { endpoint, credentialsFile } = stub.settings();
   stub.script((response, request) => {
     const isHead = request.method === 'HEAD';
-    if (request.method === 'PUT' || request.method === 'POST' || isHead) response.end();
+    if (request.method === 'PUT' || isHead) response.end();
+    else if (request.method === 'POST') errorResponse(501, 'NotImplemented')(response, request);
     else if (request.query.has('list-type')) response.end('<ListBucketResult></ListBucketResult>');
     else errorResponse(404, 'NoSuchKey')(response, request);
   });
@@ -58,20 +59,24 @@ test('a server is reported as unsafe if it ignores the preconditions of conditio
   await stub.close();
 });
 
-test('if a store is unavailable or inaccessible, the check prints the error instead of an UNSAFE verdict', async () => {
-  const stub = new StubS3();
-  await stub.listen();
-  const { endpoint, credentialsFile } = stub.settings();
-  stub.script(errorResponse(403, 'AccessDenied'));
-  const args = ['s3://chunks', '--endpoint', endpoint, '--credentials-file', credentialsFile];
-  expect(await check(...args)).toMatchObject({ exitCode: 1, out: '', err: expect.stringContaining('AccessDenied') });
-  stub.script(errorResponse(404, 'NoSuchBucket'));
-  expect(await check(...args)).toMatchObject({
-    exitCode: 2,
-    out: '',
-    err: expect.stringContaining('create the bucket'),
-  });
-  stub.script(errorResponse(500, 'InternalError'));
-  expect(await check(...args)).toMatchObject({ exitCode: 5, out: '', err: expect.stringContaining('InternalError') });
-  await stub.close();
-});
+test(
+  'if a store is unavailable or inaccessible, the check prints the error instead of an UNSAFE verdict',
+  { tags: ['integration'] },
+  async () => {
+    const stub = new StubS3();
+    await stub.listen();
+    const { endpoint, credentialsFile } = stub.settings();
+    stub.script(errorResponse(403, 'AccessDenied'));
+    const args = ['s3://chunks', '--endpoint', endpoint, '--credentials-file', credentialsFile];
+    expect(await check(...args)).toMatchObject({ exitCode: 1, out: '', err: expect.stringContaining('AccessDenied') });
+    stub.script(errorResponse(404, 'NoSuchBucket'));
+    expect(await check(...args)).toMatchObject({
+      exitCode: 2,
+      out: '',
+      err: expect.stringContaining('create the bucket'),
+    });
+    stub.script(errorResponse(500, 'InternalError'));
+    expect(await check(...args)).toMatchObject({ exitCode: 5, out: '', err: expect.stringContaining('InternalError') });
+    await stub.close();
+  },
+);

@@ -3,15 +3,19 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
-import { checkObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
-import { verdictLine } from '../../../services/object-store-check/check-object-store.ts';
-import type { StoreReport } from '../../../services/object-store-check/check-object-store.ts';
+import { checkObjectStoreUrl, objectStoreUrlForms } from '@shortlink/common/object-store-url.ts';
+import { largeUploadsId, longestTitle, verdictLine } from '../../../services/object-store-check/check-object-store.ts';
+import type { GuaranteeReport } from '../../../services/object-store-check/check-object-store.ts';
 import { objectStoreFlags, objectStoreProblem, objectStoreSettings } from '../../object-store/object-store-flags.ts';
 import { outputFlags, printResult } from '../../output/print-result.ts';
 
 const flags = {
   ...objectStoreFlags,
-  short: { kind: 'bool', default: false, help: 'Run only the checks that a node runs at startup.' },
+  short: {
+    kind: 'bool',
+    default: false,
+    help: 'Run only the checks that decide the verdict, with fewer rounds, as a node does at startup.',
+  },
   ...outputFlags,
 } as const;
 
@@ -20,12 +24,12 @@ export const objectStoreCheckCommand = command({
   summary: 'Check that an object store provides the guarantees the cluster requires',
   details: [
     'Creates temporary check-* objects under URL to test concurrent conditional writes, range reads, listing and ' +
-      'deletion, then removes them. Exits with code 0 if the store is safe, 1 if it could lose data, and 5 if it is ' +
+      'deletion, then removes them. Exits with code 0 if the store is safe, 1 if it could lose data or large uploads fail, and 5 if it is ' +
       'unreachable or fails.',
     'Requires permission to get, put, list and delete objects and to abort uploads. Credentials come from ' +
-      '--credentials-file, or from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.',
+      '--credentials-file or the environment.',
   ],
-  args: [{ name: 'url', help: 'file:///FOLDER, s3://BUCKET or s3://BUCKET/PREFIX' }],
+  args: [{ name: 'url', help: objectStoreUrlForms }],
   flags,
   run: async ({ args, flags: values, io }) => {
     const wrong = checkObjectStoreUrl(args.url);
@@ -35,23 +39,33 @@ export const objectStoreCheckCommand = command({
       scope: values.short ? 'short' : 'full',
       timeoutMs: values.timeout,
       onProgress: (done, total) => showProgress(io, 'checks completed', done, total),
+      onResult: (result, index) => {
+        if (values.output !== 'table') return;
+        clearProgress(io);
+        io.out(resultText(result, index === 0));
+      },
     }).catch((error: unknown) => {
       throw objectStoreProblem(error);
     });
     clearProgress(io);
-    printResult(io, values.output, { url: args.url, ...report }, () => reportText(report));
+    printResult(io, values.output, { url: args.url, ...report }, () => `\n${verdictLine(report)}`);
     if (report.leftBehind !== undefined) io.err(`shortlink: could not remove all test objects: ${report.leftBehind}`);
     if (report.verdict === 'unsafe') throw new CliError('failed', verdictLine(report));
     if (report.verdict === 'unknown') throw new CliError('unavailable', verdictLine(report));
+    const large = report.promises.find(({ id }) => id === largeUploadsId);
+    if (large !== undefined && large.verdict !== 'kept')
+      throw new CliError(large.verdict === 'broken' ? 'failed' : 'unavailable', `large uploads fail: ${large.detail}`);
   },
 });
 
-function reportText(report: StoreReport): string {
-  const rows = report.promises.map(({ title, isNeeded, verdict, detail }) => [
-    title,
+/** Renders one row of the table. The columns have the same widths in every row. */
+function resultText({ title, isNeeded, verdict, detail }: GuaranteeReport, hasHeader: boolean): string {
+  const row = [
+    title.padEnd(longestTitle),
     isNeeded ? 'needed' : 'useful',
     verdict === 'broken' && isNeeded ? 'BROKEN' : verdict,
     detail,
-  ]);
-  return [renderTable(['promise', 'is', 'verdict', 'what was found'], rows), verdictLine(report)].join('\n\n');
+  ];
+  const table = renderTable(['promise', 'is', 'verdict', 'what was found'], [row]);
+  return hasHeader ? table : table.slice(table.indexOf('\n') + 1);
 }
