@@ -10,7 +10,7 @@ async function idleTraffic(initialShards: number, ticks: number): Promise<{ fram
   cluster.engines.forEach((engine, i) => {
     cluster.network.attach(engine.nodeId, `n${i}:1`, {
       onFrame: (from, frame) => {
-        if (frame.raft.length > 0) seen.frames++;
+        if (frame.raft.length > 0 || frame.quietGroups !== undefined) seen.frames++;
         seen.messages += frame.raft.length;
         engine.onFrame(from, frame);
       },
@@ -24,13 +24,13 @@ async function idleTraffic(initialShards: number, ticks: number): Promise<{ fram
 }
 
 it('idle groups keep sending heartbeats, batched in shared frames (cockroach#9383, cockroach#129688, tikv#16429)', async () => {
-  const ticks = 8;
+  const ticks = 10;
   const few = await idleTraffic(1, ticks);
   const many = await idleTraffic(24, ticks);
-  // On every tick, the leader of each group (the shards and the meta group) exchanges a heartbeat and a response with
-  // two followers.
-  expect(few.messages).toBeGreaterThanOrEqual(4 * 2 * ticks);
-  expect(many.messages).toBeGreaterThanOrEqual(4 * 25 * ticks);
+  // A leader exchanges a heartbeat and a response with two followers: on every tick in the meta group, and once per
+  // election timeout in each shard.
+  expect(few.messages).toBe(4 * (ticks + 1));
+  expect(many.messages).toBe(4 * (ticks + 24));
   // The three nodes send at most a few frames per tick in each direction, regardless of the number of groups.
   expect(many.frames).toBeLessThanOrEqual(3 * 2 * 4 * ticks);
 });
