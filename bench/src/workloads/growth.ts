@@ -57,10 +57,11 @@ export async function benchNodes(plan: BenchPlan, processes: Processes): Promise
   const shapes = [3, 6].map((nodes) => ({ nodes, shards: 4 }));
   const subjects = await startSubjects(plan, processes, shapes);
   plan.progress('filling the caches');
-  for (const { nodes, visit } of subjects) {
+  const warming = subjects.map(async ({ nodes, visit }) => {
     let left = Math.floor(plan.codes * warmShare) * nodes;
     await runFixedCount(async () => visit(Math.floor(--left / nodes), left), left, plan.connections);
-  }
+  });
+  await Promise.all(warming);
   const nextRank = zipfRanks(plan.codes, seed);
   const visitAll: Operation = async (client) => {
     const rank = nextRank();
