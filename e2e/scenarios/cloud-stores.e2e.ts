@@ -66,7 +66,7 @@ async function importAndRestore(live: Emulator, backups: Emulator, count: number
   }
   const target = `objectStore.url=${live.url}/restored`;
   await using restored = await rebuild([...settings, target], '--from', backupUrl, '--backup', 'latest');
-  expect((await visitWithRetry(restored.node(0), 'later')).location).toBe(url);
+  expect(await visitWithRetry(restored.node(0), 'later')).toEqual({ status: 302, location: url });
   for (let i = 0; i < count; i += count / 20)
     expect((await visitWithRetry(restored.node(0), `link-${i}`)).location).toBe(urls[i]);
 }
