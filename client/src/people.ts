@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Methods, User } from './api.gen.ts';
-import { ShortlinkError } from './errors.ts';
+import { isUnknownField } from './errors.ts';
 
 /** Returns the creator ID of a person's links. */
 export function ownerIdOf({ id, creatorId }: { readonly id: string; readonly creatorId?: string | undefined }): string {
@@ -14,16 +14,11 @@ export async function allPeople(api: Methods, options?: { signal: AbortSignal })
   do {
     const query = { cursor, limit: 1000 };
     const page = await api.listUsers({ ...query, addressKeys: true }, options).catch(async (error: unknown) => {
-      if (isUnknownParameter(error)) return api.listUsers(query, options);
+      if (isUnknownField(error, 'addressKeys')) return api.listUsers(query, options);
       throw error;
     });
     users.push(...page.users);
     cursor = page.nextCursor;
   } while (cursor !== undefined);
   return users.toSorted((a, b) => a.name.localeCompare(b.name));
-}
-
-function isUnknownParameter(error: unknown): boolean {
-  if (error instanceof ShortlinkError) return error.field === 'addressKeys';
-  return error instanceof Error && isUnknownParameter(error.cause);
 }

@@ -2,7 +2,7 @@
 // The card of a running A/B test. It counts from the start of the test, whichever period is selected.
 import type { Api } from '@shortlink/client';
 import { firstVariantOf } from '@shortlink/client/ab-tests.gen.ts';
-import { ShortlinkError } from '@shortlink/client/errors.ts';
+import { isUnknownField, ShortlinkError } from '@shortlink/client/errors.ts';
 import { variantsOf } from '../link/variants.ts';
 import { api } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
@@ -49,7 +49,11 @@ export function useTestBreakdown(link: Api.Link, chosen: Chosen): Breakdown | un
     return { ...card, rows: destinationRows(stats, [...variants, ...sharing]), note };
   });
   if (variants.length === 0) return undefined;
-  return data ?? (error === undefined ? undefined : { ...card, rows: [], emptyText: errorText(error) });
+  if (data !== undefined || error === undefined) return data;
+  const emptyText = isUnknownField(error, 'testStart')
+    ? 'The results are available once all nodes are upgraded.'
+    : errorText(error);
+  return { ...card, rows: [], emptyText };
 }
 
 async function loadStart(link: Api.Link, options: { signal: AbortSignal }): Promise<TestStart> {
