@@ -134,7 +134,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
   return {
     ...linkHandlers(services.links, linksUrl, services.shortUrlBase),
     ...linkHistoryHandlers(services.links, linksUrl),
-    ...linkControlHandlers(services.links, services.teams, linksUrl),
+    ...linkControlHandlers(services, linksUrl),
     ...teamHandlers(services),
     ...eventHandlers(services.events, services),
     ...importExportHandlers(services.importExport, services.clicks, services.search, services.shortUrlBase),

@@ -82,6 +82,26 @@ function holderOf({ users, apiKeys }: KeyStores, keys: readonly ApiKey[]): User 
   };
 }
 
+/** Returns the creator ID of an address's keys. Revoked ones count, because a lost key is revoked before an invitation. */
+export async function formerCreatorIdOf(
+  stores: KeyStores,
+  id: string,
+  options: WriteOptions,
+): Promise<string | undefined> {
+  return holderOf(stores, await stores.apiKeys.listHeld([id], options))?.creatorId;
+}
+
+/** Returns the invited user whom single sign-on has not continued, because the provider does not report verification. */
+export async function invitedDuplicateOf(
+  { users }: KeyStores,
+  user: Holder,
+  options: WriteOptions,
+): Promise<User | undefined> {
+  if (!users.storesInvited) return undefined;
+  const otherIds = holderIdsOf(users, user).filter((id) => id !== user.id);
+  return (await users.findAll(otherIds, options)).find(({ invited }) => invited !== undefined);
+}
+
 /** Returns the stored user with this ID, or else the one who is derived from keys. */
 export async function findPerson(stores: KeyStores, id: string, options: WriteOptions): Promise<User | undefined> {
   return (

@@ -15,7 +15,7 @@ import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
 import { requireLevel } from '../shared/require-level.ts';
-import { changeKeyRoles, findPerson, inheritReports, keysOf } from './address-keys.ts';
+import { changeKeyRoles, findPerson, formerCreatorIdOf, inheritReports, keysOf } from './address-keys.ts';
 import { hashOf, newToken } from './secrets.ts';
 import type { NewSession } from './sessions.ts';
 import { requirePerson, storeIfPossible, storePerson } from './user-lifecycle.ts';
@@ -77,7 +77,8 @@ export class Invitations {
     await this.#requireAvailable(options);
     const expiresAtMs = this.#expiryOf(terms);
     const address = normalAddress(email);
-    const user = stores.users.newInvited(address, name ?? address, role);
+    const creatorId = await formerCreatorIdOf(stores, stores.users.idOfAddress(address), options);
+    const user = { ...stores.users.newInvited(address, name ?? address, role), creatorId };
     await stores.teams.requireAll(teams, options);
     await this.#requireNoProviderUser(user, options);
     const stored = (await findPerson(stores, user.id, options)) ?? (await storePerson(stores, user, options));

@@ -3,7 +3,7 @@
 import { userPrefix } from '@shortlink/common/user-ids.ts';
 import { SignInError } from '../../ports/identity-provider.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
-import { findPerson, inheritReports, keysOf } from './address-keys.ts';
+import { findPerson, inheritReports, invitedDuplicateOf, keysOf } from './address-keys.ts';
 import type { NewSession } from './sessions.ts';
 import { deletePersonalKeys, storePerson } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
@@ -19,7 +19,7 @@ export async function signIn(
   deadlineMs: number,
   userAgent?: string,
 ): Promise<NewSession & { readonly user: User }> {
-  const { users, sessions, apiKeys } = stores;
+  const { users, sessions } = stores;
   const role = users.roleOf(profile);
   const hasRole = role !== undefined;
   const knownId = await users.knownIdOf(profile, { deadlineMs });
@@ -36,8 +36,7 @@ export async function signIn(
       'Ask an administrator to assign you to this application at the provider.',
       isKnown ? name : undefined,
     );
-  // A session can create a key while its user is being deleted. Recording the user again would revive that key.
-  if (hasRole && !isKnown) await deletePersonalKeys(apiKeys, id, options);
+  if (hasRole && !isKnown) await admitNewUser(stores, { ...profile, id }, options);
   if (invited?.disabled === false) {
     await storePerson(stores, invited, options);
     await inheritReports(stores, id, await keysOf(stores, invited, options), options);
@@ -45,15 +44,21 @@ export async function signIn(
   }
   // A known user is updated even without a role, so that their keys lose access too. Strangers leave no record.
   const user = hasRole || isKnown ? await users.record(profile, options, id) : undefined;
-  if (user?.disabled === true)
-    throw new SignInError(
-      'denied',
-      'Your account is disabled.',
-      'An administrator can enable it on the People screen.',
-      name,
-    );
+  if (user?.disabled === true) throw disabledAccount(name);
   if (user === undefined || !hasRole) throw noRole(profile, user && name);
   return { user, ...(await sessions.create({ id: name, token: '', role, method: 'oidc', userAgent }, options)) };
+}
+
+/** @throws SignInError if the person who was invited at the same address is disabled */
+async function admitNewUser(
+  stores: UserStores,
+  user: Profile & Pick<User, 'id'>,
+  options: WriteOptions,
+): Promise<void> {
+  const duplicate = await invitedDuplicateOf(stores, user, options);
+  if (duplicate?.disabled === true) throw disabledAccount(undefined);
+  // A session can create a key while its user is being deleted. Recording the user again would revive that key.
+  await deletePersonalKeys(stores.apiKeys, user.id, options);
 }
 
 /** Returns the user who was invited at this address, unless an account of the provider has already become that user. */
@@ -65,6 +70,15 @@ async function invitedAt(
   if (address === undefined || !stores.users.storesInvited) return undefined;
   const user = await findPerson(stores, stores.users.idOfAddress(address), options);
   return user?.invited && user;
+}
+
+function disabledAccount(user: string | undefined): SignInError {
+  return new SignInError(
+    'denied',
+    'Your account is disabled.',
+    'An administrator can enable it on the People screen.',
+    user,
+  );
 }
 
 function noRole({ groups }: Profile, user: string | undefined): SignInError {

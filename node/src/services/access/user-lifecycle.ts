@@ -5,7 +5,14 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { creatorIdOf, emailAddress, userPrefix } from '@shortlink/common/user-ids.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
-import { findPerson, isUnrevoked, keysOf, principalIdOf, revokeAddressKeys } from './address-keys.ts';
+import {
+  findPerson,
+  invitedDuplicateOf,
+  isUnrevoked,
+  keysOf,
+  principalIdOf,
+  revokeAddressKeys,
+} from './address-keys.ts';
 import type { KeyStores } from './address-keys.ts';
 import type { ApiKey, ApiKeys } from './api-keys.ts';
 import type { Sessions } from './sessions.ts';
@@ -53,7 +60,10 @@ export async function disableUser(
 ): Promise<{ readonly user: User; readonly revokedKeys: readonly ApiKey[] }> {
   const isStored = await storeIfPossible(stores, person, options);
   const user = isStored ? await stores.users.setDisabled(person.id, true, options) : { ...person, disabled: true };
-  return { user, revokedKeys: await revokeCredentials(stores, user, options) };
+  const revokedKeys = await revokeCredentials(stores, user, options);
+  const duplicate = await invitedDuplicateOf(stores, user, options);
+  if (duplicate !== undefined) await disableUser(stores, duplicate, options);
+  return { user, revokedKeys };
 }
 
 /** Repeats the revocations of `disableUser`, in case they were interrupted. */

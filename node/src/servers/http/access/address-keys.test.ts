@@ -104,3 +104,24 @@ test('the events of a person include those of their key after its record has exp
   expect((await admin.listApiKeys()).apiKeys).toHaveLength(1);
   expect((await admin.listEvents({ user: id })).events).toMatchObject([{ subject: 'sale' }]);
 });
+
+test('someone who is invited after their lost key was revoked keeps their links and teams', async () => {
+  const { admin, addPerson, using, invite, accept } = await startPeople();
+  const key = await addPerson();
+  await admin.setTeam({ name: 'sales', body: { members: [email] } });
+  await using(key).createLink(link);
+  await admin.revokeApiKey({ id: key.id });
+  const ann = await accept(await invite());
+  expect(await statusOf(ann.getLink({ code: 'sale' }))).toBe(200);
+  expect((await ann.listTeams()).teams).toMatchObject([{ isMember: true }]);
+  expect(await rolesOf(using(key))).toEqual([401]);
+});
+
+test('a transfer to user:ID reaches someone who first had a key', async () => {
+  const { admin, addPerson, singleSignOn, id } = await startPeople();
+  await addPerson();
+  const ann = await singleSignOn();
+  await admin.createLink(link);
+  await admin.transferLink({ body: { code: 'sale', creatorId: `user:${id}` } });
+  expect(await statusOf(ann.getLink({ code: 'sale' }))).toBe(200);
+});

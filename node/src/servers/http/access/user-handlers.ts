@@ -164,7 +164,8 @@ async function integrationsJson(
 function requireOtherUser({ users, apiKeys }: Services, user: User, principal: Principal | undefined): void {
   const keyId = apiKeyIdOf(principal?.id);
   const key = keyId === undefined ? undefined : apiKeys.peek(keyId);
-  const holderId = key && apiKeys.holderIdOf(key);
+  const invitedId = principal?.user?.sessionEpoch === undefined ? undefined : principal.user.id;
+  const holderId = invitedId ?? (key && apiKeys.holderIdOf(key));
   if (principal?.user?.id === user.id || (holderId !== undefined && holderIdsOf(users, user).includes(holderId)))
     throw new ServiceError(
       'preconditionFailed',

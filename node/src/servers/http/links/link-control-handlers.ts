@@ -3,7 +3,9 @@
 import type { linkControlOperations } from '@shortlink/api/resources/link-control.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { teamNameOf } from '@shortlink/common/team-names.ts';
+import { userIdOf } from '@shortlink/common/user-ids.ts';
 import type { Teams } from '../../../services/access/teams.ts';
+import type { Users } from '../../../services/access/users.ts';
 import type { LinksService } from '../../../services/links/links.ts';
 import { asServiceError, foreignLink, notFound } from '../../../services/shared/result-errors.ts';
 import type { Principal } from '../../auth/principals.ts';
@@ -12,12 +14,12 @@ import type { Handlers, RequestOptions } from '../request/handler.ts';
 import { linkJson } from './link-json.ts';
 
 export function linkControlHandlers(
-  links: LinksService,
-  teams: Teams,
+  { links, teams, users }: { readonly links: LinksService; readonly teams: Teams; readonly users: Users },
   linksUrl: string,
 ): Handlers<typeof linkControlOperations> {
   return {
-    transferLink: async ({ body: { code, creatorId, ifCreatorId } }, { options, principal }) => {
+    transferLink: async ({ body: { code, creatorId: receiver, ifCreatorId } }, { options, principal }) => {
+      const creatorId = await creatorIdFor(users, receiver);
       if (principal?.writeOwner === undefined)
         return linkJson(await links.transfer(code, creatorId, { ...options, ifCreator: ifCreatorId }), linksUrl);
       if (!(await mayActAs(teams, principal, creatorId)))
@@ -37,6 +39,14 @@ export function linkControlHandlers(
       return { blocked: false, warnings: warnings.length === 0 ? undefined : warnings };
     },
   };
+}
+
+/** Someone who first had an address key owns links under its creator ID, and would not see those of `user:ID`. */
+async function creatorIdFor(users: Users, receiver: string): Promise<string> {
+  const id = userIdOf(receiver);
+  if (id === undefined || !users.storesInvited) return receiver;
+  await users.load(id);
+  return users.peek(id)?.creatorId ?? receiver;
 }
 
 /** Whether a creator ID is the principal's own, or that of one of its teams. */
