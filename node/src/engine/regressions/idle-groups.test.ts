@@ -5,7 +5,8 @@ import { CrashCluster } from './testing/crash-cluster.ts';
 /** Runs an idle cluster for `ticks` ticks, and counts the frames and Raft messages that a node receives. */
 async function idleTraffic(initialShards: number, ticks: number): Promise<{ frames: number; messages: number }> {
   const cluster = await new CrashCluster({ nodes: 3, config: { initialShards } }).form();
-  await cluster.run(40);
+  // Wait until the leaderships are balanced.
+  await cluster.run(20 + 4 * initialShards);
   const seen = { frames: 0, messages: 0 };
   cluster.engines.forEach((engine, i) => {
     cluster.network.attach(engine.nodeId, `n${i}:1`, {
