@@ -40,6 +40,7 @@ it.each([
   ['to catch up', changing(3, { shards: [shard(1, 'n0', [0, 5000, 0])] })],
   ['to elect a leader', changing(3, { shards: [shard(1, undefined)] }, { isDeleting: true })],
   ['split or merge', changing(3, { isResharding: true })],
+  ['the object store', changing(3, { problems: [{ reason: 'ObjectStoreFailing', message: 'empty', nodes: [] }] })],
   ['2 chunks to be copied', changing(3, { chunks: { total: 9, underReplicated: 2, moving: 2 } })],
 ])('waits with the message "%s" (K-I9)', (text, observed) => {
   expect(plan(observed, fast)).toMatchObject({ steps: [], waitingFor: expect.stringContaining(text) });

@@ -3,6 +3,7 @@
 //
 // If the other nodes can take over a node's data, the node is drained, and `planRemovedNodes` then gives its pod an
 // empty volume. Otherwise the volume is replaced like a lost one, and the new node copies the other replicas.
+import type { HealthReason } from '@shortlink/common/health-states.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { disruptionProblem, shardName, unreadyPod } from './disruption-check.ts';
 import type { Intent } from './intent.ts';
@@ -12,6 +13,13 @@ import { hasLeft, nodeOf } from './nodes-of-pods.ts';
 import type { ClaimState, ClusterState, Observed } from './observed.ts';
 import type { PlanPart } from './step.ts';
 import { hasOutdatedClass } from './target-class.ts';
+
+const storeStates: ReadonlySet<HealthReason> = new Set<HealthReason>([
+  'Superseded',
+  'HistoryDiverged',
+  'ObjectStoreFailing',
+  'ObjectStoreUnchecked',
+]);
 
 export function planStorageClass(observed: Observed, intent: Intent): PlanPart {
   const { claims, clusterState, statefulSet, storageClasses = [] } = observed;
@@ -49,7 +57,10 @@ function replaceVolume(observed: Observed, intent: Intent, clusterState: Cluster
     : rejected(`${shardName(pair.id)} needs both of its replicas for a quorum; increase spec.replicas`);
 }
 
-function chunksProblem({ chunks: { moving } }: ClusterState): string | undefined {
+function chunksProblem({ chunks: { moving }, problems = [] }: ClusterState): string | undefined {
+  // If the store has lost its objects, a volume may hold the last copy of a chunk.
+  const store = problems.find(({ reason }) => storeStates.has(reason));
+  if (store !== undefined) return `the object store to be usable (${store.reason})`;
   return moving === 0 ? undefined : `${counted(moving, 'chunk')} to be copied`;
 }
 
