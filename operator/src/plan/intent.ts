@@ -33,6 +33,8 @@ export interface Intent {
   /** The number of initial nodes needed to form the cluster; undefined once it has formed. */
   readonly initialNodeCount?: number | undefined;
   readonly templateHash: string;
+  /** Why nodes could not start with the desired template and configuration file, if that is known. */
+  readonly templateRejection?: string | undefined;
   /** The arguments with which pods restore their volume; undefined if the cluster starts empty. */
   readonly rebuildArguments?: readonly string[] | undefined;
   /** Whether new pods get the ports that release 0.1 lacks. */

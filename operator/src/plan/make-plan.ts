@@ -148,6 +148,8 @@ function isIndependent(action: Action): boolean {
  * the pod is broken.
  */
 function planPods(observed: Observed, intent: Intent): { readonly progress: Progress; readonly part: PlanPart }[] {
+  if (intent.templateRejection !== undefined)
+    return [{ progress: 'Upgrading', part: { steps: [], rejections: [intent.templateRejection] } }];
   const podCount = planPodCount(observed, intent);
   if (intent.isSuspended) return [{ progress: 'Suspending', part: podCount }];
   const progress = podCountProgress(observed);
@@ -178,7 +180,7 @@ function isBusy({ steps, waitingFor }: PlanPart): boolean {
 
 /** Returns the kinds of pod changes that remain, including those queued behind the current one. */
 function laterWork(observed: Observed, intent: Intent): readonly Progress[] {
-  if (intent.isSuspended || intent.leaves === true) return [];
+  if (intent.isSuspended || intent.leaves === true || intent.templateRejection !== undefined) return [];
   const isOutdated = outdatedPods(observed, intent).some(({ name }) => !intent.fencedPods.includes(name));
   return [
     ...(isOutdated ? (['Upgrading'] as const) : []),
@@ -211,14 +213,18 @@ function arrivalProgress(observed: Observed, { name, replicas }: Intent): Progre
   return hasSurplus || Array.from({ length: running }, (_, i) => i).some(isNew) ? 'Scaling' : 'Recovering';
 }
 
-function planObjects({ outdatedObjects, strayObjects, statefulSet }: Observed): PlanPart {
+function planObjects({ outdatedObjects, strayObjects, statefulSet }: Observed, intent: Intent): PlanPart {
   const reasonOf = (object: string): string => {
     if (statefulSet === undefined) return 'the cluster needs it';
     // The ConfigMap can change without a spec change, for example when the cluster has formed.
     if (object.startsWith('ConfigMap ')) return 'the node configuration has changed';
     return 'it is missing or does not match the spec';
   };
-  const steps = outdatedObjects.map((object): Step => {
+  // A container that restarts reads the current ConfigMap, even if its pod has an older template.
+  const allowed = outdatedObjects.filter(
+    (object) => intent.templateRejection === undefined || !/^(?:ConfigMap|StatefulSet) /.test(object),
+  );
+  const steps = allowed.map((object): Step => {
     const action = { kind: 'applyObject', object } as const;
     // The budget changes whenever a pod restarts.
     if (statefulSet !== undefined && object.startsWith('PodDisruptionBudget '))

@@ -20,6 +20,6 @@ export function rejectNewerFields({ pods, clusterState }: Observed, { newerField
 }
 
 /** Compares numerically, so that 0.9.1 is older than 0.10. */
-function isOlder(version: string, release: string): boolean {
+export function isOlder(version: string, release: string): boolean {
   return version.localeCompare(release, 'en', { numeric: true }) < 0;
 }

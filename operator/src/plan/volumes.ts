@@ -56,11 +56,11 @@ export function planClaimTemplate(observed: Observed, intent: Intent): PlanPart 
 
 /**
  * Only the old template shows that the storage class has changed. It is therefore kept until the claims record the
- * change, and while the cluster is suspended and would get no new StatefulSet.
+ * change, and while no new StatefulSet would be created.
  */
 function recreateStatefulSet(observed: Observed, intent: Intent, what: string): Step[] {
   const { claims, statefulSet, outdatedMetadata = [] } = observed;
-  if (statefulSet === undefined || intent.isSuspended) return [];
+  if (statefulSet === undefined || intent.isSuspended || intent.templateRejection !== undefined) return [];
   // An invalid label must not reach the template, so the API server has to accept it on the existing claims first.
   if (statefulSet.claimDeclaration !== intent.claimDeclaration && outdatedMetadata.length > 0) return [];
   if (claims.some((claim) => unrecordedClass(observed, intent, claim) !== undefined)) return [];

@@ -21,6 +21,7 @@ import { observe } from './observe/observe.ts';
 import { findQuorumLoss, newestMap } from './observe/quorum-loss.ts';
 import type { ClusterView } from './observe/view-cluster.ts';
 import type { Warnings } from './observe/warnings.ts';
+import { unsupportedStore } from './unsupported-store.ts';
 import { dueUpload } from './uploads/uploads.ts';
 import type { DueUpload } from './uploads/uploads.ts';
 
@@ -100,6 +101,7 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
   const settled = {
     initialNodeCount,
     templateHash,
+    templateRejection: unsupportedStore(cluster, wanted, cached.pods),
     rebuildArguments: rebuildArguments(wanted.input),
     claimDeclaration: claimMetadata(wanted.input).annotations?.[declaredAnnotation],
     hasAllPorts: wanted.input.hasLive,

@@ -13,6 +13,7 @@ export function intentOf(
     Intent,
     | 'initialNodeCount'
     | 'templateHash'
+    | 'templateRejection'
     | 'rebuildArguments'
     | 'claimDeclaration'
     | 'hasAllPorts'
