@@ -41,11 +41,15 @@ async function checkBoth(...flags: readonly string[]): Promise<string> {
   return (await Promise.all(checks)).join('\n');
 }
 
-async function rebuild(settings: readonly string[], ...source: readonly string[]): Promise<TestCluster> {
+async function rebuild(links: number, settings: readonly string[], ...source: readonly string[]): Promise<TestCluster> {
   const place = { data: mkdtempSync(join(directory, 'nodes-')), basePort: await freeBasePort(1), nodes: 1 };
   const flags = ['--data', place.data, '--nodes', '1', '--base-port', String(place.basePort)];
-  await succeed(offline, 'cluster', 'rebuild', ...source, ...flags, ...asFlags(settings));
-  return TestCluster.open(place);
+  const out = await succeed(offline, 'cluster', 'rebuild', ...source, ...flags, ...asFlags(settings));
+  expect(out).toContain(`It has ${links} links`);
+  const cluster = await TestCluster.open(place);
+  // Another test run may have taken the ports during the rebuild.
+  expect(await succeed(cluster, 'info', '--output', 'json')).toContain(/rebuilt as cluster (\S+)/.exec(out)?.[1]);
+  return cluster;
 }
 
 /** Imports links, adds one on a node, makes a backup, and restores it to another prefix. */
@@ -58,14 +62,14 @@ async function importAndRestore(live: Emulator, backups: Emulator, count: number
   const settings = [...access('objectStore', live), ...access('backup', backups), 'backup.intervalMs=0'];
   await succeed(offline, 'import', file, '--into', liveUrl, ...asFlags([...settings, 'shards.initial=1']));
   {
-    await using cluster = await rebuild([...settings, `backup.url=${backupUrl}`], '--from', liveUrl);
+    await using cluster = await rebuild(count, [...settings, `backup.url=${backupUrl}`], '--from', liveUrl);
     await eventually('the link', async () => (await createLink(cluster.node(0), { url, code: 'later' })).ok);
     await succeed(cluster, 'shard', 'upload', '--all', '--wait');
     await succeed(cluster, 'backup', 'create', 'first', '--wait');
     await succeed(cluster, 'backup', 'verify', 'first', '--wait');
   }
   const target = `objectStore.url=${live.url}/restored`;
-  await using restored = await rebuild([...settings, target], '--from', backupUrl, '--backup', 'latest');
+  await using restored = await rebuild(count + 1, [...settings, target], '--from', backupUrl, '--backup', 'latest');
   expect(await visitWithRetry(restored.node(0), 'later')).toEqual({ status: 302, location: url });
   for (let i = 0; i < count; i += count / 20)
     expect((await visitWithRetry(restored.node(0), `link-${i}`)).location).toBe(urls[i]);

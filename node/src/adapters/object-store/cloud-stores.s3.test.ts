@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { ContainerClient, ContainerSASPermissions, StorageSharedKeyCredential } from '@azure/storage-blob';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -113,6 +115,17 @@ describe.skipIf(whyNoS3Servers() !== undefined)('cloud emulators', () => {
       ]);
       expect(result).toMatchObject({ exitCode: 0, err: '' });
       expect(await namesIn(await open(emulators[service], { url }), '')).toEqual([]);
+    });
+
+    it.each(['inspect', 'verify', 'dump'])('chunk %s prints the same as for a local file', async (verb) => {
+      const { url, endpoint, credentialsFile } = emulators[service];
+      const file = fileURLToPath(new URL('../../core/chunk/testdata/golden-v1.chunk', import.meta.url));
+      const store = await open(emulators[service], { url });
+      await store.put(`${verb}/1.chunk`, readFileSync(file), call);
+      const run = async (chunk: string) =>
+        runCli(['chunk', verb, chunk, '--endpoint', endpoint, '--credentials-file', credentialsFile]);
+      expect(await run(`${url}/${verb}/1.chunk`)).toMatchObject({ exitCode: 0, out: (await run(file)).out });
+      expect((await run(`${url}/${verb}/2.chunk`)).err).toContain('2.chunk not found');
     });
 
     it('does not mistake a missing bucket for a missing object', async () => {
