@@ -159,6 +159,13 @@ export const healthStates = {
     meaning: 'Deleted data has been due for removal from the object store for six hours.',
     todo: 'Check [merges](../operations/runbooks/ShortLinkMergesFallBehind.md) and [garbage collection](../operations/runbooks/ShortLinkGarbageStays.md).',
   },
+  ObjectStoreUnsafe: {
+    severity: 'warning',
+    affects: ['uploads'],
+    alert: 'ShortLinkWorkStopped',
+    meaning: 'The object store failed a safety check at startup, and could lose data. Uploads continue.',
+    todo: 'Upgrade or replace the [store](../operations/object-store.md#requirements), and restart the nodes.',
+  },
   NodeUnknown: {
     severity: 'unknown',
     affects: allWork,

@@ -16,7 +16,7 @@ import type { RebuildContext } from '../engine/recovery/restore/rebuild-context.
 import { readIdentity } from '../engine/storage/directory.ts';
 import type { KvEngine } from '../ports/kv-engine.ts';
 import type { ObjectStore } from '../ports/object-store.ts';
-import { checkObjectStore, verdictLine } from '../services/object-store-check/check-object-store.ts';
+import { checkObjectStore, enforcedVerdict, verdictLine } from '../services/object-store-check/check-object-store.ts';
 import { engineConfig } from '../threads/engine/engine-settings.ts';
 import { openRetryingStore } from '../threads/shared/open-retrying-store.ts';
 
@@ -117,7 +117,7 @@ async function openTarget({ from: settings, nodes }: RebuildRequest, from: Objec
  */
 async function checkTarget({ to, random }: RebuildContext, url: string): Promise<void> {
   const report = await checkObjectStore(to.objects, random, { scope: 'short', timeoutMs: checkTimeoutMs });
-  if (report.verdict === 'safe') return;
+  if (enforcedVerdict(report) === 'safe') return;
   throw new RebuildError(`objectStore.url ${url} cannot be used, and nothing was rebuilt; ${verdictLine(report)}`);
 }
 

@@ -110,6 +110,14 @@ export async function checkObjectStore(
   return { verdict: overall(reports), promises: reports, leftBehind: await tryCleanUp(bench) };
 }
 
+/**
+ * Returns the verdict that decides whether to write to the store. It leaves out the guarantees that nodes did not check
+ * before release 0.7, so that an upgrade cannot stop a working cluster. Nodes report those as health problems.
+ */
+export function enforcedVerdict({ promises: reports }: StoreReport): StoreReport['verdict'] {
+  return overall(reports.filter(({ id }) => !['upload-once', 'pages', 'names'].includes(id)));
+}
+
 /** Summarizes a report in one line. Unless the verdict is `safe`, it includes the details of the first problem. */
 export function verdictLine({ verdict, promises: reports }: StoreReport): string {
   const withVerdict = (wanted: GuaranteeReport['verdict']) =>

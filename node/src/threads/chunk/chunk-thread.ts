@@ -49,11 +49,13 @@ async function openGate(
   gate: { isSafe: boolean; isOpen: boolean },
   storeHealth: ObjectStoreHealth,
   context: ChunkContext,
+  problems: ProblemReporter,
 ): Promise<void> {
   let isStopping = false;
   parts.defer(() => void (isStopping = true));
   const onProblem = (why: string): void => storeHealth.closed(why);
-  const checks = { random: context.random, logger, onProblem, isStopped: () => isStopping || gate.isOpen };
+  const onUnsafe = (verdict: string): void => problems.watch(() => problemIf('ObjectStoreUnsafe', verdict));
+  const checks = { random: context.random, logger, onProblem, onUnsafe, isStopped: () => isStopping || gate.isOpen };
   gate.isSafe = await objectStoreIsSafe(context.objects, checks);
   storeHealth.closed(undefined);
   if (gate.isSafe && (await objectStoreIsOwn(context, checks))) gate.isOpen = true;
@@ -137,7 +139,7 @@ root.run(async () => {
   });
   const problems = reportProblems(engine, context, storeHealth);
   problems.watch(() => [...progress.all, ...driver.backupProblems]);
-  void openGate(gate, storeHealth, context).catch(fatal);
+  void openGate(gate, storeHealth, context, problems).catch(fatal);
   parts.defer(await watchSalvageMarker(ports));
   driver.start();
   parts.defer(() => driver.stop());

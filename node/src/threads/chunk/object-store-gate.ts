@@ -7,7 +7,11 @@ import { storeContents } from '../../engine/cold/maintenance/store-contents.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import type { ObjectStore } from '../../ports/object-store.ts';
 import type { Random } from '../../ports/random.ts';
-import { checkObjectStore, verdictLine } from '../../services/object-store-check/check-object-store.ts';
+import {
+  checkObjectStore,
+  enforcedVerdict,
+  verdictLine,
+} from '../../services/object-store-check/check-object-store.ts';
 import type { StoreReport } from '../../services/object-store-check/check-object-store.ts';
 
 export interface ObjectStoreGate {
@@ -15,6 +19,8 @@ export interface ObjectStoreGate {
   readonly logger: Logger;
   /** Called with the reason after each unsuccessful check. */
   readonly onProblem: (why: string) => void;
+  /** Called with the verdict if the node writes to a store that violates a guarantee. */
+  readonly onUnsafe: (verdict: string) => void;
   readonly isStopped: () => boolean;
 }
 
@@ -27,13 +33,13 @@ const emptyStore =
   'are lost, upload the nodes’ copies with "shortlink chunk scrub --repair"';
 
 /**
- * Repeats the object store check, with the scope `short`, until the check passes. Returns false if the node stops
- * first.
+ * Repeats the object store check, with the scope `short`, until its enforced guarantees hold. Returns false if the
+ * node stops first.
  * @throws Error if the store could lose data and must not be written to
  */
 export async function objectStoreIsSafe(
   store: ObjectStore,
-  { random, logger, onProblem, isStopped }: ObjectStoreGate,
+  { random, logger, onProblem, onUnsafe, isStopped }: ObjectStoreGate,
 ): Promise<boolean> {
   while (!isStopped()) {
     const report = await check(store, random);
@@ -43,7 +49,11 @@ export async function objectStoreIsSafe(
     } else if (report.verdict === 'safe') {
       logger.info({}, 'object store check passed');
       return true;
-    } else if (report.verdict === 'unsafe') {
+    } else if (enforcedVerdict(report) === 'safe') {
+      if (report.verdict === 'unsafe') onUnsafe(verdictLine(report));
+      logger.warn({ reason: verdictLine(report) }, 'the object store did not pass every check; uploads continue');
+      return true;
+    } else if (enforcedVerdict(report) === 'unsafe') {
       throw new Error(
         `${verdictLine(report)}. Run "shortlink object-store check" for details, and use another object store`,
       );

@@ -15,7 +15,11 @@ import { salvageNode } from '../../engine/recovery/salvage/salvage-node.ts';
 import type { SalvageContext } from '../../engine/recovery/salvage/salvage-node.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import type { ObjectStore } from '../../ports/object-store.ts';
-import { checkObjectStore, verdictLine } from '../../services/object-store-check/check-object-store.ts';
+import {
+  checkObjectStore,
+  enforcedVerdict,
+  verdictLine,
+} from '../../services/object-store-check/check-object-store.ts';
 import { openRetryingStore } from '../shared/open-retrying-store.ts';
 
 const checkTimeoutMs = 15_000;
@@ -36,7 +40,7 @@ export async function runNodeSalvage(
     objects = store;
     const checkDestination = async (): Promise<void> => {
       const report = await checkObjectStore(store, random, { scope: 'short', timeoutMs: checkTimeoutMs });
-      if (report.verdict !== 'safe') throw unusable(verdictLine(report));
+      if (enforcedVerdict(report) !== 'safe') throw unusable(verdictLine(report));
     };
     const tools = { objects, codec: zlibChunkCodec, random, checkDestination, yieldThread: async () => nextTurn() };
     const result = await salvageNode({ ...node, ...tools }, request);

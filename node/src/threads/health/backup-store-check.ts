@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs the object store's safety check on the backup store. Only an unsafe result prevents backups: the check is
-// inconclusive if, for example, the credentials may not delete objects, and backups to such a store are still usable.
+// Runs the object store's safety check on the backup store. Only the violation of an enforced guarantee prevents backups.
+// The check is inconclusive if, for example, the credentials may not delete objects, and such backups are still usable.
 import { problemIf } from '@shortlink/common/health-states.ts';
 import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import { BackupError } from '../../engine/recovery/backup/jobs/backup-ports.ts';
@@ -9,7 +9,11 @@ import type { Clock } from '../../ports/clock.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import type { ObjectStore } from '../../ports/object-store.ts';
 import type { Random } from '../../ports/random.ts';
-import { checkObjectStore, verdictLine } from '../../services/object-store-check/check-object-store.ts';
+import {
+  checkObjectStore,
+  enforcedVerdict,
+  verdictLine,
+} from '../../services/object-store-check/check-object-store.ts';
 
 interface CheckTools {
   readonly openStore: () => Promise<ObjectStore>;
@@ -25,6 +29,7 @@ const retryMaxMs = 24 * 3_600_000;
 export class BackupStoreCheck implements StoreCheck {
   readonly #tools: CheckTools;
   #unsafe: string | undefined;
+  #isRejected = false;
   #unknown: string | undefined = 'the backup store has not been checked yet';
   #running: Promise<void> | undefined;
   #retryMs = retryMinMs;
@@ -47,7 +52,7 @@ export class BackupStoreCheck implements StoreCheck {
 
   async require(): Promise<void> {
     await this.#checkUnlessPassed();
-    if (this.#unsafe !== undefined) throw new BackupError(this.#unsafe);
+    if (this.#isRejected && this.#unsafe !== undefined) throw new BackupError(this.#unsafe);
   }
 
   async #checkUnlessPassed(): Promise<void> {
@@ -66,6 +71,8 @@ export class BackupStoreCheck implements StoreCheck {
       const text = `the check of the backup store (backup.url) returned ${verdictLine(report)}`;
       this.#unknown = report.verdict === 'unknown' ? text : undefined;
       if (report.verdict !== 'unknown') this.#unsafe = report.verdict === 'unsafe' ? text : undefined;
+      const enforced = enforcedVerdict(report);
+      if (enforced !== 'unknown') this.#isRejected = enforced === 'unsafe';
       this.#retryMs = Math.min(2 * this.#retryMs, retryMaxMs);
     } catch (error) {
       if (error instanceof ObjectStoreError) this.#unknown = `cannot check the backup store: ${error.message}`;

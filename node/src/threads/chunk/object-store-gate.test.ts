@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+import { pino } from 'pino';
+import { expect, test, vi } from 'vitest';
+import { MemoryBucket } from '../../../sim/object-store/memory-bucket.ts';
+import { SimObjectStore } from '../../../sim/object-store/sim-object-store.ts';
+import { SimRandom } from '../../../sim/world/sim-random.ts';
+import { systemClock } from '../../adapters/system/system-clock.ts';
+import { systemTimers } from '../../adapters/system/system-timers.ts';
+import { ObjectStoreError } from '../../ports/object-store.ts';
+import { objectStoreIsSafe } from './object-store-gate.ts';
+import type { ObjectStoreGate } from './object-store-gate.ts';
+
+function start() {
+  const bucket = new MemoryBucket();
+  const store = new SimObjectStore({ bucket, clock: systemClock, timers: systemTimers, minPartBytes: 1000 });
+  const verdicts: string[] = [];
+  const gate: ObjectStoreGate = {
+    random: new SimRandom(1),
+    logger: pino({ enabled: false }),
+    onProblem: (why) => expect.unreachable(why),
+    onUnsafe: (verdict) => void verdicts.push(verdict),
+    isStopped: () => false,
+  };
+  return { store, gate, verdicts };
+}
+
+test('a node rejects a store that accepts every create', async () => {
+  const { store, gate } = start();
+  vi.spyOn(store, 'put').mockResolvedValue('created');
+  await expect(objectStoreIsSafe(store, gate)).rejects.toThrow(/^UNSAFE/);
+});
+
+test.each([
+  ['invalid', [expect.stringMatching(/^UNSAFE.*paginated listings/)]],
+  ['unavailable', []],
+] as const)('a node uses a store that release 0.6 accepted, if pagination fails as %s', async (kind, expected) => {
+  const { store, gate, verdicts } = start();
+  const list = store.list.bind(store);
+  vi.spyOn(store, 'list').mockImplementation(async (query, options) => {
+    if (query.cursor !== undefined) throw new ObjectStoreError(kind, 'no second page');
+    return list(query, options);
+  });
+  expect(await objectStoreIsSafe(store, gate)).toBe(true);
+  expect(verdicts).toEqual(expected);
+});
