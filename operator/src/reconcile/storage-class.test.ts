@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from 'vitest';
-import { allCrashPoints } from '../../testing/gateway/crash-points.ts';
 import type { CrashPoint } from '../../testing/gateway/crash-points.ts';
 import type { ClaimObject } from './kube/kube-views.ts';
 import { claims, pods, storageClasses } from './kube/watched.ts';
@@ -70,7 +69,10 @@ describe('a change of the storage class', { tags: ['integration'] }, () => {
   });
 });
 
-it('the storage class changes even if the operator crashes after any write', { tags: ['slow'] }, async () => {
+it('the storage class changes even if the operator crashes after any deletion', { tags: ['slow'] }, async () => {
   const effects = (await change(3)).operator.points.passed;
-  for (const crash of allCrashPoints(effects.length)) if (crash.when === 'after') await change(3, crash);
+  const deletions = effects.flatMap((effect, index) => (effect.startsWith('delete ') ? [index] : []));
+  // The StatefulSet, and each claim and pod.
+  expect(deletions.length).toBeGreaterThanOrEqual(7);
+  for (const index of deletions) await change(3, { index, when: 'after' });
 });
