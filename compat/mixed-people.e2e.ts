@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from '@shortlink/client';
 import type { Api } from '@shortlink/client';
-import type { Browser } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { field, press, signIn } from '../e2e/console/testing/steps.ts';
 import { startBrowser } from '../e2e/harness/browser.ts';
@@ -22,7 +21,7 @@ const adminToken = 'admin-token-of-the-mixed-cluster';
 const email = 'ann@example.com';
 
 /** Returns the keys that the console of release 0.6 creates for Ann and Bob. */
-async function addPeople(browser: Browser, origin: string): Promise<{ ann: string; bob: string }> {
+async function addPeople(browser: Awaited<ReturnType<typeof startBrowser>>, origin: string): Promise<{ ann: string; bob: string }> {
   const page = await browser.newPage();
   await page.goto(`${origin}/console/#/people`);
   await signIn(page, adminToken);
@@ -92,8 +91,8 @@ it(
         )
         .toMatchObject({ status: 401 });
     await as(adminToken).setTeam({ name: 'sales', body: {} });
-    const browser = await startBrowser(skip);
-    const keys = await addPeople(browser, publicUrl).finally(async () => browser.close());
+    await using browser = await startBrowser(skip);
+    const keys = await addPeople(browser, publicUrl);
     await as(keys.ann, 'sales').createLink({ body: { url: 'https://example.com/', code: 'spring' } });
     const { token } = await as(keys.ann, 'sales').createSharedReport({ body: { code: 'spring' } });
     expect(await run('user list')).toMatchObject({ exitCode: 0 });
