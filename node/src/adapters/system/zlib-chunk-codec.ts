@@ -24,7 +24,7 @@ function decompress(bytes: Uint8Array, rawLength: number, dictionary: Uint8Array
 
 function decompressOrThrow(bytes: Uint8Array, rawLength: number, dictionary: Uint8Array | undefined): Uint8Array {
   try {
-    return plain(zstdDecompress(bytes, rawLength, dictionary));
+    return zstdDecompress(bytes, rawLength, dictionary);
   } catch (cause) {
     throw new DecodeError('a zstd frame cannot be decompressed', { cause });
   }

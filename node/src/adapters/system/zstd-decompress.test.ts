@@ -10,8 +10,14 @@ function sample(seed: number) {
   return { dictionary, raw, frame: zstdCompress(raw, { level: 3, dictionary }) };
 }
 
+/** Uses a dictionary often enough to give it a context, even if all are taken. */
+function warmUp({ frame, raw, dictionary }: ReturnType<typeof sample>): void {
+  for (let i = 0; i < 16; i++) zstdDecompress(frame, raw.length, dictionary);
+}
+
 it('loads a dictionary only once, even if other dictionaries are used in between', () => {
   const samples = [1, 2, 3].map(sample);
+  for (const one of samples) warmUp(one);
   for (const { frame, raw, dictionary } of [...samples, ...samples]) {
     expect(zstdDecompress(frame, raw.length, dictionary)).toEqual(raw);
     // From now on, only a context that has its own copy returns the right bytes.
@@ -25,12 +31,22 @@ it('serves more dictionaries than it has contexts', () => {
     expect(zstdDecompress(frame, raw.length, dictionary)).toEqual(raw);
 });
 
+it('keeps a context while many other dictionaries are each used once', () => {
+  for (let seed = 0; seed < 32; seed++) warmUp(sample(seed));
+  const kept = sample(99);
+  warmUp(kept);
+  kept.dictionary.fill(0);
+  for (const { frame, raw, dictionary } of [...Array.from({ length: 40 }, (_, seed) => sample(seed)), kept])
+    expect(zstdDecompress(frame, raw.length, dictionary)).toEqual(raw);
+});
+
 it('rejects an invalid frame, which does not affect the next one', () => {
   const { frame, raw, dictionary } = sample(7);
   // This frame has all of its content in a raw block, but lacks a last block (RFC 8878, 3.1.1.2).
   const unfinished = concatBytes(Uint8Array.of(0x28, 0xb5, 0x2f, 0xfd, 0, 0, 0x40, 0x06, 0), raw);
   const tooLong = zstdCompress(dictionary, { level: 3, dictionary });
   for (const invalid of [raw, frame.subarray(0, -1), concatBytes(frame, frame), unfinished, tooLong]) {
+    warmUp({ frame, raw, dictionary });
     expect(() => zstdDecompress(invalid, raw.length, dictionary)).toThrow(Error);
     expect(zstdDecompress(frame, raw.length, dictionary)).toEqual(raw);
   }

@@ -12,24 +12,29 @@ import type { NativeStream } from './zstd-stream.ts';
 const params = { [constants.ZSTD_d_windowLogMax]: 23 };
 /** The limit for each thread. A stream takes about 200 KB with its copy of the dictionary. */
 const streamsMax = 32;
+/** Replacing a stream costs more than a call without one, so at the limit only one in this many misses does it. */
+const missesPerReplacement = 16;
 
 /** The references are weak, so that a stream is freed together with its chunk's dictionary. */
 const streams = new WeakMap<Uint8Array, NativeStream>();
 const oldestFirst: WeakRef<NativeStream>[] = [];
+let misses = 0;
 
 /**
  * A dictionary must not be modified after its first use.
  * @throws Error if the frame is invalid, or holds more than `rawLength` bytes.
  */
 export function zstdDecompress(bytes: Uint8Array, rawLength: number, dictionary: Uint8Array | undefined): Uint8Array {
-  const raw = dictionary && decompressWith(streamOf(dictionary), bytes, rawLength);
+  const stream = dictionary && streamOf(dictionary);
+  const raw = stream && decompressWith(stream, bytes, rawLength);
   if (raw !== undefined) return raw;
-  return zstdDecompressSync(bytes, {
+  const output = zstdDecompressSync(bytes, {
     params,
     maxOutputLength: Math.max(1, rawLength),
     chunkSize: Math.max(constants.Z_MIN_CHUNK, rawLength),
     ...(dictionary && { dictionary }),
   });
+  return new Uint8Array(output.buffer, output.byteOffset, output.length);
 }
 
 function decompressWith(stream: NativeStream, bytes: Uint8Array, rawLength: number): Uint8Array | undefined {
@@ -43,9 +48,10 @@ function decompressWith(stream: NativeStream, bytes: Uint8Array, rawLength: numb
   return undefined;
 }
 
-function streamOf(dictionary: Uint8Array): NativeStream {
+function streamOf(dictionary: Uint8Array): NativeStream | undefined {
   const known = streams.get(dictionary);
   if (known?.destroyed === false) return known;
+  if (oldestFirst.length === streamsMax && ++misses % missesPerReplacement !== 0) return undefined;
   const stream = createZstdDecompress({ params, dictionary, chunkSize: constants.Z_MIN_CHUNK });
   // An error destroys the stream at once, which `decompressWith` checks.
   stream.on('error', () => {});
