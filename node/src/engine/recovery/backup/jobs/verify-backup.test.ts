@@ -8,6 +8,7 @@ import { zlibChunkCodec as codec } from '../../../../adapters/system/zlib-chunk-
 import type { BackupPolicy } from '../../../../core/backup/backup-policy.ts';
 import { decodeDocument, encodeDocument } from '../../../../core/backup/manifests.ts';
 import { ChunkReader } from '../../../../core/chunk/chunk-reader.ts';
+import { ChunkCorruptError } from '../../../../core/chunk/format/chunk-corrupt-error.ts';
 import type { ChunkClusterOptions } from '../../../cold/testing/chunk-cluster.ts';
 import { addChunk, startBackupCluster } from '../testing/backup-cluster.ts';
 import { namesIn } from '../testing/keys.ts';
@@ -134,6 +135,21 @@ describe('a verification', { tags: ['integration'] }, () => {
     bucket.put(replaced, bytes, 0);
     await ended((await submit('verify', 'first', true)).id);
     expect((await status()).verification?.damaged).toMatchObject([{ name: missing }, { name: replaced }]);
+  });
+
+  it('by checksums does not clear damage that only decoding reveals', async () => {
+    const { objects, submit, run, ended, status } = await start();
+    const rows = vi.spyOn(ChunkReader.prototype, 'rows').mockImplementation(() => {
+      throw new ChunkCorruptError('a row cannot be decoded');
+    });
+    onTestFinished(() => rows.mockRestore());
+    const damaged = async () => (await status()).verification?.damaged.map(({ name }) => name);
+    await run('verify');
+    await ended((await submit('verify', 'first', true)).id);
+    expect(await damaged()).toEqual(expect.arrayContaining(objects));
+    rows.mockRestore();
+    await ended((await submit('verify', 'first', true)).id);
+    expect(await damaged()).toEqual([]);
   });
 
   it('keeps the record and the order of release 0.6 below feature level 8', async () => {

@@ -54,7 +54,8 @@ async function* damageIn(run: JobRun): AsyncGenerator<DamagedObject> {
   if (manifest instanceof ObjectMissingError && (await run.save()).last?.name !== job.backup)
     throw new BackupError(`backup ${job.backup} no longer exists`);
   if (manifest instanceof Error) return yield { name: backupManifestName(job.backup), problem: manifest.message };
-  const checks = manifest.shards.flatMap((shard) => checksOf(run, shard));
+  const needsDecoding = await decodingRule(run);
+  const checks = manifest.shards.flatMap((shard) => checksOf(run, shard, needsDecoding));
   const identity = `${manifest.clusterId} ${manifest.jobId} ${manifest.startedAtMs}`;
   const { verified } = job;
   const first = verified?.manifest === identity ? verified.checks : 0;
@@ -71,12 +72,19 @@ async function* damageIn(run: JobRun): AsyncGenerator<DamagedObject> {
   }
 }
 
+/** Matching checksums do not disprove damage that decoding has found, so a damaged chunk is always decoded again. */
+async function decodingRule({ job, save }: JobRun): Promise<(chunk: string) => boolean> {
+  if (job.checksums !== true) return () => true;
+  const { damaged = [], damagedCount = 0 } = (await save()).verification ?? {};
+  return (chunk) => damagedCount > damaged.length || damaged.some(({ name }) => name === chunk);
+}
+
 /** The order of the checks is part of the stored format, because a saved position counts them. */
-function checksOf(run: JobRun, shard: BackedUpShard): readonly Check[] {
+function checksOf(run: JobRun, shard: BackedUpShard, needsDecoding: (chunk: string) => boolean): readonly Check[] {
   const { target, job } = run;
   let isIntact = true;
   const objects = objectsOf([shard]).map((one): Check => {
-    const isByChecksum = job.checksums === true && one.kind === 'chunk';
+    const isByChecksum = one.kind === 'chunk' && !needsDecoding(one.object.name);
     const findProblem = async (): Promise<string | undefined> => {
       const damage = await (isByChecksum ? damageOfBytes(target, one.object) : damageOf(target, one));
       isIntact &&= damage === undefined;
