@@ -93,7 +93,7 @@ async function openNode(filterBytes = old.tail.filterBytes) {
     await nextTurn();
   }
   reads.length = 0;
-  return { library, local, files, reads, setChunks, query };
+  return { library, cold, bucket, local, files, reads, setChunks, query };
 }
 
 it('drops the filter of the largest run first, and still reads one block for each old link', async () => {
@@ -131,6 +131,17 @@ it('releases chunks that have left the set, and then reads only the filter that 
   for (const row of oldRows) expect(await query('free', row)).toEqual({ kind: 'free', isFree: false });
   expect(await query('free', defined(absent[0], 'a row'))).toEqual({ kind: 'free', isFree: true });
   expect(reads).toEqual([old.tail.filterBytes]);
+});
+
+it('restores a filter once its chunk can be read again', async () => {
+  const { library, cold, bucket, files, setChunks } = await openNode();
+  files.files.delete(old.name);
+  bucket.delete(old.name);
+  await setChunks([old]);
+  expect(library.tailBytes).toBe(old.tail.indexMemoryBytes);
+  files.files.set(old.name, old.bytes);
+  await cold.refreshTails([scope], { aborted: false });
+  expect(library.tailBytes).toBe(old.tail.memoryBytes);
 });
 
 it('does not restore a corrupt filter, which would hide links', async () => {

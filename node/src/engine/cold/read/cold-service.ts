@@ -79,10 +79,11 @@ export class ColdService implements ColdTier, TailSharing {
     const chunks = byFilterBenefit(runs.flatMap((ofShard) => ofShard ?? []));
     // A set that has just changed must not lose its tails. The next call sees its new version.
     if (!runs.includes(undefined)) library.retain(chunks);
-    this.#refreshedVersions = versions;
     for (const chunk of library.toPreload(chunks)) if (!signal.aborted) await this.shareTail(chunk);
     for (const chunk of library.toRestore(chunks))
       if (!signal.aborted) await library.restoreFilter(chunk).catch(ignoreUnreadable);
+    // No lookup loads a dropped filter, so the next call must retry one that could not be read.
+    if (library.toRestore(chunks).length === 0) this.#refreshedVersions = versions;
   }
 
   async #execute(query: ColdQuery): Promise<ColdResponse> {
