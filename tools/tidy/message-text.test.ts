@@ -6,6 +6,8 @@ import { isGenerated, isTest, readSource, sourceFiles } from './tree.ts';
 /** The files that may match message text, and whose text it is. */
 const exceptions: Readonly<Record<string, string>> = {
   'common/src/older-nodes.ts': 'nodes before release 0.7',
+  'node/src/adapters/object-store/call-failure.ts': 'OpenSSL and the storage SDKs',
+  'node/src/adapters/object-store/gcs-errors.ts': 'Google Cloud Storage and its SDK',
   'node/src/adapters/object-store/s3-errors.ts': 'S3 servers',
   'node/src/adapters/object-store/s3-failure.ts': 'OpenSSL',
   'node/src/adapters/object-store/s3-no-response.ts': 'the AWS SDK',
