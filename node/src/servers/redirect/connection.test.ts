@@ -13,7 +13,7 @@ const limits = { maxPipelined: 8, headTimeoutMs: 10_000, idleTimeoutMs: 60_000, 
  * Creates a connection. The test controls its input, its clock and its timeout sweeps. `seen` records the status of
  * each response, followed by the string `end` when the connection closes.
  */
-function connected() {
+function connected(lookupMs = 0) {
   const server = { nowMs: 0, isDraining: false };
   const monotonicMs = (): number => server.nowMs;
   const seen: string[] = [];
@@ -27,7 +27,14 @@ function connected() {
   });
   const batcher = new CodeBatcher(
     {
-      resolver: { now: () => ({ kind: 'gone' }), groupOf: () => 0, resolve: async () => [] },
+      resolver: {
+        now: () => {
+          server.nowMs += lookupMs;
+          return { kind: 'gone' };
+        },
+        groupOf: () => 0,
+        resolve: async () => [],
+      },
       maxInFlight: 1,
       patienceMs: 1,
       pace: { minGapMs: 1, maxGapMs: 1, fullCodes: 1, busyCodesPerSecond: 1 },
@@ -66,8 +73,18 @@ function connected() {
     connection.sweep(nowMs);
     return flush();
   };
-  return { server, socket, send, sweepAt, dropped };
+  return { server, socket, send, sweepAt, dropped, seen, flush };
 }
+
+test.each([
+  [0.005, ['410']],
+  [0.1, []],
+])('a lookup of %d ms writes %j before the end of the event loop iteration', (lookupMs, immediate) => {
+  const { socket, seen, flush } = connected(lookupMs);
+  socket.emit('data', Buffer.from(request));
+  expect(seen).toEqual(immediate);
+  expect(flush()).toEqual(['410']);
+});
 
 test('during a drain, a new connection stays open until its first request has been served', () => {
   const { server, send, sweepAt } = connected();

@@ -32,6 +32,9 @@ export interface ConnectionContext extends ResponderContext {
   readonly dirty: (connection: Connection) => void;
 }
 
+/** A lookup in the link cache is faster than this, and one in a chunk is slower. */
+const slowLookupMs = 0.025;
+
 /**
  * One client connection. It responds in request order, and sends all responses that become ready in one event loop
  * iteration with a single write.
@@ -62,11 +65,11 @@ export class Connection {
       if (this.#closing) return;
       const wasInHead = this.#reader.isInHead;
       this.#reader.push(chunk);
-      // Responses that are ready after parsing are sent at once, which is cheaper than scheduling a flush.
+      const startMs = context.monotonicMs();
       const wasDirty = this.#isDirty;
       this.#isDirty = true;
       this.#read(wasInHead);
-      if (!wasDirty) this.flush();
+      if (!wasDirty) this.#flushAfter(this.#sinceMs - startMs);
       context.inputBudget?.charge(this.bufferedBytes);
     });
     // A client that has half-closed the connection still gets all responses, including those to requests not yet
@@ -135,6 +138,15 @@ export class Connection {
     if (this.#closing && this.#slots.length === 0) this.#end(out);
     else if (out !== '' && !this.#socket.write(out, 'latin1')) this.#block();
     if (!this.#closing) this.#resume();
+  }
+
+  /**
+   * Sends the responses to fast lookups at once, which is cheaper than scheduling a flush. During a slow lookup, a local
+   * proxy goes to sleep, and waking it costs as much as the lookup. Writing those responses together wakes it only once.
+   */
+  #flushAfter(lookupMs: number): void {
+    if (lookupMs < slowLookupMs) this.flush();
+    else this.#context.dirty(this);
   }
 
   #read(wasInHead: boolean): void {
