@@ -3,6 +3,12 @@
 import type { ReplicaId } from '@shortlink/common/ids.ts';
 import type { LogIndex } from '../raft/model/types.ts';
 
+/**
+ * The number of hash buckets for links, a power of two. Collisions only cause extra cache misses. Nodes exchange
+ * buckets, so neither their number nor the hash function may change.
+ */
+export const bucketCount = 2 ** 18;
+
 /** Requests or renews a lease, and acknowledges the previous grant. */
 export interface GatewayPoll {
   readonly kind: 'poll';

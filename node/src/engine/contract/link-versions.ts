@@ -2,12 +2,8 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { bucketCount } from '../../core/lease/gateway-message.ts';
 
-/**
- * The table size, a power of two. Collisions only cause extra cache misses. Nodes exchange buckets, so neither the size
- * nor the hash function may change.
- */
-export const bucketCount = 2 ** 18;
 /** The word after the table. */
 const epochIndex = 2 * bucketCount;
 

@@ -3,7 +3,7 @@
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import type { GatewayRequest, GatewayResponse } from '../../core/lease/gateway-message.ts';
-import { bucketCount } from '../contract/link-versions.ts';
+import { bucketCount } from '../../core/lease/gateway-message.ts';
 
 const tags = { poll: 1, return: 2, grant: 3, denial: 4 } as const;
 
