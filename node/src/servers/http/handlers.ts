@@ -140,7 +140,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...importExportHandlers(services.importExport, services.clicks, services.search, services.shortUrlBase),
     ...titleHandlers(services.titles),
     ...domainHandlers(services.domains, services.shortUrlBase),
-    ...banHandlers(services.bans),
+    ...banHandlers(services),
     ...presetHandlers(services.presets, services.teams),
     ...searchHandlers(services.search, services.clicks, linksUrl),
     ...clickHandlers(services.clicks, services.shortUrlBase),

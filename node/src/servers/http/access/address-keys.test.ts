@@ -125,3 +125,28 @@ test('a transfer to user:ID reaches someone who first had a key', async () => {
   await admin.transferLink({ body: { code: 'sale', creatorId: `user:${id}` } });
   expect(await statusOf(ann.getLink({ code: 'sale' }))).toBe(200);
 });
+
+test.each([false, true])(
+  'a ban of user:ID reaches the key and links of an address (single sign-on: %s)',
+  async (usesProvider) => {
+    const { admin, addPerson, using, singleSignOn, id } = await startPeople();
+    const key = using(await addPerson());
+    await key.createLink(link);
+    if (usesProvider) await singleSignOn();
+    const ban = { kind: 'owner', value: `user:${id}` } as const;
+    const create = async () => statusOf(key.createLink({ body: { url: link.body.url } }));
+    expect(await admin.putBan(ban)).toMatchObject({ value: email });
+    expect(await create()).toBe(403);
+    expect(await admin.blockMatchingLinks({ body: ban })).toMatchObject({ codes: ['sale'] });
+    await admin.deleteBan(ban);
+    expect(await create()).toBe(200);
+  },
+);
+
+test('a ban of user:ID that predates the key can be lifted', async () => {
+  const { admin, addPerson, id } = await startPeople();
+  const ban = await admin.putBan({ kind: 'owner', value: `user:${id}` });
+  await addPerson();
+  await admin.deleteBan(ban);
+  expect(await admin.listBans()).toEqual({ bans: [] });
+});
