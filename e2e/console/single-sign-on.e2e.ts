@@ -59,7 +59,7 @@ async function openProvider(browser: Browser, url: string): Promise<Page> {
 async function createKey(page: Page): Promise<readonly string[]> {
   await press(page, 'Create key');
   await expectText(page, 'Copy your new key');
-  return page.getByRole('dialog').getByRole('code').filter({ hasText: 'slk_' }).allInnerTexts();
+  return page.getByRole('dialog').getByRole('code').allInnerTexts();
 }
 
 test(
@@ -166,8 +166,11 @@ test(
     await capture(admin, 'personal-key-created', 'paste this into a terminal');
     await press(admin, 'Done');
     await capture(admin, 'personal-keys', 'in 3 months');
-    const shell = async (line: string): Promise<string> =>
-      (await promisify(execFile)('sh', ['-c', `${command}; "$0" ${line}`, shortlink])).stdout;
+    const env = { ...process.env, SHORTLINK_LOGIN_FILE: join(data, 'login.json') };
+    const run = async (script: string): Promise<string> =>
+      (await promisify(execFile)('sh', ['-c', `shortlink() { "$0" "$@"; }; ${script}`, shortlink], { env })).stdout;
+    const shell = async (line: string): Promise<string> => run(`shortlink ${line}`);
+    await run(`echo ${token} | ${command}`);
     expect(await shell('whoami')).toMatch(/Rafael Ortiz.*admin/s);
     expect(await shell('user disable ann@example.com')).toContain('disabled Ann Lee');
     expect(await shell('user list')).toMatch(/Ann Lee +ann@example.com +contributor +disabled/);

@@ -64,7 +64,7 @@ function SharedNameWarning({ name }: { readonly name: string }): VNode | null {
 }
 
 export function TokenDialog({ token, onClose }: Closable & { readonly token: string }): VNode {
-  const command = `export SHORTLINK_API='${apiUrl.slice(0, -1).replaceAll("'", '%27')}' SHORTLINK_TOKEN=${token}`;
+  const command = `shortlink login '${apiUrl.slice(0, -1).replaceAll("'", '%27')}'`;
   return (
     <Dialog title="Copy your new key" onClose={onClose}>
       <p class="muted">Store it somewhere safe. It cannot be shown again.</p>
@@ -73,7 +73,7 @@ export function TokenDialog({ token, onClose }: Closable & { readonly token: str
         <CopyButton text={token} />
       </div>
       <p class="muted">
-        If the command line tool is installed, paste this into a terminal, then try <code>shortlink whoami</code>.
+        If the command line tool is installed, paste this into a terminal, then enter the key at the prompt.
       </p>
       <div class="secret">
         <code class="grow">{command}</code>
