@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { connect } from '@shortlink/client';
 import type { Api } from '@shortlink/client';
 import { expect, it } from 'vitest';
-import { field, press, signIn } from '../e2e/console/testing/steps.ts';
+import { expectText, field, press, signIn } from '../e2e/console/testing/steps.ts';
 import { startBrowser } from '../e2e/harness/browser.ts';
 import { cli } from '../e2e/harness/command-line.ts';
 import { startOidcProvider, testClient } from '../e2e/harness/oidc-provider.ts';
@@ -21,7 +21,10 @@ const adminToken = 'admin-token-of-the-mixed-cluster';
 const email = 'ann@example.com';
 
 /** Returns the keys that the console of release 0.6 creates for Ann and Bob. */
-async function addPeople(browser: Awaited<ReturnType<typeof startBrowser>>, origin: string): Promise<{ ann: string; bob: string }> {
+async function addPeople(
+  browser: Awaited<ReturnType<typeof startBrowser>>,
+  origin: string,
+): Promise<{ ann: string; bob: string }> {
   const page = await browser.newPage();
   await page.goto(`${origin}/console/#/people`);
   await signIn(page, adminToken);
@@ -121,6 +124,12 @@ it(
     await ann.signIn('ann');
     expect(await ann.session()).toMatchObject({ userId: session?.userId, creatorId: email });
     expect(await as(adminToken).readSharedReport({ body: { token } })).toMatchObject({ code: 'spring' });
+    const page = await browser.newPage();
+    await page.goto(`${publicUrl}/console/#/people`);
+    await page.getByText('Use a key instead').click();
+    await signIn(page, adminToken);
+    await expectText(page, 'until they are revoked: Ann (contributor)');
+    await page.screenshot({ path: '.reports/console/key-above-role.png' });
     const deactivation = await fetch(`${publicUrl}/scim/v2/Users`, {
       method: 'POST',
       headers: { authorization: `Bearer ${adminToken}`, 'content-type': 'application/scim+json' },

@@ -3562,6 +3562,8 @@ export interface User {
   readonly invitationExpiresAt?: string;
   /** The unrevoked API keys whose creator ID is the user’s address. Only in a list with `addressKeys`. */
   readonly addressKeys?: ReadonlyArray<ApiKey>;
+  /** The IDs of the active `addressKeys` whose role exceeds the one that single sign-on gives this person. */
+  readonly keyIdsAboveRole?: ReadonlyArray<string>;
   /** True in such a list if the user is known only from these keys. */
   readonly keysOnly?: boolean;
   /** The address keys that were revoked. Only in the response to disabling. */

@@ -64,6 +64,12 @@ export const user = z
       .array(apiKey)
       .optional()
       .describe('The unrevoked API keys whose creator ID is the user’s address. Only in a list with `addressKeys`.'),
+    keyIdsAboveRole: z
+      .array(z.string())
+      .optional()
+      .describe(
+        'The IDs of the active `addressKeys` whose role exceeds the one that single sign-on gives this person.',
+      ),
     keysOnly: z.boolean().optional().describe('True in such a list if the user is known only from these keys.'),
     revokedKeys: z
       .array(apiKey)

@@ -12,6 +12,7 @@ import { capitalize, plural } from '../text/format.ts';
 import { Field } from '../ui/field.tsx';
 import { Table } from '../ui/layout.tsx';
 import { Menu } from '../ui/menu.tsx';
+import { Notice } from '../ui/states.tsx';
 import { Time } from '../ui/time.tsx';
 import { showToast } from '../ui/toasts.ts';
 import { InvitationDialog } from './invitation-dialog.tsx';
@@ -41,6 +42,7 @@ export function PeopleTable({ people, ownId, ...context }: TableProps): VNode {
     context.teams.filter((team) => membersOf(team, [person]).includes(ownerIdOf(person))).map(({ name }) => name);
   return (
     <div class="card stack access">
+      <KeyRoleNotice people={people} />
       <Field label="Search people" placeholder="Name, email address or group" value={search} onChange={setSearch} />
       {found.length > 0 && (
         <Table
@@ -76,6 +78,19 @@ export function PeopleTable({ people, ownId, ...context }: TableProps): VNode {
         Showing {Math.min(found.length, shownPeople)} of {plural(people.length, 'account')}
       </small>
     </div>
+  );
+}
+
+function KeyRoleNotice({ people }: Pick<TableProps, 'people'>): VNode | null {
+  const keys = people.flatMap(({ addressKeys = [], keyIdsAboveRole = [] }) =>
+    addressKeys.filter(({ id }) => keyIdsAboveRole.includes(id)),
+  );
+  if (keys.length === 0) return null;
+  return (
+    <Notice tone="warn">
+      These <a href="#/api-keys">API keys</a> exceed the role that single sign-on gives their holders, and work until
+      they are revoked: {keys.map(({ name, role }) => `${name} (${role})`).join(', ')}.
+    </Notice>
   );
 }
 
@@ -128,7 +143,8 @@ function LastSignIn({ pending, lastSignInAt, invitationExpiresAt }: Api.User): V
   );
 }
 
-function Badges({ names }: { readonly names: readonly string[] }): VNode {
+function Badges({ names }: { readonly names: readonly string[] }): VNode | null {
+  if (names.length === 0) return null;
   return (
     <div class="badges" title={names.join('\n')}>
       {names.slice(0, shownBadges).map((name) => (

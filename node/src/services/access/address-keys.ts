@@ -140,6 +140,16 @@ export async function inheritReports(
   await stores.sharedReports.inherit(`${userPrefix}${id}`, active.map(principalIdOf), options);
 }
 
+/** Returns the active keys whose role has permissions that their holder lacks. Single sign-on does not change keys. */
+export function keysAboveRole({ users, apiKeys }: KeyStores, user: User, keys: readonly ApiKey[]): readonly ApiKey[] {
+  if (user.invited !== undefined) return [];
+  const role = users.roleOf(user);
+  const included = role === undefined ? [] : includedRoles[role];
+  return keys.filter(
+    (key) => apiKeys.statusOf(key) === 'active' && key.role !== 'custom' && !included.includes(key.role),
+  );
+}
+
 /** Gives a user's keys their new role. A key that had a lesser role keeps it, unless it exceeds the new one. */
 export async function changeKeyRoles(stores: KeyStores, user: User, role: Role, options: WriteOptions): Promise<void> {
   const changing = (await keysOf(stores, user, options)).filter(

@@ -166,3 +166,16 @@ test.each([false, true])('disabling by address revokes its keys (with single sig
   expect((await run('user disable ann@example.com')).out).toMatch(/^disabled .*\nrevoked API key Ann /);
   expect((await run('user list')).out).not.toContain('enabled');
 });
+
+test('the list warns of a key that exceeds the role from single sign-on, until it is revoked', async () => {
+  const email = 'ann@example.com';
+  for (const role of ['admin', 'viewer']) await run(`api-key create ${role} --role ${role} --creator-id ${email}`);
+  expect((await run('user list')).err).toBe('');
+  const profile = { issuer: userPolicy.issuer, subject: 'ann', name: 'Ann', email, groups: ['editors'] };
+  await signIn(api, { ...profile, verifiedAddress: email }, Infinity);
+  const { err } = await run('user list');
+  expect(err).toContain(`an API key of ${email} exceeds their role`);
+  await run(err.slice(err.indexOf('api-key revoke')));
+  expect((await run('user list')).err).toBe('');
+  expect((await run('api-key list')).out).toMatch(/viewer .* active/);
+});

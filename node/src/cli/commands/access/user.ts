@@ -42,6 +42,11 @@ export const userList = command({
         ),
       ),
     );
+    for (const { email, keyIdsAboveRole = [] } of users)
+      for (const id of keyIdsAboveRole)
+        io.err(
+          `shortlink: warning: an API key of ${email} exceeds their role; to revoke it, run shortlink api-key revoke ${id}`,
+        );
   },
 });
 

@@ -8,7 +8,7 @@ import { creatorIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { shortened } from '../../../ports/deadline.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
-import { findPerson, holderIdsOf, listPeople } from '../../../services/access/address-keys.ts';
+import { findPerson, holderIdsOf, keysAboveRole, listPeople } from '../../../services/access/address-keys.ts';
 import type { Invitations } from '../../../services/access/invitations.ts';
 import { deleteUser, disableUser, enableUser, requirePerson } from '../../../services/access/user-lifecycle.ts';
 import { userNotFound } from '../../../services/access/users.ts';
@@ -49,6 +49,7 @@ export function userHandlers(stores: Services): Handlers<typeof userOperations> 
       const listed = people.map(({ user, keys, isDerived }) => ({
         ...toJson(user),
         keysOnly: isDerived || undefined,
+        keyIdsAboveRole: keysAboveRole(stores, user, keys).map(({ id }) => id),
         addressKeys: keys.map((key) => apiKeyJson(apiKeys, key)),
       }));
       return { users: listed, nextCursor: next };
