@@ -2641,6 +2641,7 @@ spec:
                       x-kubernetes-list-type: atomic
                       description: IDs of the jobs before `lastJobID` that have not ended, because a backup overtook them.
                       items:
+                        description: The ID of a job.
                         type: integer
                         format: int64
                 upload:

@@ -13,7 +13,10 @@ export function rejectNewerFields({ pods, clusterState }: Observed, { newerField
   const rejections = newerFields.flatMap(({ field, release }) => {
     const older = nodes.filter(({ version }) => version !== undefined && isOlder(version, release));
     if (older.length === 0) return [];
-    const names = older.map(({ name, version }) => `${name} (${version})`).join(', ');
+    const names = older
+      .map(({ name, version }) => `${name} (${version})`)
+      .toSorted()
+      .join(', ');
     return [`${field} needs release ${release} or later, and has no effect on ${names}: change spec.image`];
   });
   return { steps: [], rejections };
