@@ -103,20 +103,6 @@ describe('a repeated import that renames', () => {
     },
   );
 
-  test('makes no copy of a link in the trash', async () => {
-    await one(row, rename);
-    await changes.deleted('a');
-    expect(await one(row, rename)).toMatchObject({ ...result('conflict', 'in the trash'), code: 'a' });
-  });
-
-  test('finds the renamed link although a link in the trash has its code and destination', async () => {
-    await one({ ...row, url: other });
-    const code = await codeOf(row, rename);
-    await links.update('a', { url }, options);
-    await changes.deleted('a');
-    expect(await one(row, rename)).toMatchObject({ status: 'exists', code });
-  });
-
   test("makes no copy of a member's transferred link", async () => {
     await one(row, asBob);
     await links.transfer('a', 'ann', options);

@@ -86,13 +86,11 @@ export class RowPlanner {
       const wasOwn = this.#statesOf(used).some(
         (link) => link.url === row.link.url && !isForeign({ ...used, link }, this.#options),
       );
-      return !wasOwn || this.#wasRenamed(row);
+      // An earlier import may already have renamed the row.
+      return !wasOwn || this.#contentSequences(row).some((all) => all.used.some((one) => this.#belongsTo(row, one)));
     }
-    return used.removal === 'deleted' && !used.isBlocked && this.#wasRenamed(row);
-  }
-
-  #wasRenamed(row: LiveRow): boolean {
-    return this.#contentSequences(row).some(({ used }) => used.some((one) => this.#belongsTo(row, one)));
+    const isRestricted = used.isBlocked || differencesOf(row, used.link).some((name) => restrictions.has(name));
+    return used.removal === 'deleted' && !isRestricted;
   }
 
   #planDerived(row: LiveRow): Plan {
