@@ -200,7 +200,9 @@ test('forms and incomplete headers on the redirect port', async () => {
 });
 
 test('deep, wide and long bodies on every route of the API port', async () => {
-  const bodies = Object.entries(costlyJson(largestBytes));
+  // The widest body, which the first test sends, needs 200 MiB. After the bursts, it would only wait until its deadline,
+  // and no route would parse it.
+  const bodies = Object.entries({ ...costlyJson(largestBytes), wide: listOf('{}', 600_000) });
   for (const { method, path, readsBody, operation } of apiRoutes)
     for (const [shape, body] of bodies)
       for (const isChunked of [false, true]) {
