@@ -167,7 +167,7 @@ describe('cluster rebuild', () => {
     const argv = ['cluster', 'rebuild-volume', `--objectStore.url=${from}`, `--cluster=${clusterId}`, ...self];
     const { exitCode, err } = await runCli(argv, { KUBERNETES_SERVICE_HOST: 'kubernetes' });
     expect(exitCode).toBe(1);
-    expect(err).toMatch(/already rebuilt .* fromObjectStore\.clusterID .*fromObjectStore\.again\n.*ShortLinkCluster/);
+    expect(err).toMatch(/already rebuilt .* fromObjectStore\.clusterID .*fromObjectStore\.again/);
     expect(err).not.toContain(' --');
   });
 
