@@ -97,6 +97,7 @@ async function start(owner: string) {
     from: [day],
     to: [day],
     since: [`${day}T00:00:00Z`],
+    testStart: [`${day}T00:00:00Z`],
     actor: [owner],
     user: [live.users.idOfAddress(owner)],
     type: ['link.created'],
