@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists a key range across shards, with pagination.
 import { assert } from '@shortlink/common/assert.ts';
-import { compareBytes, concatBytes, emptyBytes, keyAfter } from '@shortlink/common/bytes.ts';
+import { compareBytes, concatBytes, copyBytes, emptyBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
@@ -59,7 +59,7 @@ export async function rangePage(
 }
 
 async function readPage(shards: Shards, query: KvPageQuery, options: QueryOptions): Promise<KvPage> {
-  const range = afterCursor(query);
+  const range = withShortBounds(afterCursor(query));
   const rows: KvRow[] = [];
   let bytes = 0;
   const inRange = shardsOfRange(currentMap(shards).shards, range);
@@ -111,6 +111,17 @@ export function shardsOfRange(shards: readonly ShardInfo[], { gte, lt }: KvBound
     const startsAfter = lt !== undefined && compareBytes(lt, shard.start) <= 0;
     return !endsBefore && !startsAfter;
   });
+}
+
+/**
+ * Truncates bounds to one byte more than the longest key, which selects the same keys. Each iterator copies its bounds,
+ * so a long one would need far more memory than the request has reserved.
+ */
+function withShortBounds(range: KvRange): KvRange {
+  const maxBytes = limits.kvKeyMaxBytes + 1;
+  const truncated = (bound: Uint8Array | undefined): Uint8Array | undefined =>
+    bound !== undefined && bound.length > maxBytes ? copyBytes(bound.subarray(0, maxBytes)) : bound;
+  return { ...range, gte: truncated(range.gte), lt: truncated(range.lt) };
 }
 
 function afterCursor(query: KvPageQuery): KvRange {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { leaveDeletedKeys } from '../testing/deleted-keys.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
 import type { KvPage, KvRange } from './kv-range.ts';
@@ -155,6 +155,15 @@ describe('batch', () => {
 
 describe('range', () => {
   const all = Array.from('abcghipqrxyz');
+
+  test('bounds that are longer than any key select the same keys, and are not sent to the shards whole', async () => {
+    const [below, within] = ['d'.repeat(4096), 'e'.repeat(4096)];
+    await Promise.all([put(below, '1'), put(within, '1')]);
+    const read = vi.spyOn(shards, 'read');
+    expect(await collect({ gte: utf8('d'.repeat(9000)), lt: utf8('e'.repeat(9000)) }, 10)).toEqual([within]);
+    const bounds = read.mock.calls.map(([, [one]]) => one?.type === 'kvRange' && [one.gte.length, one.lt?.length]);
+    expect(bounds).toEqual([[4097, 4097]]);
+  });
 
   async function collect(range: Partial<KvRange>, limit: number): Promise<string[]> {
     const keys: string[] = [];
