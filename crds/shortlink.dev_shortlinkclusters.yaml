@@ -252,7 +252,7 @@ spec:
                         Bucket and prefix, as `s3://BUCKET/PREFIX` or, with nodes of release 0.7 or later,
                         `gs://BUCKET/PREFIX` or `azure://ACCOUNT/CONTAINER/PREFIX`. The prefix must be unique to this cluster.
                       maxLength: 264
-                      pattern: ^(s3://[a-z0-9][a-z0-9.-]{1,61}|gs://[a-z0-9][a-z0-9._-]{1,220}|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61})[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$
+                      pattern: ^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$|^(gs://[a-z0-9][a-z0-9._-]{1,220}|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61})[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$
                       x-kubernetes-validations:
                         - rule: self == oldSelf
                           message: is immutable, because existing chunks are stored there
@@ -308,7 +308,7 @@ spec:
                         Bucket and prefix for backups, in the format of `objectStore.url`. If unset, no backups are made.
                         No setting is inherited from `objectStore` if the two URLs have different schemes.
                       maxLength: 264
-                      pattern: ^(s3://[a-z0-9][a-z0-9.-]{1,61}|gs://[a-z0-9][a-z0-9._-]{1,220}|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61})[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$
+                      pattern: ^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$|^(gs://[a-z0-9][a-z0-9._-]{1,220}|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61})[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$
                     endpoint:
                       type: string
                       description: Address of the server with the backup bucket. Defaults to `objectStore.endpoint`.
@@ -405,7 +405,7 @@ spec:
                             `backup.url` instead, and they are taken from `spec.backup` where that sets them. A source
                             with another URL scheme than `objectStore.url` uses only the settings of `spec.backup`.
                           maxLength: 264
-                          pattern: ^(s3://[a-z0-9][a-z0-9.-]{1,61}|gs://[a-z0-9][a-z0-9._-]{1,220}|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61})[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$
+                          pattern: ^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$|^(gs://[a-z0-9][a-z0-9._-]{1,220}|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61})[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$
                         at:
                           type: string
                           format: date-time

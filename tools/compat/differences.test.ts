@@ -32,6 +32,7 @@ describe('a value that clients send', () => {
     ['loses an allowed value', { values: ['a', 'b'] }, { values: ['b', 'c'] }, 'no longer has the value "a"'],
     ['is now restricted to a list of values', text, { ...text, values: ['a', null] }, 'now accepts only "a", null'],
     ['gains a pattern', text, { ...text, pattern: 'a' }, 'pattern changed from none to "a"'],
+    ['must match a longer pattern', { pattern: 'a' }, { pattern: 'ab' }, 'pattern changed from "a" to "ab"'],
     ['must match a different pattern', { pattern: 'a' }, { pattern: 'b' }, 'pattern changed from "a" to "b"'],
     ['becomes a value that clients read', {}, { use: 'read' }, 'is no longer sent by clients'],
   ])('is reported as incompatible when it %s', (_, released, today, change) => {
@@ -46,6 +47,7 @@ describe('a value that clients send', () => {
     ['loses its bounds', { limits: { min: 2, max: 3 } }, {}],
     ['accepts more values', { values: ['a'] }, { values: ['b', 'a'] }],
     ['accepts any value', { values: ['a'] }, {}],
+    ['gains an alternative in its pattern', { pattern: '^a$' }, { pattern: '^a$|^b$' }],
     ['loses its pattern', { pattern: 'a' }, {}],
     ['gains an optional field', {}, { parts: { y: text } }],
     ['gains an optional field that has required subfields', {}, { parts: { y: { parts: { z: { required: true } } } } }],

@@ -49,10 +49,15 @@ function narrowed(released: Entry, today: Entry): string[] {
     ...(today.required === true && released.required !== true ? ['is now required'] : []),
     ...missing.map((one) => `no longer accepts ${one}`),
     ...tighter.map(([name, bound]) => `${name} changed from ${show(before[name])} to ${bound}`),
-    ...(today.pattern === undefined || today.pattern === pattern
+    ...(includesPattern(today.pattern, pattern)
       ? []
       : [`pattern changed from ${show(pattern)} to ${show(today.pattern)}`]),
   ];
+}
+
+/** A pattern that only appends alternatives matches everything that it matched before. */
+function includesPattern(today: string | undefined, released: string | undefined): boolean {
+  return today === undefined || (released !== undefined && `${today}|`.startsWith(`${released}|`));
 }
 
 /** Describes the changes that allow an output to be absent, or to have a type that clients do not expect. */

@@ -149,7 +149,7 @@ export const shortLinkClusterSchema: Schema = {
           "properties": {
             "url": {
               "type": "string",
-              "pattern": "^(s3://[a-z0-9][a-z0-9.-]{1,61}|gs://[a-z0-9][a-z0-9._-]{1,220}|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61})[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$",
+              "pattern": "^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$|^(gs://[a-z0-9][a-z0-9._-]{1,220}|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61})[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$",
               "maxLength": 264
             },
             "endpoint": {
@@ -196,7 +196,7 @@ export const shortLinkClusterSchema: Schema = {
             },
             "url": {
               "type": "string",
-              "pattern": "^(s3://[a-z0-9][a-z0-9.-]{1,61}|gs://[a-z0-9][a-z0-9._-]{1,220}|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61})[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$",
+              "pattern": "^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$|^(gs://[a-z0-9][a-z0-9._-]{1,220}|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61})[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$",
               "maxLength": 264
             },
             "endpoint": {
@@ -263,7 +263,7 @@ export const shortLinkClusterSchema: Schema = {
               "properties": {
                 "url": {
                   "type": "string",
-                  "pattern": "^(s3://[a-z0-9][a-z0-9.-]{1,61}|gs://[a-z0-9][a-z0-9._-]{1,220}|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61})[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$",
+                  "pattern": "^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$|^(gs://[a-z0-9][a-z0-9._-]{1,220}|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61})[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$",
                   "maxLength": 264
                 },
                 "at": {
