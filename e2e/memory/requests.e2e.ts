@@ -209,8 +209,8 @@ test('deep, wide and long bodies on every route of the API port', async () => {
         const request = { method, url: confined.node.api + path, body, token, isChunked };
         // A sign-in is unavailable, because there is no identity provider.
         if (operation?.response.status === 303) expect(await sendBody(request)).toBeOneOf([400, 503]);
-        // A SCIM search ignores unknown attributes.
-        else if (path.endsWith('/.search') && shape === 'long') await expectStatus(shape, request, /200|413/);
+        // A SCIM search ignores everything in its body except known attributes.
+        else if (path.endsWith('/.search') && shape !== 'deep') await expectStatus(shape, request, /200|413/);
         else await expectStatus(shape, request, readsBody ? /^4/ : /^[234]|501/);
       }
 });

@@ -422,6 +422,10 @@ spec:
   shutdown:
     lameDuck: 5s
     timeout: 30s
+  signIn:
+    invitations: false
+    invitedSessionDays: 14
+    sessionHours: 8
   storage:
     annotations:
       tier: gold
