@@ -239,18 +239,21 @@ test('deep, wide and long bodies on the live port', async () => {
           );
 });
 
-test('deep, wide and long messages for every gRPC method, plain and compressed', async () => {
+// After the bursts, each of the widest messages waits for memory until its deadline, which adds up to minutes.
+test.each([
+  { bytes: largestBytes, isCompressed: false },
+  { bytes: largestBytes, isCompressed: true },
+  { bytes: 120_000, isCompressed: false },
+])('deep, wide and long messages for every gRPC method: %j', async ({ bytes, isCompressed }) => {
   // A final invalid tag keeps administrative methods from running.
   const endOf = ({ parent }: DescMethod): Buffer => Buffer.alloc(parent.typeName === AdminService.typeName ? 1 : 0);
   for (const method of methods)
-    for (const bytes of [largestBytes, 120_000])
-      for (const [shape, message] of costlyMessages(method.input, bytes))
-        for (const isCompressed of bytes === largestBytes ? [false, true] : [false]) {
-          const name = `${method.name} ${shape} ${bytes}`;
-          const frames = framed(Buffer.concat([message, endOf(method)]), isCompressed);
-          confined.activity = name;
-          expect.soft(await call(method, frames, token), name).not.toMatch(/internal|closed/);
-        }
+    for (const [shape, message] of costlyMessages(method.input, bytes)) {
+      const name = `${method.name} ${shape} ${bytes}`;
+      const frames = framed(Buffer.concat([message, endOf(method)]), isCompressed);
+      confined.activity = name;
+      expect.soft(await call(method, frames, token), name).not.toMatch(/internal|closed/);
+    }
 });
 
 test('large valid requests are served afterwards', async () => {
