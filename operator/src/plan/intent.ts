@@ -32,6 +32,7 @@ export interface Intent {
   readonly replicas: number;
   /** The number of initial nodes needed to form the cluster; undefined once it has formed. */
   readonly initialNodeCount?: number | undefined;
+  readonly hasObjectStore?: boolean | undefined;
   readonly templateHash: string;
   /** Why nodes could not start with the desired template and configuration file, if that is known. */
   readonly templateRejection?: string | undefined;

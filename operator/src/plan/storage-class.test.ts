@@ -43,10 +43,25 @@ it.each([
   ['the object store', changing(3, { problems: [{ reason: 'ObjectStoreFailing', message: 'empty', nodes: [] }] })],
   ['2 chunks to be copied', changing(3, { chunks: { total: 9, underReplicated: 2, moving: 2 } })],
 ])('waits with the message "%s" (K-I9)', (text, observed) => {
-  expect(plan(observed, fast)).toMatchObject({ steps: [], waitingFor: expect.stringContaining(text) });
+  expect(plan(observed, { ...fast, hasObjectStore: true })).toMatchObject({
+    steps: [],
+    waitingFor: expect.stringContaining(text),
+  });
 });
 
 it('keeps a volume that holds the data of another cluster (K-I8)', () => {
   const observed = changing(3, { foreignPods: [{ name: 'links-2', clusterId: 'other' }] }, { clusterId: 'other' });
   expect(plan(observed, fast).steps).toEqual([]);
+});
+
+it.each([3, 4])('keeps all %i volumes while the state of the object store is unknown', (replicas) => {
+  const intent = { ...fast, replicas, hasObjectStore: true };
+  const healthy = changing(replicas);
+  const { problems: _, ...clusterState } = healthy.clusterState ?? expect.unreachable();
+  const older = { ...healthy, clusterState };
+  const mixed = changing(replicas, { problems: [{ reason: 'NodeUnknown', message: 'no report', nodes: [] }] });
+  expect(plan(older, intent)).toMatchObject({ steps: [], rejections: [expect.stringContaining('release 0.7')] });
+  expect(plan(mixed, intent)).toMatchObject({ steps: [], waitingFor: expect.stringContaining('NodeUnknown') });
+  expect(plan(healthy, intent).steps).not.toEqual([]);
+  for (const observed of [older, mixed]) expect(plan(observed, { ...fast, replicas }).steps).not.toEqual([]);
 });

@@ -19,6 +19,7 @@ const storeStates: ReadonlySet<HealthReason> = new Set<HealthReason>([
   'HistoryDiverged',
   'ObjectStoreFailing',
   'ObjectStoreUnchecked',
+  'NodeUnknown',
 ]);
 
 export function planStorageClass(observed: Observed, intent: Intent): PlanPart {
@@ -32,10 +33,12 @@ export function planStorageClass(observed: Observed, intent: Intent): PlanPart {
   if (storageClass !== undefined && storageClasses.length > 0 && !storageClasses.includes(storageClass))
     return rejected(`StorageClass ${storageClass} does not exist; create it`);
   if (clusterState === undefined) return waiting(claim, 'a node to report the cluster state');
+  if (intent.hasObjectStore === true && clusterState.problems === undefined)
+    return rejected('nodes before release 0.7 cannot confirm that the object store is usable; change spec.image');
   const problem =
     unreadyPod(observed, intent, [claim.ordinal]) ??
     disruptionProblem(observed, intent, claim.ordinal) ??
-    chunksProblem(clusterState);
+    chunksProblem(clusterState, intent);
   return problem === undefined ? replaceVolume(observed, intent, clusterState, claim) : waiting(claim, problem);
 }
 
@@ -57,10 +60,13 @@ function replaceVolume(observed: Observed, intent: Intent, clusterState: Cluster
     : rejected(`${shardName(pair.id)} needs both of its replicas for a quorum; increase spec.replicas`);
 }
 
-function chunksProblem({ chunks: { moving }, problems = [] }: ClusterState): string | undefined {
+function chunksProblem(
+  { chunks: { moving }, problems = [] }: ClusterState,
+  { hasObjectStore = false }: Intent,
+): string | undefined {
   // If the store has lost its objects, a volume may hold the last copy of a chunk.
   const store = problems.find(({ reason }) => storeStates.has(reason));
-  if (store !== undefined) return `the object store to be usable (${store.reason})`;
+  if (hasObjectStore && store !== undefined) return `the object store to be usable (${store.reason})`;
   return moving === 0 ? undefined : `${counted(moving, 'chunk')} to be copied`;
 }
 

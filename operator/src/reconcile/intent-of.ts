@@ -27,6 +27,7 @@ export function intentOf(
     replicas: spec.replicas,
     volumeBytes: defined(quantityBytes(spec.storage.size), 'the volume size, which the schema has validated'),
     storageClass: spec.storage.storageClassName,
+    hasObjectStore: spec.objectStore !== undefined,
     deletesVolumes: spec.deletionPolicy === 'DeleteVolumes',
     drainedPods: spec.drainedNodes,
     newerFields: newerFields(cluster),
