@@ -69,3 +69,12 @@ test('a task is failing from its third failure until it succeeds', async () => {
   observer.done('a merge');
   expect(await round(0)).toEqual([]);
 });
+
+test('a task that fails only during an election is not failing, even if this node never repeats it', async () => {
+  const { observer, round } = start();
+  for (let i = 0; i < 10; i++) {
+    observer.failed('publishing map 7', new Error('the meta group has no leader'));
+    expect(await round(250)).toEqual([]);
+  }
+  expect(await round(minuteMs)).toEqual([]);
+});

@@ -13,6 +13,13 @@ interface ShardGenerations {
   readonly view: { readonly generations: readonly { readonly id: number }[] };
 }
 
+interface TaskFailure {
+  readonly cause: string;
+  readonly count: number;
+  readonly firstAtMs: number;
+  readonly atMs: number;
+}
+
 const minuteMs = 60_000;
 const checkpointGraceMs = 5 * minuteMs;
 /** An idle shard's stored checkpoint is old. A new leader needs a moment to confirm that nothing has changed since. */
@@ -21,11 +28,16 @@ const uploadMaxMs = 60 * minuteMs;
 const erasureMaxMs = 6 * 60 * minuteMs;
 /** A task that still fails is retried within this time. */
 const failureTtlMs = 3 * minuteMs;
+/**
+ * The minimum time between a failing task's first and last failure. During an election, a task can fail in every round,
+ * and then pass to another node or become obsolete, so that no success ever clears its failures.
+ */
+const failingMinMs = 15_000;
 
 export class ChunkProblems {
   readonly #clock: Clock;
   readonly #checkpointEveryMs: number;
-  readonly #failures = new Map<string, { readonly cause: string; readonly atMs: number; readonly count: number }>();
+  readonly #failures = new Map<string, TaskFailure>();
   /** The time at which each condition that `#lasting` tracks began. */
   readonly #sinceMs = new Map<string, ReadonlyMap<string, number>>();
   #checkpoints: readonly HealthProblem[] = [];
@@ -47,8 +59,9 @@ export class ChunkProblems {
         next.failed(work, error);
         if (error instanceof ObjectStoreError) return;
         const cause = error instanceof Error ? error.message : String(error);
-        const count = (this.#failures.get(work)?.count ?? 0) + 1;
-        this.#failures.set(work, { cause, count, atMs: this.#clock.monotonicMs() });
+        const atMs = this.#clock.monotonicMs();
+        const { count, firstAtMs } = this.#failures.get(work) ?? { count: 0, firstAtMs: atMs };
+        this.#failures.set(work, { cause, count: count + 1, firstAtMs, atMs });
       },
       done: (work) => {
         next.done(work);
@@ -83,7 +96,9 @@ export class ChunkProblems {
   get all(): readonly HealthProblem[] {
     const nowMs = this.#clock.monotonicMs();
     for (const [work, { atMs }] of this.#failures) if (nowMs - atMs > failureTtlMs) this.#failures.delete(work);
-    const failing = [...this.#failures].find(([, { count }]) => count > 2);
+    const failing = [...this.#failures].find(
+      ([, { count, firstAtMs, atMs }]) => count > 2 && atMs - firstAtMs >= failingMinMs,
+    );
     const isStalled = nowMs - this.#roundAtMs > minuteMs;
     return [
       ...problemIf('ChunkTaskFailing', failing && `${failing[0]}: ${failing[1].cause}`),
