@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Computes the nodes' options and the number of initial nodes.
+import { bucketServiceOf } from '@shortlink/common/object-store-url.ts';
 import { formatList } from '@shortlink/common/option-values.ts';
 import { environmentName, environmentPrefix } from '@shortlink/common/options.ts';
 import { optionReleases } from '../crd/node-options.ts';
@@ -31,12 +32,28 @@ export function initialNodeCount({ rebuild, pod }: ClusterInput, { initialReplic
  * every release supports; `newerVariables` provides the rest.
  */
 export function nodeConfig(cluster: ClusterInput, facts: Facts): string {
-  const known = Object.entries(cluster.pod.options).filter(([name]) => optionReleases[name] === undefined);
-  const options = { ...Object.fromEntries(known), ...ownOptions(cluster), ...membershipOptions(cluster, facts) };
-  return Object.entries(options)
+  const { pod } = cluster;
+  return Object.entries({ ...pod.options, ...ownOptions(pod), ...membershipOptions(cluster, facts) })
+    .filter(([name]) => !isNewer(name, pod))
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, value]) => `${name}: ${JSON.stringify(value)}\n`)
     .join('');
+}
+
+/** Returns whether the URL names a service that releases before 0.7 do not support. */
+export function isNewerStore(url: OptionValue | undefined): boolean {
+  const service = typeof url === 'string' ? bucketServiceOf(url) : undefined;
+  return service === 'gs' || service === 'azure';
+}
+
+/**
+ * Returns whether an older release would reject the option. It must then stay out of node.yaml, which the pods that
+ * still have an older image read whenever their containers restart.
+ */
+function isNewer(name: string, { options }: PodInput): boolean {
+  return (
+    optionReleases[name] !== undefined || (name.startsWith('objectStore.') && isNewerStore(options['objectStore.url']))
+  );
 }
 
 interface Variable {
@@ -44,11 +61,12 @@ interface Variable {
   readonly value: string;
 }
 
-/** Returns a pod's environment variables for the options that release 0.1 lacks. */
-export function newerVariables({ options, backupSecret }: PodInput): readonly Variable[] {
+/** Returns a pod's environment variables for the options that release 0.1 would reject in node.yaml. */
+export function newerVariables(pod: PodInput): readonly Variable[] {
+  const options = { ...pod.options, ...ownOptions(pod) };
   return variablesOf({
-    ...Object.fromEntries(Object.entries(options).filter(([name]) => optionReleases[name] !== undefined)),
-    ...(backupSecret === undefined ? {} : { 'backup.credentialsFile': paths.backup }),
+    ...Object.fromEntries(Object.entries(options).filter(([name]) => isNewer(name, pod))),
+    ...(pod.backupSecret === undefined ? {} : { 'backup.credentialsFile': paths.backup }),
   });
 }
 
@@ -60,7 +78,7 @@ export function variablesOf(options: Readonly<Record<string, OptionValue>>): rea
 }
 
 /** Returns the options that the operator itself sets for a pod's files, ports and secrets. */
-function ownOptions({ pod }: ClusterInput): Readonly<Record<string, OptionValue>> {
+function ownOptions(pod: PodInput): Readonly<Record<string, OptionValue>> {
   return {
     'redirect.address': `0.0.0.0:${ports.redirect}`,
     'api.address': `0.0.0.0:${ports.api}`,

@@ -36,6 +36,25 @@ describe.each([
     expect(scene.uids(pods).filter((uid) => uids.includes(uid))).toEqual([]);
   });
 
+  it('another image that rejects the URL stops only one pod, until the image is corrected', async () => {
+    const { scene, uids, configuration } = await changed('0.6.0');
+    const kept = () => scene.uids(pods).filter((uid) => uids.includes(uid));
+    const { scripted } = scene.nodes;
+    const probe = scripted.probe.bind(scripted);
+    scripted.probe = (pod) =>
+      pod.spec.containers[0]?.image === 'mirror/node:old' ? { state: 'exited', exitCode: 2 } : probe(pod);
+    await scene.secret('key');
+    await scene.want({ image: 'mirror/node:old', [field]: { url, credentialsSecretRef: { name: 'key' } } });
+    await scene.rounds(40);
+    expect(kept()).toHaveLength(2);
+    // The other pods read this file if their containers restart.
+    expect(JSON.stringify(scene.double.core.list(resources.configMap))).not.toContain(`${field}.`);
+    expect(configuration()).toContain('_CREDENTIALS_FILE');
+    await scene.want({ image: 'shortlink/node:next' });
+    await scene.settle();
+    expect(kept()).toEqual([]);
+  });
+
   it('pods of release 0.7 get the URL', async () => {
     expect((await changed('0.7.0')).configuration()).toContain(url);
   });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { bucketServiceOf } from '@shortlink/common/object-store-url.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
 import { nodeContainer, podHashAnnotation } from '../desired/names.ts';
+import { isNewerStore } from '../desired/node-options.ts';
 import { isOlder } from '../plan/newer-fields.ts';
 import type { DesiredState } from './desired-state.ts';
 import type { PodObject } from './kube/kube-views.ts';
@@ -15,10 +15,7 @@ export function unsupportedStore(
   { input, templateHash }: DesiredState,
   pods: readonly PodObject[],
 ): string | undefined {
-  const field = (['objectStore', 'backup'] as const).find((one) => {
-    const service = bucketServiceOf(spec[one]?.url ?? '');
-    return service === 'gs' || service === 'azure';
-  });
+  const field = (['objectStore', 'backup'] as const).find((one) => isNewerStore(spec[one]?.url));
   if (field === undefined || status?.version === undefined || !isOlder(status.version, '0.7')) return undefined;
   const wouldKeepImage = (pod: PodObject): boolean =>
     pod.metadata.annotations?.[podHashAnnotation] !== templateHash &&
