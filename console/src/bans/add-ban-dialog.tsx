@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
-import type { BlockAll } from '@shortlink/client/block-links.ts';
+import type { BlockAll, BlockResult } from '@shortlink/client/block-links.ts';
 import { addBan, blockLinks, namesPage } from '@shortlink/client/block-links.ts';
+import { banScopeOf } from '@shortlink/client/shared-addresses.ts';
+import type { BanScope } from '@shortlink/client/shared-addresses.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { LinkExamples, Previewed, usePreview } from '../jobs/preview.tsx';
@@ -29,7 +31,7 @@ const blockChoices = [
 export function AddBanDialog({ onClose }: { readonly onClose: () => void }): VNode {
   const [ban, setBan] = useState<Api.Ban>({ kind: 'host', value: '' });
   const [blocks, setBlocks] = useState(true);
-  const [reviewed, setReviewed] = useState<Pick<ReviewProps, 'ban' | 'firstPage'>>();
+  const [reviewed, setReviewed] = useState<Pick<ReviewProps, 'ban' | 'firstPage' | 'related'>>();
   const owners = useOwners();
   const idsOf = useTypedOwners();
   const setValue = (value: string): void => setBan({ ...ban, value });
@@ -40,7 +42,8 @@ export function AddBanDialog({ onClose }: { readonly onClose: () => void }): VNo
     const firstPage =
       ban.kind === 'host' ? await api.blockMatchingLinks({ body: { ...ban, dryRun: true } }) : undefined;
     const [value = text] = firstPage === undefined ? await idsOf([text]) : [firstPage.value];
-    setReviewed({ ban: { ...ban, value }, firstPage });
+    const related = ban.kind === 'owner' ? await banScopeOf(api, [value]) : undefined;
+    setReviewed({ ban: { ...ban, value }, firstPage, related });
   };
   if (reviewed !== undefined)
     return <ReviewDialog {...reviewed} blocks={blocks} isFromPage={namesPage(ban)} onClose={onClose} />;
@@ -66,22 +69,42 @@ export function AddBanDialog({ onClose }: { readonly onClose: () => void }): VNo
 interface ReviewProps {
   readonly ban: Api.Ban;
   readonly firstPage: BlockAll['firstPage'];
+  readonly related: BanScope | undefined;
   readonly blocks: boolean;
   /** Whether the user entered the URL of one page. */
   readonly isFromPage: boolean;
   readonly onClose: () => void;
 }
 
-function ReviewDialog({ ban, firstPage, blocks, isFromPage, onClose }: ReviewProps): VNode {
+function ReviewDialog({ ban, firstPage, related, blocks, isFromPage, onClose }: ReviewProps): VNode {
   const [done, setDone] = useState(0);
   const nameOf = useOwnerNames();
   const name = ban.kind === 'host' ? ban.value : nameOf(ban.value);
-  const scope = `${ban.kind === 'host' ? 'to' : 'of'} ${name}`;
-  const preview = usePreview(async (signal) => blockLinks(api, { ...ban, dryRun: true, firstPage, signal }));
+  const { spellings = [], uncovered = [] } = related ?? {};
+  const scope = `${ban.kind === 'host' ? 'to' : 'of'} ${[name, ...spellings].join(' and ')}`;
+  const scan = async (
+    request: Omit<BlockAll, keyof Api.Ban>,
+  ): Promise<Pick<BlockResult, 'codes' | 'examples' | 'domains'>> => {
+    const first = await blockLinks(api, { ...ban, ...request });
+    let { codes, examples } = first;
+    for (const value of spellings) {
+      const before = codes.length;
+      const next = await blockLinks(api, {
+        ...ban,
+        ...request,
+        value,
+        onProgress: (found) => request.onProgress?.(before + found),
+      });
+      codes = codes.concat(next.codes);
+      examples = examples.concat(next.examples);
+    }
+    return { codes, examples, domains: first.domains };
+  };
+  const preview = usePreview(async (signal) => scan({ dryRun: true, firstPage, signal }));
   const count = preview.data?.codes.length ?? 0;
   const run = async (): Promise<void> => {
-    await addBan(api, ban);
-    const { codes = [] } = blocks ? await blockLinks(api, { ...ban, onProgress: setDone }) : {};
+    await Promise.all([ban.value, ...spellings].map(async (value) => addBan(api, { ...ban, value })));
+    const { codes = [] } = blocks ? await scan({ onProgress: setDone }) : {};
     showToast({ text: `Added the ban${codes.length > 0 ? `, and blocked ${plural(codes.length, 'link')}` : ''}` });
   };
   const label = blocks && count > 0 ? `Ban and block ${plural(count, 'link')}` : 'Ban';
@@ -93,6 +116,12 @@ function ReviewDialog({ ban, firstPage, blocks, isFromPage, onClose }: ReviewPro
           A ban covers the whole host, not only the URL that you entered. To take down one link, use Block on its page.
         </Notice>
       )}
+      {uncovered.map((id) => (
+        <Notice key={id} tone="warn">
+          This ban does not cover {nameOf(id) === id ? id : `${nameOf(id)} (${id})`}, which has the same email address.
+          If that is the same person, ban it too.
+        </Notice>
+      ))}
       <Previewed preview={preview}>
         {({ examples, domains }) => (
           <>

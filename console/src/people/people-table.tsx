@@ -42,6 +42,7 @@ export function PeopleTable({ people, ownId, ...context }: TableProps): VNode {
     context.teams.filter((team) => membersOf(team, [person]).includes(ownerIdOf(person))).map(({ name }) => name);
   return (
     <div class="card stack access">
+      <RemainingKeysNotice people={people} />
       <KeyRoleNotice people={people} />
       <Field label="Search people" placeholder="Name, email address or group" value={search} onChange={setSearch} />
       {found.length > 0 && (
@@ -78,6 +79,19 @@ export function PeopleTable({ people, ownId, ...context }: TableProps): VNode {
         Showing {Math.min(found.length, shownPeople)} of {plural(people.length, 'account')}
       </small>
     </div>
+  );
+}
+
+function RemainingKeysNotice({ people }: Pick<TableProps, 'people'>): VNode | null {
+  const holders = people.filter(
+    ({ disabled, addressKeys = [] }) => disabled && addressKeys.some(({ status }) => status === 'active'),
+  );
+  if (holders.length === 0) return null;
+  return (
+    <Notice tone="warn">
+      These people cannot sign in, but the <a href="#/api-keys">API keys</a> of their addresses still work:{' '}
+      {holders.map(({ name, email }) => email ?? name).join(', ')}. Revoke the keys, or disable these people again.
+    </Notice>
   );
 }
 

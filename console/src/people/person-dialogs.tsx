@@ -2,14 +2,17 @@
 // The dialogs that invite, change and offboard a person.
 import type { Api } from '@shortlink/client';
 import { ownerIdOf } from '@shortlink/client/people.ts';
+import { checkKeysRevoked } from '@shortlink/client/shared-addresses.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { RoleField } from '../api-keys/role-field.tsx';
 import type { Role } from '../api-keys/role-field.tsx';
 import { api } from '../state/api.ts';
+import { capitalize } from '../text/format.ts';
 import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
 import { Icon } from '../ui/icon.tsx';
+import { showToast } from '../ui/toasts.ts';
 import { Integrations } from './integrations.tsx';
 import type { ShownInvitation } from './invitation-dialog.tsx';
 
@@ -94,7 +97,10 @@ export function IntegrationsDialog({ person: { id, name }, onClose }: PersonProp
 }
 
 export function DisableDialog({ person: { id, name }, onClose }: PersonProps): VNode {
-  const run = async (): Promise<unknown> => api.updateUser({ id, body: { disabled: true } });
+  const run = async (): Promise<void> => {
+    const user = await api.updateUser({ id, body: { disabled: true } });
+    if (user.revokedKeys === undefined) await warnOfKeys(user);
+  };
   return (
     <Dialog title={`Disable ${name}?`} action={{ label: 'Disable', isDangerous: true, run }} onClose={onClose}>
       <p class="muted">
@@ -106,8 +112,12 @@ export function DisableDialog({ person: { id, name }, onClose }: PersonProps): V
   );
 }
 
-export function DeleteDialog({ person: { id, name, invited }, onClose }: PersonProps): VNode {
-  const run = async (): Promise<unknown> => api.deleteUser({ id });
+export function DeleteDialog({ person, onClose }: PersonProps): VNode {
+  const { id, name, invited } = person;
+  const run = async (): Promise<void> => {
+    await api.deleteUser({ id });
+    await warnOfKeys(person);
+  };
   return (
     <Dialog title={`Delete ${name}?`} action={{ label: 'Delete', isDangerous: true, run }} onClose={onClose}>
       <p class="muted">
@@ -118,6 +128,11 @@ export function DeleteDialog({ person: { id, name, invited }, onClose }: PersonP
       <Integrations userId={id} />
     </Dialog>
   );
+}
+
+async function warnOfKeys(person: Api.User): Promise<void> {
+  const warning = await checkKeysRevoked(api, person);
+  if (warning !== undefined) showToast({ text: capitalize(warning), isError: true });
 }
 
 interface TeamsProps {

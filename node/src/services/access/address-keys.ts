@@ -123,8 +123,13 @@ export async function listPeople(
     .filter(([id]) => id !== undefined && !storedIds.has(id) && (query.after === undefined || id > query.after))
     .flatMap(([, own]) => holderOf(stores, own) ?? []);
   const listed = [...page.users, ...derived].toSorted((a, b) => (a.id < b.id ? -1 : 1)).slice(0, query.limit);
+  // Release 0.6 offboarded people without revoking their keys, which must not pass for those of someone else.
+  const shownKeysOf = (user: User): readonly ApiKey[] => {
+    const ids = user.disabled || user.isDeactivated ? holderIdsOf(users, user) : [user.id];
+    return [...new Set(ids)].flatMap((id) => keysById.get(id) ?? []);
+  };
   return {
-    people: listed.map((user) => ({ user, keys: keysById.get(user.id) ?? [], isDerived: !storedIds.has(user.id) })),
+    people: listed.map((user) => ({ user, keys: shownKeysOf(user), isDerived: !storedIds.has(user.id) })),
     next: listed.length === query.limit ? listed.at(-1)?.id : undefined,
   };
 }
@@ -142,7 +147,7 @@ export async function inheritReports(
 
 /** Returns the active keys whose role has permissions that their holder lacks. Single sign-on does not change keys. */
 export function keysAboveRole({ users, apiKeys }: KeyStores, user: User, keys: readonly ApiKey[]): readonly ApiKey[] {
-  if (user.invited !== undefined) return [];
+  if (user.invited !== undefined || user.disabled || user.isDeactivated) return [];
   const role = users.roleOf(user);
   const included = role === undefined ? [] : includedRoles[role];
   return keys.filter(

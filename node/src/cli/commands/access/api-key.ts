@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Manages API keys (`shortlink api-key …`) and shows the caller's identity (`shortlink whoami`).
 import type { ApiKey, PersonalKey } from '@shortlink/client/api.gen.ts';
+import { allApiKeys } from '@shortlink/client/shared-addresses.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
@@ -16,8 +17,6 @@ import { expiryFlags, expiryOf } from '../../client/expiry-flags.ts';
 import { cells } from '../../output/cells.ts';
 import { ownerNames } from '../../output/owner-names.ts';
 import { printResult } from '../../output/print-result.ts';
-
-type Client = ReturnType<typeof clientOf>;
 
 const idArgument = { name: 'id', help: 'key ID, as shown by api-key list' } as const;
 
@@ -99,7 +98,7 @@ export const apiKeyList = command({
     const client = clientOf(apiOf(flags));
     const keys: readonly (ApiKey | PersonalKey)[] = flags.personal
       ? (await client.listPersonalKeys()).personalKeys
-      : await allKeys(client);
+      : await allApiKeys(client);
     const apiKeys = keys.toSorted((a, b) => a.createdAt.localeCompare(b.createdAt));
     const roleOf = (key: ApiKey | PersonalKey): string =>
       'role' in key && key.userId === undefined ? key.role : 'personal';
@@ -186,17 +185,6 @@ function idOf(args: { readonly id: string }): string {
   const id = /^(?:slk_)?([0-9a-f]{16})(?:_\w+)?$/.exec(args.id.trim())?.[1];
   if (id === undefined) throw new CliError('usage', 'ID must be 16 hexadecimal digits; see shortlink api-key list');
   return id;
-}
-
-async function allKeys(client: Client): Promise<readonly ApiKey[]> {
-  const keys: ApiKey[] = [];
-  let cursor: string | undefined;
-  do {
-    const page = await client.listApiKeys({ cursor });
-    keys.push(...page.apiKeys);
-    cursor = page.nextCursor;
-  } while (cursor !== undefined);
-  return keys;
 }
 
 /** Returns the console's form for a new personal key, filled with these fields. @throws CliError */

@@ -179,3 +179,31 @@ test('the list warns of a key that exceeds the role from single sign-on, until i
   expect((await run('user list')).err).toBe('');
   expect((await run('api-key list')).out).toMatch(/viewer .* active/);
 });
+
+test.each([
+  ['disabled', 'editor'],
+  ['deactivated', 'custom'],
+] as const)(
+  'the list warns that someone whom release 0.6 %s has a key (%s), until it is revoked',
+  async (how, role) => {
+    const call = { deadlineMs: Infinity };
+    const grants = role === 'custom' ? ['read'] : undefined;
+    const { key, token } = await api.apiKeys.create({ name: 'Ann', role, grants, creatorId: 'Ann@example.com' }, call);
+    const { id } = await signedIn(api, 'ann', ['members']);
+    await (how === 'disabled' ? api.users.setDisabled(id, true, call) : api.users.deactivations.set('ann', true, call));
+    expect((await run('whoami', token)).exitCode).toBe(0);
+    const { err } = await run('user list');
+    expect(err).toMatch(new RegExp(`^[^\\n]*is ${how}, but .*api-key revoke ${key.id}$`));
+    await run('user disable ann@example.com');
+    expect((await run('whoami', token)).exitCode).toBe(exitCodes.failed.code);
+    expect((await run('user list')).err).toBe('');
+  },
+);
+
+test.each([false, true])('deleting warns only if the node left an address key (%s)', async (isLeft) => {
+  await run('api-key create Ann --role editor --creator-id Ann@example.com');
+  const { id } = await signedIn(api, 'ann', ['members']);
+  // Release 0.6 does not look for these keys.
+  if (isLeft) vi.spyOn(api.apiKeys, 'listHeld').mockResolvedValue([]);
+  expect((await run(`user delete ${id}`)).err).toMatch(isLeft ? /API keys of ann@example.com .* Ann/ : /^$/);
+});

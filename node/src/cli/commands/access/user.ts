@@ -2,9 +2,11 @@
 // Invites and manages people (`shortlink user …`).
 import type { User, UserIntegrations } from '@shortlink/client/api.gen.ts';
 import { allPeople } from '@shortlink/client/people.ts';
+import { checkKeysRevoked } from '@shortlink/client/shared-addresses.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { invitationUrl } from '@shortlink/common/invitation-url.ts';
 import type { Role } from '@shortlink/common/roles.ts';
@@ -15,6 +17,7 @@ import { expiryFlags, expiryOf } from '../../client/expiry-flags.ts';
 import { idIn, usersAt } from '../../client/find-owner.ts';
 import { cells } from '../../output/cells.ts';
 import { printResult } from '../../output/print-result.ts';
+import { printWarnings } from '../../output/print-warnings.ts';
 
 type Client = ReturnType<typeof clientOf>;
 
@@ -42,13 +45,18 @@ export const userList = command({
         ),
       ),
     );
-    for (const { email, keyIdsAboveRole = [] } of users)
-      for (const id of keyIdsAboveRole)
-        io.err(
-          `shortlink: warning: an API key of ${email} exceeds their role; to revoke it, run shortlink api-key revoke ${id}`,
-        );
+    printWarnings(io, { warnings: users.flatMap((user) => keyWarnings(user)) });
   },
 });
+
+function keyWarnings(user: User): readonly string[] {
+  const { email, disabled, addressKeys = [], keyIdsAboveRole = [] } = user;
+  const ids = disabled ? addressKeys.filter(({ status }) => status === 'active').map(({ id }) => id) : keyIdsAboveRole;
+  const problem = disabled
+    ? `${email} is ${statusOf(user)}, but an API key of that address still works`
+    : `an API key of ${email} exceeds their role`;
+  return ids.map((id) => `${problem}; to revoke it, run shortlink api-key revoke ${id}`);
+}
 
 function statusOf({ deactivated, disabled, pending, addressKeys = [] }: User): string {
   if (deactivated === true) return 'deactivated';
@@ -165,10 +173,7 @@ function switchCommand(verb: 'disable' | 'enable', summary: string) {
       const done = [`${verb}d ${user.name} (${user.id})`, ...revoked].join('\n');
       printResult(io, flags.output, user, () => withIntegrations(done, user.integrations));
       if (verb === 'disable' && user.integrations === undefined) io.err(notListed(user.id));
-      if (verb === 'disable' && user.revokedKeys === undefined && user.email !== undefined)
-        io.err(
-          `shortlink: warning: this node’s release does not revoke API keys with the creator ID ${user.email}; see shortlink api-key list`,
-        );
+      if (verb === 'disable' && user.revokedKeys === undefined) await warnOfKeys(client, io, user);
     },
   });
 }
@@ -188,10 +193,12 @@ export const userDelete = command({
   run: async ({ flags, args, io }) => {
     const client = clientOf(apiOf(flags));
     const id = await idOf(client, args.user);
+    const user = await client.getUser({ id });
     await client.deleteUser({ id });
     const integrations = await client.getUserIntegrations({ id }).catch(() => undefined);
     printResult(io, flags.output, { id, integrations }, () => withIntegrations(`deleted ${id}`, integrations));
     if (integrations === undefined) io.err(notListed(id));
+    await warnOfKeys(client, io, user);
   },
 });
 
@@ -246,6 +253,11 @@ function withIntegrations(done: string, integrations: UserIntegrations | undefin
       ? '\nThe people whom they invited keep their access. Check that each is a real colleague.'
       : '');
   return `${done}\n\n${advice}\n${integrationsTable(integrations)}`;
+}
+
+async function warnOfKeys(client: Client, io: Io, user: User): Promise<void> {
+  const warning = await checkKeysRevoked(client, user);
+  if (warning !== undefined) printWarnings(io, { warnings: [`${warning}; see shortlink api-key list`] });
 }
 
 function notListed(id: string): string {

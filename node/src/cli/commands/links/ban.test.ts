@@ -108,3 +108,37 @@ test('lifting a ban lists the blocks from before level 7, and reverts them once 
     out: expect.stringContaining('unblocked 1 link'),
   });
 });
+
+function bannedValues(): readonly string[] {
+  return (currentMap(api.shards).bans ?? []).map(({ value }) => value).toSorted();
+}
+
+test.each(['address', 'ID'])('a ban by %s covers every spelling in a person’s keys, and lifts them all', async (by) => {
+  const spellings = ['EVE@example.com', 'Eve@example.com', 'eve@example.com'];
+  for (const creatorId of [...spellings, 'steve@example.com']) {
+    const { key } = await api.apiKeys.create({ name: 'Eve', role: 'member', creatorId }, call);
+    await api.links.create({ url, creatorId }, call);
+    if (creatorId === spellings[0]) await api.apiKeys.revoke(key.id, call);
+  }
+  const owner = by === 'ID' ? `user:${api.users.idOfAddress('eve@example.com')}` : 'eve@example.com';
+  expect(await run(`ban add owner ${owner}`)).toMatchObject({ out: expect.stringContaining('3 links'), err: '' });
+  expect(bannedValues()).toEqual(spellings);
+  // The record of the revoked key expires.
+  api.shards.nowMs += 31 * 86_400_000;
+  expect((await run(`ban remove owner ${owner} --unblock`)).out).toContain('unblocked 3 links');
+  expect(bannedValues()).toEqual([]);
+});
+
+test.each(['user invite', 'api-key create Eve --role member --creator-id'])(
+  'the ban of an account that only claims an address names the entry from "%s", without banning it',
+  async (add) => {
+    await run(`${add} eve@example.com`);
+    const other = add === 'user invite' ? `user:${api.users.idOfAddress('eve@example.com')}` : 'eve@example.com';
+    const { id } = await signedIn(api, 'eve', ['editors']);
+    for (const flag of ['--dry-run', '--keep-links'])
+      expect((await run(`ban add owner user:${id} ${flag}`)).err).toContain(`does not cover ${other},`);
+    expect(bannedValues()).toEqual([`user:${id}`]);
+    expect((await run(`ban add owner ${other} --keep-links`)).err).toBe('');
+    expect(bannedValues()).toEqual([`user:${id}`, other].toSorted());
+  },
+);

@@ -4,6 +4,7 @@ import type { Ban, Methods } from '@shortlink/client/api.gen.ts';
 import { addBan, blockLinks, domainsOfBan, namesPage } from '@shortlink/client/block-links.ts';
 import type { BlockAll, BlockResult } from '@shortlink/client/block-links.ts';
 import { isUnknownField } from '@shortlink/client/errors.ts';
+import { banScopeOf } from '@shortlink/client/shared-addresses.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
@@ -40,7 +41,7 @@ export const banAdd = command({
   summary: 'Ban a destination host or an owner, and block their links',
   details: [
     'A URL stands for its whole host. example.com does not cover its subdomains; also ban *.example.com.',
-    'An email address stands for the user who has it, and for the creator ID with the same text.',
+    'An email address stands for the user who has it, for the creator ID with the same text, and for its other spellings in API keys.',
     'The command scans all links, and prints the codes that it blocks. If it is interrupted, repeat it.',
   ],
   args,
@@ -57,7 +58,7 @@ export const banAdd = command({
   run: async ({ flags, args: given, io }) => {
     const client = clientOf(apiOf(flags));
     const dryRun = flags['dry-run'];
-    const wanted = await bansOf(client, checked(given));
+    const { bans: wanted, gaps } = await bansOf(client, checked(given));
     if (namesPage(wanted[0])) printWarnings(io, { warnings: [wholeHostWarning] });
     if (wanted[0].kind === 'owner' && !wanted[0].value.includes('@'))
       await checkOwners(apiOf(flags), io, [wanted[0].value]);
@@ -84,8 +85,7 @@ export const banAdd = command({
     const warnings = domains.map(
       (name) => `while this host is banned, the domain ${name} ignores its rootUrl or notFoundUrl there`,
     );
-    if (kind === 'owner' && value.includes('@'))
-      warnings.push(`no user has the address ${value}, so the ban does not cover a person who signs in with it later`);
+    warnings.push(...gaps);
     if (kind === 'owner' && codes.length === 0 && !flags['keep-links'])
       warnings.push(`${value} owns no unblocked link; an owner is user:ID, team:NAME or a creator ID`);
     printWarnings(io, { warnings });
@@ -139,7 +139,7 @@ export const banRemove = command({
       if (flags[name] && !flags.unblock) throw new CliError('usage', `--${name} requires --unblock`);
     const banned = (await client.listBans()).bans.filter(({ kind }) => kind === ban.kind).map(({ value }) => value);
     // If the address itself is banned, the users who have it matter only if they are banned too.
-    const bans = await bansOf(client, ban, banned.includes(ban.value) ? banned : undefined);
+    const { bans } = await bansOf(client, ban, banned.includes(ban.value) ? banned : undefined);
     const request = { blocked: false, ...(flags['include-unconfirmed'] && { includeUnconfirmed: true }) };
     const preview = async (): Promise<Scanned> =>
       scan(client, io, bans, { ...request, dryRun: true, asIfLifted: true });
@@ -204,11 +204,25 @@ function checked({ kind, value }: Record<'kind' | 'value', string>): Ban {
   return { kind, value: value.trim() };
 }
 
-/** Keys are often named after an email address, so an address stands for a user and for a creator ID. */
-async function bansOf(client: Methods, ban: Ban, among?: readonly string[]): Promise<Bans> {
-  if (ban.kind === 'host') return [ban];
+/**
+ * Keys are often named after an email address, so an address stands for a user and for creator IDs. `gaps` has the
+ * warnings about whom these bans miss.
+ */
+async function bansOf(
+  client: Methods,
+  ban: Ban,
+  among?: readonly string[],
+): Promise<{ readonly bans: Bans; readonly gaps: readonly string[] }> {
+  if (ban.kind === 'host') return { bans: [ban], gaps: [] };
   const owner = { ...ban, value: await findOwner(client, ban.value, among) };
-  return owner.value !== ban.value && ban.value.includes('@') ? [owner, ban] : [owner];
+  const typed = owner.value !== ban.value && ban.value.includes('@') ? [ban.value] : [];
+  const { spellings, uncovered, isPerson } = await banScopeOf(client, [owner.value, ...typed]);
+  const gaps = uncovered.map(
+    (id) => `the ban does not cover ${id}, which has the same email address; if that is the same person, ban it too`,
+  );
+  if (!isPerson && uncovered.length === 0 && owner.value.includes('@'))
+    gaps.push(`no user has the address ${owner.value}, so the ban does not cover a person who signs in with it later`);
+  return { bans: [owner, ...[...typed, ...spellings].map((value) => ({ kind: ban.kind, value }))], gaps };
 }
 
 async function addAll(client: Methods, [first, ...others]: Bans): Promise<Bans> {
