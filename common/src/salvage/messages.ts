@@ -62,6 +62,8 @@ export interface SalvageResult {
    * runs release 0.3.
    */
   readonly isDefaultSource: boolean;
+  /** Describes the failed checks of `url` that do not prevent a salvage. Empty or absent if there are none. */
+  readonly storeWarning?: string;
 }
 
 export interface SalvageProgress {

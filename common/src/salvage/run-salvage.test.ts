@@ -59,6 +59,17 @@ describe('runSalvage', () => {
     expect(requests[0]).toMatchObject({ lostNodeIds: ['id-c', 'id-d', 'id-e'], survivorNodeIds: ['id-a', 'id-b'] });
   });
 
+  it.each([true, false])('shows a survivor’s warning about the object store (dry run: %s)', async (dryRun) => {
+    const { report } = salvage({
+      dryRun,
+      call: async ({ name }) => ({
+        rowsWritten: 0,
+        result: { ...result(), storeWarning: name === 'b' ? 'a gap' : '' },
+      }),
+    });
+    expect(salvageText(await report, 'next').match(/^.*: warning:.*$/gm)).toEqual(['b: warning: a gap']);
+  });
+
   it('does not count learners towards a majority', async () => {
     const learners = on('ab').map((one) => ({ ...one, isLearner: true }));
     const known = { ...cluster, shards: [{ id: 1, replicas: [...learners, ...on('c')] }] };

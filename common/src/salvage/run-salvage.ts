@@ -92,8 +92,8 @@ export async function runSalvage<M extends Member>(
   };
 }
 
-function survivorOf({ name, url, isLocal, divergedShards, options, isDefaultSource }: NodeResult) {
-  return { name, url, isLocal, divergedShards, options, isDefaultSource };
+function survivorOf({ name, url, isLocal, divergedShards, options, isDefaultSource, storeWarning = '' }: NodeResult) {
+  return { name, url, isLocal, divergedShards, options, isDefaultSource, ...(storeWarning !== '' && { storeWarning }) };
 }
 
 /** Prefers a member that is not OUT, because a replacement node may have the same name as the node that it replaced. */

@@ -89,8 +89,9 @@ export function salvageText({ clusterId, dryRun, survivors, shards }: SalvageRep
     shard.keptUntilMs === null || shard.keptUntilMs === 0 ? '-' : new Date(shard.keptUntilMs).toISOString(),
     missingText(shard),
   ]);
-  const destinations = survivors.flatMap(({ name, url, divergedShards }) => [
+  const destinations = survivors.flatMap(({ name, url, divergedShards, storeWarning }) => [
     `${name} ${dryRun ? 'would write' : 'wrote'} its data to ${url}`,
+    ...(storeWarning === undefined ? [] : [`${name}: warning: ${storeWarning}`]),
     ...divergedShards.map((shard) => `${name}: its replica of shard ${shard} has diverged and is not used`),
   ]);
   return [

@@ -7,9 +7,11 @@ import { ChunkCluster } from '../engine/cold/testing/chunk-cluster.ts';
 import { checkpointWith } from '../engine/recovery/backup/testing/checkpoints.ts';
 import { rebuildContext } from '../engine/recovery/restore/testing/rebuild-in-memory.ts';
 import { ObjectStoreError } from '../ports/object-store.ts';
+import { checkPages } from '../services/object-store-check/list-checks.ts';
 import { openRetryingStore } from '../threads/shared/open-retrying-store.ts';
 import { rebuildClusterAt } from './cluster-rebuild.ts';
 
+vi.mock('../services/object-store-check/list-checks.ts', { spy: true });
 vi.mock('../threads/shared/open-retrying-store.ts');
 vi.mock('../adapters/system/data-dir.ts', () => ({
   prepareDataDir: () => {
@@ -21,6 +23,7 @@ it.each([
   { failing: 'list', message: 'injected failure', marks: 0 },
   { failing: 'put', message: 'injected failure', marks: 0 },
   { failing: undefined, message: 'reached the volume step', marks: 1 },
+  { failing: 'pages', message: 'reached the volume step', marks: 1 },
 ] as const)(
   'a restore marks the old cluster as superseded only if the new store is usable (failing call: $failing)',
   async (test) => {
@@ -28,13 +31,15 @@ it.each([
     await checkpointWith(old, 'a');
     const from = rebuildContext(old.bucket, old.cluster.nowMs).from.objects;
     const to = rebuildContext(new MemoryBucket(), old.cluster.nowMs).to.objects;
-    if (test.failing !== undefined)
+    if (test.failing === 'pages') vi.mocked(checkPages).mockResolvedValueOnce({ isPassed: false, detail: 'a gap' });
+    else if (test.failing !== undefined)
       vi.spyOn(to, test.failing).mockRejectedValue(new ObjectStoreError('unavailable', 'injected failure'));
     vi.mocked(openRetryingStore).mockImplementation(async ({ url }) => (url === 's3://old' ? from : to));
     const self = ['--node.name=a', '--data.dir=/data', '--cluster.initialNodes=a=127.0.0.1:8083'];
     const loaded = loadConfig({ argv: [...self, '--objectStore.url=s3://new'], env: {}, file: undefined });
     if (!('config' in loaded)) throw new Error(JSON.stringify(loaded));
     const { config } = loaded;
+    const warnings: string[] = [];
     const rebuilt = rebuildClusterAt({
       from: { ...config.objectStore, url: 's3://old' },
       nodes: [{ config, dataDir: 'unused' }],
@@ -45,8 +50,10 @@ it.each([
       skipDamaged: false,
       policy: {},
       onProgress: () => {},
+      onWarning: (warning) => void warnings.push(warning),
     });
     await expect(rebuilt).rejects.toThrow(test.message);
     expect(old.objects('superseded-by')).toHaveLength(test.marks);
+    expect(warnings).toEqual(test.failing === 'pages' ? [expect.stringMatching(/^s3:..new .*UNSAFE.*a gap$/)] : []);
   },
 );

@@ -16,7 +16,12 @@ import type { RebuildContext } from '../engine/recovery/restore/rebuild-context.
 import { readIdentity } from '../engine/storage/directory.ts';
 import type { KvEngine } from '../ports/kv-engine.ts';
 import type { ObjectStore } from '../ports/object-store.ts';
-import { checkObjectStore, enforcedVerdict, verdictLine } from '../services/object-store-check/check-object-store.ts';
+import {
+  checkObjectStore,
+  enforcedVerdict,
+  unenforcedWarning,
+  verdictLine,
+} from '../services/object-store-check/check-object-store.ts';
 import { engineConfig } from '../threads/engine/engine-settings.ts';
 import { openRetryingStore } from '../threads/shared/open-retrying-store.ts';
 
@@ -32,6 +37,7 @@ export interface RebuildRequest extends Omit<
    */
   readonly nodes: readonly { readonly config: Config; readonly dataDir: string }[];
   readonly onProgress: RebuildContext['onProgress'];
+  readonly onWarning: (warning: string) => void;
 }
 
 /**
@@ -56,7 +62,7 @@ export async function rebuildClusterAt(request: RebuildRequest): Promise<Rebuild
       yieldThread: async () => nextTurn(),
       onProgress,
     };
-    if (context.toUrl !== undefined) await checkTarget(context, context.toUrl);
+    if (context.toUrl !== undefined) await checkTarget(context, context.toUrl, request);
     return await rebuildCluster(context, {
       ...request,
       hasObjectStore: url !== '',
@@ -115,10 +121,12 @@ async function openTarget({ from: settings, nodes }: RebuildRequest, from: Objec
  * the old cluster's store, even if the URL is mistyped.
  * @throws RebuildError, ObjectStoreError
  */
-async function checkTarget({ to, random }: RebuildContext, url: string): Promise<void> {
+async function checkTarget({ to, random }: RebuildContext, url: string, { onWarning }: RebuildRequest): Promise<void> {
   const report = await checkObjectStore(to.objects, random, { scope: 'short', timeoutMs: checkTimeoutMs });
-  if (enforcedVerdict(report) === 'safe') return;
-  throw new RebuildError(`objectStore.url ${url} cannot be used, and nothing was rebuilt; ${verdictLine(report)}`);
+  if (enforcedVerdict(report) !== 'safe')
+    throw new RebuildError(`objectStore.url ${url} cannot be used, and nothing was rebuilt; ${verdictLine(report)}`);
+  const warning = unenforcedWarning(url, report);
+  if (warning !== undefined) onWarning(warning);
 }
 
 async function closeVolume(volume: RocksKvEngine, dataDir: string): Promise<void> {

@@ -13,10 +13,17 @@ import { ObjectStoreError } from '../../ports/object-store.ts';
 import { longProgress } from '../output/long-progress.ts';
 
 /** Creates the volumes of the new cluster, and shows the progress. @throws CliError */
-export async function runRebuild(request: Omit<RebuildRequest, 'onProgress'>, io: Io): Promise<RebuildReport> {
+export async function runRebuild(
+  request: Omit<RebuildRequest, 'onProgress' | 'onWarning'>,
+  io: Io,
+): Promise<RebuildReport> {
   const { rebuildClusterAt } = await import('../../offline/cluster-rebuild.ts');
   try {
-    return await rebuildClusterAt({ ...request, onProgress: longProgress(io) });
+    return await rebuildClusterAt({
+      ...request,
+      onProgress: longProgress(io),
+      onWarning: (warning) => io.err(`shortlink: warning: ${warning}`),
+    });
   } catch (error) {
     if (error instanceof RebuildError) throw new CliError('failed', error.message, { cause: error });
     if (error instanceof ObjectStoreError)

@@ -118,6 +118,11 @@ export function enforcedVerdict({ promises: reports }: StoreReport): StoreReport
   return overall(reports.filter(({ id }) => !['upload-once', 'pages', 'names'].includes(id)));
 }
 
+/** Returns the warning, if any, for a store that is used because its `enforcedVerdict` is `safe`. */
+export function unenforcedWarning(url: string, report: StoreReport): string | undefined {
+  return report.verdict === 'safe' ? undefined : `${url} did not pass every check; ${verdictLine(report)}`;
+}
+
 /** Summarizes a report in one line. Unless the verdict is `safe`, it includes the details of the first problem. */
 export function verdictLine({ verdict, promises: reports }: StoreReport): string {
   const withVerdict = (wanted: GuaranteeReport['verdict']) =>

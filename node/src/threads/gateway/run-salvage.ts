@@ -18,6 +18,7 @@ import type { ObjectStore } from '../../ports/object-store.ts';
 import {
   checkObjectStore,
   enforcedVerdict,
+  unenforcedWarning,
   verdictLine,
 } from '../../services/object-store-check/check-object-store.ts';
 import { openRetryingStore } from '../shared/open-retrying-store.ts';
@@ -38,14 +39,16 @@ export async function runNodeSalvage(
   try {
     const store = await openRetryingStore(settings);
     objects = store;
+    let storeWarning = '';
     const checkDestination = async (): Promise<void> => {
       const report = await checkObjectStore(store, random, { scope: 'short', timeoutMs: checkTimeoutMs });
       if (enforcedVerdict(report) !== 'safe') throw unusable(verdictLine(report));
+      storeWarning = unenforcedWarning(url, report) ?? '';
     };
     const tools = { objects, codec: zlibChunkCodec, random, checkDestination, yieldThread: async () => nextTurn() };
     const result = await salvageNode({ ...node, ...tools }, request);
     const isLocal = config.objectStore.url === '' && request.bucket === undefined;
-    return { ...result, url, isLocal, options: clusterWideOptions(config) };
+    return { ...result, url, isLocal, storeWarning, options: clusterWideOptions(config) };
   } catch (error) {
     throw error instanceof ObjectStoreError ? unusable(error.message) : error;
   } finally {

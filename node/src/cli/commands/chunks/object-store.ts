@@ -5,7 +5,7 @@ import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { checkObjectStoreUrl, objectStoreUrlForms } from '@shortlink/common/object-store-url.ts';
 import { largeUploadsId, longestTitle, verdictLine } from '../../../services/object-store-check/check-object-store.ts';
-import type { GuaranteeReport } from '../../../services/object-store-check/check-object-store.ts';
+import type { GuaranteeReport, StoreReport } from '../../../services/object-store-check/check-object-store.ts';
 import { objectStoreFlags, objectStoreProblem, objectStoreSettings } from '../../object-store/object-store-flags.ts';
 import { outputFlags, printResult } from '../../output/print-result.ts';
 
@@ -48,15 +48,24 @@ export const objectStoreCheckCommand = command({
       throw objectStoreProblem(error);
     });
     clearProgress(io);
-    printResult(io, values.output, { url: args.url, ...report }, () => `\n${verdictLine(report)}`);
+    const failure = failureOf(report);
+    const problem = failure?.message;
+    printResult(io, values.output, { url: args.url, ...report, problem }, () => `\n${problem ?? verdictLine(report)}`);
     if (report.leftBehind !== undefined) io.err(`shortlink: could not remove all test objects: ${report.leftBehind}`);
-    if (report.verdict === 'unsafe') throw new CliError('failed', verdictLine(report));
-    if (report.verdict === 'unknown') throw new CliError('unavailable', verdictLine(report));
-    const large = report.promises.find(({ id }) => id === largeUploadsId);
-    if (large !== undefined && large.verdict !== 'kept')
-      throw new CliError(large.verdict === 'broken' ? 'failed' : 'unavailable', `large uploads fail: ${large.detail}`);
+    if (failure !== undefined) throw failure;
   },
 });
+
+/** A store that would lose no data still fails the command if it cannot receive large chunks. */
+function failureOf(report: StoreReport): CliError | undefined {
+  if (report.verdict !== 'safe')
+    return new CliError(report.verdict === 'unsafe' ? 'failed' : 'unavailable', verdictLine(report));
+  const large = report.promises.find(({ id }) => id === largeUploadsId);
+  if (large === undefined || large.verdict === 'kept') return undefined;
+  return large.verdict === 'broken'
+    ? new CliError('failed', `unusable: large uploads fail: ${large.detail}`)
+    : new CliError('unavailable', `unknown: the check of large uploads could not finish: ${large.detail}`);
+}
 
 /** Renders one row of the table. The columns have the same widths in every row. */
 function resultText({ title, isNeeded, verdict, detail }: GuaranteeReport, hasHeader: boolean): string {
