@@ -97,3 +97,6 @@ export const limits = {
    */
   holdMaxMs: 24 * 60 * 60_000,
 } as const;
+
+/** The longest range bound that is ever needed. The smallest bound that sorts after a key is one byte longer than it. */
+export const kvBoundMaxBytes = limits.kvKeyMaxBytes + 1;

@@ -3,7 +3,7 @@
 import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, concatBytes, copyBytes, emptyBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { limits } from '@shortlink/common/limits.ts';
+import { kvBoundMaxBytes, limits } from '@shortlink/common/limits.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
 import type { KvRow } from '../../core/statemachine/reads/reads.ts';
 import { callWithin } from '../../ports/deadline.ts';
@@ -118,9 +118,8 @@ export function shardsOfRange(shards: readonly ShardInfo[], { gte, lt }: KvBound
  * so a long one would need far more memory than the request has reserved.
  */
 function withShortBounds(range: KvRange): KvRange {
-  const maxBytes = limits.kvKeyMaxBytes + 1;
   const truncated = (bound: Uint8Array | undefined): Uint8Array | undefined =>
-    bound !== undefined && bound.length > maxBytes ? copyBytes(bound.subarray(0, maxBytes)) : bound;
+    bound !== undefined && bound.length > kvBoundMaxBytes ? copyBytes(bound.subarray(0, kvBoundMaxBytes)) : bound;
   return { ...range, gte: truncated(range.gte), lt: truncated(range.lt) };
 }
 

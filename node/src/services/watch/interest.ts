@@ -3,7 +3,7 @@
 import { compareBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { limits } from '@shortlink/common/limits.ts';
+import { kvBoundMaxBytes } from '@shortlink/common/limits.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { isLinkCode } from '../../core/statemachine/codes/link-code.ts';
 import type { ChangedPoint } from '../../core/statemachine/reads/change-log.ts';
@@ -75,10 +75,8 @@ export function checkInterest({ codes, keys, ranges, creators = [], streams = []
 }
 
 function checkRange({ gte, lt }: KeyBounds): void {
-  // The smallest bound that sorts after a key is one byte longer than that key.
-  const maxBytes = limits.kvKeyMaxBytes + 1;
-  if (Math.max(gte.length, lt?.length ?? 0) > maxBytes)
-    throw new ServiceError('invalid', `a prefix or range bound must be at most ${maxBytes} bytes`);
+  if (Math.max(gte.length, lt?.length ?? 0) > kvBoundMaxBytes)
+    throw new ServiceError('invalid', `a prefix or range bound must be at most ${kvBoundMaxBytes} bytes`);
   if (lt !== undefined && compareBytes(gte, lt) >= 0)
     throw new ServiceError('invalid', 'range end must not be before its start', { field: 'lt' });
 }
