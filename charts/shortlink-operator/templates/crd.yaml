@@ -374,6 +374,10 @@ spec:
                       x-kubernetes-validations:
                         - rule: duration(self) <= duration('8760h')
                           message: must be at most 8760h
+                    verifyRows:
+                      type: boolean
+                      description: Whether scheduled verifications decode every row of every chunk, which takes much longer than comparing checksums. Requires release 0.7 or later.
+                      default: false
                 bootstrap:
                   type: object
                   description: >-

@@ -99,6 +99,7 @@ spec:
     region: eu-west-1
     url: s3://backups/links
     verifyInterval: 24h
+    verifyRows: true
     window: 48h
   balancing:
     maxShards: 32

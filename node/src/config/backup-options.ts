@@ -64,6 +64,11 @@ export const backupOptions = {
     max: 365 * dayMs,
     help: 'Interval between scheduled verifications of the newest backup. With 0, backups are verified only on request.',
   },
+  'backup.verifyRows': {
+    kind: 'bool',
+    default: false,
+    help: 'Decode every row of every chunk in scheduled verifications, which takes much longer than comparing checksums. Use the same value on all nodes.',
+  },
 } as const satisfies OptionTable;
 
 type StoreOptions = Nested<Values<typeof objectStoreOptions>>['objectStore'];

@@ -252,6 +252,10 @@ export const shortLinkClusterSchema: Schema = {
               "default": "168h",
               "pattern": "^([0-9]+(ms|s|m|h))+$",
               "maxLength": 20
+            },
+            "verifyRows": {
+              "type": "boolean",
+              "default": false
             }
           }
         },

@@ -268,6 +268,11 @@ export interface BackupSpec {
   readonly keep: string;
   /** Interval between verifications of the newest backup. With 0s, backups are verified only on request. */
   readonly verifyInterval: string;
+  /**
+   * Whether scheduled verifications decode every row of every chunk, which takes much longer than comparing checksums.
+   * Requires release 0.7 or later.
+   */
+  readonly verifyRows: boolean;
 }
 
 /**

@@ -10,6 +10,8 @@ export interface BackupPolicy {
   readonly intervalMs: number;
   /** 0 disables scheduled verification. */
   readonly verifyIntervalMs: number;
+  /** Whether scheduled verifications decode the rows of chunks instead of comparing their checksums. */
+  readonly verifyRows?: boolean;
   readonly keepMs: number;
 }
 

@@ -111,7 +111,7 @@ export const backupVerify = command({
     checksums: {
       kind: 'bool',
       default: false,
-      help: 'Compare the checksums of chunks instead of decoding their rows, as scheduled verifications do.',
+      help: 'Compare the checksums of chunks instead of decoding their rows, as scheduled verifications do by default.',
     },
     ...waitingJobFlags,
   },

@@ -124,9 +124,9 @@ export class BackupJobs {
   #withDueJob(state: BackupState): BackupState {
     const nowMs = this.#context.clock.nowMs();
     const due = dueJob(state, this.#ports.policy, nowMs);
-    return due === undefined
-      ? state
-      : withJob(state, { ...due, checksums: due.kind === 'verify' && this.#canResume }, nowMs);
+    if (due === undefined) return state;
+    const checksums = due.kind === 'verify' && this.#canResume && this.#ports.policy.verifyRows !== true;
+    return withJob(state, { ...due, checksums }, nowMs);
   }
 
   #claim(before: BackupState, lane: JobLane): BackupState {

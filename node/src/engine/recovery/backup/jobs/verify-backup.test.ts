@@ -127,6 +127,13 @@ describe('a verification', { tags: ['integration'] }, () => {
     expect(byChecksum).toHaveBeenCalledTimes(namesIn(bucket, '/chunks/').length);
   });
 
+  it('decodes every row on schedule with backup.verifyRows', async () => {
+    const { ended } = await start({ verifyIntervalMs: dayMs, verifyRows: true });
+    const job = await ended(2);
+    expect(job).toMatchObject({ kind: 'verify', state: 'done' });
+    expect(job).not.toHaveProperty('checksums');
+  });
+
   it('by checksums detects a missing chunk, and a valid chunk under the wrong name', async () => {
     const { bucket, objects, submit, ended, status } = await start();
     const [missing = '', replaced = ''] = objects;
