@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, test } from 'vitest';
+import { adminToken, useSite } from './testing/site.ts';
+import { capture, expectText, field, press, signIn } from './testing/steps.ts';
+
+const site = useSite({ authentication: true });
+
+test('the ban of an email address covers its other spellings', async () => {
+  const spellings = ['Eve@example.com', 'eve@example.com'];
+  for (const [i, creatorId] of [...spellings, 'steve@example.com'].entries()) {
+    await site.api.createApiKey({ body: { name: 'Laptop', role: 'member', creatorId } });
+    await site.api.createLink({ body: { code: `owned-${i}`, url: 'https://example.com/', creatorId } });
+  }
+  const page = await site.open('/bans');
+  await signIn(page, adminToken);
+  await press(page, 'New ban');
+  await field(page, 'Kind').selectOption('Owner');
+  await field(page, 'Owner').selectOption({ label: 'Another creator ID…' });
+  await page.getByRole('dialog').getByRole('textbox').fill('eve@example.com');
+  await press(page, 'Review');
+  await capture(page, 'ban-spellings', 'Blocks 2 links');
+  await press(page, 'Ban and block 2 links');
+  await expectText(page, 'Added the ban, and blocked 2 links');
+  expect((await site.api.listBans()).bans.map(({ value }) => value).toSorted()).toEqual(spellings);
+  const visits = await Promise.all([0, 1, 2].map(async (i) => site.visit(`owned-${i}`)));
+  expect(visits).toEqual([404, 404, 'https://example.com/']);
+});
