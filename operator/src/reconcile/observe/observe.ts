@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
-import { obstacleOf } from '@shortlink/common/older-nodes.ts';
+import { isUnknownStoreError, obstacleOf } from '@shortlink/common/older-nodes.ts';
 import { quantityBytes } from '../../crd/quantity.ts';
 import {
   declaredAnnotation,
@@ -261,8 +261,6 @@ function memoryAdvice(container: string): string {
  * exit.
  */
 const firstSignalExitCode = 129;
-/** The error with which releases before 0.7 reject a gs:// or azure:// URL. */
-const unknownStoreError = 'use file:///FOLDER, s3://BUCKET or s3://BUCKET/PREFIX';
 
 /**
  * Returns the log's last plain-text line. A node prints the reason for its exit as plain text, and everything else as
@@ -270,8 +268,7 @@ const unknownStoreError = 'use file:///FOLDER, s3://BUCKET or s3://BUCKET/PREFIX
  */
 function exitMessage({ message = '', exitCode = 0 }: TerminationView): string | undefined {
   if (exitCode >= firstSignalExitCode) return undefined;
-  if (message.includes(unknownStoreError))
-    return 'gs:// and azure:// URLs need release 0.7 or later: change spec.image';
+  if (isUnknownStoreError(message)) return 'gs:// and azure:// URLs need release 0.7 or later: change spec.image';
   const isLogRecord = (line: string): boolean => line.startsWith('{') || line.endsWith('}');
   const isStackTrace = (line: string): boolean => /^(at .*(:\d+|\))|Node\.js v[\d.]+)$/.test(line);
   return message
