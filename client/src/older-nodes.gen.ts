@@ -39,6 +39,11 @@ export function forbiddenCreatorOf({ message = '' }: Cause): string | undefined 
   return /lacks the grant "write creatorId=(\S*)"/.exec(message)?.[1];
 }
 
+/** Returns whether an older node exited because it does not support gs:// or azure:// URLs. */
+export function isUnknownStoreError(message: string): boolean {
+  return message.includes('use file:///FOLDER, s3://BUCKET or s3://BUCKET/PREFIX');
+}
+
 /** Returns why a node will not become ready without an administrator's action, given its status. */
 export function obstacleOf(status: {
   readonly obstacle?: Obstacle | undefined;
