@@ -20,6 +20,12 @@ export interface BlockResult {
   readonly domains: readonly string[];
 }
 
+/** The results of several bans, combined. */
+export interface BansResult extends Omit<BlockResult, 'value'> {
+  /** The bans with their canonical values. */
+  readonly bans: readonly Ban[];
+}
+
 /** Twice the default interval of the heartbeats with which nodes learn of a ban. */
 const spreadMs = 2000;
 
@@ -42,6 +48,34 @@ export async function blockLinks(
     cursor = page.nextCursor;
     if (cursor === undefined) return { ...all, value: page.value ?? scan.value, domains: page.domains ?? [] };
   }
+}
+
+/** Runs `blockLinks` for each ban in turn. `firstPage` belongs to the first ban. */
+export async function blockLinksOfBans(
+  api: Methods,
+  bans: readonly Ban[],
+  { firstPage, onProgress, ...request }: Omit<BlockAll, keyof Ban>,
+): Promise<BansResult> {
+  const results: (Ban & BlockResult)[] = [];
+  for (const { kind, value } of bans) {
+    const before = results.reduce((sum, { codes }) => sum + codes.length, 0);
+    const result = await blockLinks(api, {
+      ...request,
+      kind,
+      value,
+      firstPage: results.length === 0 ? firstPage : undefined,
+      onProgress: (count) => onProgress?.(before + count),
+    });
+    results.push({ kind, ...result });
+  }
+  return {
+    bans: results.map(({ kind, value }) => ({ kind, value })),
+    codes: results.flatMap(({ codes }) => codes),
+    examples: results.flatMap(({ examples }) => examples),
+    unconfirmed: results.flatMap(({ unconfirmed }) => unconfirmed),
+    kept: results.reduce((sum, { kept }) => sum + kept, 0),
+    domains: results.flatMap(({ domains }) => domains),
+  };
 }
 
 /** Whether the value of a host ban is the URL of one page. The ban covers the whole host nevertheless. */

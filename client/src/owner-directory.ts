@@ -4,6 +4,7 @@
 // error. A creator ID that already owns links is never replaced.
 import type { Methods, Session, User } from './api.gen.ts';
 import { ownerIdOf } from './people.ts';
+import { userIdOf } from './user-ids.gen.ts';
 
 interface Entry {
   readonly id: string;
@@ -111,7 +112,7 @@ export class OwnerDirectory {
 
   /** Callers who cannot list people can still look up an ID. */
   async #isUser(text: string): Promise<boolean> {
-    const id = /^user:([0-9a-f]{24})$/.exec(text)?.[1];
+    const id = userIdOf(text);
     return id !== undefined && (await ifPermitted(this.#api.getUserNames({ id: [id] })))?.users.length === 1;
   }
 

@@ -2,10 +2,7 @@
 import type { Methods, User } from './api.gen.ts';
 import { isUnknownField } from './errors.ts';
 
-/** Returns the creator ID of a person's links. */
-export function ownerIdOf({ id, creatorId }: { readonly id: string; readonly creatorId?: string | undefined }): string {
-  return creatorId ?? `user:${id}`;
-}
+export { creatorIdOf as ownerIdOf } from './user-ids.gen.ts';
 
 /** Returns everyone by name, including those who have only an address key. Nodes before release 0.7 omit those. */
 export async function allPeople(api: Methods, options?: { signal: AbortSignal }): Promise<readonly User[]> {

@@ -2,6 +2,7 @@
 // Finds the creator IDs and API keys that share a person's email address, for bans and offboarding.
 import type { ApiKey, Methods, User } from './api.gen.ts';
 import { allPeople, ownerIdOf } from './people.ts';
+import { emailAddress, normalAddress, userPrefix } from './user-ids.gen.ts';
 
 export interface BanScope {
   /** The further creator IDs to ban or lift: the other spellings of the owner's address. */
@@ -17,7 +18,7 @@ export interface BanScope {
  * because some providers let an account claim the address of someone else.
  */
 export async function banScopeOf(api: Methods, ids: readonly string[]): Promise<BanScope> {
-  if (!ids.some((id) => id.includes('@') || id.startsWith('user:')))
+  if (!ids.some((id) => id.includes('@') || id.startsWith(userPrefix)))
     return { spellings: [], uncovered: [], isPerson: false };
   const [people, keys, { bans }] = await Promise.all([allPeople(api), allApiKeys(api), api.listBans()]);
   const banned = bans.filter(({ kind }) => kind === 'owner').map(({ value }) => value);
@@ -62,13 +63,11 @@ export async function allApiKeys(api: Methods): Promise<readonly ApiKey[]> {
 }
 
 /** Returns a test for the email addresses among these texts, in any letter case. */
-function addressMatcher(texts: readonly (string | undefined)[]): (text: string | undefined) => boolean {
-  const addresses = new Set(
-    texts.map((text) => folded(text)).filter((text) => /^[^\s@<>,;:]+@[^\s@<>,;:]+$/.test(text)),
-  );
-  return (text) => addresses.has(folded(text));
+export function addressMatcher(texts: readonly (string | undefined)[]): (text: string | undefined) => boolean {
+  const addresses = new Set(texts.map((text) => addressOf(text)).filter((address) => address !== ''));
+  return (text) => addresses.has(addressOf(text));
 }
 
-function folded(text = ''): string {
-  return text.normalize().toLowerCase();
+function addressOf(text = ''): string {
+  return emailAddress.test(text) ? normalAddress(text) : '';
 }

@@ -52,8 +52,8 @@ const files: readonly Generated[] = [
   { path: 'docs/reference/http-api.md', text: httpApiPage() },
   ...apiClientFiles(),
   booleanOptionsFile(),
-  ...['ab-tests', 'control-characters', 'csv-cell', 'older-nodes', 'url-template', 'yaml-bounds'].map((name) =>
-    clientCopy(root, name),
+  ...['ab-tests', 'control-characters', 'csv-cell', 'older-nodes', 'url-template', 'user-ids', 'yaml-bounds'].map(
+    (name) => clientCopy(root, name),
   ),
   crdSchemaFile(crd),
   crdTypesFile('ShortLinkCluster', crd),

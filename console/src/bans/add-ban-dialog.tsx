@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
-import type { BlockAll, BlockResult } from '@shortlink/client/block-links.ts';
-import { addBan, blockLinks, namesPage } from '@shortlink/client/block-links.ts';
+import type { BlockAll } from '@shortlink/client/block-links.ts';
+import { addBan, blockLinksOfBans, namesPage } from '@shortlink/client/block-links.ts';
 import { banScopeOf } from '@shortlink/client/shared-addresses.ts';
 import type { BanScope } from '@shortlink/client/shared-addresses.ts';
 import type { VNode } from 'preact';
@@ -82,29 +82,12 @@ function ReviewDialog({ ban, firstPage, related, blocks, isFromPage, onClose }: 
   const name = ban.kind === 'host' ? ban.value : nameOf(ban.value);
   const { spellings = [], uncovered = [] } = related ?? {};
   const scope = `${ban.kind === 'host' ? 'to' : 'of'} ${[name, ...spellings].join(' and ')}`;
-  const scan = async (
-    request: Omit<BlockAll, keyof Api.Ban>,
-  ): Promise<Pick<BlockResult, 'codes' | 'examples' | 'domains'>> => {
-    const first = await blockLinks(api, { ...ban, ...request });
-    let { codes, examples } = first;
-    for (const value of spellings) {
-      const before = codes.length;
-      const next = await blockLinks(api, {
-        ...ban,
-        ...request,
-        value,
-        onProgress: (found) => request.onProgress?.(before + found),
-      });
-      codes = codes.concat(next.codes);
-      examples = examples.concat(next.examples);
-    }
-    return { codes, examples, domains: first.domains };
-  };
-  const preview = usePreview(async (signal) => scan({ dryRun: true, firstPage, signal }));
+  const bans = [ban.value, ...spellings].map((value) => ({ kind: ban.kind, value }));
+  const preview = usePreview(async (signal) => blockLinksOfBans(api, bans, { dryRun: true, firstPage, signal }));
   const count = preview.data?.codes.length ?? 0;
   const run = async (): Promise<void> => {
-    await Promise.all([ban.value, ...spellings].map(async (value) => addBan(api, { ...ban, value })));
-    const { codes = [] } = blocks ? await scan({ onProgress: setDone }) : {};
+    await Promise.all(bans.map(async (one) => addBan(api, one)));
+    const { codes = [] } = blocks ? await blockLinksOfBans(api, bans, { onProgress: setDone }) : {};
     showToast({ text: `Added the ban${codes.length > 0 ? `, and blocked ${plural(codes.length, 'link')}` : ''}` });
   };
   const label = blocks && count > 0 ? `Ban and block ${plural(count, 'link')}` : 'Ban';

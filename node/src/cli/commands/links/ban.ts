@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Bans destination hosts and owners, and blocks their links (`shortlink ban …`).
 import type { Ban, Methods } from '@shortlink/client/api.gen.ts';
-import { addBan, blockLinks, domainsOfBan, namesPage } from '@shortlink/client/block-links.ts';
-import type { BlockAll, BlockResult } from '@shortlink/client/block-links.ts';
+import { addBan, blockLinksOfBans, domainsOfBan, namesPage } from '@shortlink/client/block-links.ts';
+import type { BansResult, BlockAll } from '@shortlink/client/block-links.ts';
 import { isUnknownField } from '@shortlink/client/errors.ts';
 import { banScopeOf } from '@shortlink/client/shared-addresses.ts';
 import { command } from '@shortlink/common/cli/command.ts';
@@ -25,7 +25,7 @@ import { printWarnings } from '../../output/print-warnings.ts';
 /** The bans that one argument stands for. JSON output has the first as `value`, and all of them as `values`. */
 type Bans = readonly [Ban, ...Ban[]];
 
-type Scanned = Omit<BlockResult, 'value' | 'domains'> & { readonly bans: readonly Ban[] };
+type Scanned = Omit<BansResult, 'domains'>;
 
 const args = [
   { name: 'kind', help: 'host or owner' },
@@ -250,24 +250,9 @@ async function scan(
   request: Omit<BlockAll, keyof Ban>,
 ): Promise<Scanned> {
   const progress = longProgress(io);
-  let all = unscanned([]);
-  const onProgress = (count: number): void => progress(`scanning links: ${all.codes.length + count} found`, 0, 0);
+  const onProgress = (count: number): void => progress(`scanning links: ${count} found`, 0, 0);
   try {
-    for (const ban of bans) {
-      const { value, codes, examples, unconfirmed, kept } = await blockLinks(client, {
-        ...ban,
-        ...request,
-        onProgress,
-      });
-      all = {
-        bans: all.bans.concat({ ...ban, value }),
-        codes: all.codes.concat(codes),
-        examples: all.examples.concat(examples),
-        unconfirmed: all.unconfirmed.concat(unconfirmed),
-        kept: all.kept + kept,
-      };
-    }
-    return all;
+    return await blockLinksOfBans(client, bans, { ...request, onProgress });
   } finally {
     clearProgress(io);
   }
