@@ -5,7 +5,7 @@ import { capture, expectText, field, press, signIn } from './testing/steps.ts';
 
 const site = useSite({ authentication: true });
 
-test('the ban of an email address covers its other spellings', async () => {
+test('an email address is banned and unbanned in all of its spellings', async () => {
   const spellings = ['Eve@example.com', 'eve@example.com'];
   for (const [i, creatorId] of [...spellings, 'steve@example.com'].entries()) {
     await site.api.createApiKey({ body: { name: 'Laptop', role: 'member', creatorId } });
@@ -22,6 +22,20 @@ test('the ban of an email address covers its other spellings', async () => {
   await press(page, 'Ban and block 2 links');
   await expectText(page, 'Added the ban, and blocked 2 links');
   expect((await site.api.listBans()).bans.map(({ value }) => value).toSorted()).toEqual(spellings);
-  const visits = await Promise.all([0, 1, 2].map(async (i) => site.visit(`owned-${i}`)));
-  expect(visits).toEqual([404, 404, 'https://example.com/']);
+  const visits = async () => Promise.all([0, 1, 2].map(async (i) => site.visit(`owned-${i}`)));
+  expect(await visits()).toEqual([404, 404, 'https://example.com/']);
+
+  await site.api.putBan({ kind: 'owner', value: 'steve@example.com' });
+  await page.reload();
+  await page
+    .getByRole('button', { name: /^Lift the ban of eve@/i })
+    .first()
+    .click();
+  await field(page, 'Links that this ban blocked').selectOption('Unblock them');
+  await expectText(page, 'This also lifts the ban of');
+  await capture(page, 'lift-spellings', '2 links will be unblocked');
+  await press(page, 'Lift and unblock 2 links');
+  await expectText(page, 'Lifted the ban, and unblocked 2 links');
+  expect((await site.api.listBans()).bans.map(({ value }) => value)).toEqual(['steve@example.com']);
+  expect(await visits()).not.toContain(404);
 });

@@ -18,11 +18,11 @@ export function BansPage(): VNode {
   const close = (): void => setDialog(undefined);
   const ownerName = useOwnerNames();
   const nameOf = ({ kind, value }: Api.Ban): string => (kind === 'owner' ? ownerName(value) : value);
-  const actions = (ban: Api.Ban): VNode => (
+  const actions = (ban: Api.Ban, allBans: readonly Api.Ban[]): VNode => (
     <div class="actions">
       <Button
         label={`Lift the ban of ${nameOf(ban)}`}
-        onClick={() => setDialog(<LiftBanDialog ban={ban} name={nameOf(ban)} onClose={close} />)}
+        onClick={() => setDialog(<LiftBanDialog ban={ban} allBans={allBans} name={nameOf(ban)} onClose={close} />)}
       >
         Lift
       </Button>
@@ -48,7 +48,7 @@ export function BansPage(): VNode {
                 columns={{
                   Banned: (ban) => <strong class="breakable">{nameOf(ban)}</strong>,
                   Kind: ({ kind }) => (kind === 'host' ? 'Destination host' : 'Owner'),
-                  Actions: actions,
+                  Actions: (ban) => actions(ban, bans),
                 }}
               />
             </div>

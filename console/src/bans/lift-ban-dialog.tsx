@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lifts a ban, and optionally reverts its blocks. A block with an unknown cause is reverted only if it is selected.
 import type { Api } from '@shortlink/client';
-import { blockLinks } from '@shortlink/client/block-links.ts';
+import { blockLinksOfBans } from '@shortlink/client/block-links.ts';
+import { addressMatcher } from '@shortlink/client/shared-addresses.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { LinkExample, LinkExamples, Previewed, usePreview } from '../jobs/preview.tsx';
@@ -20,22 +21,30 @@ const linksPerPage = 200;
 
 interface LiftProps {
   readonly ban: Api.Ban;
+  readonly allBans: readonly Api.Ban[];
   readonly name: string;
   readonly onClose: () => void;
 }
 
-export function LiftBanDialog({ ban: { kind, value }, name, onClose }: LiftProps): VNode {
+export function LiftBanDialog({ ban, allBans, name, onClose }: LiftProps): VNode {
   const [unblocks, setUnblocks] = useState(false);
   const [confirmed, setConfirmed] = useState<ReadonlySet<string>>(new Set());
-  const scan = { kind, value, blocked: false, includeUnconfirmed: false };
-  const preview = usePreview(async (signal) => blockLinks(api, { ...scan, dryRun: true, asIfLifted: true, signal }));
+  const isSameAddress = addressMatcher([ban.value]);
+  const spellings = allBans.filter(({ value }) => value !== ban.value && isSameAddress(value));
+  const bans = [ban, ...spellings];
+  const scan = { blocked: false, includeUnconfirmed: false };
+  const preview = usePreview(async (signal) =>
+    blockLinksOfBans(api, bans, { ...scan, dryRun: true, asIfLifted: true, signal }),
+  );
   const run = async (): Promise<void> => {
-    await api.deleteBan({ kind, value }).catch((error: unknown) => {
-      // An earlier attempt may have failed after it lifted the ban.
-      if (!hasStatus(error, 404)) throw error;
-    });
+    for (const { kind, value } of bans) {
+      await api.deleteBan({ kind, value }).catch((error: unknown) => {
+        // An earlier attempt may have failed after it lifted the ban.
+        if (!hasStatus(error, 404)) throw error;
+      });
+    }
     if (!unblocks) return showToast({ text: 'Lifted the ban' });
-    const { codes, unconfirmed } = await blockLinks(api, scan);
+    const { codes, unconfirmed } = await blockLinksOfBans(api, bans, scan);
     // A link that was blocked individually after the preview is no longer among these.
     const chosen = unconfirmed.filter(({ code }) => confirmed.has(code));
     for (const { code } of chosen) await api.unblockLink({ body: { code } });
@@ -46,6 +55,7 @@ export function LiftBanDialog({ ban: { kind, value }, name, onClose }: LiftProps
   const action = { label, isDisabled: unblocks && preview.data === undefined, run };
   return (
     <Dialog title={`Lift the ban of ${name}?`} action={action} onClose={onClose}>
+      {spellings.length > 0 && <p>This also lifts the ban of {spellings.map(({ value }) => value).join(' and ')}.</p>}
       <Select label="Links that this ban blocked" options={unblockChoices} value={unblocks} onChange={setUnblocks} />
       <Previewed preview={preview}>
         {({ codes, examples, unconfirmed, kept }) => (
