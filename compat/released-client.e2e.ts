@@ -185,6 +185,15 @@ const levelFourRequests: readonly Request[] = [
   ]),
 ];
 
+/** The outcomes that were wrong in a release, by request. The changelog describes each correction. */
+const corrected = new Map([
+  [
+    // The link x expires and this row does not, yet releases up to 0.6 report `exists`.
+    JSON.stringify(['POST /links:import', { links: [{ url, code: 'x', clicks: 1 }] }]),
+    { status: 200, shape: { results: [{ status: 'conflict', code: 'string' }] } },
+  ],
+]);
+
 /**
  * Sends a request and returns the parts of the response that programs rely on. These are the status, the `type` and
  * `field` values of an error, and the names and types of all other fields.
@@ -217,8 +226,9 @@ it.for(versions)(
       await connect({ nodes: [api], timeoutMs: 60_000 }).issueToken({ grants: ['read key=a'] });
     for (const request of [...requests, ...(levelOf(version) >= 4 ? levelFourRequests : [])]) {
       const [before, after] = await Promise.all(nodes.map(async ({ api }) => outcome(api, request)));
+      const name = JSON.stringify(request);
       // A response may gain fields.
-      expect.soft(after, JSON.stringify(request)).toMatchObject(defined(before, 'response'));
+      expect.soft(after, name).toMatchObject(corrected.get(name) ?? defined(before, 'response'));
     }
   },
 );
