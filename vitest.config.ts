@@ -28,6 +28,9 @@ const prerequisite = {
   description: 'A smoke scenario that `make test-full` repeats, because later tests in its file use its data.',
 };
 
+/** A shared machine can stall for longer than the default of one second. */
+const expect = { poll: { timeout: 15_000 } };
+
 const withoutProcesses = {
   tags,
   // Importing the source once per worker, not once per file, halves the run. Tests must restore any global state.
@@ -41,8 +44,7 @@ const withoutProcesses = {
   setupFiles: ['tools/ci/property-seed.ts'],
   testTimeout: 30_000,
   hookTimeout: 120_000,
-  // A shared machine can stall for longer than the default of one second.
-  expect: { poll: { timeout: 15_000 } },
+  expect,
 };
 /** A failure with real nodes may not be reproducible, so its message must show the full values. */
 const chaiConfig = { truncateThreshold: 600 };
@@ -54,6 +56,7 @@ const withProcesses = {
   tags: [...tags, smoke, prerequisite],
   setupFiles,
   chaiConfig,
+  expect,
   fileParallelism: false,
   testTimeout: 180_000,
   hookTimeout: 120_000,

@@ -292,7 +292,7 @@ test("a contributor sees what a campaign's report covers, and its reader gets th
 
   const admin = await site.open('/people');
   await signIn(admin, adminToken);
-  await choose(admin, 'Actions for cam', 'Remove');
+  await choose(admin, 'Actions for cam', 'Delete');
   await expectText(admin, 'Autumn <b>sale</b> (Team brand)');
   await expectAccessible(admin);
 });
