@@ -162,7 +162,7 @@ it('restores API keys and their revocations from the object store', async () => 
   ];
   expect(await cli(lost, 'cluster', 'rebuild', ...flags)).toMatchObject({
     exitCode: 0,
-    err: expect.stringMatching(/^.*no backups.*$/),
+    err: expect.stringMatching(/^(?:seconds waited .*\n)*.*no backups.*$/),
   });
   await using restored = await TestCluster.open({ data, basePort, nodes: 1 });
   expect((await cli(restored, 'whoami', '--token', kept.token)).out).toContain('viewer');
