@@ -55,6 +55,7 @@ export function observeFrames(call: ServerInterceptingCallInterface, observer: F
       return observer.onError(error);
     }
     for (const one of complete) deliver(one);
+    if (frames.isBetweenMessages) dropDeliveredPieces(call);
   });
   stream.off('data', deliver as (piece: Buffer) => void);
   stream.once('finish', () => closeIfRejected(stream as ServerHttp2Stream));
@@ -64,6 +65,11 @@ export function observeFrames(call: ServerInterceptingCallInterface, observer: F
     discardInput: discard,
     abort: () => void stream.destroy(new Error('the node is short of memory')),
   };
+}
+
+/** grpc-js keeps the pieces of a complete message until the next message begins, and no reservation covers them. */
+function dropDeliveredPieces(call: ServerInterceptingCallInterface): void {
+  (Reflect.get(call, 'decoder') as { readPartialMessage: Buffer[] }).readPartialMessage = [];
 }
 
 /**
@@ -89,6 +95,10 @@ class FrameReader {
 
   constructor(observer: FrameObserver) {
     this.#observer = observer;
+  }
+
+  get isBetweenMessages(): boolean {
+    return this.#prefixLength === 0;
   }
 
   dropPieces(): void {
