@@ -142,7 +142,7 @@ async function checkFormationGuard(lost: Cluster, options: ClusterOptions): Prom
   const clusterId = undefined;
   const { world, founders } = new Cluster({ ...options, successor: { of: lost, clusterId, platters } });
   for (const node of founders) node.start();
-  // Stop as soon as a cluster forms. It would go on to violate other invariants, which would hide the cause.
+  // Stop as soon as a cluster forms. It would later violate other invariants, which would hide the cause.
   const formed = (): readonly SimNode[] =>
     founders.filter(({ process }) => process?.engine.volume.clusterId !== undefined);
   const untilUs = world.nowUs + formationUs;
