@@ -8,8 +8,16 @@ import { clusterOf } from './tools/leaders.ts';
 import { raiseLevel } from './tools/levels.ts';
 import { openVolumes } from './tools/open-volumes.ts';
 import { runQueries } from './tools/questions.ts';
+import type { QueryResult } from './tools/questions.ts';
 import { defaultChunkRate, unpackVolumes } from './tools/recorded-volumes.ts';
 import { levelOf, releasedVersions } from './tools/releases.ts';
+
+/** A page of a ban's scan ends with its shard, so the cursor depends on the shards. */
+function withoutScanCursor({ question, answer }: QueryResult): QueryResult {
+  if (!('path' in question) || !question.path.endsWith(':blockMatching')) return { question, answer };
+  const text = JSON.stringify(answer, (name, value: unknown) => (name === 'nextCursor' ? undefined : value));
+  return { question, answer: JSON.parse(text) };
+}
 
 it.each(releasedVersions)(
   'a cluster with the data of release %s returns the recorded responses after its shards are merged and split',
@@ -17,7 +25,7 @@ it.each(releasedVersions)(
   async (version) => {
     const { data, nodes, env, clockMs, answers: all } = unpackVolumes(version);
     // Skip the recorded cluster view, because it lists the original shards.
-    const answers = all.filter(({ question }) => !('view' in question));
+    const answers = all.filter(({ question }) => !('view' in question)).map(withoutScanCursor);
     await using cluster = await openVolumes(
       { data, nodes, env: { ...env, ...defaultChunkRate }, basePort: await freeBasePort(nodes) },
       clockMs,
