@@ -12,6 +12,10 @@ import { observeFrames } from './message-frames.ts';
 
 const same = (bytes: Buffer) => bytes;
 
+function echo(call: ServerDuplexStream<Buffer, Buffer>): void {
+  call.on('data', (message: Buffer) => call.write(message)).on('end', () => call.end());
+}
+
 /** Opens a call whose server returns each message. `reads` has the buffers in which the server received them. */
 async function openEcho() {
   const reads: WeakRef<ArrayBufferLike>[] = [];
@@ -21,7 +25,7 @@ async function openEcho() {
     return new ServerInterceptingCall(call);
   };
   const server = new Server({ interceptors: [observe] });
-  server.register('/echo', (call: ServerDuplexStream<Buffer, Buffer>) => void call.pipe(call), same, same, 'bidi');
+  server.register('/echo', echo, same, same, 'bidi');
   const port = await promisify(server.bindAsync.bind(server))('127.0.0.1:0', ServerCredentials.createInsecure());
   const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure(), { 'grpc.enable_http_proxy': 0 });
   onTestFinished(() => {
