@@ -53,8 +53,8 @@ interface ShardHistory {
    */
   readonly joined: Set<string>;
   replaceNodes: number | undefined;
-  /** The object that replaced each retired generation. */
-  readonly retired: Map<number, string>;
+  /** The object that replaced each retired generation, or the objects that the shard inherited for it. */
+  readonly retired: Map<number, readonly string[]>;
 }
 
 export interface ChunkInvariantsOptions {
@@ -72,8 +72,8 @@ const noRecords: LifecycleRecords = { generations: [], chunks: [], garbage: [] }
 
 /**
  * Checks the chunk lifecycle against the actual contents of the bucket and the disks. Rows may leave the hot tier only
- * if an object contains all of them and the required copies exist. Each generation is stored in exactly one object. An
- * object may be deleted only after its last reference has been removed and the grace period has passed.
+ * if an object contains all of them and the required copies exist. Each generation is retired to exactly one object.
+ * An object may be deleted only after its last reference has been removed and the grace period has passed.
  */
 export class ChunkInvariants {
   readonly #world: World;
@@ -153,7 +153,7 @@ export class ChunkInvariants {
     if (lifecycleVersion === 0 || this.#seen.get(replica) === seen) return;
     this.#seen.set(replica, seen);
     const records = readLifecycle(stateReader(store), scope, noVersion)?.records;
-    if (records !== undefined) this.#check(replica.shard, appliedIndex, records);
+    if (records !== undefined) this.check(replica.shard, appliedIndex, records);
   }
 
   /** Checks that an object may be deleted. Called before the deletion. */
@@ -188,9 +188,11 @@ export class ChunkInvariants {
     sealed.set(generation, { digest: toHex(digest.finish()), nodes });
   }
 
-  #check(shard: ShardId, index: number, records: LifecycleRecords): void {
-    // When a restored cluster starts, its existing garbage is treated as infinitely old.
-    const atUs = this.#shards.has(shard) ? this.#world.nowUs : Number.NEGATIVE_INFINITY;
+  /** Checks the records that a replica has after it applied the log up to `index`. */
+  check(shard: ShardId, index: number, records: LifecycleRecords): void {
+    // A restored shard inherits its first records. Their garbage is treated as infinitely old.
+    const isInherited = !this.#shards.has(shard);
+    const atUs = isInherited ? Number.NEGATIVE_INFINITY : this.#world.nowUs;
     const history = this.#historyOf(shard);
     const names = namesOf(records);
     for (const { name } of records.garbage) {
@@ -199,7 +201,7 @@ export class ChunkInvariants {
       if (!history.garbage.has(name)) history.garbage.set(name, { index, atUs });
     }
     for (const name of names) this.#referred(shard, history, index, name);
-    for (const chunk of records.chunks) this.#joined(shard, history, chunk);
+    for (const chunk of records.chunks) this.#joined(shard, history, chunk, isInherited);
     if (index < history.appliedIndex) return;
     history.appliedIndex = index;
     history.records = records;
@@ -219,12 +221,12 @@ export class ChunkInvariants {
   }
 
   /** Checks the rows and the copies of a chunk that was added to the chunk set. */
-  #joined(shard: ShardId, history: ShardHistory, chunk: ChunkRecord): void {
+  #joined(shard: ShardId, history: ShardHistory, chunk: ChunkRecord, isInherited: boolean): void {
     const { name } = chunk.object;
     if (history.joined.has(name)) return;
     history.joined.add(name);
     const isMerged = chunk.level > 0 || isRewritten(history, chunk);
-    const nodes = isMerged ? history.replaceNodes : this.#retired(shard, history, chunk);
+    const nodes = isMerged ? history.replaceNodes : this.#retired(shard, history, chunk, isInherited);
     void this.#verify(shard, chunk.object);
     if (nodes !== undefined) this.#checkCopies(shard, chunk, Math.min(this.#promises.redundancy, nodes));
   }
@@ -233,15 +235,21 @@ export class ChunkInvariants {
    * Checks a retired generation against its object.
    * @returns the number of nodes in the generation's placement. This number caps the number of required copies.
    */
-  #retired(shard: ShardId, { retired, sealed }: ShardHistory, chunk: ChunkRecord): number | undefined {
+  #retired(
+    shard: ShardId,
+    { retired, sealed }: ShardHistory,
+    chunk: ChunkRecord,
+    isInherited: boolean,
+  ): number | undefined {
     const { object, firstGeneration: generation } = chunk;
-    const known = retired.get(generation);
-    if (known !== undefined)
+    const known = retired.get(generation) ?? [];
+    // Before a restore, a repair may have rewritten the generation as several objects.
+    if (known.length > 0 && !isInherited)
       this.#violations.add(
         'one object per generation',
-        `shard ${shard}: generation ${generation} was retired to two objects, ${known} and ${object.name}`,
+        `shard ${shard}: generation ${generation} was retired to two objects, ${known.join()} and ${object.name}`,
       );
-    retired.set(generation, object.name);
+    retired.set(generation, [...known, object.name]);
     const rows = sealed.get(generation);
     if (rows !== undefined && rows.digest !== object.contentDigest)
       this.#violations.add(
@@ -294,9 +302,8 @@ export class ChunkInvariants {
  * Returns whether a repair rewrote the chunk. A repair is a merge whose only input is the damaged object, which then
  * becomes garbage.
  */
-function isRewritten({ retired, garbage }: ShardHistory, { firstGeneration, object }: ChunkRecord): boolean {
-  const known = retired.get(firstGeneration);
-  return known !== undefined && known !== object.name && garbage.has(known);
+function isRewritten({ retired, garbage }: ShardHistory, { firstGeneration }: ChunkRecord): boolean {
+  return retired.get(firstGeneration)?.some((name) => garbage.has(name)) === true;
 }
 
 function scopeOf({ shard, machine }: Replica): ShardScope | undefined {
