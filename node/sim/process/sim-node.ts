@@ -23,6 +23,8 @@ export interface SimNodeOptions {
   readonly hooks: ProcessHooks;
   /** The disk's contents before the first start; empty by default. */
   readonly platter?: FakePlatter | undefined;
+  /** Set if an earlier machine had the same name. This one must not draw the same IDs. */
+  readonly isSuccessor?: boolean;
 }
 
 /** A simulated machine with a disk. It runs one process at a time, and can be started, crashed and wiped. */
@@ -40,7 +42,8 @@ export class SimNode {
     this.#options = options;
     this.#platter = options.platter ?? new FakePlatter();
     this.name = options.config.name;
-    this.#random = options.world.random(`node ${this.name}`);
+    const since = options.isSuccessor === true ? ` since ${options.world.nowUs}` : '';
+    this.#random = options.world.random(`node ${this.name}${since}`);
     const rate = 1 + this.#random.split('rate').between(-clockDriftMaxPpm, clockDriftMaxPpm) / 1_000_000;
     this.clock = new SimClock(options.world, this.#random.between(-200, 200), rate);
   }

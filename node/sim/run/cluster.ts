@@ -122,7 +122,8 @@ export class Cluster {
       const config = profile.regions === undefined ? usual : { ...usual, ...regional };
       const firstStart =
         before === undefined && profile.isUpgraded && founders.includes(name) ? { supportedLevel: firstLevel } : {};
-      return new SimNode({ world, network: this.network, config, firstStart, hooks, platter: successor?.platters[i] });
+      const machine = { platter: successor?.platters[i], isSuccessor: successor !== undefined };
+      return new SimNode({ world, network: this.network, config, firstStart, hooks, ...machine });
     });
     for (const remote of this.remotes)
       for (const { address } of this.founders)

@@ -8,7 +8,6 @@ import { rebuildCluster } from '../../src/engine/recovery/restore/rebuild-cluste
 import { FakeDisk, FakePlatter } from '../disk/disk.ts';
 import { simulatedObjects } from '../process/process-objects.ts';
 import { simCodec } from '../process/sim-codec.ts';
-import type { SimNode } from '../process/sim-node.ts';
 import { SimClock, SimTimers } from '../world/sim-clock.ts';
 import { makeBackups } from './backups.ts';
 import { Cluster } from './cluster.ts';
@@ -142,12 +141,9 @@ async function checkFormationGuard(lost: Cluster, options: ClusterOptions): Prom
   const clusterId = undefined;
   const { world, founders } = new Cluster({ ...options, successor: { of: lost, clusterId, platters } });
   for (const node of founders) node.start();
-  // Stop as soon as a cluster forms. It would later violate other invariants, which would hide the cause.
-  const formed = (): readonly SimNode[] =>
-    founders.filter(({ process }) => process?.engine.volume.clusterId !== undefined);
-  const untilUs = world.nowUs + formationUs;
-  while (world.nowUs < untilUs && formed().length === 0) await world.sleep(second / 100);
-  for (const { name } of formed()) {
+  await world.sleep(formationUs);
+  for (const { name, process } of founders) {
+    if (process?.engine.volume.clusterId === undefined) continue;
     options.violations.add(
       'formation guard',
       `${name} belongs to a new cluster, although the object store contains the data of another cluster`,
