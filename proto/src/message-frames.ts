@@ -69,7 +69,7 @@ export function observeFrames(call: ServerInterceptingCallInterface, observer: F
 
 /** grpc-js keeps the pieces of a complete message until the next message begins, and no reservation covers them. */
 function dropDeliveredPieces(call: ServerInterceptingCallInterface): void {
-  (Reflect.get(call, 'decoder') as { readPartialMessage: Buffer[] }).readPartialMessage = [];
+  (Reflect.get(call, 'decoder') as { readPartialMessage: Buffer[] }).readPartialMessage.length = 0;
 }
 
 /**

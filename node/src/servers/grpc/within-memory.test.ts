@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { connect, constants } from 'node:http2';
 import { create, toBinary } from '@bufbuild/protobuf';
@@ -15,6 +16,7 @@ import {
 import { BatchCreateLinksRequestSchema } from '@shortlink/proto/links.ts';
 import { AppendLargeRequestSchema, StreamService } from '@shortlink/proto/streams.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { collectGarbage } from '../../threads/memory/v8-flags.ts';
 import { messageCost } from '../memory/message-cost.ts';
 import { RequestMemory } from '../memory/request-memory.ts';
 import { apiToken } from '../testing/api-fixture.ts';
@@ -23,6 +25,11 @@ import { asApp, collectResponses, startGrpc } from './testing/grpc-fixture.ts';
 
 const mib = 2 ** 20;
 const put = (bytes: number) => create(PutRequestSchema, { key: Buffer.from('a'), value: Buffer.alloc(bytes) });
+
+function bufferBytes(): number {
+  collectGarbage('regular');
+  return process.memoryUsage().arrayBuffers;
+}
 
 async function start(memory: RequestMemory | undefined = new RequestMemory(4 * mib, () => Infinity)) {
   const grpc = await startGrpc({ memory });
@@ -41,6 +48,21 @@ test('a message is counted while it arrives, and released when its call is cance
   await expect.poll(() => memory.isBusy).toBe(true);
   stream.destroy();
   await expect.poll(() => memory.isBusy).toBe(false);
+});
+
+test('the stream of a call that has ended does not keep its request', async () => {
+  const { session } = await start();
+  // The test holds the server's streams, as a connection does until their status has been sent.
+  const streams: unknown[] = [];
+  const hold = (stream: unknown) => streams.push(stream);
+  subscribe('http2.server.stream.created', hold);
+  onTestFinished(() => void unsubscribe('http2.server.stream.created', hold));
+  const message = framed(Buffer.alloc(2 * mib));
+  const before = bufferBytes();
+  for (let i = 0; i < 10; i++)
+    expect(await sendFrames(session, callHeaders(KvService.method.put, apiToken), message)).toBe('malformed');
+  await expect.poll(() => bufferBytes() - before).toBeLessThan(8 * mib);
+  expect(streams).toHaveLength(10);
 });
 
 test('a compressed message is served, unless it expands beyond the limit', async () => {

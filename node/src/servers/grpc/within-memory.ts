@@ -144,16 +144,17 @@ class Admission implements BufferHolder {
     this.#rules.memory?.output.charge(copiesOfResponse * length);
   }
 
-  start(listener: Listener): void {
+  start(handler: Listener): void {
     const { method } = this.#rules;
+    let listener: Listener | undefined = handler;
     this.#call.start({
       onReceiveMetadata: (metadata) => {
         this.#rules.trace.start(metadata);
-        listener.onReceiveMetadata(metadata);
+        listener?.onReceiveMetadata(metadata);
       },
       onReceiveMessage: (received: Buffer) => {
         if (this.#isEnded) return;
-        const deliver = (message: Buffer): void => this.#hold(message, () => listener.onReceiveMessage(message));
+        const deliver = (message: Buffer): void => this.#hold(message, () => listener?.onReceiveMessage(message));
         if (this.#compressed.shift() === true)
           this.#decompress(received).then(deliver, (error: unknown) => this.#reject(error));
         else deliver(received);
@@ -162,7 +163,7 @@ class Admission implements BufferHolder {
         if (this.#isEnded) return;
         // A unary call also waits until its response has been read. Health watches have a limit of their own.
         if (method.responseStream) this.#stopWaiting?.();
-        listener.onReceiveHalfClose();
+        listener?.onReceiveHalfClose();
         // A subscription has now decoded its request, and limits its own buffers.
         if (this.#isLongLived && !method.requestStream) this.#reservation.release();
       },
@@ -170,7 +171,9 @@ class Admission implements BufferHolder {
       onCancel: () => {
         this.#end();
         this.#rules.streams.delete(this);
-        listener.onCancel();
+        listener?.onCancel();
+        // The handler holds the request, which no reservation covers while the stream waits to close.
+        listener = undefined;
       },
     });
   }
