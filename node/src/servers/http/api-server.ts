@@ -27,6 +27,7 @@ import { serveReady } from '../shared/ready-route.ts';
 import type { SharedReadiness } from '../shared/ready-route.ts';
 import type { RemovalWatch } from '../shared/removal-watch.ts';
 import { RequestBody } from '../shared/request-body.ts';
+import { requestIdHeader } from '../shared/request-log.ts';
 import { requestTarget } from '../shared/request-target.ts';
 import { ServedRequest } from '../shared/served-request.ts';
 import type { RequestServices } from '../shared/served-request.ts';
@@ -221,7 +222,12 @@ export class ApiServer {
     const { message, response } = served;
     const { status, headers, text, bytes, pieces } = result;
     if (response.destroyed) return;
-    const all: OutgoingHttpHeaders = { 'cache-control': 'no-store', 'x-content-type-options': 'nosniff' };
+    // One call of `setHeader` would make `writeHead` copy every header.
+    const all: OutgoingHttpHeaders = {
+      [requestIdHeader]: served.id,
+      'cache-control': 'no-store',
+      'x-content-type-options': 'nosniff',
+    };
     if (text !== undefined) all['content-type'] = 'application/json';
     if (status !== 204 && status !== 304 && pieces === undefined)
       all['content-length'] = Buffer.byteLength(bytes ?? text ?? '');

@@ -22,6 +22,7 @@ import { serveReady } from '../shared/ready-route.ts';
 import type { SharedReadiness } from '../shared/ready-route.ts';
 import type { RemovalWatch } from '../shared/removal-watch.ts';
 import { RequestBody } from '../shared/request-body.ts';
+import { requestIdHeader } from '../shared/request-log.ts';
 import { requestTarget } from '../shared/request-target.ts';
 import { ServedRequest } from '../shared/served-request.ts';
 import type { RequestServices } from '../shared/served-request.ts';
@@ -97,6 +98,7 @@ export class LiveServer {
     if (this.#draining.signal.aborted) response.setHeader('connection', 'close');
     if (serveReady(this.#options.readiness, message, response)) return;
     const served = new ServedRequest(this.#options, message, response);
+    response.setHeader(requestIdHeader, served.id);
     try {
       const { origin, 'sec-fetch-site': site } = message.headers;
       // Use Sec-Fetch-Site to recognize same-origin requests, because comparing Origin with Host is vulnerable to DNS

@@ -28,6 +28,8 @@ export class ServedRequest {
   readonly services: RequestServices;
   readonly message: IncomingMessage;
   readonly response: ServerResponse;
+  /** The server must return it in the response's `requestIdHeader`. */
+  readonly id: string;
   /** Must be from a fixed set, and never taken from the URL. */
   operation = 'unknown';
   authentication: { readonly principal: { readonly name: string } | undefined } | undefined;
@@ -36,7 +38,6 @@ export class ServedRequest {
   /** Set if the response does not show how much memory was needed to build it. */
   responseBytes = 0;
   reservation: Reservation = noReservation;
-  readonly #id: string;
   readonly #startMs: number;
   #error: ServiceError | HttpError | undefined;
   #uploadedMs = 0;
@@ -48,8 +49,7 @@ export class ServedRequest {
     this.message = message;
     this.response = response;
     this.#startMs = services.clock.monotonicMs();
-    this.#id = requestIdOf(message.headers[requestIdHeader]);
-    response.setHeader(requestIdHeader, this.#id);
+    this.id = requestIdOf(message.headers[requestIdHeader]);
   }
 
   /** Read it after the body, whose upload postpones it. */
@@ -120,7 +120,7 @@ export class ServedRequest {
     const durationMs = clock.monotonicMs() - this.#startMs - this.#uploadedMs;
     if (status < 400 && error === undefined && requestLog?.isSlow(durationMs) !== true) return;
     requestLog?.record({
-      requestId: this.#id,
+      requestId: this.id,
       transport,
       operation: this.operation,
       caller: this.authentication?.principal?.name,

@@ -95,7 +95,7 @@ export async function invoke(
   try {
     const value = await (caller === undefined || operation.method === 'GET'
       ? run(caller)
-      : trackingWrites(caller, async (actor) => request.acks.run(ack, { actor, deadlineMs }, run)));
+      : trackingWrites(caller, (actor) => request.acks.run(ack, { actor, deadlineMs }, run)));
     if (ack !== undefined) setHeader(ackHeader, String(ack));
     if (age.ms !== undefined) Object.assign(headers, ageHeader(age.ms));
     return responseOf(request, value, headers);
