@@ -239,22 +239,28 @@ test('deep, wide and long bodies on the live port', async () => {
           );
 });
 
-// After the bursts, each of the widest messages waits for memory until its deadline, which adds up to minutes.
-test.each([
+const encodings = [
   { bytes: largestBytes, isCompressed: false },
   { bytes: largestBytes, isCompressed: true },
   { bytes: 120_000, isCompressed: false },
-])('deep, wide and long messages for every gRPC method: %j', async ({ bytes, isCompressed }) => {
-  // A final invalid tag keeps administrative methods from running.
-  const endOf = ({ parent }: DescMethod): Buffer => Buffer.alloc(parent.typeName === AdminService.typeName ? 1 : 0);
-  for (const method of methods)
-    for (const [shape, message] of costlyMessages(method.input, bytes)) {
-      const name = `${method.name} ${shape} ${bytes}`;
-      const frames = framed(Buffer.concat([message, endOf(method)]), isCompressed);
-      confined.activity = name;
-      expect.soft(await call(method, frames, token), name).not.toMatch(/internal|closed/);
-    }
-});
+];
+const services = [...new Set(methods.map(({ parent }) => parent.typeName))];
+
+// After the bursts, each of the widest messages waits for memory until its deadline, which adds up to minutes per service.
+test.each(encodings.flatMap((encoding) => services.map((service) => ({ service, ...encoding }))))(
+  'deep, wide and long messages for every gRPC method: %j',
+  async ({ service, bytes, isCompressed }) => {
+    // A final invalid tag keeps administrative methods from running.
+    const end = Buffer.alloc(service === AdminService.typeName ? 1 : 0);
+    for (const method of methods.filter(({ parent }) => parent.typeName === service))
+      for (const [shape, message] of costlyMessages(method.input, bytes)) {
+        const name = `${method.name} ${shape} ${bytes}`;
+        const frames = framed(Buffer.concat([message, end]), isCompressed);
+        confined.activity = name;
+        expect.soft(await call(method, frames, token), name).not.toMatch(/internal|closed/);
+      }
+  },
+);
 
 test('large valid requests are served afterwards', async () => {
   const { api, live } = confined.node;
