@@ -7,6 +7,7 @@ import type { TestContext } from 'vitest';
 import { connect } from '../client/src/index.ts';
 import { defined } from '../common/src/assert.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
+import { changedOutcomes } from './testing/changed-results.ts';
 import { releasedTree } from './tools/released-tree.ts';
 import { commitOf, levelOf } from './tools/releases.ts';
 import type { ReleasedVersion } from './tools/releases.ts';
@@ -185,15 +186,6 @@ const levelFourRequests: readonly Request[] = [
   ]),
 ];
 
-/** The outcomes that were wrong in a release, by request. The changelog describes each correction. */
-const corrected = new Map([
-  [
-    // The link x expires and this row does not, yet releases up to 0.6 report `exists`.
-    JSON.stringify(['POST /links:import', { links: [{ url, code: 'x', clicks: 1 }] }]),
-    { status: 200, shape: { results: [{ status: 'conflict', code: 'string' }] } },
-  ],
-]);
-
 /**
  * Sends a request and returns the parts of the response that programs rely on. These are the status, the `type` and
  * `field` values of an error, and the names and types of all other fields.
@@ -227,8 +219,9 @@ it.for(versions)(
     for (const request of [...requests, ...(levelOf(version) >= 4 ? levelFourRequests : [])]) {
       const [before, after] = await Promise.all(nodes.map(async ({ api }) => outcome(api, request)));
       const name = JSON.stringify(request);
+      const changed = changedOutcomes.find((change) => JSON.stringify(change.request) === name);
       // A response may gain fields.
-      expect.soft(after, name).toMatchObject(corrected.get(name) ?? defined(before, 'response'));
+      expect.soft(after, name).toMatchObject(changed?.outcome ?? defined(before, 'response'));
     }
   },
 );

@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { runCli } from '../node/src/cli/testing/fake-io.ts';
 import { cases, resultsFile, resultsOf } from './testing/cases.ts';
 import type { Results } from './testing/cases.ts';
-import { changedResults } from './testing/changed-results.ts';
+import { changedOutcomes, changedResults } from './testing/changed-results.ts';
 import { releasedVersions } from './tools/releases.ts';
 
 const records = releasedVersions.map((version) => ({
@@ -38,8 +38,11 @@ test('every case is compared with the result of a release, or with a declared on
   expect(cases.map(({ name }) => name).filter((name) => !isCompared(name))).toEqual([]);
 });
 
-test.each(changedResults)('$reason is in the changelog, and has its declared result', (change) => {
+test.each([...changedResults, ...changedOutcomes])('$reason is in the changelog', ({ reason }) => {
   const changelog = readFileSync(new URL('../CHANGELOG.md', import.meta.url), 'utf8');
-  expect(changelog.includes(change.reason)).toBe(true);
+  expect(changelog.includes(reason)).toBe(true);
+});
+
+test.each(changedResults)('$reason has its declared result', (change) => {
   for (const name of change.cases) expect(current[name]).toMatchObject(change.result ?? {});
 });

@@ -91,3 +91,19 @@ export const changedResults: readonly ChangedResult[] = [
     result: { first: { exitCode: 2 }, links: [] },
   },
 ];
+
+interface ChangedOutcome {
+  /** A passage of the changelog. */
+  readonly reason: string;
+  readonly request: readonly [line: string, body: object];
+  readonly outcome: object;
+}
+
+/** The requests of released-client.e2e.ts whose outcome differs from that of every release. */
+export const changedOutcomes: readonly ChangedOutcome[] = [
+  {
+    reason: 'An import reports `conflict` instead of `exists` if visitors of the link get something other',
+    request: ['POST /links:import', { links: [{ url: 'https://example.com/', code: 'x', clicks: 1 }] }],
+    outcome: { status: 200, shape: { results: [{ status: 'conflict', code: 'string' }] } },
+  },
+];
