@@ -99,6 +99,18 @@ beforeEach(({ task, skip }) => {
   return async () => expectSurvival(task.name, finish);
 });
 
+test('only eight uploads at a time get a large flow control window', async ({ onTestFinished }) => {
+  const windows = [];
+  for (let i = 0; i < 12; i++) {
+    const session = connectHttp2(`http://${confined.node.grpc}`);
+    onTestFinished(() => session.destroy());
+    session.request(callHeaders(StreamService.method.appendLarge, token));
+    await sendFrames(session, callHeaders(Health.method.check), framed(Buffer.alloc(0)));
+    windows.push(session.remoteSettings.initialWindowSize);
+  }
+  expect(windows.filter((bytes) => bytes === 2 ** 22)).toHaveLength(8);
+});
+
 test(`${burst} bodies at once for each HTTP reader`, async () => {
   const { api, live } = confined.node;
   const { long, wide } = costlyJson(largestBytes);

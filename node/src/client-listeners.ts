@@ -3,7 +3,7 @@
 import { problemIf } from '@shortlink/common/health-states.ts';
 import { checkedHostPort } from '@shortlink/common/host-port.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
-import { widenServerWindows } from './adapters/peers/server-window.ts';
+import { flowControlWindowBytes, widenServerWindows } from './adapters/peers/server-window.ts';
 import { dataDirPaths, removeSearchIndex } from './adapters/system/data-dir.ts';
 import { systemClock } from './adapters/system/system-clock.ts';
 import { systemTimers } from './adapters/system/system-timers.ts';
@@ -23,6 +23,7 @@ import { ConsoleSite, shortUrlBase } from './servers/console/console-site.ts';
 import { defaultGrpcLimits } from './servers/grpc/grpc-limits.ts';
 import type { ApiServerOptions } from './servers/http/api-server.ts';
 import { copiesOfRequest } from './servers/memory/body-cost.ts';
+import { widenUploadWindows } from './servers/memory/upload-windows.ts';
 import type { ServedHosts } from './servers/served-hosts.ts';
 import { checkFree } from './servers/shared/listen.ts';
 import type { SharedReadiness } from './servers/shared/ready-route.ts';
@@ -97,10 +98,14 @@ export class ClientListeners {
   readonly #caches: CacheWorker;
   #redirects: readonly RedirectWorker[] = [];
   #jobs: readonly BackgroundJob[] = [];
-  readonly #stopWidening = widenServerWindows('/shortlink.streams.v1.');
+  readonly #stopWidening: () => void;
 
   constructor(config: Config, dependencies: ListenerDependencies) {
     const { access, engine, shares, chunks, metrics, readiness, hosts, onError } = dependencies;
+    this.#stopWidening =
+      config.node.memoryBytes === 0
+        ? widenServerWindows('/shortlink.streams.v1.')
+        : widenUploadWindows(flowControlWindowBytes, memorySizes(config).requestBytes / 2);
     this.#search = prepareSearch(config, dependencies);
     const clicks = prepareClicks(config, dependencies);
     const services = newServices(
