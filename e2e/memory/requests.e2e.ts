@@ -3,6 +3,7 @@
 // redirecting. The routes come from the operation table and the proto files.
 import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
+import type { ClientHttp2Session } from 'node:http2';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DescMethod } from '@bufbuild/protobuf';
@@ -100,15 +101,17 @@ beforeEach(({ task, skip }) => {
 });
 
 test('only eight uploads at a time get a large flow control window', async ({ onTestFinished }) => {
-  const windows = [];
+  const sessions: ClientHttp2Session[] = [];
   for (let i = 0; i < 12; i++) {
     const session = connectHttp2(`http://${confined.node.grpc}`);
     onTestFinished(() => session.destroy());
     session.request(callHeaders(StreamService.method.appendLarge, token));
-    await sendFrames(session, callHeaders(Health.method.check), framed(Buffer.alloc(0)));
-    windows.push(session.remoteSettings.initialWindowSize);
+    await once(session, 'remoteSettings');
+    // A response to a ping may overtake the settings, but the next one cannot.
+    for (let ping = 0; ping < 2; ping++) await new Promise((resolve) => session.ping(resolve));
+    sessions.push(session);
   }
-  expect(windows.filter((bytes) => bytes === 2 ** 22)).toHaveLength(8);
+  expect(sessions.filter(({ remoteSettings }) => remoteSettings.initialWindowSize === 2 ** 22)).toHaveLength(8);
 });
 
 test(`${burst} bodies at once for each HTTP reader`, async () => {

@@ -17,11 +17,11 @@ const append = callHeaders(StreamService.method.append);
 /** Starts a server that has a budget of two windows, and responds with the size of each request. */
 async function start() {
   onTestFinished(widenUploadWindows(wide, 2 * wide));
-  const server = createServer().on('stream', (stream) => {
+  const server = createServer().on('stream', (stream, { subscription }) => {
     let bytes = 0;
     stream.respond();
     stream.on('data', ({ length }) => (bytes += length)).on('error', () => {});
-    stream.on('end', () => stream.end(String(bytes)));
+    if (subscription === undefined) stream.on('end', () => stream.end(String(bytes)));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());
@@ -51,7 +51,7 @@ test('a connection has the large window only during an upload', async () => {
 
 test('connections share the budget, and return their part when they close', async () => {
   const open = await start();
-  const [first, second, third, fourth] = await Promise.all([open(), open(), open(), open()]);
+  const [first, second, third] = await Promise.all([open(), open(), open()]);
   const windowOfUpload = async (session: ClientHttp2Session) => {
     session.request(upload);
     return windowOf(session);
@@ -60,8 +60,27 @@ test('connections share the budget, and return their part when they close', asyn
   expect(await windowOfUpload(second)).toBe(wide);
   expect(await windowOfUpload(third)).toBe(narrow);
   first.destroy();
-  await windowOf(fourth);
-  expect(await windowOfUpload(fourth)).toBe(wide);
+  expect(await windowOf(third)).toBe(wide);
+});
+
+test('a call whose window has shrunk counts until it has been read, because it may hold its earlier window', async () => {
+  const open = await start();
+  const [first, second] = await Promise.all([open(), open()]);
+  const calls = [first.request(upload), first.request(upload)];
+  expect(await windowOf(first)).toBe(wide);
+  calls.push(first.request(append));
+  expect(await windowOf(first)).toBe(narrow);
+  second.request(upload);
+  expect(await windowOf(second)).toBe(narrow);
+  await Promise.all(calls.map(async (call) => text(call.end())));
+  expect(await windowOf(second)).toBe(wide);
+});
+
+test('subscriptions do not count once their request has been read', async () => {
+  const session = await (await start())();
+  for (let i = 0; i < 3; i++) session.request({ ...append, subscription: 'true' }).end();
+  session.request(upload);
+  expect(await windowOf(session)).toBe(wide);
 });
 
 test('an upload completes although other calls shrink its window below what it has sent', async () => {

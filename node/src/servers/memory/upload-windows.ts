@@ -10,8 +10,10 @@ const defaultWindowBytes = 65_535;
 
 interface Connection {
   readonly session: Http2Session;
-  calls: number;
+  /** The calls whose request has not been read completely. */
+  readonly calls: Set<ServerHttp2Stream>;
   uploads: number;
+  isWide: boolean;
   /** True until the client acknowledges the last change. */
   isChanging: boolean;
 }
@@ -19,24 +21,24 @@ interface Connection {
 /** Applies to all HTTP/2 servers of the calling thread. Returns a function that unsubscribes. */
 export function widenUploadWindows(windowBytes: number, budgetBytes: number): () => void {
   const connections = new WeakMap<Http2Session, Connection>();
-  const widened = new Set<Connection>();
+  const uploading = new Set<Connection>();
+  /** The calls that have had the large window. Shrinking it does not free what they have received. */
+  const charged = new Set<ServerHttp2Stream>();
+  const maxCalls = budgetBytes / windowBytes;
 
-  const fits = (connection: Connection): boolean => {
-    let { calls } = connection;
-    for (const other of widened) if (other !== connection) calls += other.calls;
-    return calls * windowBytes <= budgetBytes;
-  };
+  const fits = ({ calls }: Connection): boolean =>
+    Math.max(calls.size, charged.size) <= maxCalls && new Set([...charged, ...calls]).size <= maxCalls;
   const update = (connection: Connection): void => {
-    const { session } = connection;
-    if (session.destroyed) return;
-    const isWide = connection.uploads > 0 && fits(connection);
-    if (connection.isChanging || isWide === widened.has(connection)) return;
+    const { session, calls, uploads } = connection;
+    if (uploads > 0) uploading.add(connection);
+    else uploading.delete(connection);
+    const isWide = uploads > 0 && fits(connection);
+    if (session.destroyed || connection.isChanging || isWide === connection.isWide) return;
     if (isWide) {
-      widened.add(connection);
+      for (const call of calls) charged.add(call);
       session.setLocalWindowSize(windowBytes);
-    } else {
-      widened.delete(connection);
     }
+    connection.isWide = isWide;
     connection.isChanging = true;
     session.settings({ initialWindowSize: isWide ? windowBytes : defaultWindowBytes }, () => {
       connection.isChanging = false;
@@ -44,22 +46,26 @@ export function widenUploadWindows(windowBytes: number, budgetBytes: number): ()
     });
   };
   const open = (session: Http2Session): Connection => {
-    const connection = { session, calls: 0, uploads: 0, isChanging: false };
+    const connection: Connection = { session, calls: new Set(), uploads: 0, isWide: false, isChanging: false };
     connections.set(session, connection);
-    session.once('close', () => widened.delete(connection));
     return connection;
   };
   const onStream = (message: unknown): void => {
     const { stream, headers } = message as { stream: ServerHttp2Stream; headers: IncomingHttpHeaders };
     if (stream.session === undefined) return;
     const connection = connections.get(stream.session) ?? open(stream.session);
-    const count = (change: number): void => {
-      connection.calls += change;
-      if (headers[':path'] === uploadPath) connection.uploads += change;
+    const isUpload = headers[':path'] === uploadPath;
+    const release = (): void => {
+      if (!connection.calls.delete(stream)) return;
+      if (isUpload) connection.uploads--;
+      if (charged.delete(stream)) for (const other of uploading) update(other);
       update(connection);
     };
-    count(1);
-    stream.on('close', () => count(-1));
+    stream.on('end', release).on('close', release);
+    connection.calls.add(stream);
+    if (isUpload) connection.uploads++;
+    if (connection.isWide || connection.isChanging) charged.add(stream);
+    update(connection);
   };
   subscribe(streamStarted, onStream);
   return () => unsubscribe(streamStarted, onStream);
