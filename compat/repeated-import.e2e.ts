@@ -19,7 +19,7 @@ https://example.com/ticket,,1,ann@example.com
 https://example.com/ticket,,1,bob@example.com
 `;
 
-it.for(['0.5.0', '0.6.0'] as const)(
+it.for(['0.5.0', '0.6.0', '0.7.0'] as const)(
   'a repeated import finds the links of release %s, and separates its shared one-time link',
   { timeout: 20 * 60_000, tags: ['slow'] },
   async (version, { skip }) => {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds the commands of feature levels 4 to 7 for make-effects.ts. The commands reuse a few codes and names, so that they
+// Builds the commands of feature levels 4 to 8 for make-effects.ts. The commands reuse a few codes and names, so that they
 // operate on the same rows.
 import { clickCommands } from './click-commands.ts';
 import type { Command, Release, Shard } from './released-machine.ts';
@@ -43,8 +43,10 @@ export function featureCommands(release: Release, shard: Shard, n: number): Comm
     ifRevision: pick([undefined, undefined, 0], n >> 1),
   };
   return [
+    ...replaceCommands(release, shard, n),
     ...linkCommands(release, shard, n).map((command) => withExtension(release, command, n)),
     importCommand(n),
+    { type: 'useReserve' },
     ...controlCommands(release, n).map((command) => withExtension(release, command, n)),
     { type: 'writeRecord', dedup: release.dedup(), ...record },
     { type: 'collectRecords', keys },
@@ -101,6 +103,22 @@ function expiryCommands({ dedup, createLink, updateLink, deleteLink }: Release, 
   return [pick(changes, n), pick<Command>([retain, { type: 'expireLink', code }], n >> 1)];
 }
 
+/** Replaces a live or a deleted link as an import does, and gives it both a redirect status and `forwardQuery`. */
+function replaceCommands({ dedup, createLink, updateLink, deleteLink }: Release, shard: Shard, n: number): Command[] {
+  const code = 'replaced';
+  const history = historySettings(n);
+  const { link } = shard.read({ type: 'link', code });
+  if (link === undefined) return [{ ...createLink(code, { reuseDeadCodes: true }), history }];
+  const changed = { ...link, url: `https://replaced/${n}`, creatorId: pick(['ada', 'bob'], n) };
+  const target = { dedup: dedup(), code, ifCreator: link.creatorId, history };
+  const attributes = pick([{ redirectStatus: 301 }, { forwardQuery: true }], n);
+  return [
+    ...(n % 3 === 0 ? [{ ...deleteLink(code), history }] : []),
+    { type: 'replaceLink', ...target, link: changed, restores: n % 3 === 0 || n % 7 === 0 },
+    updateLink(code, { attributes, history, allowsQueryStatus: pick([true, undefined], n >> 1) }),
+  ];
+}
+
 function importCommand(n: number): Command {
   const code = `i${n % 5}`;
   const times = { createdAtMs: 5, updatedAtMs: 6, createRevision: 0, revision: 0 };
@@ -112,7 +130,8 @@ function importCommand(n: number): Command {
 function inFewSeries(command: Command, n: number): Command {
   const series = pick(['views', 'a\0c1'], n);
   const { delta, deltas } = command as { readonly delta?: object; readonly deltas?: readonly object[] };
-  const base = { ...command, coldLookups: [] };
+  // A generated floor consists of random bytes, which later click commands could not decode.
+  const base = { ...command, floor: undefined, coldLookups: [] };
   if (deltas !== undefined)
     return { ...base, writer: 'node', sequence: 1 + (n >> 1), deltas: [{ ...deltas[0], series }] };
   return delta === undefined ? { ...base, series } : { ...base, delta: { ...delta, series } };

@@ -21,6 +21,7 @@ import {
 } from './write-attribution.ts';
 import { writeCampaign, writeRestrictions, writeScimUsers, writeSharedClicks } from './write-campaigns.ts';
 import { writeFeatures } from './write-features.ts';
+import { invitedAccounts, writeImportUpdates, writeInvitations } from './write-invitations.ts';
 import { Writer } from './write-links.ts';
 import {
   accounts,
@@ -70,7 +71,10 @@ export async function formWithBackup(location: ClusterLocation): Promise<readonl
   mkdirSync(location.data);
   const { data, basePort } = location;
   const publicUrl = `http://127.0.0.1:${basePort + 100}`;
-  await using provider = await startOidcProvider({ redirectUri: `${publicUrl}/api/v1/session:callback`, accounts });
+  await using provider = await startOidcProvider({
+    redirectUri: `${publicUrl}/api/v1/session:callback`,
+    accounts: { ...accounts, ...invitedAccounts },
+  });
   const env = {
     ...backupEnv(data),
     ...authEnv(data),
@@ -85,6 +89,7 @@ export async function formWithBackup(location: ClusterLocation): Promise<readonl
       queries.push(...(await write(node, 1)));
     for (const write of [writeRestrictions, writeCampaign, writeRedirectSettings, writeBlockCauses])
       queries.push(...(await write(node)));
+    for (const write of [writeInvitations, writeImportUpdates]) queries.push(...(await write(node)));
     await writeScimUsers(node);
     await writeScimGroup(node);
     queries.push(...(await writeFormerDestination(node, 'v1-edited')));

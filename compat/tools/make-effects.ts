@@ -38,7 +38,7 @@ for (const [i, steps] of release.sample(release.coldHistory, { numRuns: splitHis
 writeFileSync(file, gzipSync(JSON.stringify(recorded), { level: 9 }));
 
 /**
- * Runs the steps on a source shard, with additional commands from feature levels 4 to 7. Then copies that shard into a target
+ * Runs the steps on a source shard, with additional commands from feature levels 4 to 8. Then copies that shard into a target
  * shard, and runs the steps again on the target.
  */
 async function recordSplit(steps: readonly Step[], history: number): Promise<object[]> {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Loads a release's state machine and test helpers. The module paths are those of release 0.6, and may differ in later
+// Loads a release's state machine and test helpers. The module paths are those of release 0.7, and may differ in later
 // releases.
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -24,7 +24,7 @@ export interface Shard {
   applyAll(...commands: readonly Command[]): readonly object[];
   coldChecked(command: Command): Command;
   findExpired(nowMs: number): readonly Command[];
-  read(operation: object): { readonly link?: { readonly createRevision: number } };
+  read(operation: object): { readonly link?: { readonly createRevision: number; readonly creatorId: string } };
   seal(): void;
 }
 
