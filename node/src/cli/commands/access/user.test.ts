@@ -167,6 +167,14 @@ test.each([false, true])('disabling by address revokes its keys (with single sig
   expect((await run('user list')).out).not.toContain('enabled');
 });
 
+test('JSON output lists the holder of an address key only on request', async () => {
+  await run('api-key create Newsletter --role editor --creator-id newsletter@example.com');
+  await signedIn(api, 'ann', ['members']);
+  expect(JSON.parse((await run('user list --output json')).out)).toMatchObject({ users: [{ name: 'ann' }] });
+  expect((await run('user list --output json --key-holders')).out).toContain('newsletter@example.com');
+  expect((await run('user list')).out).toContain('newsletter@example.com');
+});
+
 test('the list warns of a key that exceeds the role from single sign-on, until it is revoked', async () => {
   const email = 'ann@example.com';
   for (const role of ['admin', 'viewer']) await run(`api-key create ${role} --role ${role} --creator-id ${email}`);

@@ -27,10 +27,19 @@ export const userList = command({
   path: ['user', 'list'],
   summary: 'List people',
   args: [],
-  flags: clientFlags,
+  flags: {
+    'key-holders': {
+      kind: 'bool',
+      default: false,
+      help: 'In JSON output, also list email addresses that only have an API key, which may belong to an application.',
+    },
+    ...clientFlags,
+  },
   run: async ({ flags, io }) => {
     const users = await allPeople(clientOf(apiOf(flags)));
-    printResult(io, flags.output, { users }, () =>
+    // A script that disables every unknown user would permanently revoke the keys of applications.
+    const listed = users.filter(({ keysOnly }) => flags['key-holders'] || keysOnly !== true);
+    printResult(io, flags.output, { users: listed }, () =>
       renderTable(
         ['id', 'name', 'email', 'role', 'status', 'last sign-in'],
         users.map((user) =>
