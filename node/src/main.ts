@@ -4,6 +4,7 @@ import { getHeapStatistics } from 'node:v8';
 import { checkedHostPort } from '@shortlink/common/host-port.ts';
 import type { Logger } from 'pino';
 import { dataDirPaths, prepareDataDir, removePidFile, writePidFile } from './adapters/system/data-dir.ts';
+import { exitNow } from './adapters/system/exit-now.ts';
 import { newLogger } from './adapters/system/logger.ts';
 import { anonymousBytes } from './adapters/system/process-memory.ts';
 import { systemClock } from './adapters/system/system-clock.ts';
@@ -135,7 +136,7 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
   if (started === undefined) {
     logger.info({}, 'node stopped during startup');
     // Exiting while RocksDB is opening is safe, because it is equivalent to a power failure.
-    process.exit(0);
+    exitNow(0);
   }
   const { nodeId, shares } = started;
   parts.defer(holdPidFile(config));
@@ -243,5 +244,5 @@ function checkExposure(config: Config, authenticator: Authenticator): void {
 function exitWithError(logger: Logger, message: string): never {
   logger.fatal({}, message);
   process.stderr.write(`shortlink: ${message}\n`);
-  process.exit(1);
+  exitNow(1);
 }

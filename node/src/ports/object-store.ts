@@ -105,7 +105,7 @@ export interface StaleUploads {
  * handle this inconsistently and some hide one of the two.
  *
  * Every method throws ObjectStoreError on failure. The outcome of a failed mutation is unknown, unless the error kind
- * is `denied` or `invalid`.
+ * is `denied`, `invalid` or `unsupported`.
  */
 export interface ObjectStore {
   /** The minimum size of every upload part except the last. */
@@ -148,8 +148,10 @@ export const objectStoreErrorKinds = {
   corrupt: { retryable: true },
   /** The credentials are missing, wrong or lack a permission, or the store's certificate is not trusted. */
   denied: { retryable: false },
-  /** The request can never succeed, because a name or setting is invalid or the store lacks a feature. */
+  /** The request is rejected because of a name, a setting or the state of the bucket, such as a disabled key. */
   invalid: { retryable: false },
+  /** The store does not implement the request. */
+  unsupported: { retryable: false },
 } as const;
 
 export type ObjectStoreErrorKind = keyof typeof objectStoreErrorKinds;

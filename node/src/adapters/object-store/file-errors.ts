@@ -2,6 +2,8 @@
 // Converts file system errors (disk full, no permission, no hard links) to object store errors with advice for the
 // user.
 import { ObjectStoreError } from '../../ports/object-store.ts';
+import type { ObjectStoreErrorKind } from '../../ports/object-store.ts';
+import { propertyOf } from './call-failure.ts';
 
 /** Returns the error code of a failed system call, such as `ENOENT`, or undefined for other errors. */
 export function systemCode(error: unknown): string | undefined {
@@ -28,15 +30,21 @@ const advice: Readonly<Record<string, string>> = {
   ENFILE: 'raise the system’s open file limit',
 };
 const denied = ['EACCES', 'EROFS'];
-const unsuitable = ['EPERM', 'EXDEV', 'EMLINK', 'ENOTSUP', 'EOPNOTSUPP'];
+const unsupported = ['EXDEV', 'EMLINK', 'ENOTSUP', 'EOPNOTSUPP'];
 
 /** Converts a file system error to an ObjectStoreError. An ObjectStoreError is returned unchanged. */
 export function fromFileError(directory: string, error: unknown): Error {
   if (error instanceof ObjectStoreError) return error;
   const code = systemCode(error);
   if (code === undefined) return error instanceof Error ? error : new Error(String(error));
-  const kind = denied.includes(code) ? 'denied' : unsuitable.includes(code) ? 'invalid' : 'unavailable';
   const reason = error instanceof Error ? error.message : code;
   const message = `the object store in ${directory}: ${reason}; ${advice[code] ?? 'check the disk'}`;
-  return new ObjectStoreError(kind, message, { cause: error });
+  return new ObjectStoreError(kindOf(code, propertyOf(error, 'syscall')), message, { cause: error });
+}
+
+function kindOf(code: string, syscall: unknown): ObjectStoreErrorKind {
+  // link(2) returns EPERM if the file system has no hard links. Other calls return it for an immutable file.
+  if (code === 'EPERM') return syscall === 'link' ? 'unsupported' : 'invalid';
+  if (denied.includes(code)) return 'denied';
+  return unsupported.includes(code) ? 'unsupported' : 'unavailable';
 }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import { execFileSync } from 'node:child_process';
 import {
+  closeSync,
+  openSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -122,6 +125,20 @@ describe('a file store call', () => {
     await expect.poll(uploads).toEqual([]);
   });
 
+  it('that hangs leaves threads for other stores, however often it is retried', async () => {
+    const fifo = join(root(), 'blocked');
+    execFileSync('mkfifo', [fifo]);
+    for (let attempt = 0; attempt < 16; attempt++) {
+      const read = FileObjectStore.reopen(root()).get('blocked', { ...get, timeoutMs: 5 });
+      await expect(read).rejects.toMatchObject({ kind: 'timeout' });
+    }
+    const other = await FileObjectStore.open(join(directory, 'other'));
+    expect(await other.put('a', utf8('x'), call)).toBe('created');
+    const writer = openSync(fifo, 'r+');
+    expect(await store.put('a', utf8('x'), call)).toBe('created');
+    closeSync(writer);
+  });
+
   it('fails once the store is closed', async () => {
     await store.close();
     await expect(store.get('a', get)).rejects.toMatchObject({ kind: 'unavailable' });
@@ -142,7 +159,7 @@ describe('fromFileError', () => {
   it.each([
     ['ENOSPC', 'unavailable', 'free up disk space'],
     ['EACCES', 'denied', 'read and write'],
-    ['EXDEV', 'invalid', 'mount point'],
+    ['EXDEV', 'unsupported', 'mount point'],
     ['EPERM', 'invalid', 'hard links'],
     ['EIO', 'unavailable', 'check the disk'],
   ])('maps %s to the error kind %s, with advice in the message', (code, kind, advice) => {

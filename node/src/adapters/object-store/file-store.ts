@@ -30,7 +30,7 @@ import type {
   StoreCallOptions,
   UploadOptions,
 } from '../../ports/object-store.ts';
-import { systemTimers } from '../system/system-timers.ts';
+import { runFileCall } from './file-calls.ts';
 import { fromFileError, isAbsent, systemCode } from './file-errors.ts';
 import { namesAfter } from './file-names.ts';
 import { pathExists, pruneDirectories, publish, syncDirectories } from './file-publish.ts';
@@ -43,6 +43,7 @@ import { abortStale, FileUpload, sweep } from './file-upload.ts';
 const uploadsDirectory = '.uploads';
 /** Uploads that are unmodified for this long are assumed to belong to crashed writers. */
 const sweepAfterMs = 24 * 60 * 60_000;
+const openTimeoutMs = 60_000;
 
 /**
  * Stores objects as files under one directory, for processes that share a file system with hard links. An object is
@@ -73,23 +74,26 @@ export class FileObjectStore implements ObjectStore {
   }
 
   /**
-   * Opens a store that was set up earlier. If it is missing, nothing is created, and calls fail until it returns.
-   * @throws ObjectStoreError
+   * Opens a store that was set up earlier, without waiting for its directory. If that is missing or hung, nothing is
+   * created, and calls fail until it returns.
    */
-  static async reopen(directory: string): Promise<FileObjectStore> {
-    return (await FileObjectStore.isAt(directory))
-      ? FileObjectStore.open(directory)
-      : FileObjectStore.forReading(directory);
+  static reopen(directory: string): FileObjectStore {
+    const store = new FileObjectStore(resolve(directory));
+    // The next start repeats a failed sweep.
+    void store.#call('sweep', openTimeoutMs, async () => store.#sweep()).catch(() => undefined);
+    return store;
   }
 
   /** Creates the directory if necessary, and removes the uploads of crashed writers. @throws ObjectStoreError */
   static async open(directory: string): Promise<FileObjectStore> {
     const store = new FileObjectStore(resolve(directory));
     try {
-      const made = await mkdir(store.#uploads, { recursive: true, mode: 0o700 });
-      if (made !== undefined)
-        await syncDirectories(dirname(made), relative(dirname(made), join(store.#uploads, 'any')));
-      await sweep(store.#uploads, Date.now() - sweepAfterMs);
+      await runFileCall({ directory: store.#root, what: 'open', timeoutMs: openTimeoutMs }, async () => {
+        const made = await mkdir(store.#uploads, { recursive: true, mode: 0o700 });
+        if (made !== undefined)
+          await syncDirectories(dirname(made), relative(dirname(made), join(store.#uploads, 'any')));
+        await store.#sweep();
+      });
     } catch (error) {
       throw fromFileError(store.#root, error);
     }
@@ -208,11 +212,19 @@ export class FileObjectStore implements ObjectStore {
   async #call<T>(what: string, timeoutMs: number, work: () => Promise<T>): Promise<T> {
     if (this.#isClosed) throw new ObjectStoreError('unavailable', `${what}: the object store is closed`);
     try {
-      return await withDeadline(what, timeoutMs, work());
+      return await runFileCall({ directory: this.#root, what, timeoutMs }, async () =>
+        work().catch(async (error: unknown) => {
+          if (isAbsent(error)) await this.#requireStore();
+          throw error;
+        }),
+      );
     } catch (error) {
-      if (isAbsent(error)) await this.#requireStore();
       throw fromFileError(this.#root, error);
     }
+  }
+
+  async #sweep(): Promise<void> {
+    await sweep(this.#uploads, Date.now() - sweepAfterMs);
   }
 
   async #read(name: string, rangeOf: (size: number) => ByteRange): Promise<Uint8Array | undefined> {
@@ -295,20 +307,4 @@ async function readRange(name: string, file: FileHandle, { offset, length }: Byt
     done += bytesRead;
   }
   return out;
-}
-
-/**
- * Waits for work that cannot be cancelled.
- * @throws ObjectStoreError `timeout` if it takes too long. The work continues, and its outcome is unknown.
- */
-async function withDeadline<T>(what: string, timeoutMs: number, work: Promise<T>): Promise<T> {
-  const late = Promise.withResolvers<never>();
-  const cancel = systemTimers.after(timeoutMs, () => {
-    late.reject(new ObjectStoreError('timeout', `${what}: timed out after ${timeoutMs} ms; the outcome is unknown`));
-  });
-  try {
-    return await Promise.race([work, late.promise]);
-  } finally {
-    cancel();
-  }
 }

@@ -114,7 +114,7 @@ export async function abortStale(uploads: string, stale: StaleUploads): Promise<
 export async function sweep(uploads: string, untouchedSinceMs: number): Promise<void> {
   for (const entry of await readdir(uploads)) {
     const path = join(uploads, entry);
-    const touchedMs = Math.max(...(await Promise.all([path, join(path, 'data')].map(modifiedMs))));
+    const touchedMs = Math.max(await modifiedMs(path), await modifiedMs(join(path, 'data')));
     if (touchedMs < untouchedSinceMs) await rm(path, { recursive: true, force: true });
   }
 }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Configures the AWS SDK's S3 client: endpoint, region, credentials, checksums and connections.
+import { globalAgent } from 'node:https';
+import type { AgentOptions } from 'node:https';
 import { S3Client } from '@aws-sdk/client-s3';
 import type { BucketSettings } from './bucket-calls.ts';
 import { CredentialsFile } from './s3-credentials.ts';
@@ -28,16 +30,12 @@ export interface S3Settings extends BucketSettings {
 /** The region to use if an endpoint is set but no region is. S3 servers that have no regions accept this value. */
 const defaultRegion = 'us-east-1';
 const connectionTimeoutMs = 5000;
-/**
- * The HTTP agent has no socket limit, because `BucketCalls` already limits concurrency. With a limit, the agent would queue
- * requests, and the SDK would count their time in the queue towards the connection timeout.
- */
-const agent = { maxSockets: Number.POSITIVE_INFINITY };
 
 export function newS3Client(settings: S3Settings): S3Client {
   const { endpoint, credentialsFile } = settings;
   const region = settings.region === '' && endpoint !== '' ? defaultRegion : settings.region;
   const file = credentialsFile === '' ? undefined : new CredentialsFile(credentialsFile);
+  const agent = agentOptions();
   return new S3Client({
     ...(endpoint === '' ? {} : { endpoint }),
     ...(region === '' ? {} : { region }),
@@ -53,4 +51,14 @@ export function newS3Client(settings: S3Settings): S3Client {
     expectContinueHeader: false,
     requestHandler: { connectionTimeout: connectionTimeoutMs, httpAgent: agent, httpsAgent: agent },
   });
+}
+
+function agentOptions(): AgentOptions {
+  return {
+    // `BucketCalls` already limits concurrency. With a socket limit, the agent would queue requests, and the SDK would
+    // count their time in the queue towards the connection timeout.
+    maxSockets: Number.POSITIVE_INFINITY,
+    // Node.js applies NODE_USE_ENV_PROXY only to its global agents, which the SDK does not use.
+    proxyEnv: globalAgent.options.proxyEnv,
+  };
 }

@@ -67,7 +67,7 @@ const meanings: Readonly<Record<string, Meaning>> = {
   ObjectParentIsFile: { kind: 'invalid', advice: 'an object cannot be nested under another object' },
   ExistingObjectIsDirectory: { kind: 'invalid', advice: 'an object cannot be nested under another object' },
   NotImplemented: {
-    kind: 'invalid',
+    kind: 'unsupported',
     advice: 'the object store lacks a required feature: run shortlink object-store check',
   },
   PermanentRedirect: region,

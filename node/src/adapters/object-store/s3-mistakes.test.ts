@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:https';
+import { createServer, globalAgent } from 'node:https';
 import type { Server } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { hasOpenssl, makePair } from '@shortlink/common/testing/certificates.ts';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runCli } from '../../cli/testing/fake-io.ts';
 import type { ObjectStoreErrorKind } from '../../ports/object-store.ts';
 import { BucketCalls } from './bucket-calls.ts';
@@ -45,6 +45,21 @@ const errorWith = (kind: ObjectStoreErrorKind, ...words: readonly string[]) => (
   kind,
   retryable: kind === 'unavailable',
   message: expect.stringMatching(new RegExp(`^list in s3://chunks/p/: [^\\n]*${words.join('[^\\n]*')}[^\\n]*$`)),
+});
+
+it.each([
+  { exempt: '', proxied: 1 },
+  { exempt: '127.0.0.1', proxied: 0 },
+])('with NO_PROXY=$exempt, the proxy of Node.js gets $proxied requests', async (row) => {
+  const proxy = new StubS3();
+  await proxy.listen();
+  const { proxyEnv } = globalAgent.options;
+  onTestFinished(() => void (globalAgent.options.proxyEnv = proxyEnv));
+  globalAgent.options.proxyEnv = { HTTP_PROXY: proxy.settings().endpoint, NO_PROXY: row.exempt };
+  await failure({});
+  await proxy.close();
+  expect(proxy.requests).toHaveLength(row.proxied);
+  expect(stub.requests).toHaveLength(1 - row.proxied);
 });
 
 describe('S3ObjectStore with a configuration error', () => {

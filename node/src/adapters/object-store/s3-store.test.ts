@@ -138,7 +138,7 @@ describe('handling of responses to writes', () => {
     [403, 'SomethingNew', 'denied'],
     [404, 'NoSuchBucket', 'invalid'],
     [400, 'AuthorizationHeaderMalformed', 'invalid'],
-    [501, 'NotImplemented', 'invalid'],
+    [501, 'NotImplemented', 'unsupported'],
     [400, 'SomethingNew', 'invalid'],
   ])("%d %s maps to the error kind %s, and the error includes the server's message", async (status, code, kind) => {
     stub.script(errorResponse(status, code));

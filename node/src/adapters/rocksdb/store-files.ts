@@ -33,11 +33,9 @@ export function findStore(path: string): 'missing' | 'present' {
   // A crash during database creation leaves only the first manifest. Ignore that manifest, because the database had no
   // data yet.
   const left = names.find((name) => /^\d+\.(?:sst|log)$/.test(name) || /^MANIFEST-(?!0*1$)/.test(name));
-  if (left !== undefined) throw new StoreCorruptError(`${path} contains ${left} but no CURRENT file; ${advice}`);
+  if (left !== undefined) throw new StoreCorruptError(`${path} contains ${left} but no CURRENT file`);
   return 'missing';
 }
-
-const advice = 'delete this node’s data so that it rejoins as a new replica';
 
 /**
  * Checks the manifest and the write-ahead logs, and records any torn tail that it accepts. @throws StoreCorruptError
@@ -55,7 +53,7 @@ export function checkStoreFiles(path: string, found: 'missing' | 'present'): Wal
   const check = checkWal(path, accepted);
   if (check.kind === 'corrupt') {
     throw new StoreCorruptError(
-      `the log ${join(path, check.file)} is corrupt at byte ${check.offset}: ${check.reason}; ${advice}`,
+      `the log ${join(path, check.file)} is corrupt at byte ${check.offset}: ${check.reason}`,
     );
   }
   if (check.kind === 'tornTail') {
@@ -74,7 +72,7 @@ export function checkStoreFiles(path: string, found: 'missing' | 'present'): Wal
  */
 function checkLogExists(path: string): void {
   if (namesIn(path).some((name) => /^(?:\d+\.log|MANIFEST-0*1)$/.test(name))) return;
-  throw new StoreCorruptError(`${path} contains a database but no write-ahead log (*.log); ${advice}`);
+  throw new StoreCorruptError(`${path} contains a database but no write-ahead log (*.log)`);
 }
 
 /**
@@ -87,9 +85,7 @@ function checkManifestSize(path: string): void {
   const manifest = join(path, name);
   const size = statSync(manifest, { throwIfNoEntry: false })?.size ?? 0;
   if (size < Number(recorded)) {
-    throw new StoreCorruptError(
-      `${manifest} is truncated: found ${size} bytes, expected at least ${recorded}; ${advice}`,
-    );
+    throw new StoreCorruptError(`${manifest} is truncated: found ${size} bytes, expected at least ${recorded}`);
   }
 }
 

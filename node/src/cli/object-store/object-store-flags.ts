@@ -37,5 +37,7 @@ export function objectStoreSettings(
 export function objectStoreProblem(error: unknown): unknown {
   if (!(error instanceof ObjectStoreError)) return error;
   const exit = error.retryable ? 'unavailable' : 'failed';
-  return new CliError(error.kind === 'invalid' ? 'usage' : exit, error.message, { cause: error });
+  return new CliError(error.kind === 'invalid' || error.kind === 'unsupported' ? 'usage' : exit, error.message, {
+    cause: error,
+  });
 }

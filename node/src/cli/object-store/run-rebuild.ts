@@ -46,12 +46,18 @@ export function printProblems({ problems, damaged }: RebuildReport, io: Io): voi
  */
 export function warnOfRollback(
   { atMs, backup }: Pick<RebuildRequest, 'atMs' | 'backup'>,
-  { imported, shards }: RebuildReport,
+  { from, imported, shards, newerCheckpointAtMs }: RebuildReport,
   io: Io,
 ): readonly string[] {
   if (atMs === undefined && backup === undefined)
     return imported === true && shards.every(({ asOfMs }) => asOfMs !== null) ? [] : [linkRollbackWarning];
   io.err(linkRollbackWarning);
+  if (newerCheckpointAtMs !== undefined) {
+    io.err(
+      `shortlink: warning: the object store has a checkpoint of ${new Date(newerCheckpointAtMs).toISOString()}, which is newer ` +
+        `than this backup. To keep the later writes, restore from objectStore.url instead: replace --backup with --cluster ${from} --again`,
+    );
+  }
   return [];
 }
 

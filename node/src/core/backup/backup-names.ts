@@ -41,6 +41,11 @@ export function livenessProbeName(cluster: ClusterId): string {
   return `${clusterPrefix(cluster)}liveness/probe`;
 }
 
+/** Returns the name of the object that a running cluster creates if it cannot delete the liveness probe. */
+export function livenessResponseName(cluster: ClusterId): string {
+  return `${clusterPrefix(cluster)}liveness/response`;
+}
+
 export function livenessIntervalPrefix(cluster: ClusterId): string {
   return `${clusterPrefix(cluster)}liveness/interval/`;
 }

@@ -35,7 +35,7 @@ export class Bench {
   readonly call: StoreCallOptions;
   readonly #random: Random;
   readonly #prefix: string;
-  readonly #uploads: ObjectUpload[] = [];
+  readonly #uploads = new Set<ObjectUpload>();
   #names = 0;
 
   constructor(store: ObjectStore, random: Random, effort: Effort, call: StoreCallOptions) {
@@ -77,7 +77,7 @@ export class Bench {
   async upload(name: string, parts: readonly Uint8Array[]): Promise<ObjectUpload> {
     const partBytes = Math.max(this.store.minPartBytes, parts[0]?.length ?? 0);
     const upload = await this.store.startUpload(name, { ...this.call, partBytes });
-    this.#uploads.push(upload);
+    this.#uploads.add(upload);
     for (const [i, part] of parts.entries()) await upload.writePart(i + 1, part, this.call);
     return upload;
   }
@@ -106,8 +106,14 @@ export class Bench {
 
   /** Removes everything that the check has created. @throws ObjectStoreError */
   async cleanUp(): Promise<void> {
-    for (const upload of this.#uploads) await upload.abort(this.call);
-    for (const name of await this.list(this.#prefix)) await this.store.delete(`${this.#prefix}/${name}`, this.call);
+    try {
+      for (const upload of this.#uploads) {
+        await upload.abort(this.call);
+        this.#uploads.delete(upload);
+      }
+    } finally {
+      for (const name of await this.list(this.#prefix)) await this.store.delete(`${this.#prefix}/${name}`, this.call);
+    }
   }
 }
 

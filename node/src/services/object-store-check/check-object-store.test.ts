@@ -339,7 +339,7 @@ describe('a store with failing requests', () => {
   it('is rated unsafe if it rejects writes with NotImplemented', async () => {
     const store = changed(conforming().store, {
       put: async () => {
-        throw new ObjectStoreError('invalid', '501 NotImplemented');
+        throw new ObjectStoreError('unsupported', '501 NotImplemented');
       },
     });
     expect((await check(store, 'short')).verdict).toBe('unsafe');

@@ -91,8 +91,36 @@ export async function checkObjectStore(
   random: Random,
   options: CheckOptions,
 ): Promise<StoreReport> {
-  const { scope, timeoutMs, onProgress, onResult } = options;
-  const bench = new Bench(store, random, efforts[scope], { timeoutMs });
+  return new RepeatedCheck(random, options).run(store);
+}
+
+/** Checks one store repeatedly, but writes no new test objects until the previous ones have been deleted. */
+export class RepeatedCheck {
+  readonly #random: Random;
+  readonly #options: CheckOptions;
+  #previous: { readonly bench: Bench; readonly report: StoreReport } | undefined;
+
+  constructor(random: Random, options: CheckOptions) {
+    this.#random = random;
+    this.#options = options;
+  }
+
+  /** Like `checkObjectStore`, but returns the previous report while its objects cannot be deleted. */
+  async run(store: ObjectStore): Promise<StoreReport> {
+    if (this.#previous?.report.leftBehind !== undefined) {
+      const leftBehind = await tryCleanUp(this.#previous.bench);
+      if (leftBehind !== undefined) return { ...this.#previous.report, leftBehind };
+    }
+    this.#previous = undefined;
+    const { scope, timeoutMs } = this.#options;
+    const bench = new Bench(store, this.#random, efforts[scope], { timeoutMs });
+    const report = await runChecks(bench, this.#options);
+    this.#previous = { bench, report };
+    return report;
+  }
+}
+
+async function runChecks(bench: Bench, { scope, onProgress, onResult }: CheckOptions): Promise<StoreReport> {
   const chosen = promises.filter((guarantee) => scope === 'full' || guarantee.isNeeded);
   const reports: GuaranteeReport[] = [];
   try {
@@ -146,13 +174,16 @@ async function reportOn({ id, title, isNeeded, run }: GuaranteeCheck, bench: Ben
     return { id, title, isNeeded, verdict: isPassed ? 'kept' : 'broken', detail };
   } catch (error) {
     if (!(error instanceof ObjectStoreError)) throw error;
-    return { id, title, isNeeded, ...verdictOn(error) };
+    return { id, title, isNeeded, verdict: isViolation(error, isNeeded) ? 'broken' : 'unknown', detail: error.message };
   }
 }
 
-/** An unsupported call, or wrong or truncated data, violates the guarantee. Other errors are inconclusive. */
-function verdictOn({ kind, message }: ObjectStoreError): Pick<GuaranteeReport, 'verdict' | 'detail'> {
-  return { verdict: kind === 'invalid' || kind === 'corrupt' ? 'broken' : 'unknown', detail: message };
+/**
+ * Only an unimplemented call, or wrong or truncated data, proves a store unsafe. A safe store may also reject requests,
+ * for example while its encryption key is disabled. Such a rejection does show that an optional feature is unusable.
+ */
+function isViolation({ kind }: ObjectStoreError, isNeeded: boolean): boolean {
+  return kind === 'unsupported' || kind === 'corrupt' || (kind === 'invalid' && !isNeeded);
 }
 
 function overall(reports: readonly GuaranteeReport[]): StoreReport['verdict'] {

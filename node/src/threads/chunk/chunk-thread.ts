@@ -30,7 +30,7 @@ import { portChannel, soon } from '../shared/port-channel.ts';
 import { ThreadRoot } from '../shared/thread-root.ts';
 import { meteredChunks } from './chunk-metrics.ts';
 import { chunkWorkSettings } from './chunk-settings.ts';
-import { objectStoreIsOwn, objectStoreIsSafe } from './object-store-gate.ts';
+import { openGate } from './object-store-gate.ts';
 import { openBackups } from './open-backups.ts';
 import { openOwnStore } from './open-own-store.ts';
 
@@ -40,27 +40,6 @@ const { parts, metrics, logger, fatal } = root;
 const reportIntervalMs = 1000;
 /** Lowers the thread's priority so that, under load, it gets a third as much CPU as a thread that serves requests. */
 const niceIncrement = 5;
-
-/**
- * Enables uploads once the object store passes its safety check, and either has this cluster's objects or is being
- * repaired. Until then, replicas only compare the digests of sealed generations.
- */
-async function openGate(
-  gate: { isSafe: boolean; isOpen: boolean },
-  storeHealth: ObjectStoreHealth,
-  context: ChunkContext,
-  problems: ProblemReporter,
-): Promise<void> {
-  let isStopping = false;
-  parts.defer(() => void (isStopping = true));
-  const onProblem = (why: string): void => storeHealth.closed(why);
-  const onUnsafe = (verdict: string): void => problems.watch(() => problemIf('ObjectStoreUnsafe', verdict));
-  const checks = { random: context.random, logger, onProblem, onUnsafe, isStopped: () => isStopping || gate.isOpen };
-  gate.isSafe = await objectStoreIsSafe(context.objects, checks);
-  storeHealth.closed(undefined);
-  if (gate.isSafe && (await objectStoreIsOwn(context, checks))) gate.isOpen = true;
-  storeHealth.closed(undefined);
-}
 
 /** Has the main thread start the cold thread once the cluster has a chunk, because this node may never get a copy. */
 function announcingChunks(observer: ChunkObserver): ChunkObserver {
@@ -139,7 +118,8 @@ root.run(async () => {
   });
   const problems = reportProblems(engine, context, storeHealth);
   problems.watch(() => [...progress.all, ...driver.backupProblems]);
-  void openGate(gate, storeHealth, context, problems).catch(fatal);
+  const onUnsafe = (verdict: string): void => problems.watch(() => problemIf('ObjectStoreUnsafe', verdict));
+  void openGate(gate, storeHealth, context, { logger, onUnsafe, isStopping: () => parts.disposed }).catch(fatal);
   parts.defer(await watchSalvageMarker(ports));
   driver.start();
   parts.defer(() => driver.stop());

@@ -17,6 +17,7 @@ function start() {
   const gate: ObjectStoreGate = {
     random: new SimRandom(1),
     logger: pino({ enabled: false }),
+    sleep: () => expect.unreachable('the check was repeated'),
     onProblem: (why) => expect.unreachable(why),
     onUnsafe: (verdict) => void verdicts.push(verdict),
     isStopped: () => false,
@@ -24,14 +25,16 @@ function start() {
   return { store, gate, verdicts };
 }
 
-test('a node rejects a store that accepts every create', async () => {
+test('a node keeps running, but never writes to a store that accepts every create', async () => {
   const { store, gate } = start();
   vi.spyOn(store, 'put').mockResolvedValue('created');
-  await expect(objectStoreIsSafe(store, gate)).rejects.toThrow(/^UNSAFE/);
+  const onProblem = vi.fn<ObjectStoreGate['onProblem']>();
+  expect(await objectStoreIsSafe(store, { ...gate, onProblem })).toBe(false);
+  expect(onProblem).toHaveBeenCalledWith(expect.stringContaining('restart the node. UNSAFE'));
 });
 
 test.each([
-  ['invalid', [expect.stringMatching(/^UNSAFE.*paginated listings/)]],
+  ['unsupported', [expect.stringMatching(/^UNSAFE.*paginated listings/)]],
   ['unavailable', []],
 ] as const)('a node uses a store that release 0.6 accepted, if pagination fails as %s', async (kind, expected) => {
   const { store, gate, verdicts } = start();

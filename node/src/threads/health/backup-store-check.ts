@@ -9,11 +9,7 @@ import type { Clock } from '../../ports/clock.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import type { ObjectStore } from '../../ports/object-store.ts';
 import type { Random } from '../../ports/random.ts';
-import {
-  checkObjectStore,
-  enforcedVerdict,
-  verdictLine,
-} from '../../services/object-store-check/check-object-store.ts';
+import { enforcedVerdict, RepeatedCheck, verdictLine } from '../../services/object-store-check/check-object-store.ts';
 
 interface CheckTools {
   readonly openStore: () => Promise<ObjectStore>;
@@ -23,11 +19,12 @@ interface CheckTools {
 
 const timeoutMs = 15_000;
 const retryMinMs = 10_000;
-/** A check that has written objects may be unable to delete them, so such checks become rare. */
+/** A versioned bucket keeps deleted test objects, so checks that write any become rare. */
 const retryMaxMs = 24 * 3_600_000;
 
 export class BackupStoreCheck implements StoreCheck {
   readonly #tools: CheckTools;
+  readonly #repeated: RepeatedCheck;
   #unsafe: string | undefined;
   #isRejected = false;
   #unknown: string | undefined = 'the backup store has not been checked yet';
@@ -37,6 +34,7 @@ export class BackupStoreCheck implements StoreCheck {
 
   constructor(tools: CheckTools) {
     this.#tools = tools;
+    this.#repeated = new RepeatedCheck(tools.random, { scope: 'short', timeoutMs });
   }
 
   get problems(): readonly HealthProblem[] {
@@ -65,9 +63,8 @@ export class BackupStoreCheck implements StoreCheck {
   }
 
   async #check(): Promise<void> {
-    const { openStore, random } = this.#tools;
     try {
-      const report = await checkObjectStore(await openStore(), random, { scope: 'short', timeoutMs });
+      const report = await this.#repeated.run(await this.#tools.openStore());
       const text = `the check of the backup store (backup.url) returned ${verdictLine(report)}`;
       this.#unknown = report.verdict === 'unknown' ? text : undefined;
       if (report.verdict !== 'unknown') this.#unsafe = report.verdict === 'unsafe' ? text : undefined;

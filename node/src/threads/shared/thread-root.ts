@@ -12,6 +12,7 @@ import { LocalMetrics } from '../../telemetry/local-metrics.ts';
 import type { ThreadName } from '../../telemetry/metrics.ts';
 import { startCollector } from '../memory/collector.ts';
 import type { CommonReport, StopThreadCommand } from './messages.ts';
+import { withRecoveryAdvice } from './recovery-advice.ts';
 import { startFailure } from './start-failure.ts';
 
 export interface ThreadRootOptions {
@@ -50,11 +51,11 @@ export class ThreadRoot<Data extends { readonly config: Config }, Order, Report 
 
   /** Makes the process exit with this error. */
   readonly fatal = (error: unknown): void => {
-    this.#send({ type: 'fatal', message: this.#textOf(error) });
+    this.#send({ type: 'fatal', message: withRecoveryAdvice(this.#textOf(error), error, this.data.config) });
   };
 
   readonly #startFailed = (error: unknown): void => {
-    this.#send({ type: 'fatal', message: startFailure(error) });
+    this.#send({ type: 'fatal', message: withRecoveryAdvice(startFailure(error), error, this.data.config) });
   };
 
   /** Runs `start`, which returns a command handler. Every command except `stop` is then passed to that handler. */

@@ -202,9 +202,10 @@ async function holdsData(dataDir: string, mayReplace: boolean): Promise<boolean>
   try {
     return !(await isUnusedVolume(dataDir));
   } catch (error) {
-    if (error instanceof StoreCorruptError && mayReplace) return true;
-    if (error instanceof StoreFailedError || error instanceof StoreCorruptError)
-      throw new CliError('conflict', error.message, { cause: error });
-    throw error;
+    if (error instanceof StoreFailedError) throw new CliError('conflict', error.message, { cause: error });
+    if (!(error instanceof StoreCorruptError)) throw error;
+    if (mayReplace) return true;
+    const advice = 'see "Replace a lost or corrupt volume" in docs/operations/node-failure.md';
+    throw new CliError('conflict', `${error.message}; ${advice}`, { cause: error });
   }
 }

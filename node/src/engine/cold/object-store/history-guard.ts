@@ -58,6 +58,8 @@ export interface StoredHistory {
 
 const metaTimeoutMs = 5000;
 const deleteTimeoutMs = 20_000;
+/** Tokens accumulate while deletions fail, and hung deletions must not occupy every connection. */
+const maxDeletions = 8;
 const nonceBytes = 8;
 const divergedMessage =
   'the object store contains another history of this cluster, because its volumes were rolled back or cloned; ' +
@@ -169,7 +171,8 @@ export class HistoryGuard {
     const next = await this.#advance(current.sequence, current.sequence + 1);
     await this.#store(clusterId, next);
     // A failed deletion must not prevent a checkpoint. The next call repeats it.
-    void Promise.allSettled(older.map(async (sequence) => this.#delete(historyName(clusterId, 'token', sequence))));
+    const oldest = older.slice(-maxDeletions);
+    void Promise.allSettled(oldest.map(async (sequence) => this.#delete(historyName(clusterId, 'token', sequence))));
     return { timeline, sequence: next.sequence };
   }
 

@@ -36,14 +36,15 @@ export class HistoryWatch {
   }
 
   round({ clusterId, terms }: NodeRole): void {
-    const { clock, history, supersession, mayWrite } = this.#context;
+    const { clock, history, supersession } = this.#context;
     const nowMs = clock.monotonicMs();
     const isSettled = this.#isOwn && history.pause === undefined;
     if (nowMs - this.#checkedAtMs >= (isSettled ? this.#checkEveryMs : this.#probeEveryMs)) {
       this.#checkedAtMs = nowMs;
       this.#checks.start('checking whether the cluster was replaced', async () => this.#check(clusterId));
     }
-    const responds = terms.size > 0 && mayWrite() && supersession.message === undefined;
+    // A node whose uploads are paused is still running.
+    const responds = terms.size > 0 && supersession.message === undefined;
     if (responds && nowMs - this.#probedAtMs >= this.#probeEveryMs) {
       this.#probedAtMs = nowMs;
       this.#probes.start('checking for a restore', async () => this.#respond(clusterId));
@@ -60,7 +61,7 @@ export class HistoryWatch {
 
   async #respond(clusterId: ClusterId): Promise<void> {
     await respondToProbe(this.#context, clusterId);
-    if (this.#isAnnounced) return;
+    if (this.#isAnnounced || !this.#context.mayWrite()) return;
     await announceLiveness(this.#context, clusterId, this.#probeEveryMs);
     this.#isAnnounced = true;
   }

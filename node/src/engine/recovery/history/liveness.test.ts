@@ -2,11 +2,13 @@
 // @module-tag integration
 import { defined } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
+import type { ObjectFaults } from '../../../../sim/object-store/object-faults.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import { clusterWithBackups, putKey } from '../backup/testing/keys.ts';
 import type { RebuildContext } from '../restore/rebuild-context.ts';
 import { backedUpCluster } from '../restore/testing/backed-up-cluster.ts';
 import { rebuildContext, rebuildInMemory } from '../restore/testing/rebuild-in-memory.ts';
+import { announceLiveness } from './liveness.ts';
 import { keep, pausesOf, restoredValues, runFor } from './testing/two-histories.ts';
 
 /** Returns the context of a restore during whose waits the cluster runs. */
@@ -34,6 +36,18 @@ it('a restore does not supersede an idle cluster, but ignores a survivor without
   await runFor(chunks);
   await rebuildInMemory(beside(chunks), 1);
   expect(chunks.objects('superseded-by')).toHaveLength(1);
+});
+
+it('a cluster that ignores the probe is detected by its checkpoints', async () => {
+  const faults: ObjectFaults = {
+    next: (_, name) => ({ delayMs: 0, fault: name.endsWith('liveness/probe') ? 'torn' : undefined }),
+  };
+  const chunks = await clusterWithBackups({ nodes: 1, faults });
+  const context = beside(chunks);
+  await runFor(chunks);
+  await announceLiveness(context.from, defined(chunks.nodes[0]?.engine.volume.clusterId, 'cluster ID'), 1000);
+  await putKey(chunks, 0, 'first');
+  await expect(rebuildInMemory(context, 1)).rejects.toThrow('is still running');
 });
 
 it('a backup is not restored into the object store of its running cluster', async () => {

@@ -11,6 +11,7 @@ import {
 import type { BackupDocument, CheckpointManifest, ShardManifest } from '../../../core/backup/manifests.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ShardInfo } from '../../../core/cluster/cluster-map.ts';
+import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { getDocument, listSequence } from '../../cold/object-store/documents.ts';
 import { damageOfBytes } from '../backup/damage.ts';
 import { DocumentSequence, writtenAtMsOf } from '../backup/restorable-range.ts';
@@ -71,6 +72,25 @@ export async function readNewestRevision(context: RebuildContext, clusterId: Clu
     revision = Math.max(revision, manifest?.revision ?? 0, checkpoint?.revision ?? 0);
   }
   return revision;
+}
+
+/** Returns the time of the newest checkpoint in `context.to` that has writes which a named backup lacks. */
+export async function newerCheckpointAtMs(context: RebuildContext, backup: StoredCluster): Promise<number | undefined> {
+  const { clusterId } = backup.map;
+  const live = { ...context, from: context.to };
+  const reader = new BackupReader(live, clusterId);
+  const times: number[] = [];
+  try {
+    for (const { id } of (await readMap(live, clusterId))?.shards ?? []) {
+      const checkpoint = await reader.newest('checkpoint', checkpointPrefix(clusterId, id));
+      const restored = backup.shards.find(({ info }) => info.id === id)?.checkpoint?.revision ?? 0;
+      if (checkpoint !== undefined && checkpoint.revision > restored) times.push(checkpoint.takenAtMs);
+    }
+  } catch (error) {
+    // Unreadable checkpoints may be the reason for restoring a backup.
+    if (!(error instanceof ObjectStoreError)) throw error;
+  }
+  return times.length === 0 ? undefined : Math.max(...times);
 }
 
 /** Returns the newest undamaged map of a cluster. @throws ObjectStoreError */

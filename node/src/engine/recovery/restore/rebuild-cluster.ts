@@ -19,6 +19,7 @@ import { countRebuilds } from './count-rebuilds.ts';
 import { NewVolumes } from './new-volumes.ts';
 import { openSource } from './open-source.ts';
 import type { SourceOptions } from './open-source.ts';
+import { newerCheckpointAtMs } from './read-backup.ts';
 import type { StoredCluster, StoredShard } from './read-backup.ts';
 import { RebuildError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';
@@ -67,6 +68,8 @@ export interface RebuildReport extends LinkCount {
   readonly backup?: string | undefined;
   /** The time at which that backup started. It has every write that was acknowledged before then. */
   readonly backupAtMs?: number | undefined;
+  /** Set if the object store has a checkpoint of the old cluster with writes that the backup lacks. */
+  readonly newerCheckpointAtMs?: number | undefined;
   readonly shards: readonly ShardReport[];
   /** The skipped chunks, with the reasons. */
   readonly damaged: readonly { readonly name: string; readonly problem: string }[];
@@ -135,6 +138,7 @@ export async function rebuildCluster(context: RebuildContext, options: RebuildOp
     imported: backup.map.nodes.length === 0 || undefined,
     backup: named?.name,
     backupAtMs: named?.startedAtMs,
+    newerCheckpointAtMs: named && (await newerCheckpointAtMs(context, backup)),
     ...linkCount,
     shards,
     damaged: [...damaged].map(([name, problem]) => ({ name, problem })),
