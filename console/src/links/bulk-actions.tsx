@@ -15,6 +15,7 @@ import { plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Icon } from '../ui/icon.tsx';
+import { ReplaceDialog } from './replace-dialog.tsx';
 import type { Selection } from './selection.tsx';
 
 type Links = readonly Api.FoundLink[];
@@ -116,6 +117,11 @@ function EditButtons({
       <Omitted {...scope} />
     </ExpiryDialog>
   );
+  const replace = (
+    <ReplaceDialog links={scope.editable} {...events}>
+      <Omitted {...scope} />
+    </ReplaceDialog>
+  );
   return (
     <>
       <Button icon="tag" onClick={() => show(<TagDialog {...scope} {...events} />)}>
@@ -123,6 +129,9 @@ function EditButtons({
       </Button>
       <Button icon="clock" onClick={() => show(expiry)}>
         Expiry
+      </Button>
+      <Button icon="redirect" onClick={() => show(replace)}>
+        Replace
       </Button>
       <Button icon="team" onClick={() => show(transfer)}>
         Transfer

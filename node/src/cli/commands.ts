@@ -54,6 +54,7 @@ import { linkBlock, linkTransfer, linkUnblock } from './commands/links/link-cont
 import { linkHistory, linkPurge, linkRestore, linkTrash } from './commands/links/link-history.ts';
 import { linkList } from './commands/links/link-list.ts';
 import { linkQr } from './commands/links/link-qr.ts';
+import { linkReplace } from './commands/links/link-replace.ts';
 import { linkSearch, linkTags } from './commands/links/link-search.ts';
 import { linkCreate, linkDelete, linkGet, linkUpdate } from './commands/links/link.ts';
 import { backupCreate, backupDelete, backupList, backupStatus, backupVerify } from './commands/recovery/backup.ts';
@@ -92,6 +93,7 @@ export const shortlink: Program = {
     linkCreate,
     linkGet,
     linkUpdate,
+    linkReplace,
     linkDelete,
     linkRestore,
     linkHistory,

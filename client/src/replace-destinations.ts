@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+// Moves the destinations of links from one host or URL prefix to another, for the console and the CLI. A plan lists the
+// edits, and serves as the preview. Each edit is an ordinary update that is conditional on the link's revision, so the
+// node enforces permissions and bans, and a concurrent change is never overwritten.
+import type { Link, Methods } from './api.gen.ts';
+
+interface UrlPrefix {
+  /** If undefined, any scheme matches and is kept. */
+  readonly scheme: string | undefined;
+  /** Includes any port. */
+  readonly host: string;
+  readonly path: string;
+}
+
+export interface Replacement {
+  readonly from: UrlPrefix;
+  readonly to: UrlPrefix;
+}
+
+const urlFields = ['url', 'urlTemplate', 'expiredUrl'] as const;
+
+type Destinations = { -readonly [Field in (typeof urlFields)[number] | 'rules']?: Link[Field] };
+
+/** `before` and `after` have only the fields that change. */
+export interface DestinationEdit {
+  readonly code: string;
+  readonly revision: number;
+  readonly before: Destinations;
+  readonly after: Destinations;
+}
+
+/** Reads two texts of the form `[scheme://]host[:port][/path]`. @throws RangeError with a message for the user */
+export function replacementOf(from: string, to: string): Replacement {
+  return { from: prefixOf(from), to: prefixOf(to) };
+}
+
+function prefixOf(typed: string): UrlPrefix {
+  const text = typed.trim();
+  const scheme = /^([a-z][a-z\d+.-]*):\/\//i.exec(text)?.[1]?.toLowerCase();
+  const absolute = scheme === undefined ? `https://${text}` : text;
+  const quoted = JSON.stringify(text.slice(0, 100));
+  if (/[?#{}*]/.test(text))
+    throw new RangeError(`${quoted} must not contain a query, fragment, placeholder or wildcard`);
+  // The URL parser would take the first word of "/docs" or "https:/example.com" for the host.
+  const hasHost = !/^(?:[/\\.]|https?:?\/)/i.test(absolute.slice(absolute.indexOf('://') + 3));
+  const url = hasHost && URL.canParse(absolute) ? new URL(absolute) : undefined;
+  if (url === undefined || !/^[\w.:[\]-]+$/.test(url.host) || `${url.username}${url.password}` !== '')
+    throw new RangeError(
+      `${quoted} is not a host or the start of a URL, such as example.com or https://example.com/docs`,
+    );
+  return { scheme, host: url.host, path: url.pathname };
+}
+
+/** Stored URLs are normalized. They are split as text, because the URL parser would escape a template's placeholders. */
+function split(url: string): (UrlPrefix & { readonly end: string }) | undefined {
+  const [, scheme, host, path = '', end = ''] = /^([^:]+):\/\/([^/?#]+)([^?#]*)(.*)$/s.exec(url) ?? [];
+  return host === undefined ? undefined : { scheme, host, path, end };
+}
+
+function directoryOf({ path }: UrlPrefix): string {
+  return path.replace(/\/$/, '');
+}
+
+/** Ignores a host's trailing dot, and the case of percent-encoding. */
+function comparable(url: UrlPrefix): string {
+  const path = directoryOf(url).replaceAll(/%[\da-f]{2}/gi, (escape) => escape.toUpperCase());
+  return `${url.host.replace(/\.(?=:|$)/, '')}${path}/`;
+}
+
+function isUnder(url: UrlPrefix, prefix: UrlPrefix): boolean {
+  return (prefix.scheme ?? url.scheme) === url.scheme && comparable(url).startsWith(comparable(prefix));
+}
+
+export function replaceInUrl(text: string, { from, to }: Replacement): string {
+  const url = split(text);
+  if (url === undefined || !isUnder(url, from)) return text;
+  // Repeating a move from /docs to /docs/v1 must not lead to /docs/v1/v1.
+  const hasMoved = directoryOf(to).length > directoryOf(from).length && isUnder(url, { ...to, scheme: undefined });
+  const rest = url.path.slice(directoryOf(hasMoved ? to : from).length);
+  const path = rest === '' || url.path === from.path ? to.path : `${directoryOf(to)}${rest}`;
+  return `${to.scheme ?? url.scheme}://${to.host}${path}${url.end}`;
+}
+
+/** Returns an edit for each link that the replacement changes. */
+export function planReplacement(links: readonly Link[], replacement: Replacement): readonly DestinationEdit[] {
+  return links.flatMap((link) => {
+    const before: Destinations = {};
+    const after: Destinations = {};
+    for (const field of urlFields) {
+      const url = link[field];
+      if (url === undefined) continue;
+      const replaced = replaceInUrl(url, replacement);
+      if (replaced === url) continue;
+      before[field] = url;
+      after[field] = replaced;
+    }
+    const { code, revision, rules = [] } = link;
+    const newRules = rules.map((rule) => ({ ...rule, url: replaceInUrl(rule.url, replacement) }));
+    if (newRules.some(({ url }, i) => url !== rules[i]?.url)) {
+      before.rules = rules;
+      after.rules = newRules;
+    }
+    return Object.keys(after).length === 0 ? [] : [{ code, revision, before, after }];
+  });
+}
+
+/** Returns the edit that undoes this one. Unlike a restore from history, it does not revive an expired link. */
+export async function applyEdit(
+  api: Methods,
+  { code, revision, before, after }: DestinationEdit,
+): Promise<DestinationEdit> {
+  const link = await api.updateLink({ code, ifRevision: revision, body: after });
+  return { code, revision: link.revision, before: after, after: before };
+}
+
+function urlsOf(destinations: Destinations): readonly string[] {
+  const { rules = [] } = destinations;
+  return [...urlFields.flatMap((field) => destinations[field] ?? []), ...rules.map(({ url }) => url)];
+}
+
+/** Lists the URLs that an edit changes, for a preview. */
+export function changedUrls(edit: DestinationEdit): readonly Record<'before' | 'after', string>[] {
+  const replaced = urlsOf(edit.after);
+  return urlsOf(edit.before)
+    .map((before, i) => ({ before, after: replaced[i] ?? before }))
+    .filter(({ before, after }) => before !== after);
+}
+
+/** Returns the hosts of all destinations, starting with the one that the most links use. */
+export function destinationHosts(links: readonly Destinations[]): readonly string[] {
+  const counts = new Map<string, number>();
+  for (const link of links) {
+    const hosts = new Set(urlsOf(link).flatMap((url) => split(url)?.host ?? []));
+    for (const host of hosts) counts.set(host, (counts.get(host) ?? 0) + 1);
+  }
+  return [...counts].toSorted(([, a], [, b]) => b - a).map(([host]) => host);
+}
