@@ -39,6 +39,7 @@ export const routes = {
   importClicks: { method: 'POST', path: '/api/v1/clicks:import', hasIdempotencyKey: true },
   createSharedReport: { method: 'POST', path: '/api/v1/shared-reports', hasIdempotencyKey: false, isAtMostOnce: true },
   listSharedReports: { method: 'GET', path: '/api/v1/shared-reports', hasIdempotencyKey: false },
+  updateSharedReport: { method: 'PATCH', path: '/api/v1/shared-reports/{id}', hasIdempotencyKey: false },
   revokeSharedReport: { method: 'DELETE', path: '/api/v1/shared-reports/{id}', hasIdempotencyKey: false },
   readSharedReport: { method: 'POST', path: '/api/v1/shared-reports:read', hasIdempotencyKey: false },
   listKeys: { method: 'GET', path: '/api/v1/keys', hasIdempotencyKey: false },

@@ -367,6 +367,12 @@ export interface Methods {
     /** The cursor returned with the previous page. */
     readonly cursor?: string | undefined;
   }, options?: CallOptions) => Promise<SharedReportPage>;
+  /** Change the tag or the sender of a shared report. The URL, the owner of the links and the expiry stay the same. The caller must be permitted to create the resulting report. Needs feature level 9. */
+  readonly updateSharedReport: (input: {
+    /** The report ID. */
+    readonly id: string;
+    readonly body: Loose<SharedReportChanges>;
+  }, options?: CallOptions) => Promise<SharedReport>;
   /** Revoke a shared report. */
   readonly revokeSharedReport: (input: {
     /** The report ID. */
@@ -1677,6 +1683,8 @@ export interface CreatedSharedReport {
   readonly code?: string;
   readonly tag?: string;
   readonly utmCampaign?: string;
+  /** True if the report covers all links of its owner. */
+  readonly allLinks?: boolean;
   readonly title?: string;
   /** The owner of the links. Absent if the report covers all owners. */
   readonly creatorId?: string;
@@ -1687,8 +1695,9 @@ export interface CreatedSharedReport {
   /** True if that time has passed, and is why the issuer is unauthorized. */
   readonly needsSignIn?: boolean;
   readonly createdAt: string;
+  /** The sender, who created the report or last took it over. */
   readonly createdBy: string;
-  /** The key that created the report. Revoking it stops the report permanently. */
+  /** The key of the sender. Revoking it stops the report. */
   readonly keyId?: string;
   readonly expiresAt?: string;
   readonly token: string;
@@ -2655,12 +2664,14 @@ export interface NewSession {
 }
 
 export interface NewSharedReport {
-  /** The link to share. Specify either code, or one or both of tag and utmCampaign. */
+  /** The link to share. Specify code, allLinks, or one or both of tag and utmCampaign. */
   readonly code?: string;
   /** The report covers the links that have this tag when it is read. */
   readonly tag?: string;
   /** The report covers this utm_campaign, in any case. Needs feature level 7. */
   readonly utmCampaign?: string;
+  /** The report covers the links that creatorId owns when it is read. Needs feature level 9. */
+  readonly allLinks?: boolean;
   /** The heading of the page. Needs feature level 7. */
   readonly title?: string;
   /** Only links of this owner. Members and contributors can share only their own. */
@@ -3179,6 +3190,8 @@ export interface SharedReport {
   readonly code?: string;
   readonly tag?: string;
   readonly utmCampaign?: string;
+  /** True if the report covers all links of its owner. */
+  readonly allLinks?: boolean;
   readonly title?: string;
   /** The owner of the links. Absent if the report covers all owners. */
   readonly creatorId?: string;
@@ -3189,10 +3202,18 @@ export interface SharedReport {
   /** True if that time has passed, and is why the issuer is unauthorized. */
   readonly needsSignIn?: boolean;
   readonly createdAt: string;
+  /** The sender, who created the report or last took it over. */
   readonly createdBy: string;
-  /** The key that created the report. Revoking it stops the report permanently. */
+  /** The key of the sender. Revoking it stops the report. */
   readonly keyId?: string;
   readonly expiresAt?: string;
+}
+
+export interface SharedReportChanges {
+  /** Replaces the tag of a report that has one. */
+  readonly tag?: string;
+  /** Makes the caller the sender, on whose access the report depends. This resumes a suspended report. */
+  readonly takeOver?: boolean;
 }
 
 export interface SharedReportPage {
@@ -3593,12 +3614,15 @@ export interface UserIntegrations {
     readonly code?: string;
     readonly tag?: string;
     readonly utmCampaign?: string;
+    /** True if the report covers all links of its owner. */
+    readonly allLinks?: boolean;
     readonly title?: string;
     /** The owner of the links. Absent if the report covers all owners. */
     readonly creatorId?: string;
     readonly createdAt: string;
+    /** The sender, who created the report or last took it over. */
     readonly createdBy: string;
-    /** The key that created the report. Revoking it stops the report permanently. */
+    /** The key of the sender. Revoking it stops the report. */
     readonly keyId?: string;
     readonly expiresAt?: string;
   }>;

@@ -32,6 +32,7 @@ import {
   reshardingLevel,
   roomLevel,
   importUpdateLevel,
+  reportUpdateLevel,
   reuseLevel,
   creationOrderLevel,
   rulePercentLevel,
@@ -150,6 +151,16 @@ export const features = {
     level: campaignReportLevel,
     feature: 'shared reports with a title or campaign',
     page: 'analytics.md#share-statistics',
+  },
+  ownerReports: {
+    level: reportUpdateLevel,
+    feature: 'shared reports of all links of an owner',
+    page: 'analytics.md#share-statistics',
+  },
+  reportUpdates: {
+    level: reportUpdateLevel,
+    feature: 'changes to shared reports',
+    page: 'analytics.md#keep-a-report-working',
   },
   managedKeys: {
     level: managedLevel,

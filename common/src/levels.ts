@@ -156,6 +156,9 @@ export const fallbackVisitLevel = 7;
 /** From this level on, a shared report can have a title and cover a UTM campaign. */
 export const campaignReportLevel = 7;
 
+/** From this level on, a shared report can cover all links of an owner, and its tag and issuer can change. */
+export const reportUpdateLevel = 9;
+
 /** From this level on, users can be invited and inherit the reports of keys, and a session records its browser. */
 export const invitationLevel = 8;
 

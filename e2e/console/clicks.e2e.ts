@@ -293,7 +293,7 @@ test("a contributor sees what a campaign's report covers, and its reader gets th
   const admin = await site.open('/people');
   await signIn(admin, adminToken);
   await choose(admin, 'Actions for cam', 'Delete');
-  await expectText(admin, /Autumn <b>sale<\/b>.*Team brand.*a teammate should share it again/);
+  await expectText(admin, /Autumn <b>sale<\/b>.*Team brand.*It is suspended/);
   await expectAccessible(admin);
 });
 

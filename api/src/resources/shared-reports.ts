@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Operations on shared reports, which show the click statistics of a link, tag or campaign to someone without an account.
+// Operations on shared reports, which show the click statistics of some links to someone without an account.
 import { limits } from '@shortlink/common/limits.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
@@ -22,6 +22,7 @@ export const sharedReport = z
     code: z.string().optional(),
     tag: z.string().optional(),
     utmCampaign: z.string().optional(),
+    allLinks: z.boolean().optional().describe('True if the report covers all links of its owner.'),
     title: z.string().optional(),
     creatorId: z.string().optional().describe('The owner of the links. Absent if the report covers all owners.'),
     status: describedEnum({
@@ -39,8 +40,8 @@ export const sharedReport = z
       .optional()
       .describe('True if that time has passed, and is why the issuer is unauthorized.'),
     createdAt: timestamp,
-    createdBy: z.string(),
-    keyId: z.string().optional().describe('The key that created the report. Revoking it stops the report permanently.'),
+    createdBy: z.string().describe('The sender, who created the report or last took it over.'),
+    keyId: z.string().optional().describe('The key of the sender. Revoking it stops the report.'),
     expiresAt: timestamp.optional(),
   })
   .meta({ id: 'SharedReport' });
@@ -107,9 +108,13 @@ export const sharedReportOperations = {
       'Only this response contains the token. The report works while the caller may change its links. A signed token cannot create one.',
     body: z
       .strictObject({
-        code: code.describe('The link to share. Specify either code, or one or both of tag and utmCampaign.'),
+        code: code.describe('The link to share. Specify code, allLinks, or one or both of tag and utmCampaign.'),
         tag: tag.describe('The report covers the links that have this tag when it is read.'),
         utmCampaign: campaign.describe('The report covers this utm_campaign, in any case. Needs feature level 7.'),
+        allLinks: z
+          .boolean()
+          .optional()
+          .describe('The report covers the links that creatorId owns when it is read. Needs feature level 9.'),
         title: z
           .string()
           .trim()
@@ -162,6 +167,32 @@ export const sharedReportOperations = {
     },
     access: 'api',
     permissions: () => [read('links', 'all')],
+  }),
+  updateSharedReport: operation({
+    ...reports,
+    method: 'PATCH',
+    path: '/api/v1/shared-reports/{id}',
+    summary: 'Change the tag or the sender of a shared report',
+    description:
+      'The URL, the owner of the links and the expiry stay the same. The caller must be permitted to create the resulting report. Needs feature level 9.',
+    parameters: { id: z.string().describe('The report ID.') },
+    body: z
+      .strictObject({
+        tag: tag.describe('Replaces the tag of a report that has one.'),
+        takeOver: z
+          .boolean()
+          .optional()
+          .describe(
+            'Makes the caller the sender, on whose access the report depends. This resumes a suspended report.',
+          ),
+      })
+      .meta({ id: 'SharedReportChanges' }),
+    response: { status: 200, description: 'The updated report.', schema: sharedReport },
+    errors: ['notFound', 'preconditionFailed'],
+    access: 'api',
+    permissions: () => sharingPermissions,
+    isIdempotent: true,
+    isAudited: true,
   }),
   revokeSharedReport: operation({
     ...reports,

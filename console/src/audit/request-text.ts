@@ -21,6 +21,7 @@ const phrases: Readonly<Record<string, string>> = {
   setQrDesign: 'share a QR code design',
   importClicks: 'import clicks',
   createSharedReport: 'share a report',
+  updateSharedReport: 'change a shared report',
   revokeSharedReport: 'revoke a shared report',
   putCache: 'save the cache {cache}',
   deleteCache: 'delete the cache {cache}',

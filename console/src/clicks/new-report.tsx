@@ -17,7 +17,7 @@ import type { FilterName } from './filters.ts';
 import { addDays, periodOf, portablePeriod, presetOf, presets, spanText } from './periods.ts';
 import { filtersOf, loadPreview } from './report-preview.ts';
 import type { Choice } from './report-preview.ts';
-import { apiOf, subjectName } from './report-subject.ts';
+import { apiOf, isAllLinks, subjectName } from './report-subject.ts';
 import type { Subject } from './report-subject.ts';
 import { zoneLabel, zoneOf } from './time-zone.ts';
 
@@ -55,6 +55,7 @@ export function NewReport({
     const body = {
       ...subject,
       ...(subject.code === undefined && { creatorId }),
+      allLinks: isAllLinks(subject) || undefined,
       title: title.trim() || undefined,
       expiresAt,
     };
@@ -68,6 +69,8 @@ export function NewReport({
   });
   const ownerOf = (one: Choice): string => (one.creatorId === undefined ? 'All owners' : nameOf(one.creatorId));
   const owners = choices.map((one) => [one, `${ownerOf(one)} (${plural(one.links, 'link')})`] as const);
+  if (preview.data && choice === undefined)
+    return <p class="muted">Select an owner, a tag, a UTM campaign or a link, and then Share.</p>;
   return (
     <form class="stack" onSubmit={submit}>
       <Field label="Title" value={title} placeholder={subjectName(subject)} onChange={setTitle} />

@@ -54,8 +54,7 @@ function Overview({ user, tags }: { readonly user: Api.Session; readonly tags: r
   const isCurrent = query.data?.coverage?.basis === 'links';
   const links = isOfLinks || creator ? 'the matching links' : user.role === 'member' ? 'your links' : 'all links';
   const utmCampaign = chosen.utmCampaign === 'none' ? undefined : chosen.utmCampaign;
-  const subject =
-    link === undefined ? (tag ?? utmCampaign) && { tag, utmCampaign, creatorId: creator } : { code: link };
+  const subject = link === undefined ? { tag, utmCampaign, creatorId: creator } : { code: link };
   return (
     <>
       <PageHeader title="Analytics" subtitle={`Clicks on ${links}`} />
@@ -71,7 +70,7 @@ function Overview({ user, tags }: { readonly user: Api.Session; readonly tags: r
         selectors={<Selectors chosen={chosen} tags={tags} />}
         actions={
           <>
-            {canEdit() && <ShareButton subject={subject || undefined} />}
+            {canEdit() && <ShareButton subject={subject} />}
             <ExportMenu selection={{ ...selection, currentLinks: (isOfOwner && isCurrent) || undefined }} />
           </>
         }

@@ -6,7 +6,7 @@ import { api } from '../state/api.ts';
 import { chosenIn, queryOf, utmFilters, visitFilters } from './filters.ts';
 import type { Chosen } from './filters.ts';
 import { periodOf } from './periods.ts';
-import { isRestricted, ownOwners } from './report-subject.ts';
+import { isAllLinks, isRestricted, ownOwners } from './report-subject.ts';
 import type { Subject } from './report-subject.ts';
 
 interface Counts {
@@ -50,7 +50,7 @@ export async function loadPreview(
     const { coverage, period } = await api.getClicks(query, options);
     return { links: coverage?.links ?? 0, clicks: period.clicks, isComplete: coverage?.complete !== false };
   };
-  const screen = await count({ ...kept, ...dropped });
+  const screen = await count({ ...kept, ...dropped }, isAllLinks(subject) ? { currentLinks: true } : {});
   if (subject.code !== undefined) {
     // Unlike the link itself, its history is readable after its expiry.
     const { versions } = await api.linkHistory({ code: subject.code }, options);
@@ -62,7 +62,9 @@ export async function loadPreview(
   return { screen, choices: choices.toSorted((a, b) => b.links - a.links) };
 }
 
-function ownersFor({ creatorId }: Subject, own: readonly string[]): readonly (string | undefined)[] {
+function ownersFor(subject: Subject, own: readonly string[]): readonly (string | undefined)[] {
+  const { creatorId } = subject;
   if (creatorId !== undefined && (!isRestricted() || own.includes(creatorId))) return [creatorId];
-  return (isRestricted() ? own : [...own.filter((id) => teamNameOf(id) !== undefined), undefined]).slice(-ownersMax);
+  const needsOwner = isRestricted() || isAllLinks(subject);
+  return (needsOwner ? own : [...own.filter((id) => teamNameOf(id) !== undefined), undefined]).slice(-ownersMax);
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a shared report covers, and who may share it.
 import type { Api } from '@shortlink/client';
+import { allSharedReports } from '@shortlink/client/shared-reports.ts';
 import { teamNameOf } from '../owners/owner-names.ts';
 import { api, apiFor } from '../state/api.ts';
 import { session } from '../state/session.ts';
@@ -8,24 +9,23 @@ import { linkName } from '../text/link-name.ts';
 
 export type Subject = Readonly<Partial<Record<'code' | 'tag' | 'utmCampaign' | 'creatorId', string | undefined>>>;
 
+/** Whether the subject is all links of one owner. */
+export function isAllLinks({ code, tag, utmCampaign }: Subject): boolean {
+  return (code ?? tag ?? utmCampaign) === undefined;
+}
+
 export function subjectName({ code, tag, utmCampaign }: Subject): string {
   if (code !== undefined) return linkName(code);
-  if (utmCampaign === undefined) return `Tag “${tag}”`;
+  if (utmCampaign === undefined) return tag === undefined ? 'All links' : `Tag “${tag}”`;
   return `Campaign “${utmCampaign}”${tag === undefined ? '' : `, tag “${tag}”`}`;
 }
 
 /** Returns the reports of a subject, newest first. */
 export async function allReports(
-  { code, tag, utmCampaign }: Subject,
+  subject: Subject,
   options: { signal: AbortSignal },
 ): Promise<readonly Api.SharedReport[]> {
-  const reports: Api.SharedReport[] = [];
-  let cursor: string | undefined;
-  do {
-    const page = await api.listSharedReports({ code, tag, utmCampaign, cursor }, options);
-    reports.push(...page.reports);
-    cursor = page.nextCursor;
-  } while (cursor !== undefined);
+  const reports = await allSharedReports(api, subject, options);
   return reports.toSorted((a, b) => b.createdAt.localeCompare(a.createdAt));
 }
 
@@ -43,7 +43,7 @@ export async function ownOwners(options: { signal: AbortSignal }): Promise<reado
   return [...new Set([...teams, list?.memberId ?? creatorId])].filter((id) => id !== undefined);
 }
 
-/** Returns the client that creates and revokes the reports of an owner. */
+/** Returns the client that creates, changes and revokes the reports of an owner. */
 export function apiOf(creatorId: string | undefined): typeof api {
   const isOther = creatorId !== undefined && creatorId !== session.value.user?.creatorId;
   return isOther && isRestricted() ? apiFor(teamNameOf(creatorId)) : api;

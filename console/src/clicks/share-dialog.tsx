@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Creates, lists and revokes shared reports.
+// Creates, lists, takes over and revokes shared reports.
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
@@ -22,8 +22,8 @@ const obstacles: Readonly<Partial<Record<Api.SharedReport['status'], string>>> =
   issuerUnauthorized: 'The user who shared it no longer has access.',
 };
 
-/** Without a subject, the dialog lists the reports of all subjects. */
-export function ShareButton({ subject }: { readonly subject: Subject | undefined }): VNode {
+/** Without a link, tag or campaign, the dialog lists the reports of all subjects. */
+export function ShareButton({ subject }: { readonly subject: Subject }): VNode {
   const [isOpen, setOpen] = useState(false);
   return (
     <>
@@ -35,30 +35,15 @@ export function ShareButton({ subject }: { readonly subject: Subject | undefined
   );
 }
 
-function ShareDialog({
-  subject,
-  onClose,
-}: {
-  readonly subject: Subject | undefined;
-  readonly onClose: () => void;
-}): VNode {
+function ShareDialog({ subject, onClose }: { readonly subject: Subject; readonly onClose: () => void }): VNode {
   const [created, setCreated] = useState<CreatedReport>();
   const owners = useQuery('owners', ownOwners).data ?? [];
-  const query = useQuery('reports', async (options) => allReports(subject ?? {}, options));
+  const query = useQuery('reports', async (options) => allReports(subject, options));
   const onRevoked = (id: string): void => setCreated((last) => (last?.id === id ? undefined : last));
   return (
-    <Dialog
-      title="Share statistics"
-      hasPrimaryButton={subject !== undefined && created === undefined}
-      onClose={onClose}
-    >
+    <Dialog title="Share statistics" hasPrimaryButton={created === undefined} onClose={onClose}>
       {session.value.user?.authentication === false ? (
         <Notice tone="warn">Sharing needs authentication. Without it, anyone who can open a report is an admin.</Notice>
-      ) : subject === undefined ? (
-        <p class="muted">
-          Select a tag, a UTM campaign or a link, and then Share, to create a read-only page for someone without an
-          account.
-        </p>
       ) : created ? (
         <Created report={created} />
       ) : (
@@ -72,7 +57,7 @@ function ShareDialog({
                 <Report
                   key={report.id}
                   report={report}
-                  canRevoke={!isRestricted() || owners.some((id) => id === report.creatorId)}
+                  canChange={!isRestricted() || owners.some((id) => id === report.creatorId)}
                   onRevoked={onRevoked}
                 />
               ))}
@@ -103,11 +88,11 @@ function Created({ report: { url: address } }: { readonly report: CreatedReport 
 
 function Report({
   report,
-  canRevoke,
+  canChange,
   onRevoked,
 }: {
   readonly report: Api.SharedReport;
-  readonly canRevoke: boolean;
+  readonly canChange: boolean;
   readonly onRevoked: (id: string) => void;
 }): VNode {
   const { id, code, title, creatorId, status, needsSignIn, signInBy, createdAt, createdBy, expiresAt } = report;
@@ -116,6 +101,11 @@ function Report({
     if (!confirm(`Revoke this URL of ${name}? It stops working at once. This cannot be undone.`)) return;
     await apiOf(creatorId).revokeSharedReport({ id });
     onRevoked(id);
+  });
+  const takeOver = useSubmit(async () => {
+    if (!confirm(`Take over ${name}? Its URL works again for everyone who has it, including its former sender.`))
+      return;
+    await apiOf(creatorId).updateSharedReport({ id, body: { takeOver: true } });
   });
   return (
     <li>
@@ -141,9 +131,14 @@ function Report({
             Suspended. {needsSignIn ? 'It resumes when the user who shared it signs in again.' : obstacles[status]}
           </small>
         )}
-        <ErrorNotice error={error} />
+        <ErrorNotice error={error ?? takeOver.error} />
       </div>
-      {canRevoke && (
+      {canChange && status === 'issuerUnauthorized' && (
+        <Button isBusy={takeOver.isBusy} onClick={() => takeOver.submit(new Event('submit'))}>
+          Take over
+        </Button>
+      )}
+      {canChange && (
         <Button variant="danger" isBusy={isBusy} onClick={() => submit(new Event('submit'))}>
           Revoke
         </Button>

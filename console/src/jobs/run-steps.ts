@@ -21,10 +21,12 @@ export interface Step {
   readonly run: () => Promise<Step | undefined>;
 }
 
-interface Wording {
+export interface StepOptions {
   /** Follows the links in the outcome, as in "Transferred 2 links to Ann". */
   readonly suffix?: string;
   readonly undoVerb?: string;
+  /** Reverts a change that accompanied the steps. */
+  readonly onUndo?: () => Promise<void>;
 }
 
 interface Outcome {
@@ -43,15 +45,20 @@ const failuresInRowMax = 50;
 export async function undoAction(
   reverts: readonly Step[],
   verb = 'Restored',
+  onUndo?: () => Promise<void>,
 ): Promise<(() => Promise<void>) | undefined> {
   const canUndo = reverts.length > 0 && (await hasHistory().catch(() => false));
-  return canUndo ? async () => runSteps(verb, reverts) : undefined;
+  if (!canUndo) return undefined;
+  return async () => {
+    await runSteps(verb, reverts);
+    await onUndo?.().catch((error: unknown) => showToast({ text: errorText(error), isError: true }));
+  };
 }
 
 export async function runSteps(
   verb: string,
   steps: readonly Step[],
-  { suffix = '', undoVerb }: Wording = {},
+  { suffix = '', undoVerb, onUndo }: StepOptions = {},
 ): Promise<void> {
   const id = Symbol(verb);
   const isJob = steps.length > toastMaxSteps;
@@ -72,7 +79,7 @@ export async function runSteps(
   ]
     .filter(Boolean)
     .join('. ');
-  const undo = await undoAction(reverts, undoVerb);
+  const undo = await undoAction(reverts, undoVerb, onUndo);
   const isError = done.length < steps.length;
   const actions: Job['actions'][number][] = [];
   if (undo)

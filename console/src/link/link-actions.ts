@@ -3,7 +3,7 @@
 import type { Api } from '@shortlink/client';
 import { hasHistory } from '../jobs/has-history.ts';
 import { runSteps, undoAction } from '../jobs/run-steps.ts';
-import type { Step } from '../jobs/run-steps.ts';
+import type { Step, StepOptions } from '../jobs/run-steps.ts';
 import { api, hasStatus } from '../state/api.ts';
 import { errorText } from '../text/error-text.ts';
 import { plural } from '../text/format.ts';
@@ -57,6 +57,7 @@ export async function updateLinks(
   verb: string,
   links: readonly Api.Link[],
   change: (link: Api.Link) => Pick<Api.LinkChanges, 'tags' | 'disabled'>,
+  options?: StepOptions,
 ): Promise<void> {
   await runSteps(
     verb,
@@ -67,6 +68,7 @@ export async function updateLinks(
         return hasExpired(link) ? revertExpiredStep(link, changed) : revertStep(link, changed);
       },
     })),
+    options,
   );
 }
 

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Renames a tag, or removes it, on every link that the user can edit.
+import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { allReports } from '../clicks/report-subject.ts';
 import { LinkExamples, Previewed, usePreview } from '../jobs/preview.tsx';
 import { parseTags } from '../link/draft.ts';
 import { editableScope, isEditable } from '../link/editable.ts';
@@ -11,6 +13,7 @@ import { route, setParam } from '../state/route.ts';
 import { useQuery } from '../state/use-query.ts';
 import { plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
+import { Checkbox } from '../ui/checkbox.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
 import { Loaded } from '../ui/states.tsx';
@@ -33,7 +36,8 @@ export function TagsDialog({ onClose }: { readonly onClose: () => void }): VNode
       throw error;
     });
   });
-  if (change !== undefined) return <ChangeDialog {...change} onClose={onClose} />;
+  const existing = query.data?.tags.map(({ tag }) => tag) ?? [];
+  if (change !== undefined) return <ChangeDialog {...change} existing={existing} onClose={onClose} />;
   return (
     <Dialog title="Manage tags" onClose={onClose}>
       <Field label="Find a tag" value={text} onChange={setText} />
@@ -68,20 +72,32 @@ export function TagsDialog({ onClose }: { readonly onClose: () => void }): VNode
   );
 }
 
-function ChangeDialog({ tag, isRemoval, onClose }: Change & { readonly onClose: () => void }): VNode {
+interface ChangeProps extends Change {
+  readonly existing: readonly string[];
+  readonly onClose: () => void;
+}
+
+function ChangeDialog({ tag, isRemoval, existing, onClose }: ChangeProps): VNode {
   const [name, setName] = useState(tag);
-  const preview = usePreview(async () => findAll({ ...editableScope(), tag: [tag], status: listedStatuses }));
-  const links = preview.data?.filter(isEditable) ?? [];
+  const [choice, setChoice] = useState<boolean>();
+  const preview = usePreview(async (signal) => findTagged(tag, signal));
+  const { links = [], reports = [] } = preview.data ?? {};
+  const names = isRemoval ? [] : parseTags(name.toLowerCase());
+  const isMerge = names.some((one) => one !== tag && existing.includes(one));
+  // After a merge, the readers of a report would see more links than its sender chose.
+  const keepsReports = !isRemoval && (choice ?? !isMerge);
   const run = async (): Promise<void> => {
-    const names = isRemoval ? [] : parseTags(name.toLowerCase());
     if (!isRemoval && names.length !== 1) throw new Error('enter one name, without commas');
     if (names.includes(tag)) return;
     const replaced = (tags: readonly string[] = []): string[] => [
       ...new Set(tags.flatMap((one) => (one === tag ? names : one))),
     ];
-    void updateLinks(isRemoval ? 'Removed the tag from' : 'Renamed the tag of', links, ({ tags }) => ({
-      tags: replaced(tags),
-    }));
+    // The reports come first, because the rename can be repeated only while links have the tag.
+    const kept = keepsReports ? reports : [];
+    await setReportTag(kept, names[0]);
+    const verb = isRemoval ? 'Removed the tag from' : 'Renamed the tag of';
+    const onUndo = async (): Promise<void> => setReportTag(kept, tag);
+    void updateLinks(verb, links, ({ tags }) => ({ tags: replaced(tags) }), { onUndo });
     setParam('tag', ...replaced(route.value.params.getAll('tag')));
   };
   const action = {
@@ -106,12 +122,41 @@ function ChangeDialog({ tag, isRemoval, onClose }: Change & { readonly onClose: 
           <>
             <p class="muted">
               This changes the tags of {plural(links.length, 'link')}, including expired ones. Deleted and blocked links
-              keep theirs. Shared reports of “{tag}” become empty.
+              keep theirs. {keepsReports && reports.length > 0 ? 'Other' : 'Any'} shared reports of “{tag}” lose these
+              links.
             </p>
             <LinkExamples links={links} />
           </>
         )}
       </Previewed>
+      {!isRemoval && reports.length > 0 && (
+        <Checkbox
+          label={`Move ${plural(reports.length, 'shared report')} to the new name`}
+          hint={isMerge ? 'Readers will also see the links that already have that tag.' : 'Readers keep their URL.'}
+          checked={keepsReports}
+          onChange={setChoice}
+        />
+      )}
     </Dialog>
   );
+}
+
+/** Returns the links and shared reports of a tag that the user can change. */
+async function findTagged(
+  tag: string,
+  signal: AbortSignal,
+): Promise<{ readonly links: readonly Api.Link[]; readonly reports: readonly Api.SharedReport[] }> {
+  const scope = editableScope();
+  const [links, reports] = await Promise.all([
+    findAll({ ...scope, tag: [tag], status: listedStatuses }),
+    allReports({ tag }, { signal }),
+  ]);
+  return {
+    links: links.filter(isEditable),
+    reports: reports.filter(({ creatorId }) => (scope.creatorId ?? creatorId) === creatorId),
+  };
+}
+
+async function setReportTag(reports: readonly Api.SharedReport[], tag: string | undefined): Promise<void> {
+  for (const { id } of reports) await api.updateSharedReport({ id, body: { tag } });
 }

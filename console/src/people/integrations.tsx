@@ -1,15 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
 import { subjectName } from '../clicks/report-subject.ts';
 import { OwnerName } from '../owners/owner-name.tsx';
 import { teamNameOf } from '../owners/owner-names.ts';
 import { api } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
+import { Checkbox } from '../ui/checkbox.tsx';
 import { Loaded } from '../ui/states.tsx';
 
+/** The reports that an administrator takes over before offboarding their sender. */
+interface KeptReports {
+  readonly ids: readonly string[];
+  readonly set: (id: string, isKept: boolean) => void;
+  readonly takeOver: () => Promise<void>;
+}
+
+export function useKeptReports(): KeptReports {
+  const [ids, setIds] = useState<readonly string[]>([]);
+  return {
+    ids,
+    set: (id, isKept) => setIds(isKept ? [...ids, id] : ids.filter((other) => other !== id)),
+    takeOver: async () => {
+      for (const id of ids) await api.updateSharedReport({ id, body: { takeOver: true } });
+    },
+  };
+}
+
 /** Lists the webhooks, service keys, shared reports and invitations that a user set up. */
-export function Integrations({ userId }: { readonly userId: string }): VNode {
+export function Integrations({ userId, kept }: { readonly userId: string; readonly kept?: KeptReports }): VNode {
   const query = useQuery(`integrations ${userId}`, async (options) => api.getUserIntegrations({ id: userId }, options));
   return (
     <Loaded query={query} subject="their webhooks and service keys">
@@ -47,7 +67,7 @@ export function Integrations({ userId }: { readonly userId: string }): VNode {
                 </li>
               ))}
               {sharedReports.map((report) => (
-                <Report key={report.id} report={report} />
+                <Report key={report.id} report={report} kept={kept} />
               ))}
             </ul>
           </>
@@ -57,21 +77,26 @@ export function Integrations({ userId }: { readonly userId: string }): VNode {
   );
 }
 
-function Report({ report }: { readonly report: Omit<Api.SharedReport, 'status'> }): VNode {
-  const { title = subjectName(report), creatorId = '' } = report;
+interface ReportProps {
+  readonly report: Omit<Api.SharedReport, 'status'>;
+  readonly kept: KeptReports | undefined;
+}
+
+function Report({ report, kept }: ReportProps): VNode {
+  const { id, title = subjectName(report), creatorId = '' } = report;
+  const isKept = kept?.ids.includes(id) === true;
+  const isOfTeam = teamNameOf(creatorId) !== undefined;
+  const outcome = isOfTeam
+    ? 'It is suspended while this person has no access.'
+    : 'Disabling or deleting this person revokes it.';
   return (
     <li>
       Report <bdi>{title}</bdi>
       <small>
-        {teamNameOf(creatorId) === undefined ? (
-          'Personal. Disabling or deleting this person revokes it.'
-        ) : (
-          <>
-            <OwnerName id={creatorId} />. It is suspended while this person has no access, so a teammate should share it
-            again.
-          </>
-        )}
+        {isOfTeam ? <OwnerName id={creatorId} /> : 'Personal'}.{' '}
+        {isKept ? 'You become its sender. This person may still know the URL.' : outcome}
       </small>
+      {kept && <Checkbox label="Keep its URL working" checked={isKept} onChange={(checked) => kept.set(id, checked)} />}
     </li>
   );
 }

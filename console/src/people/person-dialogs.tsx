@@ -13,7 +13,7 @@ import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
 import { Icon } from '../ui/icon.tsx';
 import { showToast } from '../ui/toasts.ts';
-import { Integrations } from './integrations.tsx';
+import { Integrations, useKeptReports } from './integrations.tsx';
 import type { ShownInvitation } from './invitation-dialog.tsx';
 
 interface InviteProps {
@@ -97,7 +97,9 @@ export function IntegrationsDialog({ person: { id, name }, onClose }: PersonProp
 }
 
 export function DisableDialog({ person: { id, name }, onClose }: PersonProps): VNode {
+  const kept = useKeptReports();
   const run = async (): Promise<void> => {
+    await kept.takeOver();
     const user = await api.updateUser({ id, body: { disabled: true } });
     if (user.revokedKeys === undefined) await warnOfKeys(user);
   };
@@ -107,14 +109,16 @@ export function DisableDialog({ person: { id, name }, onClose }: PersonProps): V
         They are signed out, cannot sign in, and lose their personal keys and the API keys of their address. Their links
         keep working.
       </p>
-      <Integrations userId={id} />
+      <Integrations userId={id} kept={kept} />
     </Dialog>
   );
 }
 
 export function DeleteDialog({ person, onClose }: PersonProps): VNode {
   const { id, name, invited } = person;
+  const kept = useKeptReports();
   const run = async (): Promise<void> => {
+    await kept.takeOver();
     await api.deleteUser({ id });
     await warnOfKeys(person);
   };
@@ -125,7 +129,7 @@ export function DeleteDialog({ person, onClose }: PersonProps): VNode {
         links keep working, but no longer show their name.
         {!invited && ' They can sign in again if the provider allows it; to prevent that, disable them instead.'}
       </p>
-      <Integrations userId={id} />
+      <Integrations userId={id} kept={kept} />
     </Dialog>
   );
 }

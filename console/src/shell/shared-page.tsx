@@ -114,5 +114,6 @@ function blobOf(dataUrl: string): Blob | undefined {
 function subtitleOf({ code, tag, utmCampaign, isOfOneOwner }: Api.SharedStats): string {
   if (code !== undefined) return `Clicks on the link ${linkName(code)}`;
   const conditions = [tag && `tagged “${tag}”`, utmCampaign && `in the campaign “${utmCampaign}”`].filter(Boolean);
+  if (conditions.length === 0) return 'Clicks on the links of one team or person, except deleted and blocked links';
   return `Clicks on ${isOfOneOwner ? 'selected' : 'the'} links ${conditions.join(' ')}, except deleted and blocked links`;
 }

@@ -25,7 +25,7 @@ import {
 } from './commands/access/user.ts';
 import { linkExportClicks } from './commands/analytics/link-export-clicks.ts';
 import { linkStats } from './commands/analytics/link-stats.ts';
-import { reportList, reportRevoke, reportShare } from './commands/analytics/report.ts';
+import { reportList, reportRevoke, reportShare, reportUpdate } from './commands/analytics/report.ts';
 import { seriesAdd, seriesConfigure, seriesGet } from './commands/analytics/series.ts';
 import { chunkDump, chunkInspect, chunkVerify } from './commands/chunks/chunk-file.ts';
 import { chunkGcCommand } from './commands/chunks/chunk-gc.ts';
@@ -112,6 +112,7 @@ export const shortlink: Program = {
     linkCheck,
     reportShare,
     reportList,
+    reportUpdate,
     reportRevoke,
     domainAdd,
     domainUpdate,

@@ -162,6 +162,9 @@ export const linkOperations: readonly LinkOperation[] = [
     api.createSharedReport({ body: { tag: code, creatorId } }),
   ),
   http('listSharedReports', 'read', async (api, { code }) => api.listSharedReports({ code })),
+  http('updateSharedReport', 'create', async (api, { reportId }) =>
+    api.updateSharedReport({ id: reportId, body: { takeOver: true } }),
+  ),
   http('revokeSharedReport', 'create', async (api, { reportId }) => api.revokeSharedReport({ id: reportId })),
   http('createLink', 'create', async (api, target) => api.createLink({ body: fresh(target) })),
   http('createLinks', 'create', async (api, target) => api.createLinks({ body: { links: [fresh(target)] } })),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A shared report lets the holder of its token read the click statistics of a link, tag or campaign. The token is no credential
+// A shared report lets the holder of its token read the click statistics of some links. The token is no credential
 // for any other operation. Every read checks the report's record and its links again, so a revocation, transfer,
 // deletion or block takes effect at once, without changing the report.
 import { ServiceError } from '@shortlink/common/errors.ts';
@@ -24,7 +24,14 @@ import { findReports, newReportId, reportStore } from './storage/report-records.
 import type { Report, StoredReport, Subject } from './storage/report-records.ts';
 
 interface NewReport extends Subject, Pick<Report, 'creatorId' | 'issuerId' | 'title'> {
+  readonly allLinks?: boolean | undefined;
   readonly expiresAtMs?: number | undefined;
+}
+
+interface ReportChanges {
+  readonly tag?: string | undefined;
+  /** The caller's principal, if it takes over the report. */
+  readonly issuerId?: string | undefined;
 }
 
 interface Dependencies extends ServiceDependencies {
@@ -61,6 +68,7 @@ export class SharedReports {
     await requireLevel(dependencies, features.sharedReports, options);
     if ((title ?? request.utmCampaign) !== undefined)
       await requireLevel(dependencies, features.campaignReports, options);
+    if (request.allLinks === true) await requireLevel(dependencies, features.ownerReports, options);
     const selection = await this.#selectionOf(request, options);
     const id = newReportId(dependencies, selection);
     const token = newToken(dependencies, 'slr', id);
@@ -68,16 +76,34 @@ export class SharedReports {
     const value = { ...selection, title, hash: hashOf(dependencies, token), issuerId, createdBy, createdAtMs };
     const revision = await this.#store.put(id, value, { ...call, ifRevision: 0, expiresAtMs });
     // The reports are counted after the write, so that concurrent requests cannot exceed the limit.
-    const query = { ...selection, limit: Infinity };
-    const { reports } = await this.list(query, call);
-    const isAlike = (one: StoredReport): boolean =>
-      (['creatorId', 'tag', 'utmCampaign'] as const).every((field) => one.value[field] === value[field]);
-    if (reports.filter(isAlike).length <= reportsPerSubjectMax)
+    if ((await this.#countAlike(value, call)) <= reportsPerSubjectMax)
       return { report: { id, value, revision, expiresAtMs }, token };
     await this.#store.delete(id, call);
-    const subject = selection.code === undefined ? 'tag or campaign' : 'link';
-    const message = `this ${subject} already has ${reportsPerSubjectMax} shared reports; revoke one first`;
-    throw new ServiceError('preconditionFailed', message);
+    throw tooManyReports(value);
+  }
+
+  /** The owner of the links never changes, so a caller who may get the report may also share the result. */
+  async update(report: StoredReport, changes: ReportChanges, options: WriteOptions): Promise<StoredReport> {
+    const call = { deadlineMs: options.deadlineMs, actor: options.actor };
+    const { issuerId } = changes;
+    const { tag } = normalized(changes);
+    if ((tag ?? issuerId) === undefined)
+      throw new ServiceError('invalid', 'nothing to change; specify tag or takeOver', { field: 'tag' });
+    await requireLevel(this.#dependencies, features.reportUpdates, options);
+    if (tag !== undefined && tag !== report.value.tag) {
+      if (report.value.tag === undefined)
+        throw new ServiceError('preconditionFailed', 'this report has no tag to replace', { field: 'tag' });
+      if ((await this.#countAlike({ ...report.value, tag }, call)) >= reportsPerSubjectMax)
+        throw tooManyReports({ tag });
+    }
+    const sender = issuerId === undefined ? {} : { issuerId, createdBy: call.actor?.name ?? '', heirId: undefined };
+    const { value, revision } = await this.#store.update(
+      report.id,
+      (current) => current && { ...current.value, ...sender, tag: tag ?? current.value.tag },
+      { ...call, expiryOf: () => report.expiresAtMs },
+    );
+    if (value === undefined) throw new ServiceError('notFound', 'this shared report has just been revoked');
+    return { ...report, value, revision };
   }
 
   /** The cursor is the ID of a listed report, so it reveals nothing about those of other owners. */
@@ -103,7 +129,7 @@ export class SharedReports {
   async get(id: string, { deadlineMs, ifCreator }: Options): Promise<StoredReport> {
     const report = await this.#store.get(id, { deadlineMs, consistency: 'linearizable' });
     if (report !== undefined && isOwnedBy(report.value, ifCreator)) return report;
-    throw new ServiceError('notFound', 'this shared report does not exist, or is not yours to revoke');
+    throw new ServiceError('notFound', 'this shared report does not exist, or is not yours to change');
   }
 
   async revoke({ id }: StoredReport, { deadlineMs, actor }: WriteOptions): Promise<void> {
@@ -177,7 +203,8 @@ export class SharedReports {
       throw new ServiceError('notFound', 'this campaign is not in the report', { field: 'utmCampaign' });
     const codes = query.codes ?? (code === undefined ? undefined : [code]);
     const clicks = this.#dependencies.clicks.within((link) => covers(report, link));
-    const selector = codes === undefined ? { tag, creatorId } : { codes };
+    // An owner's own series also has the clicks of deleted, blocked and transferred links.
+    const selector = codes === undefined ? { tag, creatorId, currentLinks: true } : { codes };
     const stats = await clicks.stats({ ...query, ...selector, utmCampaign }, { deadlineMs }).catch(ignoreMissing);
     if (stats === undefined) throw new ServiceError('notFound', 'this link is not in the report', { field: 'codes' });
     if (report.utmCampaign === undefined || !stats.caveats.includes('totalsUnfiltered')) return stats;
@@ -185,8 +212,15 @@ export class SharedReports {
     return { ...stats, allTime: stats.period, imported: 0, hidesTotals: true };
   }
 
+  async #countAlike({ code, ...report }: Report, options: WriteOptions): Promise<number> {
+    const { reports } = await this.list({ code, limit: Infinity }, options);
+    const fields = ['creatorId', 'tag', 'utmCampaign'] as const;
+    return reports.filter(({ value }) => value.code === code && fields.every((field) => value[field] === report[field]))
+      .length;
+  }
+
   async #selectionOf(
-    request: Pick<NewReport, keyof Subject | 'creatorId'>,
+    request: Pick<NewReport, keyof Subject | 'creatorId' | 'allLinks'>,
     { deadlineMs, ifCreator, actor }: Options,
   ): Promise<Omit<Report, 'hash' | 'issuerId' | 'createdBy' | 'createdAtMs'>> {
     const { code, tag, utmCampaign } = normalized(request);
@@ -194,9 +228,22 @@ export class SharedReports {
     if (creatorId !== undefined) checkCreatorId(creatorId);
     if (!isOwnedBy({ creatorId }, ifCreator))
       throw new ServiceError('forbidden', `you can share only the links of ${ifCreator}`, { field: 'creatorId' });
+    if (request.allLinks === true) {
+      if ((code ?? tag ?? utmCampaign) !== undefined)
+        throw new ServiceError('invalid', 'a report of all links cannot have a code, tag or campaign', {
+          field: 'allLinks',
+        });
+      if (creatorId === undefined)
+        throw new ServiceError('invalid', 'a report of all links needs a creator ID, such as team:NAME', {
+          field: 'creatorId',
+        });
+      return { creatorId };
+    }
     if ((tag ?? utmCampaign) !== undefined) return { tag, utmCampaign, creatorId };
     if (code === undefined)
-      throw new ServiceError('invalid', 'specify a code, a tag or a UTM campaign', { field: 'code' });
+      throw new ServiceError('invalid', 'specify a code, a tag, a UTM campaign or all links of an owner', {
+        field: 'code',
+      });
     const link = await this.#link(code, { deadlineMs, ifCreator: actor?.owner });
     if (!isOwnedBy(link, ifCreator)) throw foreignLink();
     if (!isOwnedBy(link, creatorId))
@@ -214,6 +261,12 @@ export class SharedReports {
 /** The same error for every cause, because the holder of a token must not learn what became of a link or a person. */
 export function noReport(): ServiceError {
   return new ServiceError('notFound', 'this report does not exist, or is no longer shared', { field: 'token' });
+}
+
+function tooManyReports({ code, tag, utmCampaign }: Subject): ServiceError {
+  const group = (tag ?? utmCampaign) === undefined ? 'owner' : 'tag or campaign';
+  const message = `this ${code === undefined ? group : 'link'} already has ${reportsPerSubjectMax} shared reports; revoke one first`;
+  return new ServiceError('preconditionFailed', message);
 }
 
 /** A campaign is not tested here, because it selects visits by the values that their links had at the time. */

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Invites and manages people (`shortlink user …`).
-import type { User, UserIntegrations } from '@shortlink/client/api.gen.ts';
+import type { SharedReport, User, UserIntegrations } from '@shortlink/client/api.gen.ts';
 import { allPeople } from '@shortlink/client/people.ts';
 import { checkKeysRevoked } from '@shortlink/client/shared-addresses.ts';
+import { allSharedReports } from '@shortlink/client/shared-reports.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
@@ -166,43 +167,56 @@ function roleOf(text: string | undefined): Role | undefined {
   return role;
 }
 
-function switchCommand(verb: 'disable' | 'enable', summary: string) {
-  return command({
-    path: ['user', verb],
-    summary,
-    args: [userArgument],
-    flags: clientFlags,
-    run: async ({ flags, args, io }) => {
-      const client = clientOf(apiOf(flags));
-      const user = await client.updateUser({
-        id: await idOf(client, args.user),
-        body: { disabled: verb === 'disable' },
-      });
-      const revoked = (user.revokedKeys ?? []).map(({ id, name }) => `revoked API key ${name} (${id})`);
-      const done = [`${verb}d ${user.name} (${user.id})`, ...revoked].join('\n');
-      printResult(io, flags.output, user, () => withIntegrations(done, user.integrations));
-      if (verb === 'disable' && user.integrations === undefined) io.err(notListed(user.id));
-      if (verb === 'disable' && user.revokedKeys === undefined) await warnOfKeys(client, io, user);
-    },
-  });
-}
+const offboardingFlags = {
+  'keep-reports': {
+    kind: 'bool',
+    default: false,
+    help: 'First take over their active shared reports, whose URLs then depend on your key or token.',
+  },
+  ...clientFlags,
+} as const;
 
-export const userDisable = switchCommand(
-  'disable',
-  'Reject a user’s sign-ins, and revoke their sessions, personal keys, address keys and personal reports',
-);
-export const userEnable = switchCommand('enable', 'Allow a disabled user to sign in again');
+export const userDisable = command({
+  path: ['user', 'disable'],
+  summary: 'Reject a user’s sign-ins, and revoke their sessions, personal keys, address keys and personal reports',
+  args: [userArgument],
+  flags: offboardingFlags,
+  run: async ({ flags, args, io }) => {
+    const client = clientOf(apiOf(flags));
+    const id = await idOf(client, args.user);
+    if (flags['keep-reports']) await takeOverReports(client, io, id);
+    const user = await client.updateUser({ id, body: { disabled: true } });
+    const revoked = (user.revokedKeys ?? []).map((key) => `revoked API key ${key.name} (${key.id})`);
+    const done = [`disabled ${user.name} (${user.id})`, ...revoked].join('\n');
+    printResult(io, flags.output, user, () => withIntegrations(done, user.integrations));
+    if (user.integrations === undefined) io.err(notListed(user.id));
+    if (user.revokedKeys === undefined) await warnOfKeys(client, io, user);
+  },
+});
+
+export const userEnable = command({
+  path: ['user', 'enable'],
+  summary: 'Allow a disabled user to sign in again',
+  args: [userArgument],
+  flags: clientFlags,
+  run: async ({ flags, args, io }) => {
+    const client = clientOf(apiOf(flags));
+    const user = await client.updateUser({ id: await idOf(client, args.user), body: { disabled: false } });
+    printResult(io, flags.output, user, () => `enabled ${user.name} (${user.id})`);
+  },
+});
 
 export const userDelete = command({
   path: ['user', 'delete'],
   summary: 'Delete a user’s profile, sessions, personal keys, address keys and personal reports',
   details: ['Their links are kept. Unlike a disabled user, they can sign in again if the provider allows it.'],
   args: [userArgument],
-  flags: clientFlags,
+  flags: offboardingFlags,
   run: async ({ flags, args, io }) => {
     const client = clientOf(apiOf(flags));
     const id = await idOf(client, args.user);
     const user = await client.getUser({ id });
+    if (flags['keep-reports']) await takeOverReports(client, io, id);
     await client.deleteUser({ id });
     const integrations = await client.getUserIntegrations({ id }).catch(() => undefined);
     printResult(io, flags.output, { id, integrations }, () => withIntegrations(`deleted ${id}`, integrations));
@@ -226,6 +240,24 @@ export const userIntegrations = command({
   },
 });
 
+/** Skips suspended reports, which may have been stopped on purpose by revoking a leaked key. */
+async function takeOverReports(client: Client, io: Io, userId: string): Promise<void> {
+  const { sharedReports = [] } = await client.getUserIntegrations({ id: userId });
+  const ids = new Set(sharedReports.map(({ id }) => id));
+  for (const report of (await allSharedReports(client)).filter(({ id }) => ids.has(id))) {
+    const name = `the report ${report.id} of ${subjectOf(report)}`;
+    if (report.status === 'active') {
+      await client.updateSharedReport({ id: report.id, body: { takeOver: true } });
+      io.err(`note: took over ${name}; its former sender may still know the URL`);
+    } else printWarnings(io, { warnings: [`did not take over ${name}, because it is suspended`] });
+  }
+}
+
+function subjectOf({ code, tag, utmCampaign, creatorId = 'all owners' }: Omit<SharedReport, 'status'>): string {
+  const subject = code ?? (tag && `tag ${tag}`) ?? (utmCampaign && `campaign ${utmCampaign}`) ?? 'all links';
+  return `${subject} (${creatorId})`;
+}
+
 function integrationsTable({
   webhooks,
   serviceKeys,
@@ -240,15 +272,7 @@ function integrationsTable({
       ...serviceKeys.map(({ id, name, role, createdAt }) => cells('service key', id, name, role, createdAt)),
       ...addressKeys.map(({ id, name, role, createdAt }) => cells('address key', id, name, role, createdAt)),
       ...invitedUsers.map(({ id, email, role, createdAt }) => cells('invited person', id, email, role, createdAt)),
-      ...sharedReports.map(({ id, code, tag, utmCampaign, creatorId = 'all owners', createdAt }) =>
-        cells(
-          'report',
-          id,
-          `${code ?? (tag === undefined ? `campaign ${utmCampaign}` : `tag ${tag}`)} (${creatorId})`,
-          undefined,
-          createdAt,
-        ),
-      ),
+      ...sharedReports.map((report) => cells('report', report.id, subjectOf(report), undefined, report.createdAt)),
     ],
   );
 }
@@ -257,7 +281,7 @@ function withIntegrations(done: string, integrations: UserIntegrations | undefin
   if (integrations === undefined || Object.values(integrations).flat().length === 0) return done;
   const advice =
     'Their webhooks and service keys keep working, and their team reports work again if they regain access.\n' +
-    'Remove them with webhook delete, api-key revoke or report revoke.' +
+    'Remove them with webhook delete, api-key revoke or report revoke. To resume a report, run report update ID --take-over.' +
     (integrations.invitedUsers
       ? '\nThe people whom they invited keep their access. Check that each is a real colleague.'
       : '');

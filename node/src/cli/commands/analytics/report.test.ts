@@ -2,6 +2,7 @@
 import { exitCodes } from '@shortlink/common/cli/exit-codes.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { adminToken, startApi } from '../../../servers/testing/api-fixture.ts';
+import { email, startPeople } from '../../../servers/testing/people-fixture.ts';
 import { runCli } from '../../testing/fake-io.ts';
 
 test('report share prints a URL, which report revoke accepts in place of the ID', async () => {
@@ -32,4 +33,25 @@ test('report share puts the period in the URL, warns about an empty report, and 
   expect(out.split('?')[1]).toBe('days=custom&from=2026-03-01&to=2026-03-31&tz=Europe%2FBerlin');
   expect(err).toContain('warning: the report covers 0 of 1 matching link');
   expect((await run('report list --utm-campaign sale')).out).toMatch(/^.*\n.* sale +March$/);
+});
+
+test('user disable --keep-reports takes over active reports, and report update a suspended one', async () => {
+  const { api, admin, invite, accept, read } = await startPeople();
+  const run = async (line: string, token = adminToken) =>
+    runCli(line.split(' '), { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: token });
+  await admin.setTeam({ name: 'sales', body: {} });
+  const ann = await accept(await invite('editor'));
+  const active = await ann.createSharedReport({ body: { tag: 'spring' } });
+  const key = await ann.createPersonalKey({ body: { name: 'leaked' } });
+  const { out: url } = await run('report share --all-links --creator-id team:sales', key.token);
+  const suspended = { token: url.slice(url.indexOf('slr_')) };
+  await ann.revokePersonalKey({ id: key.id });
+
+  const { err } = await run(`user disable ${email} --keep-reports`);
+  expect(err).toContain(`took over the report ${active.id} of tag spring (all owners)`);
+  expect(err).toContain('all links (team:sales), because it is suspended');
+  expect([await read(active), await read(suspended)]).toEqual([200, 404]);
+  await run(`report update ${url} --take-over`);
+  expect(await read(suspended)).toBe(200);
+  expect((await run(`report update ${active.id} --tag typo`)).err).toContain('warning: the report covers 0');
 });

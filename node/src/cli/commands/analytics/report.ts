@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shares the click statistics of a link, tag or campaign with someone who has no account (`shortlink report …`).
+// Shares the click statistics of some links with someone who has no account (`shortlink report …`).
 import type { Methods, SharedReport } from '@shortlink/client/api.gen.ts';
+import { allSharedReports } from '@shortlink/client/shared-reports.ts';
 import { command } from '@shortlink/common/cli/command.ts';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { datesOf } from '../../../services/clicks/export/export-context.ts';
@@ -15,15 +18,17 @@ import { ownerNames } from '../../output/owner-names.ts';
 import { printResult } from '../../output/print-result.ts';
 
 const requestFlags = { ...teamFlags, ...clientFlags };
+const reportArgument = { name: 'id', help: 'the ID or URL of the report' } as const;
 
 export const reportShare = command({
   path: ['report', 'share'],
-  summary: 'Create a read-only URL for the statistics of a link, tag or campaign',
+  summary: 'Create a read-only URL for the statistics of a link, tag, campaign or owner',
   details: ['The URL is printed only once. It works for as long as your key or token may change the links.'],
   args: [{ ...codeArgument, optional: true }],
   flags: {
     tag: { kind: 'string', unit: 'TAG', help: 'Share the links with this tag instead of one link.' },
     'utm-campaign': { kind: 'string', unit: 'VALUE', help: 'Share this utm_campaign instead of one link.' },
+    'all-links': { kind: 'bool', default: false, help: 'Share all links of --creator-id or --team.' },
     title: { kind: 'string', unit: 'TEXT', help: 'The heading of the page.' },
     from: { kind: 'string', unit: 'DATE', help: 'The first day that the page opens with, as YYYY-MM-DD.' },
     to: { kind: 'string', unit: 'DATE', help: 'The last day. Defaults to the day on which the page is read.' },
@@ -43,20 +48,29 @@ export const reportShare = command({
     const period = { from: flags.from, to: flags.to, timeZone: flags['time-zone'] };
     const view = await viewOf(client, period);
     const code = await codeOf(apiOf(flags), args.code);
-    const subject = { code, tag: flags.tag, utmCampaign: flags['utm-campaign'] };
-    const body = { ...subject, title: flags.title, creatorId: flags['creator-id'], expiresAt: expiryOf(flags) };
+    const allLinks = flags['all-links'] || undefined;
+    const creatorId = flags['creator-id'] ?? (allLinks && flags.team ? `team:${flags.team}` : undefined);
+    const subject = { code, tag: flags.tag, utmCampaign: flags['utm-campaign'], allLinks };
+    const body = { ...subject, title: flags.title, creatorId, expiresAt: expiryOf(flags) };
     const report = await client.createSharedReport({ body });
     const url = (report.url ?? `${api.endpoints[0]?.replace(/\/+$/, '')}/console/#/shared/${report.token}`) + view;
     printResult(io, flags.output, { ...report, url }, () => url);
     if (report.url === undefined)
       io.err('warning: this URL has the address that you connected to; set api.publicUrl if readers need another');
-    if (report.signInBy !== undefined)
-      io.err(`note: the report is suspended unless you sign in again by ${report.signInBy}; a team's report is not`);
-    // The report exists, so a failure to describe it must not fail the command.
-    const coverage = report.code === undefined && (await coverageOf(client, report).catch(() => false as const));
-    if (coverage) io.err(coverage);
+    await printNotes(client, io, report);
   },
 });
+
+async function printNotes(client: Methods, io: Io, report: SharedReport): Promise<void> {
+  if (report.status !== 'active') io.err(`warning: the report is suspended, with the status ${report.status}`);
+  if (report.signInBy !== undefined)
+    io.err(
+      `note: the report is suspended unless its sender signs in again by ${report.signInBy}; a team's report is not`,
+    );
+  // The report exists, so a failure to describe it must not fail the command.
+  const coverage = report.code === undefined && (await coverageOf(client, report).catch(() => false as const));
+  if (coverage) io.err(coverage);
+}
 
 /** Returns the parameters of the console that open a period. The node validates it before the report is created. */
 async function viewOf(
@@ -74,9 +88,9 @@ async function viewOf(
   return `?${view.toString()}`;
 }
 
-async function coverageOf(client: Methods, { tag, utmCampaign, creatorId }: SharedReport): Promise<string> {
+async function coverageOf(client: Methods, { tag, utmCampaign, creatorId, allLinks }: SharedReport): Promise<string> {
   const [visible, shared] = await Promise.all([
-    client.getClicks({ tag, utmCampaign }),
+    client.getClicks(allLinks ? { creatorId, currentLinks: true } : { tag, utmCampaign }),
     client.getClicks({ tag, utmCampaign, creatorId, excludeBlocked: true }),
   ]);
   const links = shared.coverage?.links ?? 0;
@@ -97,18 +111,11 @@ export const reportList = command({
   run: async ({ flags, args, io }) => {
     const client = queryClientOf(apiOf(flags), io);
     const selectedCode = await codeOf(apiOf(flags), args.code);
-    const reports: SharedReport[] = [];
-    let cursor: string | undefined;
-    do {
-      const page = await client.listSharedReports({
-        code: selectedCode,
-        tag: flags.tag,
-        utmCampaign: flags['utm-campaign'],
-        cursor,
-      });
-      reports.push(...page.reports);
-      cursor = page.nextCursor;
-    } while (cursor !== undefined);
+    const reports = await allSharedReports(client, {
+      code: selectedCode,
+      tag: flags.tag,
+      utmCampaign: flags['utm-campaign'],
+    });
     const nameOf = await ownerNames(
       client,
       reports.flatMap(({ creatorId = '', createdBy }) => [creatorId, createdBy]),
@@ -132,15 +139,42 @@ export const reportList = command({
   },
 });
 
+export const reportUpdate = command({
+  path: ['report', 'update'],
+  summary: 'Change the tag or the sender of a shared report, and keep its URL',
+  args: [reportArgument],
+  flags: {
+    tag: { kind: 'string', unit: 'TAG', help: 'Replace the tag of the report.' },
+    'take-over': {
+      kind: 'bool',
+      default: false,
+      help: 'Make the report depend on your key or token instead of its sender.',
+    },
+    ...requestFlags,
+  },
+  run: async ({ flags, args, io }) => {
+    const { tag, 'take-over': takeOver } = flags;
+    if (tag === undefined && !takeOver) throw new CliError('usage', 'nothing to change; specify --tag or --take-over');
+    const client = clientOf(apiOf(flags));
+    const report = await client.updateSharedReport({ id: reportIdIn(args.id), body: { tag, takeOver } });
+    printResult(io, flags.output, report, () => `updated the report ${report.id}`);
+    await printNotes(client, io, report);
+  },
+});
+
 export const reportRevoke = command({
   path: ['report', 'revoke'],
   summary: 'Revoke a shared report',
-  args: [{ name: 'id', help: 'the ID or URL of the report' }],
+  args: [reportArgument],
   flags: requestFlags,
   run: async ({ flags, args, io }) => {
-    // Only the ID is sent, because proxies log the path.
-    const id = /slr_([0-9a-f]{16})_/.exec(args.id)?.[1] ?? args.id.trim();
+    const id = reportIdIn(args.id);
     await clientOf(apiOf(flags)).revokeSharedReport({ id });
     printResult(io, flags.output, { id }, () => `revoked the report ${id}`);
   },
 });
+
+/** Only the ID of a URL is sent, because proxies log the path. */
+function reportIdIn(text: string): string {
+  return /slr_([0-9a-f]{16})_/.exec(text)?.[1] ?? text.trim();
+}

@@ -48,11 +48,7 @@ export function sharedReportHandlers(services: Services): Handlers<typeof shared
   };
   return {
     createSharedReport: async ({ body: { expiresAt, title, ...selection } }, context) => {
-      // A caller who could open the report could also administer the cluster.
-      if (!authenticator.isConfigured) throw authenticationDisabled('shared reports');
-      const { id: issuerId, signedId } = defined(context.principal, 'the caller');
-      // A report would outlive the short-lived token that created it.
-      if (signedId !== undefined) throw new ServiceError('forbidden', 'a signed token cannot share a report');
+      const issuerId = issuerIdOf(authenticator, context);
       const request = { ...selection, title: title || undefined, issuerId, expiresAtMs: expiresAt ?? undefined };
       const { report, token } = await reports.create(request, context.options);
       describe(context, report);
@@ -64,6 +60,21 @@ export function sharedReportHandlers(services: Services): Handlers<typeof shared
       const listed = found.map(async (one) => ({ ...reportJson(one), ...(await stateOf(one.value, context)) }));
       return { reports: await Promise.all(listed), nextCursor };
     }),
+    updateSharedReport: async ({ id, body: { tag, takeOver } }, context) => {
+      const issuerId = issuerIdOf(authenticator, context);
+      const previous = await reports.get(id, context.options);
+      const report = await reports.update(
+        previous,
+        { tag, issuerId: takeOver ? issuerId : undefined },
+        context.options,
+      );
+      describe(context, report);
+      context.describeChange(`report:${id}`, {
+        previousTag: tag && previous.value.tag,
+        previousSender: takeOver ? previous.value.createdBy : undefined,
+      });
+      return { ...reportJson(report), ...(await stateOf(report.value, context)) };
+    },
     revokeSharedReport: async ({ id }, context) => {
       const report = await reports.get(id, context.options);
       describe(context, report);
@@ -73,7 +84,7 @@ export function sharedReportHandlers(services: Services): Handlers<typeof shared
       const report = await reports.open(token, options);
       const { code, tag, utmCampaign } = report;
       const link = await reports.linkOf(report, options);
-      if ((tag ?? utmCampaign ?? link) === undefined || (await issuerState(services, report)).status !== 'active')
+      if ((code !== undefined && link === undefined) || (await issuerState(services, report)).status !== 'active')
         throw noReport();
       const stats = await reports.stats(report, await withStoredNames(query, options), options);
       // Parsing drops the fields that the schema does not list.
@@ -91,6 +102,16 @@ export function sharedReportHandlers(services: Services): Handlers<typeof shared
       });
     }),
   };
+}
+
+/** @throws ServiceError if the caller cannot be the issuer of a report */
+function issuerIdOf(authenticator: Authenticator, { principal }: Context): string {
+  // A caller who could open the report could also administer the cluster.
+  if (!authenticator.isConfigured) throw authenticationDisabled('shared reports');
+  const { id, signedId } = defined(principal, 'the caller');
+  // A report would outlive the short-lived token that created it.
+  if (signedId !== undefined) throw new ServiceError('forbidden', 'a signed token cannot share a report');
+  return id;
 }
 
 async function issuerState(
@@ -127,6 +148,7 @@ export function reportJson({ id, value, expiresAtMs }: StoredReport): Omit<Repor
     code,
     tag,
     utmCampaign,
+    allLinks: (code ?? tag ?? utmCampaign) === undefined || undefined,
     title,
     creatorId,
     createdAt: formatTimestamp(createdAtMs),
@@ -139,5 +161,11 @@ export function reportJson({ id, value, expiresAtMs }: StoredReport): Omit<Repor
 /** Omits the title and the owner of a link, because a purge could not erase them from this event. */
 function describe({ describeChange }: Context, report: StoredReport): void {
   const { id, code, tag, utmCampaign, creatorId, expiresAt } = reportJson(report);
-  describeChange(`report:${id}`, { code, tag, utmCampaign, creatorId: (tag ?? utmCampaign) && creatorId, expiresAt });
+  describeChange(`report:${id}`, {
+    code,
+    tag,
+    utmCampaign,
+    creatorId: code === undefined ? creatorId : undefined,
+    expiresAt,
+  });
 }

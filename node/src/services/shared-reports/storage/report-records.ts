@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Stores shared reports. The IDs of one subject's reports start with the same digits, so one range read lists them.
+// Stores shared reports. The IDs of one link's reports start with the same digits, so one range read lists them.
 import { hasFields, isCount, isOptional, isText } from '@shortlink/common/shape.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { idRangeOf, newChildId } from '../../access/secrets.ts';
@@ -9,7 +9,7 @@ import type { RecordStore, StoredRecord } from '../../records/records.ts';
 import { linearizable } from '../../shared/dependencies.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 
-/** Names a link, or else a tag, a campaign or both. */
+/** Names a link, or else a tag, a campaign or both. A report that names none covers all links of its owner. */
 export interface Subject {
   readonly code?: string | undefined;
   readonly tag?: string | undefined;
@@ -24,7 +24,7 @@ export interface Report extends Subject {
   readonly creatorId?: string | undefined;
   /** SHA-256 of the token. */
   readonly hash: string;
-  /** The ID of the principal that created the report. */
+  /** The ID of the principal that created the report, or last took it over. */
   readonly issuerId: string;
   /** The `user:ID` of the person whose address key is the issuer. Their access also keeps the report working. */
   readonly heirId?: string | undefined;
@@ -53,6 +53,7 @@ export function reportStore(dependencies: ServiceDependencies): RecordStore<Repo
   return newRecordStore(dependencies, jsonRecords('sharedReport', isReport));
 }
 
+/** Nodes of release 0.7 also find the reports of a tag by the start of their IDs. */
 export function newReportId(dependencies: ServiceDependencies, { code, tag, utmCampaign }: Subject): string {
   return newChildId(dependencies, code ?? tag ?? utmCampaign ?? '');
 }
@@ -63,12 +64,11 @@ export async function* findReports(
   { code, tag, utmCampaign, after: start = '' }: Subject & { readonly after?: string | undefined },
   options: CallOptions,
 ): AsyncGenerator<StoredReport> {
-  // A campaign alone selects no range, because a report of both a tag and a campaign is stored with those of the tag.
-  const name = code ?? tag;
   const isWanted = ({ value }: StoredReport): boolean =>
-    (name === undefined || (value.code === code && value.tag === tag)) &&
+    ((code ?? tag) === undefined || (value.code === code && value.tag === tag)) &&
     (utmCampaign === undefined || value.utmCampaign === utmCampaign);
-  const range = name === undefined ? { after: '' } : idRangeOf(dependencies, name);
+  // A tag selects no range, because a report keeps its ID when its tag changes.
+  const range = code === undefined ? { after: '' } : idRangeOf(dependencies, code);
   let after: string | undefined = start > range.after ? start : range.after;
   while (after !== undefined) {
     const page = await reportStore(dependencies).list({ ...range, after, limit: pageSize }, linearizable(options));
