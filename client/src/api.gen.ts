@@ -2084,12 +2084,14 @@ export interface HotKey {
 }
 
 export interface ImportResult {
-  /** created: the link was created. exists: visitors already get what the row describes. renamed: the code was in use, and the link was created with another. updated: with onConflict update, the link was changed. restored: with onConflict update, the deleted link was restored with the fields of the row. conflict: visitors of the code get something else. skipped: the link has expired. invalid: a field was rejected. */
+  /** created: the link was created. exists: the link already has the destination and restrictions of the row. renamed: the code was in use, and the link was created with another. updated: with onConflict update, the link was changed. restored: with onConflict update, the deleted link was restored with the fields of the row. conflict: visitors of the code get something else. skipped: the link has expired. invalid: a field was rejected. */
   readonly status: "created" | "exists" | "renamed" | "updated" | "restored" | "conflict" | "skipped" | "invalid";
   readonly code?: string;
   readonly message?: string;
   /** The fields that an update changes, or that cause a conflict. */
   readonly differences?: ReadonlyArray<string>;
+  /** In an update, a link on the default domain that an earlier import may have created from this row. */
+  readonly leftBehind?: string;
   /** The field for which the link is invalid, if it is known. */
   readonly field?: string;
   /** Stable identifier of the cause, for errors that have one. */
@@ -2440,6 +2442,10 @@ export interface LinkImport {
   readonly links: ReadonlyArray<ImportedLink>;
   /** skip: report the link and continue (default). fail: report the link and ignore all later ones. rename: append a suffix to the code. update: change or restore the link, unless it is blocked or purged. */
   readonly onConflict?: "skip" | "fail" | "rename" | "update";
+  /** Any difference that visitors would notice is a conflict, such as an expiry that the row lacks. */
+  readonly strict?: boolean;
+  /** An update leaves a link alone if it was created, changed or deleted here since the row's updatedAt or its last import, except for its imported click total. */
+  readonly keepEdits?: boolean;
   /** A row that would get a generated or renamed code uses an existing link, as in createLink. */
   readonly reuse?: boolean;
   /** Returns the results without changing links. */
@@ -2988,6 +2994,10 @@ export interface RowSource {
   readonly emptyFields?: ReadonlyArray<"title" | "tags" | "notes" | "validFrom" | "expiredUrl" | "urlTemplate" | "maxVisits" | "forwardQuery" | "forwardPath" | "confirmVisit" | "rules" | "redirectStatus" | "expiresAt" | "disabled">;
   /** An update ignores clicks and usedVisits. Set it for rows that were exported from this cluster. */
   readonly keepsCounts?: boolean;
+  /** The row is from exportLinks, so an update never changes a link with another createdAt. */
+  readonly isExport?: boolean;
+  /** The domain of the row, if it is not configured. An update then never changes an existing link. */
+  readonly missingDomain?: string;
 }
 
 export interface RuleShare {

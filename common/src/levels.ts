@@ -177,6 +177,9 @@ export const creationOrderLevel = 8;
 /** From this level on, an import can change links, and derives the codes of restricted rows with the cluster's key. */
 export const importUpdateLevel = 8;
 
+/** From this level on, a link records that an import wrote it, and whether it was edited since. */
+export const importMarkLevel = 9;
+
 /** From this level on, clicks are stored as combinations, in segments and rows (docs/spec/clicks.md). */
 export const clickLevel = 6;
 

@@ -3,6 +3,7 @@
 import { fitsUtf8, utf8 } from './bytes.ts';
 import {
   blockCauseLevel,
+  importMarkLevel,
   recordLevel,
   redirectSettingLevel,
   rulePercentLevel,
@@ -179,6 +180,8 @@ export const linkAttributes = {
   ...publicAttributes,
   /** See `link-origin.ts`. */
   origin: { tag: 4, level: recordLevel, kind: 'line', maxBytes: 40 },
+  /** See `import-mark.ts`. */
+  importMark: { tag: 19, level: importMarkLevel, kind: 'number', max: 3 },
   ...optionAttributes,
   /** See `link-block.ts`. */
   block: { tag: 15, level: teamLevel, kind: 'number', max: 2, apiName: 'blocked' },

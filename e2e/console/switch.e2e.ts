@@ -39,7 +39,7 @@ async function upload(page: Page, text: string): Promise<void> {
 }
 
 async function chooseUpdate(page: Page): Promise<void> {
-  await field(page, 'If a code is in use').selectOption({ label: 'Update or restore the link' });
+  await field(page, 'If a code is in use').selectOption({ label: 'Update, but keep edits' });
   await field(page, 'Who owns the links?').selectOption({ label: 'Team marketing' });
 }
 
@@ -93,6 +93,8 @@ test('a team corrects a trial import, catches up, and finds its links and clicks
   const brand = `\n2019-01-01T00:00:00Z,https://brand.example/sale,${url}sale,archive,100`;
   await upload(admin, exportOf(size, url) + brand);
   await chooseUpdate(admin);
+  await capture(admin, 'import-keep-edits', 'so it stays in the trash');
+  await field(admin, 'If a code is in use').selectOption({ label: 'Overwrite or restore' });
   await expectText(admin, `To update: ${counted(size - 3)}. To restore: 1 link.`);
   await capture(admin, 'import-update', 'its code stays reserved');
   await press(admin, 'Add brand.example');

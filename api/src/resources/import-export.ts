@@ -69,6 +69,15 @@ const rowSource = z
       .boolean()
       .optional()
       .describe('An update ignores clicks and usedVisits. Set it for rows that were exported from this cluster.'),
+    isExport: z
+      .boolean()
+      .optional()
+      .describe('The row is from exportLinks, so an update never changes a link with another createdAt.'),
+    missingDomain: z
+      .string()
+      .max(300)
+      .optional()
+      .describe('The domain of the row, if it is not configured. An update then never changes an existing link.'),
   })
   .meta({ id: 'RowSource' });
 
@@ -95,7 +104,7 @@ const importResult = z
   .object({
     status: describedEnum({
       created: 'the link was created',
-      exists: 'visitors already get what the row describes',
+      exists: 'the link already has the destination and restrictions of the row',
       renamed: 'the code was in use, and the link was created with another',
       updated: 'with onConflict update, the link was changed',
       restored: 'with onConflict update, the deleted link was restored with the fields of the row',
@@ -109,6 +118,9 @@ const importResult = z
       .array(z.string())
       .optional()
       .describe('The fields that an update changes, or that cause a conflict.'),
+    leftBehind: linkCode
+      .optional()
+      .describe('In an update, a link on the default domain that an earlier import may have created from this row.'),
     field: z.string().optional().describe('The field for which the link is invalid, if it is known.'),
     reason: problem.shape.reason,
   })
@@ -161,6 +173,16 @@ export const importExportOperations = {
           rename: 'append a suffix to the code',
           update: 'change or restore the link, unless it is blocked or purged',
         }).optional(),
+        strict: z
+          .boolean()
+          .optional()
+          .describe('Any difference that visitors would notice is a conflict, such as an expiry that the row lacks.'),
+        keepEdits: z
+          .boolean()
+          .optional()
+          .describe(
+            "An update leaves a link alone if it was created, changed or deleted here since the row's updatedAt or its last import, except for its imported click total.",
+          ),
         reuse: z
           .boolean()
           .optional()

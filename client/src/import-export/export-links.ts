@@ -3,6 +3,7 @@
 import type { ExportedLink, Methods } from '../api.gen.ts';
 import { booleanOptionNames, hasBooleanRestriction } from '../boolean-options.gen.ts';
 import { splitCode } from '../codes.ts';
+import { originalsCell, originalsHeading, textHeadings } from './fields/converted-text.ts';
 import { csvLine, guarded } from './formats/csv.ts';
 
 export const exportFormats = ['ndjson', 'csv', 'shlink-csv'] as const;
@@ -66,6 +67,8 @@ const csvColumns: Readonly<
     return root && `${root}/${path}`;
   },
   redirect_status: ({ redirectStatus }) => redirectStatus,
+  [originalsHeading]: (link, base) =>
+    originalsCell(textHeadings.map((heading) => [heading, String(csvColumns[heading]?.(link, base) ?? '')])),
 };
 const csvCells = Object.values(csvColumns);
 

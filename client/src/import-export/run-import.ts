@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sends the links of a file to the cluster in batches and reports what happened to each row. Batches are sent in order,
 // so the first row with a code wins, while the next batch is being parsed.
-import type { ImportedLink, ImportResult, Methods } from '../api.gen.ts';
+import type { ImportedLink, ImportResult, LinkImport, Methods } from '../api.gen.ts';
 import { defaultDomain, percentDecoded } from '../codes.ts';
 import type { ResponseError } from '../errors.ts';
 import { responseErrorOf } from '../errors.ts';
@@ -12,8 +12,9 @@ import type { Target } from './rows/aliases.ts';
 import { sendAll } from './rows/batches.ts';
 import { DomainChoice } from './rows/link-domains.ts';
 import type { LinkRow } from './rows/link-rows.ts';
+import { importBatch } from './rows/older-requests.ts';
 import { sendWithFallback } from './rows/path-fallback.ts';
-import { behaviorOf, isExclusive, RowSources } from './rows/row-sources.ts';
+import { behaviorOf, isExclusive, restrictionsOf, RowSources } from './rows/row-sources.ts';
 
 export type RowStatus = ImportResult['status'];
 
@@ -23,11 +24,19 @@ export interface RowReport {
   /** The code in the cluster, if the link exists there; otherwise the code in the file. */
   readonly code: string | undefined;
   readonly message: string;
+  /** Set if the link was created, changed or deleted here, and the row does not reflect that. */
+  readonly editedHere?: true;
+  /** A link on the default domain that an earlier import may have created from this row. */
+  readonly leftBehind?: string;
 }
 
 export interface ImportOptions {
   readonly onConflict: 'skip' | 'fail' | 'rename' | 'update';
   readonly dryRun: boolean;
+  /** Any difference that visitors would notice is a conflict. */
+  readonly strict?: boolean | undefined;
+  /** An update leaves alone the links that were created, changed or deleted here. */
+  readonly keepEdits?: boolean | undefined;
   /** Rows without a code use an existing link with the same destination and options. */
   readonly reuse?: boolean | undefined;
   /** Takes the links whose host is not a configured domain, instead of the default domain. */
@@ -46,12 +55,21 @@ export interface ImportOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+interface SomeCodes {
+  readonly count: number;
+  readonly first: readonly string[];
+}
+
 export interface ImportSummary {
   readonly counts: Record<RowStatus, number>;
   /** The number of links for each host of the source that is not a configured domain. */
   readonly hosts: Map<string, number>;
   /** The number of links in which an update changes each field. */
   readonly changes: Map<string, number>;
+  /** The links that the reports mark as `editedHere`, if any. */
+  editedHere?: SomeCodes;
+  /** The links that the reports name as `leftBehind`, if any. */
+  leftBehind?: SomeCodes;
   /** The number of created links whose rows name no owner. */
   unowned: number;
   /** Whether `onConflict: 'fail'` stopped the import. */
@@ -72,9 +90,11 @@ export const noCounts: Readonly<ImportSummary['counts']> = {
 /** A link that a dry run would have written. */
 interface PlannedLink extends Target {
   readonly behavior: string;
+  readonly restrictions: readonly string[];
 }
 
 const hostsMax = 100;
+const namedCodesMax = 10;
 /** A dry run stores nothing, so it remembers this many codes to find duplicates in the file. */
 const dryRunCodesMax = 200_000;
 
@@ -84,7 +104,7 @@ export async function runImport(
   rows: AsyncIterable<readonly LinkRow[]>,
   options: ImportOptions,
 ): Promise<ImportSummary> {
-  const { onConflict, dryRun, reuse, owner, plannedDomains = [], onBatch, onLink, signal } = options;
+  const { onConflict, dryRun, reuse, domain, onBatch, onLink, signal } = options;
   const summary: ImportSummary = {
     counts: { ...noCounts },
     hosts: new Map(),
@@ -95,21 +115,14 @@ export async function runImport(
   const planned = new Map<string, PlannedLink>();
   const domains = await domainsOf(api, options);
   const aliases = new Aliases(domains);
-  const sources = new RowSources({ ...options.readOptions, onConflict, reuse });
-  // Nodes of earlier releases reject the optional fields even if they are false or empty.
-  const settings = {
-    onConflict,
-    dryRun,
-    ...(reuse === true && { reuse }),
-    ...(owner !== undefined && { defaultCreatorId: owner }),
-    ...(plannedDomains.length > 0 && { plannedDomains }),
-  };
+  const sources = new RowSources({ ...options.readOptions, onConflict, reuse, domain });
+  const settings = settingsOf(options);
   const send = async (batch: readonly LinkRow[], mayHold: boolean): Promise<void> => {
     const sent = await sendWithFallback(
       batch.map((row) => sources.add(row)),
       async (links) =>
         resultsOf(links, async (some, isDryRun) =>
-          api.importLinks({ body: { links: some, ...settings, dryRun: isDryRun ?? dryRun } }, { signal }),
+          importBatch(api, { links: some, ...settings, dryRun: isDryRun ?? dryRun }, signal),
         ),
     );
     const reports: RowReport[] = [];
@@ -119,7 +132,7 @@ export async function runImport(
       // Only the cluster knows the hosts of its default domain.
       const isAlias = reasonOf(result) === 'ownHost' && rejectedFieldOf(result) === 'url';
       if (mayHold && isAlias && aliases.hold(row, true)) continue;
-      if (dryRun && row.link !== undefined) result = asIfWritten(planned, row.link, result, onConflict);
+      if (dryRun && row.link !== undefined) result = asIfWritten(planned, row.link, result, options);
       if (row.link !== undefined) aliases.record(row.link, result);
       if (row.link !== undefined && result.code !== undefined && isImported(result.status))
         onLink?.(result.code, row.link);
@@ -138,6 +151,19 @@ export async function runImport(
   if (!summary.isStopped)
     await sendAll(aliases.resolved(linkFinder(api, planned, signal)), summary, async (batch) => send(batch, false));
   return summary;
+}
+
+/** Nodes of earlier releases reject the optional fields even if they are false or empty. */
+function settingsOf(options: ImportOptions): Omit<LinkImport, 'links'> {
+  const { onConflict, strict, keepEdits, reuse, owner, plannedDomains = [] } = options;
+  return {
+    onConflict,
+    ...(strict === true && { strict }),
+    ...(keepEdits === true && { keepEdits }),
+    ...(reuse === true && { reuse }),
+    ...(owner !== undefined && { defaultCreatorId: owner }),
+    ...(plannedDomains.length > 0 && { plannedDomains }),
+  };
 }
 
 type Send = (links: readonly ImportedLink[], isDryRun?: true) => ReturnType<Methods['importLinks']>;
@@ -260,18 +286,42 @@ function withHostOfCode(row: Extract<LinkRow, { link: ImportedLink }>, domains: 
   return { ...row, mayStartWithHost: false, warnings: [...row.warnings, warning] };
 }
 
-function tally(summary: ImportSummary, { link }: LinkRow, { status, differences = [] }: ImportResult): void {
+function tally(summary: ImportSummary, { link }: LinkRow, result: ImportResult): void {
+  const { status, code, reason, leftBehind, differences = [] } = result;
   const { counts, changes } = summary;
   counts[status]++;
+  if (reason === 'editedHere' && code !== undefined) summary.editedHere = withCode(summary.editedHere, code);
+  if (leftBehind !== undefined) summary.leftBehind = withCode(summary.leftBehind, leftBehind);
   if ((status === 'created' || status === 'renamed') && link?.creatorId === undefined) summary.unowned++;
   if (status === 'updated' || status === 'restored')
     for (const field of differences) changes.set(field, (changes.get(field) ?? 0) + 1);
 }
 
+function withCode(codes: SomeCodes | undefined, code: string): SomeCodes {
+  const { count = 0, first = [] } = codes ?? {};
+  return { count: count + 1, first: count < namedCodesMax ? [...first, code] : first };
+}
+
+function listed({ count, first }: SomeCodes): string {
+  return `(${count}): ${first.join(', ')}${count > first.length ? ' and others' : ''}`;
+}
+
 /** Summarizes an update, because one changed restriction is easily overlooked among thousands of rows. */
-export function changeNotices({ changes }: ImportSummary): readonly string[] {
+export function changeNotices(
+  { changes, editedHere, leftBehind }: ImportSummary,
+  keepEdits = false,
+): readonly string[] {
   const fields = Array.from(changes, ([field, count]) => `${field} (${count})`);
-  return fields.length === 0 ? [] : [`the file changes these fields of existing links: ${fields.join(', ')}`];
+  const edits = editedHere && `links that were created, changed or deleted here ${listed(editedHere)}`;
+  return [
+    edits &&
+      (keepEdits
+        ? `the import keeps the ${edits}; omit --keep-edits to overwrite them`
+        : `the import overwrites ${edits}; pass --keep-edits to keep them`),
+    fields.length === 0 ? undefined : `the file changes these fields of existing links: ${fields.join(', ')}`,
+    leftBehind &&
+      `an earlier import left links with the same codes on the default domain ${listed(leftBehind)}; delete them if they were a trial`,
+  ].filter((notice) => notice !== undefined);
 }
 
 /** Returns a sentence for each host whose links went to another domain. */
@@ -284,17 +334,21 @@ function asIfWritten(
   planned: Map<string, PlannedLink>,
   link: ImportedLink,
   result: ImportResult,
-  policy: ImportOptions['onConflict'],
+  { onConflict, strict = false }: ImportOptions,
 ): ImportResult {
   if (!['created', 'updated', 'restored'].includes(result.status) || result.code === undefined) return result;
   const behavior = behaviorOf(link);
+  const restrictions = restrictionsOf(link);
   const earlier = planned.get(result.code);
-  if (earlier === undefined && planned.size < dryRunCodesMax) planned.set(result.code, { ...targetOf(link), behavior });
+  if (earlier === undefined && planned.size < dryRunCodesMax)
+    planned.set(result.code, { ...targetOf(link), behavior, restrictions });
   if (earlier === undefined) return result;
-  if (earlier.behavior === behavior) return { ...result, status: 'exists' };
+  const isCovered = earlier.url === link.url && restrictions.every((name) => earlier.restrictions.includes(name));
+  if (earlier.behavior === behavior || (isCovered && !strict && onConflict !== 'update'))
+    return { ...result, status: 'exists' };
   return {
     ...result,
-    status: policy === 'rename' && earlier.url !== link.url ? 'renamed' : 'conflict',
+    status: onConflict === 'rename' && earlier.url !== link.url ? 'renamed' : 'conflict',
     message: 'an earlier row has the same code',
   };
 }
@@ -305,14 +359,15 @@ function isImported(status: RowStatus): boolean {
 
 function reportOf(
   row: LinkRow,
-  { status, code, message }: ImportResult,
+  { status, code, message, reason, leftBehind }: ImportResult,
   { hosts }: ImportSummary,
 ): readonly RowReport[] {
   const { host, warnings = [] } = row.link !== undefined && isImported(status) ? row : {};
   if (host !== undefined && (hosts.has(host) || hosts.size < hostsMax)) hosts.set(host, (hosts.get(host) ?? 0) + 1);
   if (message === undefined && warnings.length === 0) return [];
   const messages = [...(message === undefined ? [] : [message]), ...(status === 'exists' ? [] : warnings)];
+  const marks = { ...(reason === 'editedHere' && { editedHere: true as const }), ...(leftBehind && { leftBehind }) };
   return messages.length === 0
     ? []
-    : [{ line: row.line, status, code: code ?? row.link?.code, message: messages.join('; ') }];
+    : [{ line: row.line, status, code: code ?? row.link?.code, message: messages.join('; '), ...marks }];
 }

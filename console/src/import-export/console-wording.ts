@@ -14,6 +14,8 @@ export function forConsole(message: string): string {
     .replace('; pass --columns forwardPath= to prevent that', '')
     .replace(/pass --team (\S+)/, 'switch to the team $1')
     .replace('pass --sheet to read another', 'select another one above')
+    .replace('pass --keep-edits', 'choose "Update, but keep edits"')
+    .replace('omit --keep-edits', 'choose "Overwrite or restore"')
     .replace('pass --keep-status', 'set "Status of the redirects" under More settings')
     .replace('pass --no-forward-query', 'set "Forward the query" to Never')
     .replaceAll(/pass --ignore ("[^"]*"|\d+)/g, 'add $1 to the ignored columns under More settings')

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows how a file is read and what importing it does, then the progress and the report.
 import { ImportError } from '@shortlink/client/import-export/model/source.ts';
-import { isRejected } from '@shortlink/client/import-export/rejected-rows.ts';
 import type { RowReport } from '@shortlink/client/import-export/run-import.ts';
 import type { VNode } from 'preact';
 import { capitalize, plural } from '../text/format.ts';
@@ -13,7 +12,16 @@ import { downloadRejected, downloadShortUrls } from './files.ts';
 import { ImportAnswers } from './import-answers.tsx';
 import { DomainOffer, ImportPlacement } from './import-placement.tsx';
 import { ImportPreview } from './import-preview.tsx';
-import { written, changeImport, keptMax, processed, rejected, startImport, stopImport } from './import-session.ts';
+import {
+  written,
+  changeImport,
+  keptMax,
+  processed,
+  rejected,
+  startImport,
+  stopImport,
+  urgencyOf,
+} from './import-session.ts';
 import type { ImportSession } from './import-session.ts';
 import { ImportSettings, SheetSelect } from './import-settings.tsx';
 import { ImportedLinks } from './imported-links.tsx';
@@ -170,12 +178,11 @@ const plannedLabels: Partial<Record<RowReport['status'], string>> = { updated: '
 
 function Report({ session: { run } }: Props): VNode {
   const { reports, isDryRun } = run;
-  // The changes of an update must not hide the rows that need attention.
-  const rejectedFirst = reports.toSorted((a, b) => Number(isRejected(b)) - Number(isRejected(a)));
+  const urgentFirst = reports.toSorted((a, b) => urgencyOf(b) - urgencyOf(a));
   return (
     <section class="import-report" aria-label="Report">
       <Table
-        rows={rejectedFirst.slice(0, shownReports).map((report, id) => ({ id, ...report }))}
+        rows={urgentFirst.slice(0, shownReports).map((report, id) => ({ id, ...report }))}
         columns={{
           Row: ({ line, code }) => (
             <>

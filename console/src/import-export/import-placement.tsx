@@ -22,16 +22,22 @@ export function ImportPlacement({ session }: Props): VNode {
   return (
     <div class="import-placement">
       <OwnerChoice session={session} />
-      <Select<ImportChoices['onConflict']>
+      <Select<ImportChoices['onConflict'] | 'overwrite'>
         label="If a code is in use"
-        value={session.onConflict}
+        value={session.overwritesEdits === true ? 'overwrite' : session.onConflict}
         options={[
           ['skip', 'Skip the link'],
-          ['update', 'Update or restore the link'],
+          ['update', 'Update, but keep edits'],
+          ['overwrite', 'Overwrite or restore'],
           ['rename', 'Add a suffix'],
           ['fail', 'Stop'],
         ]}
-        onChange={(onConflict) => changeImport({ onConflict })}
+        onChange={(choice) =>
+          changeImport({
+            onConflict: choice === 'overwrite' ? 'update' : choice,
+            overwritesEdits: choice === 'overwrite',
+          })
+        }
       />
     </div>
   );

@@ -25,6 +25,8 @@ export interface ImportChoices {
   readonly file: File;
   readonly settings: ReadOptions;
   readonly onConflict: ImportOptions['onConflict'];
+  /** Whether an update also changes the links that were created, changed or deleted here. */
+  readonly overwritesEdits?: boolean;
   readonly reuse?: boolean;
   readonly domain: string;
   /** The creator ID for rows that name none, instead of the user's. */
@@ -86,6 +88,12 @@ export const rejected = ({ invalid, conflict, skipped }: Counts): number => inva
 export const processed = (all: Counts): number => written(all) + rejected(all) + all.exists;
 export const isImporting = (run: ImportRun | undefined): boolean => run?.state === 'running' && !run.isDryRun;
 
+/** The changes of an update must not hide the rows that need attention, above all the work of colleagues. */
+export function urgencyOf(report: RowReport): number {
+  if (report.editedHere === true) return 2;
+  return isRejected(report) || report.leftBehind !== undefined ? 1 : 0;
+}
+
 export function chooseFile(file: File): void {
   if (isImporting(importSession.value?.run)) return;
   void start({ file, settings: {}, onConflict: 'skip', domain: defaultDomain }, true);
@@ -140,6 +148,7 @@ type Update = (run: Partial<ImportRun>, more?: Partial<ImportSession>) => void;
 async function importFile(session: ImportSession, update: Update, signal: AbortSignal): Promise<void> {
   const { file, settings, onConflict, reuse, domain, owner, rows } = session;
   const dryRun = session.run.isDryRun;
+  const keepEdits = onConflict === 'update' && session.overwritesEdits !== true;
   const opened = await openFile(file, settings);
   update({ notices: opened.notices() }, { opened, ...(dryRun && { preview: undefined }) });
   // The import keeps the owners that the dry run has shown, even if a person has changed their name since.
@@ -148,7 +157,7 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
   const noticesOf = (summary: ImportSummary): readonly string[] => [
     ...opened.notices(),
     ...owners.notices(),
-    ...changeNotices(summary),
+    ...changeNotices(summary, keepEdits),
     ...hostNotices(summary, domain),
   ];
   let [bytes, warnings] = [0, 0];
@@ -159,7 +168,7 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
   };
   const onBatch: ImportOptions['onBatch'] = (more, summary) => {
     for (const report of more.flatMap(withoutGeneratedCode))
-      if (isRejected(report) ? reports.length - warnings < keptMax : warnings < warningsMax && ++warnings > 0)
+      if (urgencyOf(report) > 0 ? reports.length - warnings < keptMax : warnings < warningsMax && ++warnings > 0)
         reports.push(report);
     summary.isStopped ||= isStopRequested;
     const progress = dryRun || rows === undefined ? bytes / file.size : processed(summary.counts) / rows;
@@ -175,9 +184,11 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
   const links = owners.resolve(opened.links((read) => (bytes = read)));
   const summary = await runImport(api, links, {
     onConflict,
+    keepEdits,
+    strict: true,
     dryRun,
     reuse,
-    domain,
+    domain: domain === defaultDomain ? undefined : domain,
     owner,
     readOptions: settings,
     defaultHost,

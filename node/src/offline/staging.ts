@@ -46,7 +46,7 @@ export interface StagingSettings {
   readonly directory: string;
 }
 
-export type LoadOptions = Pick<ImportOptions, 'onConflict' | 'defaultCreatorId'>;
+export type LoadOptions = Pick<ImportOptions, 'onConflict' | 'strict' | 'defaultCreatorId'>;
 
 /** Calls must not overlap until `finish` has returned. */
 export interface Staging {

@@ -9,6 +9,7 @@ import {
   isVagueName,
   utmParameters,
 } from '../fields/campaigns.ts';
+import { originalsHeading } from '../fields/converted-text.ts';
 import { stricterStatus } from '../fields/link-state.ts';
 import { isPasswordFlag, restrictions, suspicionOf } from '../fields/restrictions.ts';
 import type { Suspicion } from '../fields/restrictions.ts';
@@ -93,14 +94,14 @@ export function columnsOf(headings: readonly string[], choices: Choices): Column
   const { chosen, ignored } = choices;
   const names = headings.map((heading, i) => (ignored.includes(i) ? '' : normalizeHeading(heading)));
   const isOwnExport = ownHeadings.some((list) => list.every((heading) => headings.includes(heading)));
-  // The short URLs in this product's export only repeat its codes and domains.
+  // The short URLs in this product's export only restore converted codes, so that a row can be given a new code.
   const repeated = isOwnExport ? names.indexOf('shorturl') : -1;
   const isCampaign = choices.isCampaign === true && !isOwnExport;
   const isOpen = ([field, index]: readonly [string, number]): boolean =>
     !(field in chosen) && !Object.values(chosen).includes(index);
   const implied = Object.fromEntries(Object.entries(isCampaign ? impliedUtmColumns(names) : {}).filter(isOpen));
   const mapping = mapColumns(names, { ...(repeated !== -1 && { shortUrl: -1 }), ...implied, ...chosen }, isCampaign);
-  const used = new Set([...Object.values(mapping), repeated]);
+  const used = new Set([...Object.values(mapping), repeated, headings.indexOf(originalsHeading)]);
   const isDecided = nameFields.some((field) => chosen[field] !== undefined);
   const hasName = nameFields.some((field) => mapping[field] !== undefined);
   const [fallbacks, unused]: [[Field, number][], Unused[]] = [[], []];

@@ -5,6 +5,7 @@ import { inferColumns } from '../columns/infer-columns.ts';
 import type { InferredColumns } from '../columns/infer-columns.ts';
 import { readMarker, repeatedMarkers } from '../columns/null-markers.ts';
 import { utmFields } from '../fields/campaigns.ts';
+import { originalsHeading, restoredCells } from '../fields/converted-text.ts';
 import {
   countOf,
   isAbsoluteUrl,
@@ -14,6 +15,7 @@ import {
   isName,
   isNullLiteral,
   isPath,
+  startsWithHost,
 } from '../model/cells.ts';
 import { excerpt, ImportError, withWarning } from '../model/source.ts';
 import type { Notices, ReadOptions, Separator, SourceRow } from '../model/source.ts';
@@ -56,7 +58,8 @@ export function findLayout(head: readonly TableRow[], options: ReadOptions): Lay
       const known = Object.keys(mapping).length;
       const isHeader = known > 1 || utmFields.some((field) => field in mapping);
       return { line, cells, known, isHeader, hasUrl: mapping.url !== undefined };
-    });
+    })
+    .filter(({ cells, known }) => known > 0 || !/^# ./.test(cells[0] ?? ''));
   const [best] = candidates.filter(({ hasUrl }) => hasUrl).toSorted((a, b) => b.known - a.known);
   const wide = candidates.filter(({ cells }) => cells.length >= Math.max(2, first?.cells.length ?? 0));
   const above = first === undefined ? wide[0] : wide.findLast(({ line }) => line < first.line);
@@ -68,7 +71,7 @@ export function findLayout(head: readonly TableRow[], options: ReadOptions): Lay
       : (above ?? candidates.findLast((row) => row.isHeader && row.line < (first?.line ?? 0))));
   const firstLine = header === undefined ? (links[0]?.line ?? 1) : header.line + 1;
   const headings = header?.cells ?? impliedHeadings(links.map(({ cells }) => cells));
-  const rows = filled.filter(({ line }) => line >= firstLine);
+  const rows = filled.filter(({ line, cells }) => line >= firstLine && !isComment(cells, headings.length));
   const infer = (cellsOf: (row: TableRow) => readonly string[]): InferredColumns =>
     inferColumns(headings, rows.map(cellsOf), choicesIn(headings, options));
   let columns = infer(({ cells }) => cells.map(withoutNull));
@@ -79,7 +82,7 @@ export function findLayout(head: readonly TableRow[], options: ReadOptions): Lay
     rows.map(({ cells }) => cells),
     columns.mapping,
   );
-  const skipsLines = known === 0 && rows.length < filled.length;
+  const skipsLines = known === 0 && filled.some(({ line }) => line < firstLine);
   // An unrecognized row above the links is a title, unless it has several cells and the columns are in doubt.
   const top = header ?? candidates.findLast(({ line, cells }) => line < firstLine && cells.length > 2);
   const error =
@@ -190,12 +193,16 @@ export function rowsOfTable(
     headings.join() !== 'Long URL,Short code,Domain,Title,Tags';
   const isBareList = headings.join() === '' && width === 1 && options.separator === undefined;
   return rows.flatMap(({ line, cells: raw, problem, isUnterminated, hyperlinks }): SourceRow[] => {
-    const texts = raw.map(cellText);
     if (line < firstLine) return [];
+    const texts = textsOf(raw, layout, notices);
     if (problem !== undefined) return [{ line, problem }];
     // Concatenated exports repeat their header.
     if (texts.every((cell, i) => isBlank(cell, i, layout)) || texts.every((cell, i) => cell === (headings[i] ?? '')))
       return [];
+    if (hyperlinks === undefined && isComment(texts, width, mapping)) {
+      notices.add('lines that start with # were read as comments');
+      return texts.some(isAddress) ? [{ line, skipped: 'the line starts with #, so it is a comment' }] : [];
+    }
     const cells = hasNulls ? texts.map((text, i) => valueOf(text, i, layout)) : texts;
     if (cells.slice(width).some((cell) => cell !== ''))
       return [
@@ -218,6 +225,28 @@ export function rowsOfTable(
     const row = withHyperlinks(rowOf(line, cells, layout, notices), hyperlinks, layout);
     return [marker === undefined ? row : withWarning(row, marker.warning)];
   });
+}
+
+function textsOf(cells: readonly string[], { isOwnExport, headings }: Layout, notices: Notices): string[] {
+  const texts = cells.map(cellText);
+  if (!isOwnExport && !headings.includes(originalsHeading)) return texts;
+  const restored = restoredCells(texts, headings);
+  for (const [i, text] of texts.entries())
+    if (restored[i] !== text)
+      notices.add(`a spreadsheet converted text in the column "${headings[i]}", so the exported text was used`);
+  return [...restored];
+}
+
+/** A title or a tag can start with # too, but a code or a URL cannot. */
+function isComment(
+  [first = '', ...others]: readonly string[],
+  width: number,
+  mapping: Layout['mapping'] = {},
+): boolean {
+  if (!first.startsWith('#') || isFormulaError(first)) return false;
+  if ([mapping.code, mapping.shortUrl, mapping.url].includes(0)) return true;
+  if (others.some((cell) => startsWithHost(cell) || isAbsoluteUrl(cell) || isPath(cell))) return false;
+  return first.startsWith('# ') || others.length + 1 !== width || !others.some(Boolean);
 }
 
 /** A Markdown table underlines its header, and a formula that is filled down fails in the rows below the data. */

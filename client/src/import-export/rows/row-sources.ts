@@ -13,6 +13,8 @@ type Row = Extract<LinkRow, { readonly link: ImportedLink }>;
 interface SourceOptions extends Pick<ReadOptions, 'columns' | 'forwardQuery'> {
   readonly onConflict: string;
   readonly reuse?: boolean | undefined;
+  /** Set if the user chose the domain for hosts that are not configured. */
+  readonly domain?: string | undefined;
 }
 
 const options = [...settableOptionNames.filter((name) => name !== 'password'), 'expiresAt'] as const;
@@ -33,7 +35,7 @@ export class RowSources {
     // An alias can be sent twice, and does not repeat itself.
     if (row.link === undefined || row.link.source !== undefined) return row;
     const { link, raw, formerCreatorIds } = row;
-    const { onConflict, columns } = this.#options;
+    const { onConflict } = this.#options;
     const isUpdate = onConflict === 'update';
     if (link.code !== undefined && !isUpdate && onConflict !== 'rename') return row;
     const key = link.code === undefined && isExclusive(link) && raw !== undefined ? keyOf(raw) : undefined;
@@ -43,9 +45,19 @@ export class RowSources {
       ...(this.#isRepeat(link, key) && { isRepeat: true }),
       ...(formerCreatorIds && { formerCreatorIds }),
       ...(emptyFields.length > 0 && { emptyFields }),
-      ...(isUpdate && row.isOwnExport === true && !columns?.clicks && { keepsCounts: true }),
+      ...(isUpdate && this.#exportFields(row)),
     };
     return Object.keys(source).length === 0 && !isUpdate ? row : { ...row, link: { ...link, source } };
+  }
+
+  #exportFields({ isOwnExport = false, hasExactOwner = false, host }: Row): RowSource {
+    const { columns, domain } = this.#options;
+    if (!isOwnExport && !hasExactOwner) return {};
+    return {
+      isExport: true,
+      ...(isOwnExport && !columns?.clicks && { keepsCounts: true }),
+      ...(domain === undefined && host !== undefined && { missingDomain: host }),
+    };
   }
 
   #isRepeat(link: ImportedLink, key: string | undefined): boolean {
@@ -82,6 +94,20 @@ export class RowSources {
 
 export function isExclusive({ hasPassword, passwordHash, maxVisits }: ImportedLink): boolean {
   return hasPassword === true || (passwordHash ?? maxVisits) !== undefined;
+}
+
+const restrictions = [
+  'disabled',
+  'blocked',
+  'passwordHash',
+  'maxVisits',
+  'expiresAt',
+  'validFrom',
+  'confirmVisit',
+] as const;
+
+export function restrictionsOf(link: ImportedLink): readonly string[] {
+  return restrictions.filter((name) => link[name] !== undefined);
 }
 
 /** Returns a text that is equal for rows whose visitors would get the same responses. */

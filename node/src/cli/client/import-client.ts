@@ -1,21 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs `shortlink import`. The report is printed incrementally, so that memory use does not grow with the file.
+// Runs `shortlink import`.
 import type { ImportOwners } from '@shortlink/client/import-export/import-owners.ts';
 import { adviceOf } from '@shortlink/client/import-export/model/questions.ts';
 import { ImportError } from '@shortlink/client/import-export/model/source.ts';
 import type { ImportFile, Parsers, ReadOptions } from '@shortlink/client/import-export/model/source.ts';
 import { openImport } from '@shortlink/client/import-export/open-import.ts';
 import { changeNotices, hostNotices, runImport } from '@shortlink/client/import-export/run-import.ts';
-import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/client/import-export/run-import.ts';
+import type { ImportOptions, ImportSummary } from '@shortlink/client/import-export/run-import.ts';
 import { CliError, systemFailure } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
-import { jsonLine, visibleText } from '@shortlink/common/cli/visible-text.ts';
+import { visibleText } from '@shortlink/common/cli/visible-text.ts';
+import { ImportReport } from './import-report.ts';
 import { withInputFile } from './input-file.ts';
 import type { InputOptions } from './input-file.ts';
 
 export interface ImportRequest
-  extends ReadOptions, Pick<ImportOptions, 'onConflict' | 'dryRun' | 'reuse' | 'domain' | 'owner' | 'plannedDomains'> {
+  extends
+    ReadOptions,
+    Pick<
+      ImportOptions,
+      'onConflict' | 'keepEdits' | 'strict' | 'dryRun' | 'reuse' | 'domain' | 'owner' | 'plannedDomains'
+    > {
   readonly path: string;
   readonly isJson: boolean;
 }
@@ -91,18 +97,14 @@ export async function importOnce(
   file: ImportFile,
   importing: ImportRequest,
 ): Promise<ImportSummary> {
-  const { onConflict, dryRun, reuse, domain, owner, plannedDomains, isJson } = importing;
+  const { onConflict, keepEdits, dryRun, domain, isJson } = importing;
   const { api, owners, commit, signal, onProgress = showProgress.bind(undefined, io) } = destination;
   const { format, notices, links } = await openImport(file, { ...importing, readWorkbook, loadToml, loadYaml });
-  let [bytesRead, reported] = [0, 0];
-  const print = (report: RowReport): void => {
-    const { line, status, code, message } = report;
-    if (isJson) io.out(`${reported++ === 0 ? '{"rows": [' : ','}${jsonLine(report)}`);
-    else io.out(visibleText(`line ${line}: ${status}${code === undefined ? '' : ` ${code}`}: ${message}`));
-  };
+  let bytesRead = 0;
+  const output = new ImportReport(io, importing);
   const onBatch: ImportOptions['onBatch'] = async (reports, { counts }) => {
     clearProgress(io);
-    for (const report of reports) print(report);
+    for (const report of reports) output.add(report);
     await io.outDrained?.();
     const rows = Object.values(counts).reduce((sum, count) => sum + count);
     const totalKib = format === 'xlsx' ? 0 : Math.ceil(file.size / 1024);
@@ -110,31 +112,26 @@ export async function importOnce(
   };
   const batches = links((bytes) => (bytesRead = bytes));
   const summary = await runImport(api, owners?.resolve(batches) ?? batches, {
-    onConflict,
-    dryRun,
-    reuse,
-    domain,
-    owner,
-    plannedDomains,
+    ...importing,
     readOptions: importing,
     onBatch,
     signal,
+  }).finally(() => {
+    clearProgress(io);
+    output.flush();
   });
   const { notices: more = [], written } = (summary.isStopped ? undefined : await commit?.()) ?? {};
   clearProgress(io);
   const all = [
     ...notices(),
     ...(owners?.notices() ?? []),
-    ...changeNotices(summary),
+    ...changeNotices(summary, keepEdits),
     ...hostNotices(summary, domain),
     ...more,
   ];
   const { updated, restored, ...others } = summary.counts;
   const totals = { ...others, ...(onConflict === 'update' && { updated, restored }) };
-  if (isJson)
-    io.out(
-      `${reported === 0 ? '{"rows": [' : ''}], ${jsonLine({ format, dryRun, ...totals, ...written?.fields, notices: all }).slice(1)}`,
-    );
+  if (isJson) output.endJson({ format, dryRun, ...totals, ...written?.fields, notices: all });
   else {
     for (const notice of all) io.out(visibleText(`note: ${notice}`));
     const counts = Object.entries(summary.counts).filter(([status, count]) => count > 0 || status === 'created');

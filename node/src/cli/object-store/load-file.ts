@@ -81,9 +81,9 @@ function destinationOf(load: BulkLoad, domains: DomainList, { into, settings }: 
     api: {
       listDomains: async () => domains,
       // A dry run stages its links too, and therefore finds every duplicate.
-      importLinks: async ({ body: { links, onConflict, defaultCreatorId } }) =>
+      importLinks: async ({ body: { links, onConflict, strict, defaultCreatorId } }) =>
         ({
-          results: await load.importLinks(parse(links), { onConflict, defaultCreatorId }).catch(rethrow),
+          results: await load.importLinks(parse(links), { onConflict, strict, defaultCreatorId }).catch(rethrow),
         }) as ImportResults,
       getLink: async ({ code }) => linkJson(await load.getLink(code)) as Link,
     },

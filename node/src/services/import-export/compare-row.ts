@@ -11,6 +11,8 @@ import { isLive, withNotes } from './import-plan.ts';
 import type { ImportOptions, LiveRow, Plan } from './import-plan.ts';
 import { lacksHash } from './imported-link.ts';
 import type { Candidate, ImportedLink } from './imported-link.ts';
+import { isEditedExport, localEditOf, otherLinkReason } from './local-edits.ts';
+import type { LocalEdit } from './local-edits.ts';
 
 export interface UsedCode extends Holder {
   readonly code: string;
@@ -19,6 +21,17 @@ export interface UsedCode extends Holder {
 type KnownLink = UsedCode & { readonly link: Link };
 
 const updatedAttributes = [...publicAttributeNames, ...optionNames];
+
+/** The fields that keep visitors from the destination, by their API names. */
+export const restrictions = new Set([
+  'disabled',
+  'blocked',
+  'password',
+  'maxVisits',
+  'expiresAt',
+  'validFrom',
+  'confirmVisit',
+]);
 
 export function isForeign({ link }: Holder, { ifCreator }: ImportOptions): boolean {
   return ifCreator !== undefined && link !== undefined && link.creatorId !== ifCreator;
@@ -32,8 +45,11 @@ export function planExisting(row: Candidate, used: UsedCode, options: ImportOpti
   if (!isLive(row)) {
     if (removal === undefined) return conflict('the row is deleted or expired, but an import never removes a link');
     const fallback = link && removal === 'expired' ? expiredUrlOf(link) : undefined;
-    return link === undefined || fallback === (row.link ? expiredUrlOf(row.link) : row.removal?.expiredUrl)
-      ? { status: 'exists', code }
+    if (link === undefined || fallback === (row.link ? expiredUrlOf(row.link) : row.removal?.expiredUrl))
+      return { status: 'exists', code };
+    // The row's expiry is in the past, so the link stays expired.
+    return options.keepEdits === true && removal === 'expired' && row.link !== undefined
+      ? planExisting({ ...row, removal: undefined }, used, options, obstacle)
       : conflict(unchanged(['expiredUrl']));
   }
   if (isBlocked && row.link.block === undefined) return conflict('the existing link is blocked, and was not changed');
@@ -43,7 +59,30 @@ export function planExisting(row: Candidate, used: UsedCode, options: ImportOpti
   if (options.onConflict !== 'update' || isBlocked || row.link.block !== undefined) return plan;
   const update = planUpdate(row, known, options);
   if (update === undefined) return plan.differences === undefined ? plan : withNotes(plan, kept(plan.differences));
-  return obstacle === undefined ? update : withNotes(plan, plan.message, obstacle);
+  const objection = otherLinkReason(row, link) ?? obstacle;
+  if (objection !== undefined) return withNotes(plan, plan.message, objection);
+  const edit = localEditOf(row, link, removal);
+  return edit === undefined ? update : overEdit(update, edit, options);
+}
+
+/** Plans an update of a link that was created, changed or deleted here. */
+function overEdit(update: Plan, { message, takesTotal }: LocalEdit, { keepEdits }: ImportOptions): Plan {
+  const { code, replace, differences = [] } = update;
+  if (replace === undefined) return update;
+  const fields = differences.filter((name) => !takesTotal || name !== 'clicks');
+  if (takesTotal && fields.length === 0) return { ...update, replace: { ...replace, isEdit: true } };
+  const reason = 'editedHere';
+  if (keepEdits !== true) return withNotes({ ...update, reason }, message, update.message);
+  const note = `${message}, so it ${update.status === 'restored' ? 'stays in the trash' : `keeps its ${fields.join(', ')}`}`;
+  if (fields.length === differences.length) return { status: 'conflict', code, reason, differences, message: note };
+  const { before } = replace;
+  const clicks = importedClicks(replace.after);
+  const after = { ...before.link, origin: originOf(before.link, originalCreationMs(before.link), clicks) };
+  return withNotes(
+    { status: 'updated', code, reason, differences: ['clicks'], replace: { before, after, isEdit: true } },
+    note,
+    raisedClicks(importedClicks(before.link), clicks) ?? 'the row changes clicks',
+  );
 }
 
 function compared(row: LiveRow, { code, link, removal }: KnownLink, options: ImportOptions): Plan {
@@ -53,8 +92,14 @@ function compared(row: LiveRow, { code, link, removal }: KnownLink, options: Imp
   // Even a row without an owner expects one, which is the caller.
   const expected = { ...updatedLink(row, link, options), creatorId: row.link.creatorId };
   const all = [...visible, ...otherDifferences(expected, link)];
-  if (visible.length > 0) return { status: 'conflict', code, message: unchanged(all), differences: visible };
+  const isStrict = options.strict === true || options.onConflict === 'update' || removal === 'expired';
+  if (visible.some((name) => isStrict || name === 'url' || lacksRestriction(link, name)))
+    return { status: 'conflict', code, message: unchanged(all), differences: visible };
   return { status: 'exists', code, message: all.length > 0 ? unchanged(all) : undefined };
+}
+
+function lacksRestriction(link: Link, name: string): boolean {
+  return restrictions.has(name) && !visibleDifferences(link, { url: link.url, expiresAtMs: undefined }).includes(name);
 }
 
 /** Returns undefined if the row changes nothing. */
@@ -68,10 +113,12 @@ function planUpdate(row: LiveRow, before: KnownLink, options: ImportOptions): Pl
   if ((after.validFromMs ?? 0) >= (after.expiresAtMs ?? Infinity))
     return { status: 'invalid', code, message: 'validFrom must be before expiresAt' };
   const remaining = differencesOf(row, after);
+  const replace = { before, after, isEdit: isEditedExport(row, link) };
   return withNotes(
-    { status: removal === 'deleted' ? 'restored' : 'updated', code, differences: changed, replace: { before, after } },
+    { status: removal === 'deleted' ? 'restored' : 'updated', code, differences: changed, replace },
     changed.length === 0 ? 'the link leaves the trash unchanged' : `the row changes ${changed.join(', ')}`,
     after.url === link.url ? undefined : `${after.url} replaces ${link.url}`,
+    after.creatorId === link.creatorId ? undefined : `the owner ${after.creatorId} replaces ${link.creatorId}`,
     raisedClicks(importedClicks(link), importedClicks(after)),
     remaining.length === 0 ? undefined : kept(remaining),
     after.creatorId === row.link.creatorId ? undefined : `the owner remains ${after.creatorId}`,
@@ -133,9 +180,10 @@ function updatedLink(row: LiveRow, link: Link, { defaultCreatorId }: ImportOptio
     expiresAtMs: states('expiresAtMs', 'expiresAt') ? described.expiresAtMs : link.expiresAtMs,
     disabled: described.disabled || (link.disabled && !states('disabled')),
     passwordHash: described.passwordHash ?? link.passwordHash,
-    origin: encodeOrigin({
-      createdAtMs: createdAtMs === link.createdAtMs ? undefined : createdAtMs,
-      clicks: states('clicks') && !keepsCounts ? given.clicks : importedClicks(link),
-    }),
+    origin: originOf(link, createdAtMs, states('clicks') && !keepsCounts ? given.clicks : importedClicks(link)),
   };
+}
+
+function originOf(link: Link, createdAtMs: number, clicks: number | undefined): string | undefined {
+  return encodeOrigin({ createdAtMs: createdAtMs === link.createdAtMs ? undefined : createdAtMs, clicks });
 }

@@ -54,7 +54,7 @@ describe('a row whose code is in use', () => {
     ['password', { passwordHash }],
     ['forwardQuery', { forwardQuery: true }],
     ['redirectStatus', { redirectStatus: 301 }],
-  ])('is a conflict if only the row or only the link has %s', async (name, fields) => {
+  ])('is a strict conflict if only the row or only the link has %s', async (name, fields) => {
     await all([
       { code: 'a', url, ...fields },
       { code: 'b', url },
@@ -65,11 +65,27 @@ describe('a row whose code is in use', () => {
       { code: 'a', url, ...fields },
     ];
     for (const onConflict of ['skip', 'rename'] as const)
-      expect(await all(rows, { onConflict })).toMatchObject([
+      expect(await all(rows, { onConflict, strict: true })).toMatchObject([
         result('conflict', name),
         result('conflict', name),
         { status: 'exists', message: undefined },
       ]);
+  });
+
+  test('stops the import only if the link has another destination or lacks a restriction', async () => {
+    await one({ code: 'a', url, expiresAtMs: 4e12 });
+    const rows = [{}, { expiresAtMs: 5e12 }, { forwardQuery: true }, { maxVisits: 1 }, { code: 'b' }];
+    expect(
+      await all(
+        rows.map((fields) => ({ code: 'a', url, ...fields })),
+        { onConflict: 'fail' },
+      ),
+    ).toMatchObject([
+      result('exists', 'expiresAt'),
+      result('exists', 'expiresAt'),
+      result('exists', 'forwardQuery'),
+      result('conflict', 'maxVisits'),
+    ]);
   });
 
   test('reports the differences that visitors do not see', async () => {
@@ -89,7 +105,7 @@ describe('a row whose code is in use', () => {
 
 describe('a repeated import that renames', () => {
   const row = { code: 'a', url };
-  const rename = { onConflict: 'rename' } as const;
+  const rename = { onConflict: 'rename', strict: true } as const;
 
   test.each(['blocked', 'disabled', 'protected', 'limited', 'redirected', 'deleted'] as const)(
     'makes no copy of a link that got another destination and was %s',
@@ -127,7 +143,8 @@ describe.each([false, true])('a repeated row without a code (reuse: %s)', (reuse
   test.each(Object.entries(changes))('makes no copy of a %s link', async (_, change) => {
     const code = await codeOf({ url }, { reuse });
     await change(code);
-    expect(await one({ url }, { reuse })).toMatchObject({ status: 'conflict', code });
+    expect(await one({ url }, { reuse, strict: true })).toMatchObject({ status: 'conflict', code });
+    expect(await codeOf({ url }, { reuse })).toBe(code);
   });
 
   test('finds a transferred link, but does not show it to its former owner', async () => {
@@ -149,7 +166,7 @@ test('reuse makes no copy of a link that it found through search', async () => {
   const { code } = await links.create({ url }, options);
   expect(await codeOf({ url }, { reuse: true })).toBe(code);
   await changes.disabled(code);
-  expect(await one({ url }, { reuse: true })).toMatchObject({ status: 'conflict', code });
+  expect(await one({ url }, { reuse: true, strict: true })).toMatchObject({ status: 'conflict', code });
 });
 
 test.each([
@@ -291,5 +308,64 @@ describe('an update', () => {
   test('requires feature level 8', async () => {
     shards.level = 7;
     await expect(one(row, update)).rejects.toThrow('feature level 8');
+  });
+});
+
+describe('an update that keeps edits', () => {
+  const keep = { ...update, keepEdits: true };
+  const row = { code: 'a', url: `${url}new` };
+  const edits = {
+    ...changes,
+    transferred: async (code: string) => links.transfer(code, 'ann', options),
+    'rolled back': async (code: string) => links.restore(code, options),
+  };
+
+  test.each(Object.entries(edits))('corrects its own link until it is %s, even concurrently', async (_, edit) => {
+    await one({ code: 'a', url });
+    for (const path of ['1', '2'])
+      expect(await one({ ...row, url: url + path }, keep)).toMatchObject({ status: 'updated' });
+    vi.spyOn(shards, 'write').mockImplementationOnce(async (...args) => {
+      await edit('a');
+      return shards.write(...args);
+    });
+    expect(await one(row, keep)).toMatchObject({ status: 'conflict' });
+  });
+
+  test('updates only the total of an edited link, in every run', async () => {
+    await one({ ...row, clicks: 1 });
+    await changes.redirected('a');
+    await one({ ...row, url: other, clicks: 2 }, keep);
+    for (const clicks of [3, 4]) {
+      expect(await one({ ...row, clicks }, keep)).toMatchObject({ differences: ['clicks'], reason: 'editedHere' });
+      const link = await get('a');
+      expect([link.url, importedClicks(link)]).toEqual([other, clicks]);
+    }
+  });
+
+  test.each([
+    ['created here', async () => links.create({ code: 'a', url, creatorId: 'ann' }, options)],
+    ['imported from another file', async () => one({ code: 'a', url, creatorId: 'ann', createdAtMs: 5001 })],
+  ])('gives nothing to a link that was %s', async (_, create) => {
+    await create();
+    const link = await get('a');
+    const foreign = { ...row, clicks: 9, createdAtMs: 1001, creatorId: 'team:a' };
+    expect(await one(foreign, keep)).toMatchObject({ status: 'conflict', reason: 'editedHere' });
+    expect(await get('a')).toEqual(link);
+    expect(await one(foreign, update)).toMatchObject({
+      ...result('updated', 'team:a replaces ann'),
+      reason: 'editedHere',
+    });
+  });
+
+  test('recognizes a link from below feature level 9 by its imported total', async () => {
+    shards.level = 8;
+    await all(['a', 'b'].map((code) => ({ code, url, clicks: 1 })));
+    await changes.disabled('b');
+    expect(await get('a')).not.toHaveProperty('importMark');
+    shards.level = 9;
+    expect(await all([row, { ...row, code: 'b' }], keep)).toMatchObject([
+      { status: 'updated' },
+      { status: 'conflict' },
+    ]);
   });
 });

@@ -23,6 +23,7 @@ import { candidateOf } from './imported-link.ts';
 import type { Candidate, ImportedLink } from './imported-link.ts';
 import { planImport } from './plan-import.ts';
 import type { Row } from './plan-import.ts';
+import { withTrialLinks } from './trial-links.ts';
 import { writeImports } from './write-imports.ts';
 
 export type ImportLinks = (links: readonly ImportedLink[], options: ImportOptions) => Promise<readonly ImportResult[]>;
@@ -33,6 +34,8 @@ const roundsMax = 3;
 export function newImportLinks(dependencies: CreateContext & FinderDependencies): ImportLinks {
   const context = { ...dependencies, finder: new LinkFinder(dependencies, dependencies.policy.codeLength) };
   return async (links, options) => {
+    if (options.keepEdits === true && options.onConflict !== 'update')
+      throw new ServiceError('invalid', 'keepEdits requires onConflict update', { field: 'keepEdits' });
     await requireLevel(context, options.reuse === true ? features.reuse : features.imports, options);
     if (options.onConflict === 'update') await requireLevel(context, features.importUpdates, options);
     const checked = links.map((link): Row => {
@@ -108,17 +111,20 @@ async function importRows(
   round: number,
 ): Promise<readonly ImportResult[]> {
   const planned = await planImport(context, rows, options);
-  let checked = await permitted(context, planned, options);
-  if (options.onConflict === 'update')
+  let checked: readonly Plan[] = await permitted(context, planned, options);
+  if (options.onConflict === 'update') {
     checked = await Promise.all(checked.map(async (plan) => permittedUpdate(context, plan, options)));
+    checked = await withTrialLinks(context, checked, options);
+  }
   const plans = withRejectedRepeats(planned, checked);
-  const results = plans.map(({ status, code, message, field, reason, differences }): ImportResult => ({
+  const results = plans.map(({ status, code, message, field, reason, differences, leftBehind }): ImportResult => ({
     status,
     code,
     message,
     field,
     reason,
     ...(differences && { differences }),
+    ...(leftBehind && { leftBehind }),
   }));
   if (options.dryRun === true) return results;
   const taken = await writeImports(context, plans, options);

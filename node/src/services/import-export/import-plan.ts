@@ -9,6 +9,10 @@ import type { Candidate } from './imported-link.ts';
 
 export interface ImportOptions extends WriteOptions, OwnerRestriction {
   readonly onConflict?: 'skip' | 'fail' | 'rename' | 'update' | undefined;
+  /** Whether every difference that visitors would notice is a conflict. An update implies it. */
+  readonly strict?: boolean | undefined;
+  /** Whether an update leaves alone the links that were created, changed or deleted here. */
+  readonly keepEdits?: boolean | undefined;
   /** Looks for an equivalent link before a row gets a generated or renamed code. */
   readonly reuse?: boolean | undefined;
   readonly dryRun?: boolean | undefined;
@@ -26,13 +30,20 @@ export interface ImportResult {
   readonly message?: string | undefined;
   /** The fields that an update changes, or that cause a conflict. */
   readonly differences?: readonly string[];
+  /** A link on the default domain that an earlier import seems to have created from the same row. */
+  readonly leftBehind?: string;
   readonly field?: string | undefined;
   readonly reason?: ErrorReason | undefined;
 }
 
 export interface Plan extends ImportResult {
   readonly create?: Candidate;
-  readonly replace?: { readonly before: Holder & { readonly link: Link }; readonly after: Link };
+  readonly replace?: {
+    readonly before: Holder & { readonly link: Link };
+    readonly after: Link;
+    /** Whether later imports must treat the result like an edit. */
+    readonly isEdit: boolean;
+  };
 }
 
 /** A row that describes a link, and not a tombstone. */

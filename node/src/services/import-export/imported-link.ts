@@ -28,7 +28,7 @@ import { asServiceError } from '../shared/result-errors.ts';
 import { fitDescriptions, truncated } from './fit-descriptions.ts';
 
 /** The fields that differ between the versions of a link. */
-export interface ImportedState extends Omit<LinkAttributeChanges, 'origin' | 'block'> {
+export interface ImportedState extends Omit<LinkAttributeChanges, 'origin' | 'importMark' | 'block'> {
   readonly url?: string | undefined;
   readonly expiresAtMs?: number | undefined;
   readonly disabled?: boolean | undefined;
@@ -51,6 +51,8 @@ interface RowSource {
   readonly formerCreatorIds?: readonly string[] | undefined;
   readonly emptyFields?: readonly string[] | undefined;
   readonly keepsCounts?: boolean | undefined;
+  readonly isExport?: boolean | undefined;
+  readonly missingDomain?: string | undefined;
 }
 
 export interface ImportedLink extends ImportedState, LinkOrigin {

@@ -11,7 +11,7 @@ import type { Link } from '../../core/statemachine/rows/link.ts';
 import { exclusiveOption, hasWantedPlace } from '../links/reuse/link-identity.ts';
 import type { Holder } from '../links/write/code-holders.ts';
 import type { CreateContext } from '../links/write/new-links.ts';
-import { differencesOf, isForeign, planExisting } from './compare-row.ts';
+import { differencesOf, isForeign, planExisting, restrictions } from './compare-row.ts';
 import type { UsedCode } from './compare-row.ts';
 import { isLive, withNotes } from './import-plan.ts';
 import type { ImportOptions, LiveRow, Plan } from './import-plan.ts';
@@ -35,16 +35,6 @@ interface Probed {
   readonly used: readonly UsedCode[];
   readonly unused: string | undefined;
 }
-
-const restrictions = new Set([
-  'disabled',
-  'blocked',
-  'password',
-  'maxVisits',
-  'expiresAt',
-  'validFrom',
-  'confirmVisit',
-]);
 
 export function descriptionOf({ url, title, tags, notes }: Link): string {
   return JSON.stringify([url, title, tags, notes]);

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sends the commands of an import to their shards, combined into a few proposals.
+import { importMarkLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { actorsOf } from '../../core/statemachine/commands/base/actors.ts';
 import type { ImportLink } from '../../core/statemachine/commands/links/import-link.ts';
 import type { ReplaceLink } from '../../core/statemachine/commands/links/replace-link.ts';
+import { asEdited, importMarks } from '../../core/statemachine/rows/import-mark.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
 import { responseBytes } from '../links/response-size.ts';
 import type { CreateContext } from '../links/write/new-links.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
@@ -27,8 +31,10 @@ export async function writeImports(
   { deadlineMs, actor }: WriteOptions,
 ): Promise<ReadonlySet<string>> {
   const { shards } = context;
-  const commands = plans.map((plan) => commandOf(context, plan)).filter((command) => command !== undefined);
   const map = currentMap(shards);
+  const importMark = actor?.writeOwner === undefined ? importMarks.byEditor : importMarks.byOwner;
+  const marked = (link: Link): Link => (levelOf(map) < importMarkLevel ? link : { ...link, importMark });
+  const commands = plans.map((plan) => commandOf(context, plan, marked)).filter((command) => command !== undefined);
   const actors = actorsOf([actor]);
   const taken = new Set<string>();
   const writes = [...Map.groupBy(commands, ({ code }) => shardOfCode(map, code))].flatMap(([shard, own]) =>
@@ -45,15 +51,21 @@ export async function writeImports(
   return taken;
 }
 
-function commandOf(context: CreateContext, { code, create, replace }: Plan): ImportCommand | undefined {
+function commandOf(
+  context: CreateContext,
+  { code, create, replace }: Plan,
+  marked: (link: Link) => Link,
+): ImportCommand | undefined {
   if (code === undefined) return undefined;
   if (replace !== undefined) {
-    const { before, after } = replace;
+    const { before, after, isEdit } = replace;
+    const link = isEdit ? asEdited(after) : marked(after);
     const conditions = { restores: before.removal === 'deleted', ifCreator: before.link.creatorId };
-    return { type: 'replaceLink', dedup: ownDedup(context), code, link: after, ...conditions };
+    return { type: 'replaceLink', dedup: ownDedup(context), code, link, ...conditions };
   }
   if (create === undefined) return undefined;
-  const { link, removal, versions } = create;
+  const { removal, versions } = create;
+  const link = create.link && marked(create.link);
   const keepMs = context.policy.historyMs ?? 100 * 365 * 86_400_000;
   return { type: 'importLink', code, link, removal: link === undefined ? removal : undefined, versions, keepMs };
 }

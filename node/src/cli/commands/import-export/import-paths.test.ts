@@ -46,9 +46,7 @@ test('below feature level 5, links from golink are imported without path forward
   expect((await get('alias')).body).toMatchObject({ url: `${url}docs` });
   expect(await importTo(origin, file)).toEqual({ exitCode: 0, rows: [] });
   shards.level = 5;
-  expect((await importTo(origin, file)).rows).toEqual(
-    matching('^2 conflict: .*forwardPath', '^3 conflict: .*urlTemplate'),
-  );
+  expect((await importTo(origin, file)).rows).toEqual(matching('^2 exists: .*forwardPath', '^3 exists: .*urlTemplate'));
 });
 
 test('below feature level 5, a row is invalid if it explicitly sets a URL template or forwardPath', async () => {

@@ -19,7 +19,10 @@ test('an update removes the fields of empty cells, but not those of absent colum
   await request('PATCH', '/api/v1/links/a', { body: { disabled: true } });
   expect(await report(`code,url,max_visits,password,status\na,${url},,,\n`, update)).toMatchObject({
     updated: 1,
-    notices: ['the file changes these fields of existing links: maxVisits (1)'],
+    notices: [
+      expect.stringContaining('--keep-edits'),
+      'the file changes these fields of existing links: maxVisits (1)',
+    ],
   });
   const { body } = await get('a');
   expect(body).toMatchObject({ ...kept, hasPassword: true, disabled: true });

@@ -38,6 +38,16 @@ export const importCommand = command({
       default: 'skip',
       help: 'What to do if a code is in use. With update, its link is changed or restored from the trash.',
     },
+    'keep-edits': {
+      kind: 'bool',
+      default: false,
+      help: 'With --on-conflict update, leave alone the links that were created, changed or deleted here since the export or their last import. Imported click totals are still updated.',
+    },
+    strict: {
+      kind: 'bool',
+      default: false,
+      help: 'Report a conflict for any difference that visitors would notice, such as an expiry that the row lacks.',
+    },
     yes: { kind: 'bool', default: false, help: 'In a terminal, skip the preview and confirmation of an update.' },
     owner: {
       kind: 'string',
@@ -153,6 +163,8 @@ export const importCommand = command({
     }
     if (into !== undefined && flags['on-conflict'] === 'update')
       throw new CliError('usage', '--on-conflict update needs a running cluster, and cannot be combined with --into');
+    if (flags['keep-edits'] && flags['on-conflict'] !== 'update')
+      throw new CliError('usage', '--keep-edits requires --on-conflict update');
     const importing = {
       path: args.file,
       format: flags.format === 'auto' ? undefined : flags.format,
@@ -169,6 +181,8 @@ export const importCommand = command({
       sheet: flags.sheet,
       baseUrl: flags['base-url'],
       onConflict: flags['on-conflict'],
+      keepEdits: flags['keep-edits'],
+      strict: flags.strict,
       reuse: flags.reuse,
       dryRun: flags['dry-run'],
       isJson: flags.output === 'json',

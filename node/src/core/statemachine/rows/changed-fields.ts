@@ -2,6 +2,8 @@
 import { apiNameOf, linkAttributeNames } from '@shortlink/common/link-attributes.ts';
 import type { Link } from './link.ts';
 
+const reportedAttributes = linkAttributeNames.filter((name) => name !== 'origin' && name !== 'importMark');
+
 /** Returns the API names of the fields in which two versions of a link differ. */
 export function changedFields(link: Link, before = link): string[] {
   const differs = (field: keyof Link): boolean => JSON.stringify(link[field]) !== JSON.stringify(before[field]);
@@ -9,6 +11,6 @@ export function changedFields(link: Link, before = link): string[] {
     ...(['url', 'creatorId', 'expiresAtMs', 'disabled'] as const)
       .filter(differs)
       .map((field) => (field === 'expiresAtMs' ? 'expiresAt' : field)),
-    ...new Set(linkAttributeNames.filter((field) => field !== 'origin' && differs(field)).map(apiNameOf)),
+    ...new Set(reportedAttributes.filter(differs).map(apiNameOf)),
   ];
 }

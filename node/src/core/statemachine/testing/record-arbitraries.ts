@@ -39,6 +39,7 @@ export const attributes: fc.Arbitrary<LinkAttributes> = fc.record(
     ...mapBooleanOptions(() => fc.constant(true)),
     rules: fc.array(rule, { minLength: 1, maxLength: 2 }),
     importedVisits: limit,
+    importMark: fc.constantFrom(1, 2, 3),
     blockCause: name,
     urlTemplate: text,
     redirectStatus: fc.constantFrom(301, 307),

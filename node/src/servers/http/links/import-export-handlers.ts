@@ -115,7 +115,7 @@ function entryJson(
     blocked: link?.block === undefined || removal?.reason === 'deleted' ? undefined : true,
     creatorId: link?.creatorId,
     createdAt: link && formatTimestamp(originalCreationMs(link)),
-    updatedAt: live && formatTimestamp(originalUpdateMs(live)),
+    updatedAt: link && removal?.reason !== 'deleted' ? formatTimestamp(originalUpdateMs(link)) : undefined,
     clicks: counts?.clicks,
     usedVisits: counts?.usedVisits,
     ...(removal && {

@@ -2,6 +2,7 @@
 // Restores a link to a version from its history. A deleted or expired link is revived with its original identity.
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { CommandResult } from '../../results/command-result.ts';
+import { asEdited } from '../../rows/import-mark.ts';
 import { withBlock } from '../../rows/link-block.ts';
 import { versionToRestore } from '../../rows/link-history.ts';
 import { isBlocked, isExpired } from '../../rows/link-row.ts';
@@ -82,7 +83,7 @@ function apply(context: ApplyContext, command: RestoreLink): CommandResult {
   // A restore undoes neither a transfer nor an unblock.
   const { creatorId } = latest.link;
   const link = {
-    ...withBlock(wanted, false),
+    ...asEdited(withBlock(wanted, false), latest.link),
     creatorId,
     expiresAtMs,
     updatedAtMs: timeMs,

@@ -4,6 +4,7 @@
 import type { Revision } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { CommandResult } from '../../results/command-result.ts';
+import { asEdited } from '../../rows/import-mark.ts';
 import { readOptionalNumber, writeOptionalNumber } from '../../rows/wire-fields.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import { readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
@@ -54,5 +55,5 @@ function apply(context: ApplyContext, command: TransferLink): CommandResult {
   if (found.kind !== 'changeable') return found;
   const { creatorId } = command;
   if (found.link.creatorId === creatorId) return { kind: 'link', link: found.link };
-  return { kind: 'link', link: changeLink(context, command, found, { ...found.link, creatorId }) };
+  return { kind: 'link', link: changeLink(context, command, found, { ...asEdited(found.link), creatorId }) };
 }

@@ -5,6 +5,7 @@ import { limits } from '@shortlink/common/limits.ts';
 import { hasQueryStatus, statusConflictOf } from '@shortlink/common/link-attributes.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { withAttributeChanges } from '../../rows/attribute-block.ts';
+import { asEdited } from '../../rows/import-mark.ts';
 import {
   readFlag,
   readOptional,
@@ -90,7 +91,7 @@ function apply(context: ApplyContext, command: UpdateLink): CommandResult {
   const option = statusConflictOf(after, allowsQuery);
   if (option !== undefined) return { kind: 'statusConflict', option };
   const link = changeLink(context, command, found, {
-    ...after,
+    ...asEdited(after),
     url: command.url ?? before.url,
     expiresAtMs: command.expiresAtMs === undefined ? before.expiresAtMs : (command.expiresAtMs ?? undefined),
     disabled: command.disabled ?? before.disabled,

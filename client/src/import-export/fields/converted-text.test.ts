@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, test } from 'vitest';
+import { originalsCell, restoredCells } from './converted-text.ts';
+
+/** Returns the code from a current export, and from one that has only the short URL. */
+function codesOf(original: string, cell: string): readonly (string | undefined)[] {
+  return [
+    restoredCells([cell, originalsCell([['code', original]]) ?? ''], ['code', 'original_text'])[0],
+    restoredCells([cell, `https://example.org/go/${original}`], ['code', 'short_url'])[0],
+  ];
+}
+
+test.each([
+  ['007', '7'],
+  ['007', '7.0'],
+  ['1e3', '1000'],
+  ['1e3', '1.00E+03'],
+  ['2.10', '2.1'],
+  ['2.10', '02. Okt'],
+  ['1.000', '1000'],
+  ['4006381333931', '4,00638E+12'],
+  ['12345678901234567891', '12345678901234500000'],
+  ['MAR1', '1-Mar'],
+  ['1/2', '01/02/27'],
+  ['2024-03-10', '3/10/2024'],
+  ['2024-03-10', '45361'],
+  ['true', 'WAHR'],
+])('restores %s from %s', (original, cell) => {
+  expect(codesOf(original, cell)).toEqual([original, original]);
+});
+
+test.each([
+  ['007', '8'],
+  ['007', 'bond'],
+  ['007', ''],
+  ['2.10', '2.11'],
+  ['4006381333931', '4006381333932'],
+  ['2024-03-10', '2024-03-11'],
+  ['2024-03-10', '2024-03-10-b'],
+  ['May 2024', 'June 2024'],
+  ['May 2024', 'Sale 2024'],
+  ['1-2', '1-2-3'],
+  ['true', 'false'],
+  ['menu', 'menu2'],
+])('keeps the edit of %s to "%s"', (original, cell) => {
+  expect(codesOf(original, cell)).toEqual([cell, cell]);
+});

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, test } from 'vitest';
+import { adminToken } from '../../../servers/testing/api-fixture.ts';
+import { start } from '../../testing/import-fixture.ts';
+
+const url = 'https://old.example.com/';
+const update = '--on-conflict=update';
+const keep = [update, '--keep-edits'];
+const moved = (text: string): string => text.replaceAll(url, 'https://new.example.com/');
+
+async function startWith(...codes: readonly string[]) {
+  const fixture = await start(adminToken);
+  const run = async (line: string): Promise<void> => {
+    fixture.shards.nowMs += 1001;
+    expect(await fixture.cli(...line.split(' '))).toMatchObject({ exitCode: 0 });
+  };
+  for (const code of codes) await run(`link create ${url}${code} --code ${code} --title ${code}`);
+  return { ...fixture, run };
+}
+
+test.each(['csv', 'ndjson'])('an edited %s export keeps later edits, or lists them first', async (format) => {
+  const { run, exported, report, importText, get } = await startWith('a', 'b', 'c');
+  await run('link update a --title Earlier');
+  const file = moved(await exported(format));
+  await run(`link update b --url ${url}corrected`);
+  await run('link delete c');
+  expect((await importText(file, update, '--dry-run')).out).toMatch(
+    /^.* updated b: .*\n.* restored c: .*\n.* updated a: /,
+  );
+  expect(await report(file, ...keep)).toMatchObject({ updated: 1, conflict: 2 });
+  expect(await report(file, ...keep)).toMatchObject({ exists: 1, conflict: 2 });
+  expect(await Promise.all(['a', 'b', 'c'].map(get))).toMatchObject([
+    { body: { url: moved(`${url}a`) } },
+    { body: { url: `${url}corrected` } },
+    { status: 410 },
+  ]);
+});
+
+test("neither an older export nor the former shortener's file undoes an edit made in a spreadsheet", async () => {
+  const { exported, report, shards } = await startWith();
+  const former = `code,url\na,${url}`;
+  await report(former);
+  const file = await exported('csv');
+  shards.nowMs++;
+  expect(await report(moved(file), ...keep)).toMatchObject({ updated: 1 });
+  for (const text of [file, former])
+    expect(await report(text, ...keep)).toMatchObject({ rows: [{ editedHere: true }], conflict: 1 });
+});
+
+test.each(['csv', 'ndjson'])('an edited %s export changes the fallback of an expired link', async (format) => {
+  const { request, exported, report, shards, get } = await startWith();
+  const expiresAt = new Date(shards.nowMs + 1000).toISOString();
+  await request('POST', '/api/v1/links', { body: { code: 'a', url, expiredUrl: `${url}over`, expiresAt } });
+  shards.nowMs += 2000;
+  expect(await report(moved(await exported(format)), ...keep)).toMatchObject({ updated: 1 });
+  expect(await exported('csv')).toContain(moved(`${url}over`));
+  expect((await get('a')).status).toBe(410);
+});
+
+test('codes and titles survive their conversion to numbers, and never change another link', async () => {
+  const { exported, report, get } = await startWith('007', '7');
+  const file = (await exported('csv')).replaceAll(/(?<=^|,)007,/gm, '7,');
+  expect(await report(file, update)).toMatchObject({ exists: 2, rows: [] });
+  const withoutOriginals = file.replace(/"\{.*007.*\}"/, '').replaceAll(/\/007,,\r/g, ',,\r');
+  expect(await report(withoutOriginals, update)).toMatchObject({ updated: 0, conflict: 1 });
+  expect((await get('7')).body).toMatchObject({ url: `${url}7` });
+});
+
+test("the export of a missing domain does not change the default domain's link, even of the same age", async () => {
+  const { exported, report } = await startWith('jobs');
+  const file = moved(await exported('csv')).replace('jobs,,', 'jobs,old.example,');
+  expect(await report(file, update)).toMatchObject({ updated: 0, conflict: 1 });
+  expect(await report(file, update, '--domain=default')).toMatchObject({ updated: 1 });
+});
+
+test('a corrected import names the trial links that it leaves on the default domain', async () => {
+  const { report } = await startWith('own');
+  const file = `short url,url\nbrand.example/a,${url}\nbrand.example/own,${url}`;
+  await report(file);
+  expect(await report(moved(file), ...keep, '--add-domain=brand.example')).toMatchObject({
+    created: 2,
+    rows: [{ code: 'a@brand.example', leftBehind: 'a' }],
+    notices: [expect.stringContaining('default domain (1): a;')],
+  });
+});
+
+test.each([
+  [`# Links, see ${url}\ncode,url\n# Shops, old and new, sorted\na,${url}\n#\n#b,${url}`, 1],
+  [`# Shops\na,${url}\n# More, later\n`, 0],
+  [`title,url\n# Shops\n#1 in town,${url}`, 0],
+])('skips comments: %j', async (text, skipped) => {
+  const { report } = await startWith();
+  expect(await report(text)).toMatchObject({ created: 1, invalid: 0, skipped });
+});

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+// The attribute `importMark` records that an import wrote a link, so that a later import can tell its own links from
+// those that people created or edited. A block is not an edit.
+import type { Link } from './link.ts';
+
+/** `byOwner` is an import by a caller who may change only their own links. */
+export const importMarks = { byEditor: 1, byOwner: 2, edited: 3 } as const;
+
+/** Returns `link` as an edit of `before`. */
+export function asEdited(link: Link, before = link): Link {
+  return before.importMark === undefined ? link : { ...link, importMark: importMarks.edited };
+}
+
+/** Below `importMarkLevel`, an import left a trace only if its row had a creation time or a click total. */
+export function wasImported({ importMark, origin }: Link): boolean {
+  return (importMark ?? origin) !== undefined;
+}
+
+export function isUneditedImport(link: Link): boolean {
+  if (link.importMark !== undefined) return link.importMark !== importMarks.edited;
+  return wasImported(link) && link.revision === link.createRevision;
+}
