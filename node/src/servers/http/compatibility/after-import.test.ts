@@ -33,6 +33,21 @@ test("an editor's tools find imported links, and other roles do not get them", a
   expect((await yourls(create, editor)).body).toMatchObject({ url: { keyword: 'own' } });
 });
 
+test("an editor's tools get another owner's link only if an editor imported it, and nobody changed it since", async () => {
+  const { api, yourls, admin, editor, newKey } = await startWith(
+    { code: 'old', url, creatorId: 'bob' },
+    { code: 'moved', url: `${url}moved` },
+  );
+  const token = await newKey({ name: 'member', role: 'member' });
+  await yourls({ ...create, url: `${url}created` }, token);
+  const links = [{ url: `${url}imported`, clicks: 1 }];
+  expect((await api.request('POST', '/api/v1/links:import', { token, body: { links } })).status).toBe(200);
+  await admin('POST', 'links:transfer', { code: 'moved', creatorId: 'bob' });
+  for (const path of ['created', 'imported', 'moved'])
+    expect((await yourls({ ...create, url: url + path }, editor)).status, path).toBe(200);
+  expect((await yourls(create, editor)).body).toMatchObject(existing);
+});
+
 test("another owner's link is not returned if visitors would get something else", async () => {
   const { yourls, editor, admin } = await startWith(
     { code: 'ruled', url, rules: [{ percent: 100, url: 'https://other.example/' }] },

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Creates a link or returns its duplicate, as YOURLS and Shlink do. They find the duplicates of all users, whereas `reuse`
 // considers one owner. Candidates are therefore looked up first, among the links that the key may change.
+// Another owner could change a link after the client has published it, so only those that an editor imported qualify.
 // Only `reuse` decides whether the candidate is the same link, and whether the caller may have it.
 import { defaultDomain, joinCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { normalizeTag } from '@shortlink/common/link-attributes.ts';
+import { importMarks } from '../../../core/statemachine/rows/import-mark.ts';
 import { anonymousCreatorId } from '../../../services/links/fields/link-fields.ts';
 import { hasWantedTags } from '../../../services/links/reuse/link-identity.ts';
 import type { Exchange, Output } from './exchange.ts';
@@ -36,6 +38,7 @@ export async function createLink(exchange: Exchange, fields: NewFields, reuse: b
     return undefined;
   });
   for (const { code, creatorId, redirectStatus, forwardQuery = false } of candidates(exchange, fields, found)) {
+    if (!(await isTrusted(exchange, code, creatorId))) continue;
     // An import sets these two options from the source's behavior, and clients cannot or do not state them.
     const options = { redirectStatus, forwardQuery: fields['forwardQuery'] ?? forwardQuery };
     // The code of a link includes its domain.
@@ -55,6 +58,18 @@ export async function createLink(exchange: Exchange, fields: NewFields, reuse: b
     if (!hasKind(error, 'forbidden', 'preconditionFailed')) throw error;
   }
   return create(exchange, fields);
+}
+
+async function isTrusted(exchange: Exchange, code: string, creatorId: string): Promise<boolean> {
+  const { principal, services, deadlineMs } = exchange;
+  if (creatorId === principal.creatorId || creatorId === anonymousCreatorId) return true;
+  try {
+    const { importMark } = await services.links.get(code, { deadlineMs, consistency: 'linearizable' });
+    return importMark === importMarks.byEditor;
+  } catch (error) {
+    if (!hasKind(error, 'notFound', 'gone')) throw error;
+    return false;
+  }
 }
 
 async function create(exchange: Exchange, fields: NewFields, skipsSearch = false): Promise<Creation> {

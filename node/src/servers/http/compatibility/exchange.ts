@@ -55,6 +55,10 @@ export class Exchange {
     return defined(this.#authentication?.principal, 'the principal of an authenticated request');
   }
 
+  get deadlineMs(): number {
+    return this.#served.deadlineMs;
+  }
+
   /** Returns the result of `work`, or the response that `errorResponse` makes of its failure. */
   async respond(work: Promise<ApiResponse>, errorResponse: (error: unknown) => ApiResponse): Promise<ApiResponse> {
     return this.#served.withDeadline(work).catch((error: unknown) => {
