@@ -219,7 +219,9 @@ it.for(versions)(
     for (const request of [...requests, ...(levelOf(version) >= 4 ? levelFourRequests : [])]) {
       const [before, after] = await Promise.all(nodes.map(async ({ api }) => outcome(api, request)));
       const name = JSON.stringify(request);
-      const changed = changedOutcomes.find((change) => JSON.stringify(change.request) === name);
+      const changed = changedOutcomes.find(
+        (change) => change.releases.includes(version) && JSON.stringify(change.request) === name,
+      );
       // A response may gain fields.
       expect.soft(after, name).toMatchObject(changed?.outcome ?? defined(before, 'response'));
     }

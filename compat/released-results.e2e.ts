@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs the commands, requests and imports whose results each release recorded, and compares them with the current ones.
 import { readFileSync } from 'node:fs';
+import { defined } from '@shortlink/common/assert.ts';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { runCli } from '../node/src/cli/testing/fake-io.ts';
 import { cases, resultsFile, resultsOf } from './testing/cases.ts';
 import type { Results } from './testing/cases.ts';
-import { changedOutcomes, changedResults } from './testing/changed-results.ts';
+import { changedResults } from './testing/changed-results.ts';
 import { releasedVersions } from './tools/releases.ts';
 
 const records = releasedVersions.map((version) => ({
@@ -38,11 +39,24 @@ test('every case is compared with the result of a release, or with a declared on
   expect(cases.map(({ name }) => name).filter((name) => !isCompared(name))).toEqual([]);
 });
 
-test.each([...changedResults, ...changedOutcomes])('$reason is in the changelog', ({ reason }) => {
-  const changelog = readFileSync(new URL('../CHANGELOG.md', import.meta.url), 'utf8');
-  expect(changelog.includes(reason)).toBe(true);
+describe.each(changedResults)('the change of $cases', (change) => {
+  test('has its declared result', () => {
+    for (const name of change.cases) expect(current[name]).toMatchObject(change.result ?? {});
+  });
+
+  test('names only releases that recorded it', () => {
+    const recorded = records.filter(({ results }) => change.cases.some((name) => name in results));
+    expect(recorded.map(({ version }) => version)).toEqual(expect.arrayContaining([...change.releases]));
+  });
 });
 
-test.each(changedResults)('$reason has its declared result', (change) => {
-  for (const name of change.cases) expect(current[name]).toMatchObject(change.result ?? {});
+const conflicts = changedResults.flatMap((change) =>
+  'conflict' in change ? change.cases.map((name) => ({ name, releases: change.releases, ...change.conflict })) : [],
+);
+
+test.each(conflicts)('$name has the result of $kept, which conflicts with $releases', ({ name, kept, releases }) => {
+  const resultOf = (release: string): object =>
+    defined(records.find(({ version }) => version === release)?.results[name], `the result of ${release}`);
+  expect(current[name]).toMatchObject(resultOf(kept));
+  for (const release of releases) expect(resultOf(kept)).not.toMatchObject(resultOf(release));
 });

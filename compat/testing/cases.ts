@@ -118,6 +118,17 @@ export const cases: readonly Case[] = [
     since: file.since,
     run: async (script) => script.import(name, file),
   })),
+  post('0.6.0', 'links', { code: 'growing', url, expiresAt: '2999-01-01T00:00:00Z' }),
+  {
+    name: 'import growing.csv',
+    since: '0.6.0',
+    run: async (script) =>
+      script.import('growing.csv', {
+        since: '0.6.0',
+        content: `code,url\ngrowing,${url}\nadded,${url}\n`,
+        flags: ['--on-conflict=fail'],
+      }),
+  },
 ];
 
 export type Results = Readonly<Record<string, unknown>>;

@@ -2,51 +2,82 @@
 // The cases whose result intentionally differs from that of a release. See "Results" in compat/README.md.
 import type { ReleasedVersion } from '../tools/releases.ts';
 
-interface ChangedResult {
-  /** A passage of the changelog. */
-  readonly reason: string;
+/** Two releases have different results, so programs for one of them must break. */
+interface Conflict {
+  /** The release whose result is the current one. */
+  readonly kept: ReleasedVersion;
+  readonly difference: string;
+  /** How to get the other result, unless that was an error or malformed. */
+  readonly option?: string;
+}
+
+/** `wrong` says why no program could rely on the former result. */
+type Justification = { readonly wrong: string } | { readonly conflict: Conflict };
+
+type Change = Justification & {
+  /** The releases whose result is not kept. */
   readonly releases: readonly ReleasedVersion[];
+};
+
+type ChangedResult = Change & {
   readonly cases: readonly string[];
   /** What the result must contain now. It is required if no release has the current result. */
   readonly result?: object;
-}
+};
 
 const day = '--from 2024-03-10 --to 2024-03-10';
 const dayQuery = 'from=2024-03-10&to=2024-03-10';
 
 export const changedResults: readonly ChangedResult[] = [
   {
-    reason: 'Query forwarding, destinations for iOS and Android, and the targets of hyperlinks were dropped.',
+    wrong:
+      'The import silently dropped query forwarding and the destinations for devices, so visitors reached the wrong page.',
     releases: ['0.3.0'],
     cases: ['import shlink.csv', 'import dub.csv'],
   },
   {
-    reason: 'A create returns only the short URL if its `Accept` header prefers `text/plain` to JSON.',
+    conflict: {
+      kept: '0.6.0',
+      difference: 'A create that prefers text/plain returns the short URL instead of JSON.',
+      option: 'Accept: application/json',
+    },
     releases: ['0.1.0', '0.2.0', '0.3.0', '0.4.0', '0.5.0'],
     cases: ['POST links as-text'],
   },
   {
-    reason: '`link export-clicks --out` writes NDJSON if the name ends in',
+    conflict: {
+      kept: '0.6.0',
+      difference: 'A click export to a .json file is NDJSON instead of CSV.',
+      option: '--format csv',
+    },
     releases: ['0.5.0'],
     cases: [`link export-clicks hello ${day} --out clicks.json`],
   },
   {
-    reason: 'An import asks whether `Keyword`, `Source` or `Path` is the code',
+    conflict: {
+      kept: '0.6.0',
+      difference: 'An import of a possible campaign sheet asks whether Keyword is the code.',
+      option: '--columns code=',
+    },
     releases: ['0.4.0', '0.5.0'],
     cases: ['import url-keyword.csv'],
   },
   {
-    reason: 'An import reads `Source` and `Campaign` as UTM values',
+    conflict: {
+      kept: '0.6.0',
+      difference: 'An import reads Source and Campaign as UTM values instead of ignoring them.',
+      option: '--ignore',
+    },
     releases: ['0.4.0', '0.5.0'],
     cases: ['import source-campaign.csv', 'import named-columns.csv'],
   },
   {
-    reason: 'The `selection` rows in the CSV of statistics have the count 0',
+    conflict: { kept: '0.5.0', difference: 'The count column of statistics has only numbers.' },
     releases: ['0.6.0'],
     cases: [`link stats hello ${day} --output csv`, `GET clicks?code=hello&${dayQuery}&format=csv`],
   },
   {
-    reason: 'A filter that can never match returns its empty result',
+    conflict: { kept: '0.5.0', difference: 'A filter that can never match returns an empty result instead of 422.' },
     releases: ['0.6.0'],
     cases: [
       'GET links:search?url=example.org',
@@ -59,51 +90,67 @@ export const changedResults: readonly ChangedResult[] = [
     ],
   },
   {
-    reason: 'A campaign includes the clicks of rules and templates that have no UTM values.',
+    wrong: 'A campaign omitted the clicks of its links that went to a rule without UTM values.',
     releases: ['0.6.0'],
     cases: [`GET clicks?utmCampaign=launch&${dayQuery}`],
   },
   {
-    reason: '`link export-clicks --out` starts a CSV file with a byte order mark.',
+    conflict: { kept: '0.6.0', difference: 'A CSV file of clicks starts with a byte order mark.', option: '--no-bom' },
     releases: ['0.5.0'],
     cases: [`link export-clicks hello ${day} --out clicks.csv`],
   },
   {
-    reason: 'An import keeps a `creatorId` column as written, and outside a terminal any owner.',
+    conflict: {
+      kept: '0.5.0',
+      difference: 'An import outside a terminal keeps owners as written.',
+      option: '--match-owners',
+    },
     releases: ['0.6.0'],
     cases: ['import creator-ids.csv', 'import owners.csv'],
   },
   {
-    reason: 'Lists such as `keyword,url,campaign` and `source,url` keep their codes without a question.',
+    conflict: { kept: '0.5.0', difference: 'A list with a keyword or source column is imported without a question.' },
     releases: ['0.6.0'],
     cases: ['import keyword-campaign.csv', 'import source-url.csv'],
   },
   {
-    reason: 'no longer overwrite the UTM values of a finished URL',
+    wrong: 'Labels in the file replaced the UTM values of a finished URL, so clicks went to the wrong campaign.',
     releases: ['0.5.0', '0.6.0'],
     cases: ['import labels.csv'],
     result: { first: { exitCode: 0 }, links: [{ url: 'https://example.com/?utm_source=fb&utm_campaign=sale' }] },
   },
   {
-    reason: 'A formula error, such as `#REF!` or `#N/A`, in an imported column makes its row invalid.',
+    wrong: 'A formula error was published as a UTM value.',
     releases: ['0.5.0', '0.6.0'],
     cases: ['import formula-error.csv'],
     result: { first: { exitCode: 2 }, links: [] },
   },
+  {
+    conflict: {
+      kept: '0.6.0',
+      difference: 'A row exists although its link has an option that the row lacks.',
+      option: '--strict',
+    },
+    releases: ['0.7.0'],
+    cases: ['import growing.csv'],
+  },
 ];
 
-interface ChangedOutcome {
-  /** A passage of the changelog. */
-  readonly reason: string;
+type ChangedOutcome = Change & {
   readonly request: readonly [line: string, body: object];
   readonly outcome: object;
-}
+};
 
-/** The requests of released-client.e2e.ts whose outcome differs from that of every release. */
+/** The requests of released-client.e2e.ts whose outcome differs from that of a release. */
 export const changedOutcomes: readonly ChangedOutcome[] = [
   {
-    reason: 'An import reports `conflict` instead of `exists` if visitors of the link get something other',
+    conflict: {
+      kept: '0.6.0',
+      difference: 'A row exists although its link has an option that the row lacks.',
+      option: '--strict',
+    },
+    releases: ['0.7.0'],
     request: ['POST /links:import', { links: [{ url: 'https://example.com/', code: 'x', clicks: 1 }] }],
-    outcome: { status: 200, shape: { results: [{ status: 'conflict', code: 'string' }] } },
+    outcome: { status: 200, shape: { results: [{ status: 'exists', code: 'string' }] } },
   },
 ];
