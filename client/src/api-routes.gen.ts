@@ -125,6 +125,8 @@ export const routes = {
   transferLeadership: { method: 'POST', path: '/api/v1/admin/shards/{id}:transfer', hasIdempotencyKey: false },
   setRegions: { method: 'POST', path: '/api/v1/admin/regions:set', hasIdempotencyKey: false },
   setShardHome: { method: 'POST', path: '/api/v1/admin/shards/{id}:setHome', hasIdempotencyKey: false },
+  confirmClock: { method: 'POST', path: '/api/v1/admin/clock:confirm', hasIdempotencyKey: false },
+  correctClock: { method: 'POST', path: '/api/v1/admin/clock:correct', hasIdempotencyKey: false },
   takeOperatorEpoch: { method: 'POST', path: '/api/v1/admin/operator:takeEpoch', hasIdempotencyKey: false },
   holdNode: { method: 'POST', path: '/api/v1/admin/nodes/{id}:hold', hasIdempotencyKey: false },
   releaseNode: { method: 'POST', path: '/api/v1/admin/nodes/{id}:release', hasIdempotencyKey: false },

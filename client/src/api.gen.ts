@@ -920,6 +920,10 @@ export interface Methods {
     readonly id: number;
     readonly body: Loose<ShardHome>;
   }, options?: CallOptions) => Promise<void>;
+  /** Confirm the clock. Ends the retention hold that follows a clock jump or a long downtime. Expired data is then deleted. */
+  readonly confirmClock: (input?: Record<string, never>, options?: CallOptions) => Promise<void>;
+  /** Correct the cluster’s time. Lowers shard time that is ahead of the nodes’ clocks, and ends the retention hold. No write is lost. */
+  readonly correctClock: (input?: Record<string, never>, options?: CallOptions) => Promise<void>;
   /** Start a new operator epoch. Fences off earlier operators: commands with an older epoch are rejected. */
   readonly takeOperatorEpoch: (input?: Record<string, never>, options?: CallOptions) => Promise<OperatorEpoch>;
   /** Hold a node. Prevents an unavailable node from being marked OUT for the given time. */

@@ -12,6 +12,7 @@ import {
   cacheLevel,
   campaignReportLevel,
   clickLevel,
+  clockLevel,
   coldExpiryLevel,
   divisionLevel,
   domainLevel,
@@ -204,6 +205,7 @@ export const features = {
     page: 'domains.md#case-insensitive-codes-and-preview-pages',
   },
   scimGroups: { level: scimGroupLevel, feature: 'SCIM groups', page: 'sign-in.md#deactivate-people-with-scim' },
+  clockCommands: { level: clockLevel, feature: 'retention holds and clock corrections', page: 'operations/clocks.md' },
   scimIndexes: {
     level: recordIndexLevel,
     feature: 'indexed SCIM lookups',

@@ -47,6 +47,20 @@ export const healthStates = {
     meaning: 'The backup store failed the safety check, and could lose data.',
     todo: 'Run `shortlink object-store check` on it, and use another [store](../operations/object-store.md).',
   },
+  ClockSkewed: {
+    severity: 'warning',
+    affects: ['retention'],
+    alert: 'ShortLinkWorkStopped',
+    meaning: 'A node’s clock differs from that of the majority, so the node cannot lead.',
+    todo: 'Fix the [time synchronization](../operations/runbooks/ShortLinkClockOff.md) of its machine.',
+  },
+  ShardTimeAhead: {
+    severity: 'warning',
+    affects: ['retention'],
+    alert: 'ShortLinkWorkStopped',
+    meaning: 'The cluster has recorded a time that is later than the clock, so links can expire early.',
+    todo: 'Check the clock, and then [correct the cluster’s time](../operations/clocks.md#correct-a-wrong-time).',
+  },
   ShardWithoutLeader: {
     severity: 'warning',
     affects: allWork,
@@ -144,6 +158,13 @@ export const healthStates = {
     alert: 'ShortLinkWorkStopped',
     meaning: 'Committed clicks cannot be folded into daily rows, so statistics become slower.',
     todo: 'Fix the cause in the message. The job is retried.',
+  },
+  RetentionHeld: {
+    severity: 'warning',
+    affects: ['retention'],
+    alert: 'ShortLinkWorkStopped',
+    meaning: 'The clock has jumped ahead, or the cluster was off for a day or more. Expired data is kept for now.',
+    todo: 'If the date is right, run `shortlink clock confirm`, or [wait three days](../operations/clocks.md#the-retention-hold).',
   },
   RetentionFailing: {
     severity: 'warning',

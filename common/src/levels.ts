@@ -54,6 +54,9 @@ export const backupLevel = 4;
 /** From this level on, the cluster map records whether the cluster was restored as a copy. */
 export const markedCopyLevel = 7;
 
+/** From this level on, retention is held after a clock jump, and shard time can be corrected (docs/spec/time.md). */
+export const clockLevel = 9;
+
 /** From this level on, the meta group issues a history token for every manifest and checkpoint. */
 export const historyTokenLevel = 8;
 
@@ -182,6 +185,9 @@ export const importMarkLevel = 9;
 
 /** From this level on, clicks are stored as combinations, in segments and rows (docs/spec/clicks.md). */
 export const clickLevel = 6;
+
+/** From this level on, clicks can be folded at revisions of 2^41 and above. */
+export const widePositionLevel = 9;
 
 /** From this level on, a node that shuts down may commit its counts to the space that is reserved for links. */
 export const reserveLevel = 8;

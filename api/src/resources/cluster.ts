@@ -87,6 +87,18 @@ export const clusterOperations = {
     parameters: { id: natural.describe('The shard ID.') },
     body: z.strictObject({ region: z.string().max(64) }).meta({ id: 'ShardHome' }),
   }),
+  confirmClock: operation({
+    ...command,
+    path: '/api/v1/admin/clock:confirm',
+    summary: 'Confirm the clock',
+    description: 'Ends the retention hold that follows a clock jump or a long downtime. Expired data is then deleted.',
+  }),
+  correctClock: operation({
+    ...command,
+    path: '/api/v1/admin/clock:correct',
+    summary: 'Correct the cluster’s time',
+    description: 'Lowers shard time that is ahead of the nodes’ clocks, and ends the retention hold. No write is lost.',
+  }),
   takeOperatorEpoch: operation({
     method: 'POST',
     path: '/api/v1/admin/operator:takeEpoch',

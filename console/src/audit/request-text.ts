@@ -54,6 +54,8 @@ const phrases: Readonly<Record<string, string>> = {
   cancelRemoveNode: 'cancel the removal of the node {id}',
   transferLeadership: 'move the leader of the shard {id}',
   setRegions: 'change the regions',
+  confirmClock: 'confirm the clock',
+  correctClock: 'correct the cluster’s time',
   setShardHome: 'change the home region of the shard {id}',
   takeOperatorEpoch: 'register as the Kubernetes operator',
   holdNode: 'place a hold on the node {id}',

@@ -24,6 +24,7 @@ const branchesByText = new Map([
   ['joined a cluster as a new node', 'a node joins'],
   ['updating the ring', 'the ring changes'],
   ['cluster feature level raised', 'the feature level is raised'],
+  ['time corrected', 'the time is corrected'],
   ['completed the split', reshardingMarks[0]],
   ['completed the merge', reshardingMarks[1]],
   ['divided the chunks', 'a split divides chunks'],

@@ -21,8 +21,8 @@ export const stateMutants: readonly Mutant[] = [
     source: [
       {
         file: 'core/statemachine/commands/links/create-link.ts',
-        from: 'const isFree = found',
-        to: 'const isFree = command.generated || found',
+        from: 'const isFree =',
+        to: 'const isFree = command.generated ||',
       },
       // Shrink the code space, so that collisions occur within seconds.
       { file: 'core/statemachine/codes/code-space.ts', from: 'return draw % bound;', to: 'return draw % 256;' },

@@ -7,7 +7,7 @@ import type { Cluster } from './cluster.ts';
 import { Membership } from './membership.ts';
 import { allowsClocks } from './profile.ts';
 import type { FaultName, Profile } from './profile.ts';
-import { leaderAndReaders, moveShard } from './regions.ts';
+import { leaderAndReaders, moveShard, tryRequest } from './regions.ts';
 
 const second = 1_000_000;
 const disablesNodes: ReadonlySet<FaultName> = new Set([
@@ -152,6 +152,11 @@ export class Faults {
           node,
           random.pick([-3_600_000, -60_000, -12_000, -3_000, 3_000, 12_000, 60_000, 3_600_000]),
         );
+      case 'wrong date':
+        return this.#jumpAllClocks();
+      case 'correct the time':
+        void tryRequest(this.#cluster, node, { type: 'correctClock' });
+        return true;
       case 'clock drift':
         return this.#jumpClock(node, random.between(-900, 900));
       default:
@@ -339,6 +344,16 @@ export class Faults {
     this.#cluster.world.note('clock', `${node.name} is ahead by ${node.clock.offsetMs} ms`);
     this.#repairLater(this.#random.between(second, 25 * second), () => {
       node.clock.offsetMs = 0;
+    });
+    return true;
+  }
+
+  #jumpAllClocks(): boolean {
+    const { nodes } = this.#cluster;
+    if (nodes.some(({ clock }) => clock.offsetMs !== 0)) return false;
+    for (const { clock } of nodes) clock.offsetMs = 365 * 86_400_000;
+    this.#repairLater(this.#random.between(second, 4 * second), () => {
+      for (const { clock } of nodes) clock.offsetMs = 0;
     });
     return true;
   }

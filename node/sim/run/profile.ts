@@ -38,6 +38,8 @@ export type FaultName =
   | 'disconnect'
   | 'transfer without a gateway'
   | 'quick restarts'
+  | 'wrong date'
+  | 'correct the time'
   | RegionFaultName
   | ChunkFaultName;
 

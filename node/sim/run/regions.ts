@@ -57,7 +57,7 @@ export function leaderAndReaders(cluster: Cluster, random: SimRandom): readonly 
   return [leader, ...(cluster.founders.includes(leader) ? cluster.remotes : cluster.founders)];
 }
 
-async function tryRequest(cluster: Cluster, node: SimNode | undefined, request: AdminRequest): Promise<void> {
+export async function tryRequest(cluster: Cluster, node: SimNode | undefined, request: AdminRequest): Promise<void> {
   const gateway = node && cluster.gatewayOf(node);
   await Promise.race([gateway?.admin(request).catch(() => undefined), gateway?.death]);
 }

@@ -34,6 +34,7 @@ import { chunkScrubCommand } from './commands/chunks/chunk-scrub.ts';
 import { objectStoreCheckCommand } from './commands/chunks/object-store.ts';
 import { shardUploadCommand } from './commands/chunks/shard-upload.ts';
 import { addNodeCommand } from './commands/cluster/add-node.ts';
+import { clockConfirm, clockCorrect } from './commands/cluster/clock.ts';
 import { infoCommand, pingCommand, transferCommand } from './commands/cluster/cluster.ts';
 import { devCommand } from './commands/cluster/dev.ts';
 import { levelCommand } from './commands/cluster/level.ts';
@@ -182,6 +183,8 @@ export const shortlink: Program = {
     backupVerify,
     backupDelete,
     clusterKeepHistoryCommand,
+    clockConfirm,
+    clockCorrect,
     clusterSalvageCommand,
     clusterRebuildCommand,
     clusterRebuildVolumeCommand,

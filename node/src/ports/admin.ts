@@ -46,6 +46,10 @@ type AdminAction =
   | { readonly type: 'takeOperatorEpoch' }
   /** Raises the cluster's feature level. Rejected unless every member supports the new level. */
   | { readonly type: 'raiseLevel'; readonly to: number }
+  /** Ends the retention hold. */
+  | { readonly type: 'confirmClock' }
+  /** Lowers the time of all shards to the clock, and ends the retention hold. */
+  | { readonly type: 'correctClock' }
   /** Revokes signed tokens before they expire. `nowMs` is the time on the node that received the request. */
   | { readonly type: 'denyTokens'; readonly ids: readonly string[]; readonly nowMs: number }
   /** An admin command from the operator. It is executed only if `operatorEpoch` is the current epoch. */

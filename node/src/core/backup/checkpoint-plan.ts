@@ -13,6 +13,7 @@ export interface CheckpointFacts {
   readonly generations: readonly Pick<GenerationSummary, 'id'>[];
   /** Newest first. */
   readonly idempotencyEpochs: readonly number[];
+  readonly correction?: { readonly epochOffsetMs: number } | undefined;
 }
 
 /**
@@ -79,9 +80,12 @@ export function holdsHotRows(part: CheckpointPart, { generations }: Pick<Checkpo
   return part.generation >= (generations.at(-1)?.id ?? 0);
 }
 
-function holdsIdempotencyRecords({ timeMs }: CheckpointPart, { idempotencyEpochs }: CheckpointFacts): boolean {
+function holdsIdempotencyRecords(
+  { timeMs }: CheckpointPart,
+  { idempotencyEpochs, correction }: CheckpointFacts,
+): boolean {
   const oldest = idempotencyEpochs.at(-1);
-  return oldest !== undefined && timeMs >= oldest;
+  return oldest !== undefined && timeMs + (correction?.epochOffsetMs ?? 0) >= oldest;
 }
 
 /**

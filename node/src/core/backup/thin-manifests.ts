@@ -12,14 +12,18 @@ const periodMs = 24 * 60 * 60_000;
 /** Manifests younger than this are always kept, so that reads in progress can finish. */
 const minAgeMs = 60 * 60_000;
 
-/** Returns the manifests to delete. The newest manifests and the last manifest of each day are kept. */
-export function thinManifests(manifests: readonly ListedManifest[], nowMs: number): readonly string[] {
+/** Returns the manifests to delete. The newest ones are kept, and the last one of each of `keptDays` days. */
+export function thinManifests(
+  manifests: readonly ListedManifest[],
+  nowMs: number,
+  keptDays = Infinity,
+): readonly string[] {
   const newestFirst = manifests.toSorted((a, b) => b.sequence - a.sequence);
   const periods = new Set<number>();
   return newestFirst.flatMap(({ name, modifiedMs }, rank) => {
     const period = Math.floor(modifiedMs / periodMs);
-    const isLastOfPeriod = !periods.has(period);
+    const isLastOfPeriod = !periods.has(period) && periods.size < keptDays;
     periods.add(period);
-    return rank < keepNewest || isLastOfPeriod || nowMs - modifiedMs < minAgeMs ? [] : [name];
+    return rank < keepNewest || isLastOfPeriod || Math.abs(nowMs - modifiedMs) < minAgeMs ? [] : [name];
   });
 }

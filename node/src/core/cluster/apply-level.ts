@@ -2,7 +2,7 @@
 // Raises the cluster's feature level, and determines which nodes must support the new level.
 import { assert } from '@shortlink/common/assert.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
-import { newestLevel, releaseFor } from '@shortlink/common/levels.ts';
+import { clockLevel, newestLevel, releaseFor } from '@shortlink/common/levels.ts';
 import { levelOf, mapVersionAt } from './cluster-map.ts';
 import type { ClusterMap } from './cluster-map.ts';
 import { changed, rejected, unchanged } from './meta-state.ts';
@@ -36,6 +36,7 @@ export function raiseLevel(
   // Assert only after the checks above, so that a command that has no effect cannot crash a replica on an older
   // release.
   assert(to <= newestLevel, `the cluster was raised to level ${to}: this node needs ${releaseFor(to)}`);
-  const next: ClusterMap = { ...map, version: mapVersionAt(to), level: to };
+  const { clock = { recordedMs: Math.floor(state.timeMs) } } = map;
+  const next: ClusterMap = { ...map, version: mapVersionAt(to), level: to, ...(to >= clockLevel && { clock }) };
   return changed(state, next, { kind: 'levelRaised', reason: `to ${to}: ${why}` });
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { applyBanCommand } from './apply-bans.ts';
 import { applyCacheCommand } from './apply-caches.ts';
+import { applyClockCommand } from './apply-clock.ts';
 import { applyDomainCommand } from './apply-domains.ts';
 import { raiseLevel } from './apply-level.ts';
 import { markBack, markOut, putNode, removeNode, setNodeState } from './apply-nodes.ts';
@@ -19,11 +20,11 @@ import type { ClusterMap } from './cluster-map.ts';
 import { advancedToken, noHistoryToken } from './history-token.ts';
 import type { AdvanceHistory } from './history-token.ts';
 import { initialize } from './initialize.ts';
-import type { MetaCommand } from './meta-commands.ts';
+import type { ClockCommand, MetaCommand } from './meta-commands.ts';
 import { rejected } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
 
-type Change = Exclude<MetaCommand, { readonly type: 'initialize' }>;
+type Change = Exclude<MetaCommand, { readonly type: 'initialize' | ClockCommand['type'] }>;
 
 /**
  * Applies a command to the meta group's state, such as adding a node or removing a replica. `timeMs` is the timestamp
@@ -34,6 +35,8 @@ export function applyMetaCommand(before: MetaState, command: MetaCommand, timeMs
   if (command.type === 'initialize') return initialize(state, command.record);
   const map = state.map;
   if (map === undefined) return rejected(state, 'the cluster has not formed yet');
+  if (command.type === 'recordTime' || command.type === 'confirmClock' || command.type === 'correctClock')
+    return applyClockCommand(state, map, command, Math.floor(timeMs));
   return applyChange(state, map, command);
 }
 

@@ -7,6 +7,7 @@ import { levelOf } from './cluster-map.ts';
 import type { ClusterMap, DeniedTokens } from './cluster-map.ts';
 import { changed, rejected, unchanged } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
+import { retentionNowMs } from './retention-hold.ts';
 
 export const signedTokenLevelError = requiresLevel(features.signedTokens);
 
@@ -18,7 +19,7 @@ export function denyTokens(
   if (levelOf(map) < signedTokenLevel) return rejected(state, signedTokenLevelError);
   // Use the earlier of the meta group's time and the receiving node's time (`nowMs`), so that a single fast clock
   // cannot expire a revocation.
-  const expiryCutoffMs = Math.min(state.timeMs, nowMs) - revocationLimits.marginMs;
+  const expiryCutoffMs = retentionNowMs(map, Math.min(state.timeMs, nowMs)) - revocationLimits.marginMs;
   const before = map.deniedTokens ?? [];
   const lists = withIds(before, ids)
     .filter(({ endsAtMs }) => endsAtMs > expiryCutoffMs)

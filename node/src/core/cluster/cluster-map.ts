@@ -6,6 +6,7 @@ import { compareBytes } from '@shortlink/common/bytes.ts';
 import type { ClusterId, NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import { firstLevel } from '@shortlink/common/levels.ts';
 import type { RingMember } from '../placement/ring.ts';
+import type { ClusterClock } from './retention-hold.ts';
 
 export interface NodeAddresses {
   /** The advertised address (host:port) of each listener. */
@@ -208,6 +209,8 @@ export interface ClusterMap {
   readonly domains?: readonly Domain[] | undefined;
   /** Oldest first. Undefined while there are none. */
   readonly bans?: readonly Ban[] | undefined;
+  /** Requires `clockLevel`. */
+  readonly clock?: ClusterClock | undefined;
 }
 
 export interface Ban {

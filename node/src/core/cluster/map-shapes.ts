@@ -34,6 +34,7 @@ import { isHistoryToken } from './history-token.ts';
 import { initialShardsMax, streamShardsMax } from './initial-splits.ts';
 import type { InitialShards } from './initial-splits.ts';
 import type { FormationRecord, MetaCommand, MetaMutation, OperatorCommand, ReshardingPlan } from './meta-commands.ts';
+import type { ClusterClock } from './retention-hold.ts';
 
 const addresses = hasFields<NodeDescription['addresses']>({
   peer: isText,
@@ -77,6 +78,12 @@ const isDomain = hasFields<Domain>({
   managed: isOptional(isFlag),
 });
 const isBan = hasFields<Ban>({ kind: isOneOf('host', 'owner'), value: isText });
+const isClock = hasFields<ClusterClock>({
+  recordedMs: isCount,
+  hold: isOptional(hasFields<NonNullable<ClusterClock['hold']>>({ fromMs: isCount, ranMs: isCount })),
+  correction: isOptional(hasFields<NonNullable<ClusterClock['correction']>>({ atMs: isCount, offsetMs: isCount })),
+});
+
 const shardFields = {
   id: isCount,
   start: isBytes,
@@ -128,6 +135,7 @@ export const isClusterMap: Shape<ClusterMap> = hasFields<ClusterMap>({
     isListOf(hasFields<RetiredShard>({ ...shardFields, retiredAtMs: isCount, unlistedAtMs: isOptional(isCount) })),
   ),
   nextShardId: isOptional(isCount),
+  clock: isOptional(isClock),
   regions: isOptional(hasFields<Regions>({ homes: isListOf(isText), readers: isCount })),
 });
 
@@ -196,6 +204,9 @@ const isMutation = isVariant<'type', MetaMutation>('type', {
     step: isOneOf('dropReplicas', 'unlisted', 'forget'),
   }),
   advanceHistory: hasFields<FieldsOf<'advanceHistory'>>({ from: isCount, to: isHistoryToken }),
+  recordTime: hasFields<FieldsOf<'recordTime'>>({ afterMs: isOptional(isCount), ranMs: isCount }),
+  confirmClock: hasFields<FieldsOf<'confirmClock'>>({ shardTimeMs: isCount }),
+  correctClock: hasFields<FieldsOf<'correctClock'>>({ shardTimeMs: isCount, offsetMs: isCount }),
   setRegions: hasFields<FieldsOf<'setRegions'>>({ homes: isOptional(isListOf(isText)), readers: isOptional(isCount) }),
   setShardHome: hasFields<FieldsOf<'setShardHome'>>({ shard: isCount, region: isText }),
   takeOperatorEpoch: hasFields<FieldsOf<'takeOperatorEpoch'>>({ region: isOptional(isText) }),

@@ -39,6 +39,14 @@ export interface BanCommand {
   readonly isBanned: boolean;
 }
 
+export type ClockCommand =
+  /** Replaces the recorded time if it is still `afterMs`. The proposer has been running for `ranMs` since then. */
+  | { readonly type: 'recordTime'; readonly afterMs: number | undefined; readonly ranMs: number }
+  /** `shardTimeMs` is the latest time of any shard. */
+  | { readonly type: 'confirmClock'; readonly shardTimeMs: number }
+  /** `offsetMs` is the map's offset when `shardTimeMs` was read. */
+  | { readonly type: 'correctClock'; readonly shardTimeMs: number; readonly offsetMs: number };
+
 export type ReshardingPlan =
   /** `at` becomes the first routing key of the second target shard. */
   | { readonly kind: 'split'; readonly shard: ShardId; readonly at: Uint8Array }
@@ -96,6 +104,7 @@ export type MetaMutation =
   | DomainCommand
   | BanCommand
   | AdvanceHistory
+  | ClockCommand
   | {
       readonly type: 'planSuccession';
       readonly plan: ReshardingPlan;

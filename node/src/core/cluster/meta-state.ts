@@ -25,7 +25,7 @@ export function isHeld(holds: readonly NodeHold[], nodeId: NodeId, nowMs: number
 export interface MetaState extends EventLog {
   readonly map: ClusterMap | undefined;
   readonly nextReplicaId: ReplicaId;
-  /** The timestamp of the newest entry. It never decreases. */
+  /** The timestamp of the newest entry. Only `correctClock` lowers it. */
   readonly timeMs: number;
   /**
    * The epoch of the operator that controls the first home region, or 0 if no operator has ever controlled that region.

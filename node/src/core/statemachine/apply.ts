@@ -75,7 +75,8 @@ function applyContent(
     rotateEpochs(state, content.idempotencyWindowMs, tx);
   }
   tx.prefetch(keysOf(state, content.commands, tx));
-  const context: ApplyContext = { state, tx, term, hasher: openStateHash(state.stateHash) };
+  const times = { entryTimeMs: content.timeMs, retentionMs: Math.min(state.timeMs, content.heldAtMs ?? Infinity) };
+  const context: ApplyContext = { state, tx, term, ...times, hasher: openStateHash(state.stateHash) };
   const last = content.commands.at(-1);
   const apply = last?.type === 'recordEvents' ? recordingEvents(last, applyCommand) : applyCommand;
   const results = content.commands.map((command) => apply(context, command));

@@ -12,12 +12,14 @@ import { expectVersion } from './rows/wire-fields.ts';
 export interface EntryContent {
   /** The leader's clock. Applying the entry advances shard time to this value if it is later. */
   readonly timeMs: number;
+  /** Set while retention is held: the commands delete nothing that expired after this time. Requires `clockLevel`. */
+  readonly heldAtMs?: number | undefined;
   /** How long the shard must remember idempotency keys, starting with this entry. */
   readonly idempotencyWindowMs: number;
   readonly commands: readonly Command[];
 }
 
-const formatVersion = 2;
+const versions = { plain: 2, held: 3 };
 
 /**
  * Encodes an entry. Every command must have passed `prepareCommands`. The assertions here crash only the proposer,
@@ -25,7 +27,9 @@ const formatVersion = 2;
  */
 export function encodeEntry(content: EntryContent): Uint8Array {
   assert(content.idempotencyWindowMs > 0, 'the idempotency window is not positive');
-  const writer = new ByteWriter().uint8(formatVersion);
+  const writer = new ByteWriter();
+  if (content.heldAtMs === undefined) writer.uint8(versions.plain);
+  else writer.uint8(versions.held).varint(content.heldAtMs);
   writer.varint(content.timeMs).varint(content.idempotencyWindowMs).varint(content.commands.length);
   let before: Command | undefined;
   for (const command of content.commands) {
@@ -72,7 +76,8 @@ export function decodeEntry(bytes: Uint8Array): EntryContent {
     return known;
   }
   const reader = new ByteReader(bytes);
-  expectVersion(reader, formatVersion, 'entry');
+  const version = expectVersion(reader, [versions.plain, versions.held], 'entry');
+  const heldAtMs = version === versions.held ? reader.varint() : undefined;
   const timeMs = reader.varint();
   const idempotencyWindowMs = reader.varint();
   if (idempotencyWindowMs === 0) throw new DecodeError('the idempotency window is 0');
@@ -80,5 +85,5 @@ export function decodeEntry(bytes: Uint8Array): EntryContent {
   const commands: Command[] = [];
   for (let i = 0; i < count; i++) commands.push(readCommand(reader, commands.at(-1)));
   reader.end();
-  return { timeMs, idempotencyWindowMs, commands };
+  return { timeMs, heldAtMs, idempotencyWindowMs, commands };
 }

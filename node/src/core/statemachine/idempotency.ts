@@ -21,10 +21,11 @@ import type { StateTx } from './state/state-tx.ts';
  */
 export function rotateEpochs(state: ShardState, windowMs: number, tx: StateTx): void {
   const current = state.idempotencyEpochs[0];
+  const timeMs = state.timeMs + (state.correction?.epochOffsetMs ?? 0);
   if (current === undefined) {
-    state.idempotencyEpochs = [state.timeMs];
-  } else if (state.timeMs - current >= windowMs) {
-    state.idempotencyEpochs = [state.timeMs, current];
+    state.idempotencyEpochs = [timeMs];
+  } else if (timeMs - current >= windowMs) {
+    state.idempotencyEpochs = [timeMs, current];
     tx.droppedRanges.push(idempotencyRangeBefore(tx.scope, current));
   }
 }

@@ -106,6 +106,7 @@ export function recordingEvents(audit: RecordEvents, apply: ApplyCommand): Apply
         id: eventIdAt(audit, first + i),
         type: isCreate ? 'link.created' : type,
         timeMs: context.state.timeMs,
+        offsetMs: context.state.correction?.offsetMs,
         revision,
         actor,
         credential,

@@ -38,8 +38,8 @@ export function readLocally(
   { shard, view, cold, isHot = false }: LocalSlot,
   operations: readonly ReadOp[],
 ): LocalRead {
-  const { slot, generations, revision, timeMs } = view;
-  const state = { generations, revision, timeMs };
+  const { slot, generations, revision, timeMs, heldAtMs } = view;
+  const state = { generations, revision, timeMs, heldAtMs };
   const log = new ReplicaChanges(reader, { shard, slot });
   const context = { reader: stateReader(reader), shard, slot, state, cold, log, rejectsReads: view.isClosed };
   const results = operations.map((operation) => (isHot ? executeHotRead : executeRead)(operation, context));

@@ -39,6 +39,7 @@ import { ShardCalls } from '../resharding/shard-calls.ts';
 import { noLeader, toAdminResponse } from '../wire/admin-response.ts';
 import type { NoResult } from '../wire/admin-response.ts';
 import { readModes } from '../wire/shard-payload.ts';
+import { changeClock } from './clock-requests.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import type { DiskSpaceGuard } from './disk-space-guard.ts';
 import { encodeGroupCommand } from './group-control.ts';
@@ -126,25 +127,25 @@ export class Admin {
         return this.#takeOperatorEpoch(actor);
       case 'raiseLevel':
         return this.#raiseLevel(request.to, actor);
+      case 'confirmClock':
+      case 'correctClock':
+        return changeClock(request.type, {
+          calls: new ShardCalls(this.#deps.router),
+          readMap: async () => this.#readMap(),
+          propose: async (command) => this.#propose({ ...command, actor }),
+        });
       case 'denyTokens':
         return this.#proposeAt(signedTokenLevel, signedTokenLevelError, request);
       case 'order':
         return this.#executeOperatorCommand(request);
       case 'removeNode':
-        return this.#propose({
-          ...byAdministrator,
-          actor,
-          type: 'setNodeState',
-          nodeId: request.nodeId,
-          state: 'draining',
-        });
       case 'cancelRemoveNode':
         return this.#propose({
           ...byAdministrator,
           actor,
           type: 'setNodeState',
           nodeId: request.nodeId,
-          state: 'active',
+          state: request.type === 'removeNode' ? 'draining' : 'active',
         });
       case 'shardLoads':
         return { type: 'shardLoads', reports: await this.inspector.loads(this.#deps.volume.map?.shards ?? []) };

@@ -9,6 +9,7 @@ import type { Peers } from '../../ports/peers.ts';
 import type { Random } from '../../ports/random.ts';
 import type { EngineConfig } from '../contract/engine-config.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
+import type { ClockGuard } from '../host/clock-guard.ts';
 import type { DiskProbe } from '../host/disk-probe.ts';
 import type { Forwarder } from '../host/forwarder.ts';
 import type { Outbox } from '../host/outbox.ts';
@@ -33,6 +34,7 @@ import type { OwnDescription } from './own-description.ts';
 import type { PeerAddresses } from './peer-addresses.ts';
 import { RingKeeper } from './ring-keeper.ts';
 import type { RingWatch } from './ring-watch.ts';
+import { TimeKeeper } from './time-keeper.ts';
 import type { Volume } from './volume.ts';
 
 export interface ClusterMemberOptions {
@@ -50,6 +52,7 @@ export interface ClusterMemberOptions {
   readonly disk: DiskProbe;
   readonly peers: Peers;
   readonly clock: Clock;
+  readonly clockGuard: ClockGuard;
   readonly random: Random;
   readonly observer: EngineObserver;
   readonly onFatal: (error: unknown) => void;
@@ -77,6 +80,7 @@ export class ClusterMember {
   readonly #peerAddresses: PeerAddresses;
   readonly #keeper: RingKeeper;
   readonly #levelKeeper: LevelKeeper;
+  readonly #timeKeeper: TimeKeeper;
   readonly #cacheKeeper: CacheKeeper;
   readonly #mapWatch: MapWatch;
   readonly #reshardings: ReshardingDriver;
@@ -103,7 +107,8 @@ export class ClusterMember {
       drainUploadMs: config.drainUploadMs,
       removalNoticeMs: config.removalNoticeMs,
     });
-    this.problems = new NodeProblems({ ...options, map: () => volume.map });
+    this.#timeKeeper = new TimeKeeper({ ...options, driver: this.driver, map: () => volume.map });
+    this.problems = new NodeProblems({ ...options, time: this.#timeKeeper, map: () => volume.map });
     this.heartbeats = new Heartbeats({
       ...options,
       problems: this.problems,
@@ -142,6 +147,7 @@ export class ClusterMember {
       this.#peerAddresses.attempt(),
       this.#keeper.attempt(),
       this.#levelKeeper.attempt(),
+      this.#timeKeeper.attempt(),
       this.#cacheKeeper.attempt(),
       this.driver.attempt(),
       this.#reshardings.attempt(),

@@ -8,6 +8,7 @@ import type { QuorumLossDetector } from '../host/quorum-loss-detector.ts';
 
 export interface NodeProblemsOptions {
   readonly clock: Clock;
+  readonly time: { readonly problems: readonly HealthProblem[] };
   readonly map: () => { readonly shards: readonly { readonly id: ShardId }[] } | undefined;
   readonly replicas: { readonly byShard: ReadonlyMap<ShardId, unknown> };
   readonly quorumLoss: Pick<QuorumLossDetector, 'has'>;
@@ -38,6 +39,7 @@ export class NodeProblems {
     const stalled = [...this.#reports].find(([, { atMs }]) => clock.monotonicMs() - atMs > reportTtlMs);
     return onePerState([
       ...[...this.#reports.values()].flatMap(({ problems }) => problems),
+      ...this.#options.time.problems,
       ...problemIf('ShardWithoutLeader', lost && `shard ${lost.id} has no reachable leader`),
       ...problemIf('NodeUnknown', stalled && `the ${stalled[0]} thread has stopped reporting`),
     ]);

@@ -14,6 +14,8 @@ import type { Respond } from '../wire/respond.ts';
 export interface ReadView {
   readonly slot: number;
   readonly timeMs: number;
+  /** Set while retention is held. */
+  readonly heldAtMs?: number | undefined;
   readonly revision: number;
   readonly generations: readonly { readonly id: number }[];
   readonly chunkSetVersion: number;

@@ -10,7 +10,7 @@ import type { Clock } from '../../ports/clock.ts';
  *
  * A clock can also be wrong from startup, when too few nodes are running to form a majority. An extra rule therefore
  * applies until a majority has confirmed the clock once: the clock is untrusted if the peers that are behind it
- * outnumber the peers that agree with it. This rule favours the earlier clock. Shard time never goes backwards, so only
+ * outnumber the peers that agree with it. This rule favours the earlier clock. Shard time follows the latest clock, so only
  * a clock that runs ahead causes lasting harm.
  */
 export class ClockGuard {
@@ -39,6 +39,16 @@ export class ClockGuard {
     const nowMs = this.#clock.monotonicMs();
     const fresh = [...this.#offsetsMs.values()].filter(({ atMs }) => nowMs - atMs <= freshMs);
     return fresh.length === 0 ? undefined : Math.max(...fresh.map(({ offsetMs }) => Math.abs(offsetMs)));
+  }
+
+  /** Returns how far this clock is ahead of the other nodes' median, if a majority of the cluster disagrees with it. */
+  skewMs(clusterSize: number): number | undefined {
+    const nowMs = this.#clock.monotonicMs();
+    const offsetsMs = [...this.#offsetsMs.values()]
+      .filter(({ offsetMs, atMs }) => nowMs - atMs <= freshMs && Math.abs(offsetMs) > this.#maxJumpMs)
+      .map(({ offsetMs }) => -offsetMs)
+      .sort((a, b) => a - b);
+    return offsetsMs.length * 2 > clusterSize ? offsetsMs[offsetsMs.length >> 1] : undefined;
   }
 
   /** Returns the wall clock time, or undefined while the clock is untrusted. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
+import { retentionHeldAtMs, timeOffsetMs } from '../../core/cluster/retention-hold.ts';
 import { findExpired } from '../../core/statemachine/collect.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import type { ShardScope } from '../../core/statemachine/rows/keys.ts';
@@ -27,7 +28,7 @@ const collectLimit = 200;
 
 /**
  * Determines the maintenance commands that a shard's leader proposes: deleting expired data, comparing state hashes,
- * raising the feature level, and opening the shard after a split or merge.
+ * raising the feature level, correcting the time, and opening the shard after a split or merge.
  */
 export class ShardHousekeeping {
   readonly #options: HousekeepingOptions;
@@ -42,20 +43,26 @@ export class ShardHousekeeping {
   isUrgent(state: ShardState): boolean {
     if (this.#handOver(state, 0).length > 0) return true;
     if (servingStateOf(state) !== 'open') return false;
-    return this.#sweep.isBusy || this.#recordSweep.isBusy || this.#options.level() > state.level;
+    return this.#sweep.isBusy || this.#recordSweep.isBusy || this.#adoptMap(state).length > 0;
   }
 
-  due(state: ShardState, nowMs: number, collects: boolean): readonly Command[] {
+  /** Returns the time at which the shard's retention is held, if it is. `clockMs` is 0 if the clock is untrusted. */
+  heldAtMs({ timeMs }: ShardState, clockMs: number): number | undefined {
+    return retentionHeldAtMs(this.#options.map?.(), clockMs === 0 ? timeMs : clockMs, timeMs);
+  }
+
+  due(state: ShardState, clockMs: number, collects: boolean): readonly Command[] {
     // The level is raised first, so that a shard neither opens nor collects links at an outdated level.
-    const level = this.#options.level();
-    const raise: Command[] = level > state.level ? [{ type: 'raiseLevel', to: level }] : [];
-    const steps = this.#handOver(state, nowMs);
-    if (steps.length > 0) return [...raise, ...steps];
+    const first = this.#adoptMap(state);
+    const steps = this.#handOver(state, clockMs);
+    if (steps.length > 0) return [...first, ...steps];
     if (servingStateOf(state) !== 'open') return [];
     const { reader, scope, stateHashIntervalEntries, hasObjectStore } = this.#options;
+    const nowMs = this.heldAtMs(state, clockMs) ?? clockMs;
     const commands: Command[] = collects ? findExpired({ reader, state, ...scope, nowMs, limit: collectLimit }) : [];
     const sweeps = collects && !hasObjectStore && !hasOlderRows(state);
-    if (sweeps) this.#sweep.begin(state.timeMs, nowMs);
+    if (sweeps) this.#sweep.begin(Math.min(state.timeMs, nowMs), nowMs);
+    this.#sweep.cancelIfAhead(nowMs);
     commands.push(...this.#sweep.step({ reader, scope }, state));
     if (sweeps || this.#recordSweep.isBusy)
       commands.push(...this.#recordSweep.step({ reader, scope, generations: state.generations }, nowMs));
@@ -65,7 +72,17 @@ export class ShardHousekeeping {
       this.#hashCheckedIndex = mark.index;
       commands.push({ type: 'stateHashCheck', ...mark });
     }
-    return [...raise, ...commands];
+    return [...first, ...commands];
+  }
+
+  /** Returns the commands that give the shard the cluster's feature level and its last correction of the time. */
+  #adoptMap(state: ShardState): readonly Command[] {
+    const commands: Command[] = [];
+    const level = this.#options.level();
+    if (level > state.level) commands.push({ type: 'raiseLevel', to: level });
+    const offsetMs = timeOffsetMs(this.#options.map?.());
+    if (offsetMs > (state.correction?.offsetMs ?? 0)) commands.push({ type: 'correctTime', offsetMs });
+    return commands;
   }
 
   /**

@@ -191,7 +191,8 @@ export class ShardMachine implements Machine {
     });
     const { commands, counts } = prepareRequests(this.#withinCapacity(requested, reject), context, reject);
     if (commands.length === 0) return undefined;
-    const time = { timeMs: nowMs, idempotencyWindowMs: this.#options.idempotencyWindowMs };
+    const heldAtMs = this.#housekeeping.heldAtMs(this.#state, nowMs);
+    const time = { timeMs: nowMs, heldAtMs, idempotencyWindowMs: this.#options.idempotencyWindowMs };
     const content = { ...time, commands: this.#annotated(commands) };
     const mutations = commands.reduce((sum, command) => sum + mutationsOf(command), 0);
     const affectsLinks = requested.map((list) => flattenCommands(list).some(({ type }) => type.endsWith('Link')));
@@ -291,7 +292,7 @@ export class ShardMachine implements Machine {
     // Discard rows that were fetched for another version of the chunk set.
     const cold =
       typeof known === 'object' && known.version === version ? known : { version, overlay: new ColdOverlay() };
-    const state = { generations, revision, timeMs };
+    const state = { generations, revision, timeMs, heldAtMs: this.#housekeeping.heldAtMs(this.#state, nowMs) };
     const log = new ReplicaChanges(this.#options.kv, scope);
     // A closed shard has all data up to some point in time, so it can serve stale reads. A shard that is still being
     // filled cannot.
@@ -352,7 +353,8 @@ export class ShardMachine implements Machine {
   view(nowMs: number): ReadView {
     const { revision, generations, timeMs, chunkSetVersion } = this.#state;
     const ids = generations.map(({ id }) => ({ id }));
-    const view = { slot: this.slot, revision, generations: ids, chunkSetVersion, timeMs: Math.max(timeMs, nowMs) };
+    const times = { timeMs: Math.max(timeMs, nowMs), heldAtMs: this.#housekeeping.heldAtMs(this.#state, nowMs) };
+    const view = { slot: this.slot, revision, generations: ids, chunkSetVersion, ...times };
     return this.isOpen ? view : { ...view, isClosed: true };
   }
 

@@ -2,6 +2,7 @@
 import { concatBytes, copyBytes, emptyBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { RetainedRows } from '../../core/chunk/rows/retained-rows.ts';
+import { isFuture } from '../../core/cluster/retention-hold.ts';
 import { freedRowsMax } from '../../core/statemachine/commands/streams/free-rows.ts';
 import type { FreeRows } from '../../core/statemachine/commands/streams/free-rows.ts';
 import { namespaces } from '../../core/statemachine/rows/keys.ts';
@@ -48,6 +49,11 @@ export class StreamSweep {
   /** True if the next step is likely to find more obsolete rows. */
   get isBusy(): boolean {
     return this.#round !== undefined && this.#hasFound;
+  }
+
+  /** Cancels a round that began before the clock was set back. */
+  cancelIfAhead(nowMs: number): void {
+    if (isFuture(this.#round?.beganMs ?? 0, nowMs)) this.#round = undefined;
   }
 
   /** Starts a round unless one is in progress. */

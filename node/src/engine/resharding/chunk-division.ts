@@ -26,6 +26,8 @@ export interface ChunkDivisionOptions {
   readonly calls: ShardCalls;
   readonly observer: Pick<EngineObserver, 'log'>;
   readonly resharding: Resharding;
+  /** See `FillerOptions`. */
+  readonly retentionMs: (shardTimeMs: number) => number;
   readonly limits: Pick<TimeLimits, 'advanced' | 'stalledMs'>;
 }
 
@@ -121,11 +123,12 @@ export class ChunkDivision {
     }
     if (!pin.holdsHotRows && isLastPass(rest, previous && inputsOfPass(previous, chunks)))
       return (await this.#awaitsUpload(view)) ? 'waiting' : this.#pin(true);
+    const timeMs = this.#options.retentionMs(view.timeMs);
     return this.#begin(resharding.id, {
       firstGeneration,
       lastGeneration: Math.max(...rest.map(({ lastGeneration }) => lastGeneration)),
       sourceVersion: view.chunkSetVersion,
-      headsAsOfMs: coveredUntilMs({ inputs: rest.map(({ object }) => object.name) }, { ...view, chunks }),
+      headsAsOfMs: coveredUntilMs({ inputs: rest.map(({ object }) => object.name) }, { ...view, chunks, timeMs }),
     });
   }
 

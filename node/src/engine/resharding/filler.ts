@@ -79,7 +79,7 @@ export class Filler {
     this.#onProgress = onProgress;
     this.#progress = progress;
     this.#source = source;
-    this.#retained = new RetainedRows(source.timeMs);
+    this.#retained = new RetainedRows(options.retentionMs(source.timeMs));
   }
 
   /** Resumes from the progress stored in the target, or starts a new copy. After any `StepError`, open a new filler. */
@@ -271,6 +271,8 @@ export interface FillerOptions {
   readonly into: ShardInfo;
   /** If true, the `ChunkDivision` must be done. */
   readonly dividesChunks: boolean;
+  /** Returns the time at which age limits are evaluated, given the source's shard time. */
+  readonly retentionMs: (shardTimeMs: number) => number;
   /** Called after the target has applied each command. */
   readonly onProgress: () => void;
 }

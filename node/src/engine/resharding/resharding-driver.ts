@@ -14,6 +14,7 @@ import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, Resharding } from '../../core/cluster/cluster-map.ts';
 import type { MetaCommand, MetaResult, ReshardingTimes } from '../../core/cluster/meta-commands.ts';
 import { describeResharding, validateSourcePlacement } from '../../core/cluster/resharding-steps.ts';
+import { retentionHeldAtMs, timeOffsetMs } from '../../core/cluster/retention-hold.ts';
 import type { EngineConfig } from '../contract/engine-config.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
 import { ChunkDivision } from './chunk-division.ts';
@@ -94,7 +95,9 @@ export class ReshardingDriver {
     return {
       resharding,
       division:
-        resharding.dividesChunks === true ? new ChunkDivision({ ...this.#options, resharding, limits }) : undefined,
+        resharding.dividesChunks === true
+          ? new ChunkDivision({ ...this.#options, resharding, limits, retentionMs: this.#retentionMs })
+          : undefined,
       limits,
       throttleMs: 0,
       throttleChangedAtMs: 0,
@@ -130,7 +133,12 @@ export class ReshardingDriver {
   async #drive(run: Run): Promise<void> {
     const { calls, propose, observer } = this.#options;
     const { id, from, into, dividesChunks = false } = run.resharding;
-    const filling = { calls, dividesChunks, onProgress: (): void => run.limits.advanced() };
+    const filling = {
+      calls,
+      dividesChunks,
+      retentionMs: this.#retentionMs,
+      onProgress: (): void => run.limits.advanced(),
+    };
     try {
       this.#checkViable(run);
       await allAfterSettled(from.map(async (shard) => this.#noteIfClosed(run, shard)));
@@ -219,6 +227,11 @@ export class ReshardingDriver {
     await allAfterSettled(run.resharding.from.map(async (shard) => this.#options.throttle(shard, run.throttleMs)));
   }
 
+  readonly #retentionMs = (shardTimeMs: number): number => {
+    const { map, readNowMs } = this.#options;
+    return Math.min(shardTimeMs, retentionHeldAtMs(map(), readNowMs(), shardTimeMs) ?? Infinity);
+  };
+
   async #complete(resharding: Resharding): Promise<void> {
     const { calls, propose, observer, readNowMs } = this.#options;
     await this.#checkCut(resharding);
@@ -227,8 +240,12 @@ export class ReshardingDriver {
     observer.log('info', `completed the ${describeResharding(resharding)}`, {});
     // Opening the target shards here is an optimization that shortens the write pause. Each target's leader also opens
     // its shard once it has the new map.
+    const offsetMs = timeOffsetMs(this.#options.map());
     await Promise.allSettled(
-      resharding.into.map(async ({ id }) => calls.write(id, { type: 'open', nowMs: readNowMs() })),
+      resharding.into.map(async ({ id }) => {
+        if (offsetMs > 0) await calls.write(id, { type: 'correctTime', offsetMs });
+        await calls.write(id, { type: 'open', nowMs: readNowMs() });
+      }),
     );
   }
 

@@ -51,7 +51,9 @@ export class ReplicaChanges implements ChangeLog {
       points.size < responseMaxPoints && points.keyBytes < responseMaxKeyBytes && logBytes < responseMaxLogBytes;
     while (next <= appliedIndex && isBelowLimits()) {
       const entries = appliedCommands(this.#reader, { shard, replicaId }, next, appliedIndex);
-      if (entries === undefined) return { index: appliedIndex, revision, isWhole: true, points: undefined };
+      // A correction of the time can revive any expired link, so the caller must read everything again.
+      if (entries === undefined || entries.commands.some((list) => list.some(({ type }) => type === 'correctTime')))
+        return { index: appliedIndex, revision, isWhole: true, points: undefined };
       for (const commands of entries.commands) points.add(commands);
       logBytes += entries.bytes;
       next += entries.commands.length;

@@ -5,6 +5,7 @@ import { features } from '@shortlink/common/features.ts';
 import { invitationLevel } from '@shortlink/common/levels.ts';
 import { hasFields, isCount, isOptional, isText } from '@shortlink/common/shape.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
+import { largeJumpMs } from '../../core/cluster/retention-hold.ts';
 import type { EventService } from '../events/events.ts';
 import { jsonRecords } from '../records/json-records.ts';
 import { newRecordStore } from '../records/records.ts';
@@ -121,7 +122,7 @@ export class Sessions {
   async delete(token: string, { deadlineMs }: WriteOptions): Promise<void> {
     await this.load(token);
     const id = idOfToken('sls', token);
-    if (id === undefined || this.verify(token) === undefined) return;
+    if (id === undefined || this.#cache.peek(id)?.value.hash !== hashOf(this.#dependencies, token)) return;
     await this.revoke(id, { deadlineMs });
   }
 
@@ -143,22 +144,43 @@ export class Sessions {
     const id = idOfToken('sls', token) ?? '';
     const { value, expiresAtMs = 0 } = this.#cache.peek(id) ?? {};
     if (value?.hash !== hashOf(dependencies, token) || expiresAtMs <= dependencies.clock.nowMs()) return undefined;
+    if (this.#isMisdated(value)) return undefined;
     const isParent = (tokenHash: string): boolean => hashOf(dependencies, token + tokenHash) === value.parentProof;
     return { id, parentId: value.parentId, expiresAtMs, isParent };
   }
 
   /** Lists a parent's sessions, newest first. @throws ServiceError */
-  async list(parentId: string, { deadlineMs }: WriteOptions): Promise<readonly StoredRecord<SessionRecord>[]> {
+  async list(parentId: string, options: WriteOptions): Promise<readonly StoredRecord<SessionRecord>[]> {
+    const nowMs = this.#dependencies.clock.nowMs();
+    return (await this.#stored(parentId, options)).filter(({ expiresAtMs = 0 }) => expiresAtMs > nowMs);
+  }
+
+  /** A session that began under a clock far ahead would outlast its lifetime by as much. */
+  #isMisdated({ createdAtMs = 0 }: SessionRecord): boolean {
+    return createdAtMs - this.#dependencies.clock.nowMs() > largeJumpMs;
+  }
+
+  /** Includes expired sessions, which become valid again if the clock is set back. */
+  async #stored(parentId: string, { deadlineMs }: WriteOptions): Promise<readonly StoredRecord<SessionRecord>[]> {
     const query = { ...idRangeOf(this.#dependencies, parentId), limit: listLimit };
-    const { records } = await this.#store.list(query, { deadlineMs, consistency: 'linearizable' });
+    const records: StoredRecord<SessionRecord>[] = [];
+    for (let after: string | undefined = query.after; after !== undefined;) {
+      const page = await this.#store.list({ ...query, after }, { deadlineMs, consistency: 'linearizable' });
+      records.push(...page.records);
+      after = page.next;
+    }
     return records
       .filter(({ value }) => value.parentId === parentId)
       .toSorted((a, b) => (b.value.createdAtMs ?? 0) - (a.value.createdAtMs ?? 0) || b.revision - a.revision);
   }
 
-  /** Keeps only the newest `count` sessions of a parent. */
+  /** Keeps only the newest `count` sessions of a parent, and prefers valid ones. */
   async #trim(parentId: string, count: number, options: WriteOptions): Promise<void> {
-    const excess = (await this.list(parentId, options)).slice(count);
+    const nowMs = this.#dependencies.clock.nowMs();
+    const isInvalid = ({ value, expiresAtMs = 0 }: StoredRecord<SessionRecord>): boolean =>
+      expiresAtMs <= nowMs || this.#isMisdated(value);
+    const stored = await this.#stored(parentId, options);
+    const excess = stored.toSorted((a, b) => Number(isInvalid(a)) - Number(isInvalid(b))).slice(count);
     await Promise.all(excess.map(async ({ id }) => this.revoke(id, options)));
   }
 }

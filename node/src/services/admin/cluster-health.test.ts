@@ -32,6 +32,7 @@ test('without the meta group leader, a node still reports its own problems, and 
 test('a thread that stops reporting makes its node unknown', async () => {
   const clock = new ManualClock();
   const problems = new NodeProblems({
+    time: { problems: [] },
     clock,
     map: () => undefined,
     replicas: { byShard: new Map() },
@@ -47,6 +48,7 @@ test('a thread that stops reporting makes its node unknown', async () => {
 test('a node stops reporting a leaderless meta group once it has no replica of it', () => {
   const replicas = { byShard: new Map([[0, {}]]) };
   const problems = new NodeProblems({
+    time: { problems: [] },
     clock: new ManualClock(),
     map: () => undefined,
     replicas,

@@ -37,6 +37,10 @@ export interface AdminService {
   takeOperatorEpoch(options: WriteOptions): Promise<number>;
   /** Permanently raises the cluster's feature level. Rejected if any node does not support the new level. */
   raiseLevel(to: number, options: WriteOptions): Promise<void>;
+  /** Ends the retention hold. Rejected while shard time is ahead of the clock. */
+  confirmClock(options: WriteOptions): Promise<void>;
+  /** Lowers the time of all shards to the clock, and ends the retention hold. */
+  correctClock(options: WriteOptions): Promise<void>;
   /** Revokes the signed tokens with these IDs on every node. Each call changes the cluster map. */
   denyTokens(ids: readonly string[], nowMs: number, options: WriteOptions): Promise<void>;
   /** Executes an operator command. Rejected unless `operatorEpoch` is the latest epoch. */
@@ -100,6 +104,8 @@ export function newAdminService(dependencies: Pick<ServiceDependencies, 'shards'
     },
     setRegions: ({ homes, readers }, options) => order({ type: 'setRegions', homes, readers }, options),
     setShardHome: (shard, region, options) => order({ type: 'setShardHome', shard, region }, options),
+    confirmClock: (options) => order({ type: 'confirmClock' }, options),
+    correctClock: (options) => order({ type: 'correctClock' }, options),
     denyTokens: (ids, nowMs, options) => order({ type: 'denyTokens', ids, nowMs }, options),
     removeNode: (nodeId, options) => order({ type: 'removeNode', nodeId: checkNodeId(nodeId) }, options),
     cancelRemoveNode: (nodeId, options) => order({ type: 'cancelRemoveNode', nodeId: checkNodeId(nodeId) }, options),

@@ -7,6 +7,7 @@ import type { Revision, ShardId } from '@shortlink/common/ids.ts';
 import { clickLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ReadOp, RecordEntry } from '../../core/statemachine/reads/reads.ts';
+import type { ClickPosition } from '../../core/statemachine/rows/click-position.ts';
 import { decodeFloor, floorKey, segmentKey } from '../../core/statemachine/rows/click-records.ts';
 import type { SegmentFloor, StoredEntry } from '../../core/statemachine/rows/click-records.ts';
 import { recordSuffix } from '../../core/statemachine/rows/record-row.ts';
@@ -24,7 +25,7 @@ export interface ClickHead {
   readonly revision: Revision;
   readonly totals: Sums;
   /** The position of the last entry that the rows include. */
-  readonly position: number;
+  readonly position: ClickPosition;
   /** The visits that were folded into rows. The other visits of `totals` are in the daily sums of feature level 4. */
   readonly foldedVisits: number;
 }

@@ -9,6 +9,7 @@ import { auditLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { shorten } from '@shortlink/common/shorten.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
+import { isFuture, retentionNowMs } from '../../core/cluster/retention-hold.ts';
 import type { AppendEvent } from '../../core/statemachine/commands/events/append-event.ts';
 import { subjectMaxBytes } from '../../core/statemachine/commands/events/append-event.ts';
 import type { EventFilter } from '../../core/statemachine/reads/event-page.ts';
@@ -85,7 +86,8 @@ export class EventService {
       throw new ServiceError('invalid', `limit must be between 1 and ${listMaxEvents}`, { field: 'limit' });
     const given = query.cursor === undefined ? undefined : decodeCursor(query.cursor, isNewestFirst);
     await this.#requireLevel(options, types);
-    const keptSinceMs = this.keepMs === 0 ? 0 : Math.max(0, Math.floor(clock.nowMs() - this.keepMs));
+    const retentionMs = retentionNowMs(shards.map(), clock.nowMs());
+    const keptSinceMs = this.keepMs === 0 ? 0 : Math.max(0, Math.floor(retentionMs - this.keepMs));
     const sinceMs = Math.max(keptSinceMs, query.sinceMs ?? 0);
     const filter = { actor, types, isNewestFirst, sinceMs, code, newest: query.newest, matches: query.matches };
     const events: AuditEvent[] = [];
@@ -97,11 +99,12 @@ export class EventService {
       const { end, ...page } = await retryMoved(async () => readRound(shards, next, options));
       events.push(...page.events);
       [ranges, more] = [page.ranges, end !== undefined];
-      readUntilMs = end === undefined ? startedMs : getUint64(end, 0);
+      readUntilMs = end === undefined ? startedMs : this.#timeOf(end);
     }
     const missed =
       given !== undefined && !isNewestFirst && Math.max(given.readUntilMs, query.sinceMs ?? 0) < keptSinceMs;
-    readUntilMs = Math.max(readUntilMs, given?.readUntilMs ?? 0);
+    if (given !== undefined && !isFuture(given.readUntilMs, clock.nowMs()))
+      readUntilMs = Math.max(readUntilMs, given.readUntilMs);
     return { events, cursor: encodeCursor({ isNewestFirst, readUntilMs, ranges }), more, missed };
   }
 
@@ -146,6 +149,13 @@ export class EventService {
   /** Sets the function that receives each recorded request, whether or not its event can be stored. */
   onRecord(listener: Listener): void {
     this.#listener = listener;
+  }
+
+  /** The positions after a correction of the time include its offset. */
+  #timeOf(position: Uint8Array): number {
+    const { atMs = 0, offsetMs = 0 } = this.#dependencies.shards.map()?.clock?.correction ?? {};
+    const positionMs = getUint64(position, 0);
+    return positionMs >= atMs + offsetMs ? positionMs - offsetMs : Math.min(positionMs, atMs);
   }
 
   /** Rounded down, so that the cursor of an idle consumer changes only once an hour. */

@@ -52,7 +52,7 @@ export async function readRound(shards: Shards, query: RoundQuery, options: Call
   const [horizon] = pages.flatMap(({ more, last }) => (more && last !== undefined ? [last] : [])).sort(order);
   const found = pages
     .flatMap(({ events, ranges }) => events.map((event) => ({ event, ranges, position: eventPosition(event) })))
-    .filter(({ event }) => query.matches?.(event) ?? true)
+    .filter(({ event }) => event.timeMs >= query.sinceMs && (query.matches?.(event) ?? true))
     .filter(({ position }) => horizon === undefined || order(position, horizon) <= 0)
     .filter(({ event, ranges, position }) => isAfter(position, positionAt(ranges, utf8(eventRoutingKey(event)))))
     .sort((a, b) => order(a.position, b.position));
@@ -76,7 +76,8 @@ async function readShard(
 ): Promise<EventsResult> {
   const { from, code, actor, types, isNewestFirst: reverse } = query;
   const map = currentMap(shards);
-  const since = expiryIndexSuffix(query.sinceMs, emptyBytes);
+  const { atMs = 0, offsetMs = 0 } = map.clock?.correction ?? {};
+  const since = expiryIndexSuffix(query.sinceMs + (query.sinceMs >= atMs ? offsetMs : 0), emptyBytes);
   const operation = {
     type: 'events',
     gte: reverse || compareBytes(from, since) < 0 ? since : keyAfter(from),

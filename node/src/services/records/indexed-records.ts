@@ -164,7 +164,7 @@ export class IndexedRecords<T> {
     const rebuilds = currentMap(shards).policy.rebuilt?.count ?? 0;
     const stored = (await this.#progress.get(this.#kind, linearizable(options)))?.value;
     const progress = stored?.rebuilds === rebuilds ? stored : { rebuilds, startedAtMs: nowMs, completedPasses: 0 };
-    const duePasses = nowMs - progress.startedAtMs < secondPassDelayMs ? 1 : 2;
+    const duePasses = Math.abs(nowMs - progress.startedAtMs) < secondPassDelayMs ? 1 : 2;
     if (progress.completedPasses >= duePasses) return true;
     // The lookup must succeed even if this step does not.
     const advanced = await this.#indexPage(progress, shortened(clock, options, { share: 0.5 })).catch(ignoreFailure);

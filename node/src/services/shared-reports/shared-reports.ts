@@ -178,6 +178,8 @@ export class SharedReports {
     const id = idOfToken('slr', token);
     const report = id === undefined ? id : await this.#store.get(id, { deadlineMs, consistency: 'linearizable' });
     if (report?.value.hash !== hashOf(this.#dependencies, token)) throw noReport();
+    // Shards return expired records while retention is held.
+    if ((report.expiresAtMs ?? Infinity) <= this.#dependencies.clock.nowMs()) throw noReport();
     const rate = { perSecond: readsPerMinute / 60, burst: readsPerMinute };
     const retryAfterMs = this.#limiter.take(report.id, rate, this.#dependencies.clock.monotonicMs());
     if (retryAfterMs === 0) return report.value;

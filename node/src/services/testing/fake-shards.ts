@@ -153,6 +153,11 @@ export class FakeShards implements Shards {
     return this.hasReplicas ? this.logOf(shard).after(after, withOwners) : undefined;
   }
 
+  /** Skips revisions in every shard, as a restore does. */
+  skipRevisions(count: number): void {
+    for (const { state } of this.#shards.values()) state.revision += count;
+  }
+
   logOf(shard: ShardId): FakeLog {
     return defined(this.#shards.get(shard), `shard ${shard}`).log;
   }

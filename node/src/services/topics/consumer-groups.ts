@@ -5,6 +5,7 @@
 // Clocks decide only when a partition is taken over, never whether a commit is valid.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { partitionStream, topicLimits } from '@shortlink/common/topic-limits.ts';
+import { isFuture } from '../../core/cluster/retention-hold.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import type { StoredRecord } from '../records/records.ts';
 import { linearizable } from '../shared/dependencies.ts';
@@ -215,7 +216,9 @@ export class ConsumerGroups {
 
   #live(members: readonly Member[] = []): readonly Member[] {
     const nowMs = this.#dependencies.clock.nowMs();
-    return members.filter(({ leaseEndMs }) => leaseEndMs > nowMs);
+    return members.filter(
+      ({ leaseEndMs }) => leaseEndMs > nowMs && !isFuture(leaseEndMs - topicLimits.leaseMs.max, nowMs),
+    );
   }
 
   #leaseEndMs(leaseMs: number = topicLimits.leaseMs.default): number {

@@ -6,6 +6,7 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { PauseReason } from '@shortlink/common/webhooks.ts';
+import { isFuture } from '../../core/cluster/retention-hold.ts';
 import type { CancelTimer, Timers } from '../../ports/clock.ts';
 import { readWithin } from '../../ports/deadline.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
@@ -137,7 +138,8 @@ export class WebhookDeliverer {
     if (record === undefined) return false;
     const { clock, metrics } = this.#tools;
     const retryAtMs = backoffOf(webhook, record.value)?.retryAtMs ?? 0;
-    const isWaiting = retryAtMs > clock.nowMs() || this.#records.pauseReason(webhook) !== undefined;
+    const isMisdated = isFuture(record.value.lastAttempt?.timeMs ?? 0, clock.nowMs());
+    const isWaiting = (retryAtMs > clock.nowMs() && !isMisdated) || this.#records.pauseReason(webhook) !== undefined;
     if (isWaiting && clock.monotonicMs() < (this.#measuredAtMs.get(id) ?? -Infinity) + measureMs) return false;
     const backlog = await readBacklog(this.#tools, webhook, record.value, readWithin(this.#tools.clock, timeoutMs));
     if (!this.#isCurrent(webhook)) return false;
@@ -211,7 +213,7 @@ function nextBackoff(
   const { sinceMs = timeMs, failures = 0 } = previous ?? {};
   const backoffMs = Math.min(maxRetryMs, firstRetryMs * 2 ** failures);
   const retryAtMs = timeMs + Math.max(backoffMs, Math.min(maxRetryAfterMs, retryAfterMs));
-  return { version, sinceMs, failures: failures + 1, retryAtMs };
+  return { version, sinceMs: Math.min(sinceMs, timeMs), failures: failures + 1, retryAtMs };
 }
 
 function pauseReasonAfter(webhook: Webhook, progress: Progress): PauseReason | undefined {

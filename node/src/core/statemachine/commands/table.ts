@@ -9,6 +9,7 @@ import type { CommandSpec } from './base/command-spec.ts';
 import { appendClicks, appendClicksOnce } from './clicks/append-clicks.ts';
 import { dropClicks } from './clicks/drop-clicks.ts';
 import { foldClicks } from './clicks/fold-clicks.ts';
+import { correctTime } from './correct-time.ts';
 import { appendEvent } from './events/append-event.ts';
 import { recordEvents } from './events/record-events.ts';
 import { kvBatch } from './kv/kv-batch.ts';
@@ -84,6 +85,7 @@ const lifecycleCommands = {
 const maintenanceCommands = {
   stateHashCheck,
   raiseLevel,
+  correctTime,
   inherit,
   close,
   reopen,

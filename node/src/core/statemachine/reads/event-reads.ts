@@ -50,7 +50,7 @@ export const eventsRead: ReadSpec<EventsRead> = {
     // and some of them may be in a generation that this read does not know.
     const rows = page.rows.filter(({ key }) => getUint64(key, 8) <= state.revision);
     const events = rows.flatMap(({ value }) => {
-      const record = unexpired(decodeRecordRow(value), state.timeMs);
+      const record = unexpired(decodeRecordRow(value), state.heldAtMs ?? state.timeMs);
       return record === undefined ? [] : [decodeEvent(record.value)];
     });
     return {

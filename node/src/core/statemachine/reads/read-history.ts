@@ -79,10 +79,12 @@ function findCandidates(
   const gte = expiryIndexSuffix(sinceMs, emptyBytes);
   const end = expiryIndexSuffix(timeMs + 1, emptyBytes);
   const lt = before !== undefined && compareBytes(before, end) < 0 ? before : end;
-  if (compareBytes(gte, lt) >= 0) return { positions: [], next: undefined };
-  const scan = { gte, lt, reverse: true, limit: indexScanRows, maxBytes: limits.rangePageMaxBytes };
+  if (before !== undefined && compareBytes(gte, before) >= 0) return { positions: [], next: undefined };
+  // Only the expiry index ends at the current time. After a correction of the time, a removal can have a later date.
+  const scan = { gte, lt: before, reverse: true, limit: indexScanRows, maxBytes: limits.rangePageMaxBytes };
   // Scan the expiry index first. A link that is collected between the scans then appears in at least one of them.
-  const expired = scanRows(tiers, namespaces.linkByExpiry, scan);
+  const expired =
+    compareBytes(gte, lt) < 0 ? scanRows(tiers, namespaces.linkByExpiry, { ...scan, lt }) : { rows: [], more: false };
   const kept = scanRows(tiers, namespaces.expiredLinks, scan);
   const removed = scanRows(tiers, namespaces.trash, scan);
   const live = [

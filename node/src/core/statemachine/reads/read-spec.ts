@@ -17,7 +17,11 @@ export interface ReadContext {
   readonly shard: ShardId;
   readonly slot: number;
   /** `timeMs` is the time for expiry checks: the shard time, or the reader's clock if that is later and trusted. */
-  readonly state: Pick<HotTier, 'generations'> & Pick<ShardState, 'revision' | 'timeMs'>;
+  readonly state: Pick<HotTier, 'generations'> &
+    Pick<ShardState, 'revision' | 'timeMs'> & {
+      /** Set while retention is held. */
+      readonly heldAtMs?: number | undefined;
+    };
   /** Reads the chunk set that belongs to `state`; undefined when there are no chunks. */
   readonly cold: ColdOverlay | undefined;
   /** Undefined if the caller does not read changes. */

@@ -25,10 +25,11 @@ export function readStream(
   tiers: Tiers,
   operation: Extract<ReadOp, { readonly type: 'stream' }>,
   readerTimeMs: number,
+  heldAtMs = Infinity,
 ): ReadResult {
   const { name, from, maxBytes, byShardTime = false } = operation;
   // Read the shard time before the head, so that the head includes every change made up to that time.
-  const timeMs = byShardTime ? shardTimeMs(tiers) : readerTimeMs;
+  const timeMs = byShardTime ? Math.min(shardTimeMs(tiers), heldAtMs) : readerTimeMs;
   const head = readHead(tiers, name, timeMs);
   if (head === undefined) return { kind: 'notFound' };
   const start = Math.max(from ?? head.next, head.first);
@@ -39,9 +40,9 @@ export function readStream(
   if (!isHot && tiers.cold === undefined) {
     // Batches may have been freed since the head was read. Read the head again, and start over if the stream's first
     // retained message is now after `start`.
-    const laterMs = Math.max(timeMs, shardTimeMs(tiers));
+    const laterMs = Math.max(timeMs, Math.min(shardTimeMs(tiers), heldAtMs));
     const firstNow = readHead(tiers, name, laterMs)?.first ?? Infinity;
-    if (firstNow > start) return readStream(tiers, operation, laterMs);
+    if (firstNow > start) return readStream(tiers, operation, laterMs, heldAtMs);
   }
   const { batches, more } =
     isHot || tiers.cold === undefined

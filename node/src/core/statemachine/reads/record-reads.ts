@@ -4,7 +4,7 @@ import { prefixEnd } from '@shortlink/common/bytes.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { namespaces } from '../rows/keys.ts';
-import { decodeRecordRow, recordIdOf, unexpired } from '../rows/record-row.ts';
+import { decodeRecordRow, recordIdOf, recordKinds, recordTimeMs, unexpired } from '../rows/record-row.ts';
 import { routingKeyOfRow } from '../rows/row-owner.ts';
 import {
   readList,
@@ -16,7 +16,7 @@ import {
   writeOptionalNumber,
 } from '../rows/wire-fields.ts';
 import type { HotScan } from '../state/generations.ts';
-import type { ReadSpec, ResultSpec } from './read-spec.ts';
+import type { ReadContext, ReadSpec, ResultSpec } from './read-spec.ts';
 import type { ReadOpOf, ReadResultOf, RecordEntry } from './reads.ts';
 import { getRow, scanRows } from './tiers.ts';
 import type { Tiers } from './tiers.ts';
@@ -30,7 +30,7 @@ export const recordRead: ReadSpec<ReadOpOf<'record'>> = {
   routingKey: ({ key }) => routingKeyOfRow(namespaces.record, key),
   execute: ({ key }, tiers, { state }) => ({
     kind: 'records',
-    records: entriesOf(key, getRow(tiers, namespaces.record, key), state.timeMs),
+    records: entriesOf(key, getRow(tiers, namespaces.record, key), state),
     next: undefined,
   }),
 };
@@ -42,7 +42,7 @@ export const recordsRead: ReadSpec<ReadOpOf<'records'>> = {
   read: (reader) => ({ type: 'records', gte: reader.bytes(), limit: readPositive(reader, 'limit') }),
   revealedLink: () => 'none',
   execute: ({ gte, limit }, tiers, { state }) =>
-    readPage(tiers, { gte, lt: prefixEnd(gte.subarray(0, 1)), limit }, state.timeMs),
+    readPage(tiers, { gte, lt: prefixEnd(gte.subarray(0, 1)), limit }, state),
 };
 
 export const recordRangeRead: ReadSpec<ReadOpOf<'recordRange'>> = {
@@ -51,7 +51,7 @@ export const recordRangeRead: ReadSpec<ReadOpOf<'recordRange'>> = {
   write: (writer, { gte, lt }) => void writer.bytes(gte).bytes(lt),
   read: (reader) => ({ type: 'recordRange', gte: reader.bytes(), lt: reader.bytes() }),
   revealedLink: () => 'none',
-  execute: ({ gte, lt }, tiers, { state }) => readPage(tiers, { gte, lt, limit: Infinity }, state.timeMs),
+  execute: ({ gte, lt }, tiers, { state }) => readPage(tiers, { gte, lt, limit: Infinity }, state),
 };
 
 export const recordsResult: ResultSpec<ReadResultOf<'records'>> = {
@@ -74,7 +74,9 @@ export const recordsResult: ResultSpec<ReadResultOf<'records'>> = {
   }),
 };
 
-function entriesOf(key: Uint8Array, row: Uint8Array | undefined, timeMs: number): RecordEntry[] {
+function entriesOf(key: Uint8Array, row: Uint8Array | undefined, state: ReadContext['state']): RecordEntry[] {
+  // Nodes check the expiry of a session with their own clock, so that people can sign in while shard time is ahead.
+  const timeMs = key[0] === recordKinds.session ? 0 : recordTimeMs(key, state.timeMs, state.heldAtMs);
   const record = unexpired(decodeRecordRow(row), timeMs);
   return record === undefined ? [] : [{ ...record, id: recordIdOf(key) }];
 }
@@ -82,11 +84,11 @@ function entriesOf(key: Uint8Array, row: Uint8Array | undefined, timeMs: number)
 function readPage(
   tiers: Tiers,
   { gte, lt, limit }: Pick<HotScan, 'gte' | 'lt' | 'limit'>,
-  timeMs: number,
+  state: ReadContext['state'],
 ): ReadResultOf<'records'> {
   const size = { limit: Math.min(limit, limits.rangePageMaxRows), maxBytes: limits.rangePageMaxBytes };
   const { rows, more } = scanRows(tiers, namespaces.record, { gte, lt, ...size });
-  const records = rows.flatMap(({ key, value }) => entriesOf(key, value, timeMs));
+  const records = rows.flatMap(({ key, value }) => entriesOf(key, value, state));
   const last = more ? rows.at(-1) : undefined;
   return { kind: 'records', records, next: last && recordIdOf(last.key) };
 }

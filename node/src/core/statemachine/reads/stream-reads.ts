@@ -39,7 +39,7 @@ export const streamRead: ReadSpec<ReadOpOf<'stream'>> = {
     return code === undefined ? 'none' : { code };
   },
   routingKey: ({ name }) => streamPoint(name),
-  execute: (operation, tiers, { state }) => readStream(tiers, operation, state.timeMs),
+  execute: (operation, tiers, { state }) => readStream(tiers, operation, state.timeMs, state.heldAtMs),
 };
 
 export const streamReadResult: ResultSpec<ReadResultOf<'streamRead'>> = {

@@ -7,6 +7,8 @@ import { concatBytes, utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
 import { addBlock, skipDictionary, writeDictionary } from './click-cells.ts';
 import type { CellBlock, Cells } from './click-cells.ts';
+import type { ClickPosition } from './click-position.ts';
+import { clickPosition } from './click-position.ts';
 import type { CopiedRow } from './copied-row.ts';
 import { namespaces } from './keys.ts';
 import { decodeRecordRow, encodeRecordRow, recordKinds, recordSuffix } from './record-row.ts';
@@ -15,8 +17,6 @@ import { seriesRoutingKey } from './series-row.ts';
 /** Each shard divides its series into this many partitions. A query reads only the segments of its own series. */
 export const clickPartitions = 64;
 export const allPartitions: readonly number[] = Array.from({ length: clickPartitions }, (_, i) => i);
-/** The maximum number of entries for one series in a segment. */
-export const entriesPerSeriesMax = 4096;
 
 const slotDigits = 14;
 const dayDigits = 7;
@@ -29,7 +29,7 @@ export interface SegmentEntry {
 
 export interface StoredEntry extends CellBlock {
   /** Orders the entries of a series as they were committed. */
-  readonly position: number;
+  readonly position: ClickPosition;
 }
 
 export interface SegmentFloor {
@@ -101,7 +101,7 @@ export function scanSegment(
     const series = reader.text();
     const index = counts.get(series) ?? 0;
     counts.set(series, index + 1);
-    const position = revision * entriesPerSeriesMax + index;
+    const position = clickPosition(revision, index);
     visit(series, { position, dictionary: dictionary(), bytes: reader.raw(end - reader.offset) });
   }
 }

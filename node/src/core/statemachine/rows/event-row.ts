@@ -17,6 +17,8 @@ export interface AuditEvent {
   readonly type: EventType;
   /** The shard time of the change. */
   readonly timeMs: number;
+  /** Added to `timeMs` in the event's position. Set once the cluster's time has been corrected. */
+  readonly offsetMs?: number | undefined;
   readonly revision: Revision;
   /** The name of the token or user that made the change. */
   readonly actor?: string | undefined;
@@ -61,9 +63,10 @@ export const eventPositionBytes = 16 + tieBytes;
  * Returns the event's key in the index: time (8), revision (8) and the end of the ID (8), which orders events of
  * different shards. A new event always sorts after the earlier events of its key range, even after a split or merge.
  */
-export function eventPosition({ timeMs, revision, id }: Pick<AuditEvent, 'timeMs' | 'revision' | 'id'>): Uint8Array {
+export function eventPosition(event: Pick<AuditEvent, 'timeMs' | 'offsetMs' | 'revision' | 'id'>): Uint8Array {
+  const { timeMs, offsetMs = 0, revision, id } = event;
   const position = newBytes(eventPositionBytes);
-  setUint64(position, 0, timeMs);
+  setUint64(position, 0, timeMs + offsetMs);
   setUint64(position, 8, revision);
   for (let i = 0; i < tieBytes; i++) position[16 + i] = id.charCodeAt(id.length - tieBytes + i);
   return position;
@@ -75,12 +78,13 @@ export function encodeEvent(event: AuditEvent): Uint8Array {
   const writer = new ByteWriter().uint8(eventTypes.indexOf(event.type)).varint(event.timeMs).varint(event.revision);
   writer.text(event.id).text(actor).text(event.subject).text(url).text(creatorId).text(outcome);
   writeList(writer, event.fields, (_, field) => writer.text(field));
-  const { credential, target, details, otherDestinations } = event;
-  if ((credential ?? target ?? details ?? otherDestinations) === undefined) return writer.finish();
+  const { credential, target, details, otherDestinations, offsetMs } = event;
+  if ((credential ?? target ?? details ?? otherDestinations ?? offsetMs) === undefined) return writer.finish();
   for (const text of [credential, target, details]) writer.text(text ?? '');
   writeOptional(writer, otherDestinations, (list) =>
     writeList(writer, list, (_, one) => writer.text(one.field).text(one.url)),
   );
+  if (offsetMs !== undefined) writer.varint(offsetMs);
   return writer.finish();
 }
 
@@ -108,6 +112,7 @@ export function decodeEvent(bytes: Uint8Array): AuditEvent {
     otherDestinations: readOptional(reader, () =>
       readList(reader, () => ({ field: reader.text(), url: reader.text() })),
     ),
+    offsetMs: reader.remaining === 0 ? undefined : reader.varint(),
   };
   reader.end();
   return extended;

@@ -149,3 +149,12 @@ export function decodeRecordRow(bytes: Uint8Array | undefined): RecordRow | unde
 export function unexpired(record: RecordRow | undefined, timeMs: number): RecordRow | undefined {
   return (record?.expiresAtMs ?? Infinity) > timeMs ? record : undefined;
 }
+
+/**
+ * Returns the time that decides whether a record is visible. Records remain visible while retention is held, so that a
+ * purge or a revocation does not miss one that a correction of the time would bring back.
+ */
+export function recordTimeMs(suffix: Uint8Array, timeMs: number, retentionMs = timeMs): number {
+  // This record lets a visitor repeat a visit, so it must not last longer.
+  return suffix[0] === recordKinds.submittedForm ? timeMs : retentionMs;
+}

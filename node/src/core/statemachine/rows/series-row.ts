@@ -7,6 +7,8 @@ import { emptyBytes, fitsUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { bucketMs, seriesEndMs } from '@shortlink/common/series.ts';
 import type { Resolution } from '@shortlink/common/series.ts';
+import type { ClickPosition } from './click-position.ts';
+import { readClickPosition, writeClickPosition } from './click-position.ts';
 import { recordSuffix } from './record-row.ts';
 import { expectVersion, readOptionalNumber, writeOptionalNumber } from './wire-fields.ts';
 
@@ -30,7 +32,7 @@ export interface SeriesHead {
   readonly retentionMs: number | undefined;
   readonly totals: Sums;
   /** Set once a click series has rows: the position of the last entry in them, and the visits that were folded. */
-  readonly folded?: { readonly position: number; readonly visits: number };
+  readonly folded?: { readonly position: ClickPosition; readonly visits: number };
 }
 
 const formatVersion = 1;
@@ -145,7 +147,7 @@ export function encodeSeriesHead({ retentionMs, totals, folded }: SeriesHead): U
   const writer = new ByteWriter().uint8(formatVersion);
   writeOptionalNumber(writer, retentionMs);
   writeSums(writer, totals);
-  if (folded !== undefined) writer.varint(folded.position).varint(folded.visits);
+  if (folded !== undefined) writeClickPosition(writer, folded.position).varint(folded.visits);
   return writer.finish();
 }
 
@@ -162,7 +164,9 @@ export function decodeSeriesHead(bytes: Uint8Array | undefined): SeriesHead & { 
   const reader = new ByteReader(bytes);
   expectVersion(reader, formatVersion, 'series head');
   const head = { retentionMs: readOptionalNumber(reader), totals: readSums(reader) };
-  return reader.remaining === 0 ? head : { ...head, folded: { position: reader.varint(), visits: reader.varint() } };
+  return reader.remaining === 0
+    ? head
+    : { ...head, folded: { position: readClickPosition(reader), visits: reader.varint() } };
 }
 
 export function encodeBucket(sums: Sums): Uint8Array {

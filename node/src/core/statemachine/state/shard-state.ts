@@ -39,8 +39,10 @@ export interface ShardState extends ReshardingState {
   appliedTerm: number;
   /** Incremented by every mutation. It never decreases. */
   revision: Revision;
-  /** The time of the last entry with commands. It never decreases. */
+  /** The latest time of any entry with commands. Only `correctTime` lowers it. */
   timeMs: number;
+  /** Set once the cluster's time has been corrected. */
+  correction?: TimeCorrection | undefined;
   /** Newest first; the first one is active. */
   generations: GenerationInfo[];
   /** Incremented by every change to the chunk set. 0 means that there are no chunks. */
@@ -62,12 +64,20 @@ export interface ShardState extends ReshardingState {
   confState: ConfState;
 }
 
+/** What must be added to shard time where it serves as a key that has to keep increasing (docs/spec/time.md). */
+interface TimeCorrection {
+  /** For the positions of events. It is the same in all shards, so that their events can be merged in order. */
+  readonly offsetMs: number;
+  /** For idempotency epochs. It is exactly as much as this shard's time was lowered, so that no epoch ends early. */
+  readonly epochOffsetMs: number;
+}
+
 /**
  * The format versions of the state row. `first` is used at the first feature level, and release 0.1 can read it.
  * `withLevel` is used at higher levels, `withResharding` if the row includes a `ReshardingState`, and `withDivision`
- * if that has a pin or a division.
+ * if that has a pin or a division. `withCorrection` has all parts.
  */
-const versions = { first: 2, withLevel: 3, withResharding: 4, withDivision: 5 };
+const versions = { first: 2, withLevel: 3, withResharding: 4, withDivision: 5, withCorrection: 6 };
 
 export const emptyConfState: ConfState = {
   voters: [],
@@ -106,13 +116,17 @@ export function hasOlderRows({ generations, chunkSetVersion }: ShardState): bool
   return generations.length > 1 || chunkSetVersion > 0;
 }
 
+function versionOf(state: ShardState): number {
+  if (state.correction !== undefined) return versions.withCorrection;
+  if (state.pin !== undefined || state.division !== undefined) return versions.withDivision;
+  if (hasReshardingState(state)) return versions.withResharding;
+  return state.level === firstLevel ? versions.first : versions.withLevel;
+}
+
 export function encodeShardState(state: ShardState): Uint8Array {
-  const writer = new ByteWriter();
-  const isDividing = state.pin !== undefined || state.division !== undefined;
-  const isExtended = isDividing || hasReshardingState(state);
-  if (isExtended) writer.uint8(isDividing ? versions.withDivision : versions.withResharding).varint(state.level);
-  else if (state.level === firstLevel) writer.uint8(versions.first);
-  else writer.uint8(versions.withLevel).varint(state.level);
+  const version = versionOf(state);
+  const writer = new ByteWriter().uint8(version);
+  if (version !== versions.first) writer.varint(state.level);
   writer.varint(state.appliedIndex).varint(state.appliedTerm).varint(state.revision).varint(state.timeMs);
   writer.varint(state.generations.length);
   for (const { id, state: stage, rows, bytes, startedAtMs } of state.generations) {
@@ -126,8 +140,9 @@ export function encodeShardState(state: ShardState): Uint8Array {
   writeNumbers(writer, state.confState.votersOutgoing);
   writeNumbers(writer, state.confState.learnersNext);
   writeFlag(writer, state.confState.autoLeave);
-  if (isExtended) writeReshardingState(writer, state);
-  if (isDividing) writeDivisionState(writer, state);
+  if (version >= versions.withResharding) writeReshardingState(writer, state);
+  if (version >= versions.withDivision) writeDivisionState(writer, state);
+  if (state.correction !== undefined) writer.varint(state.correction.offsetMs).varint(state.correction.epochOffsetMs);
   return writer.finish();
 }
 
@@ -155,7 +170,10 @@ export function decodeShardState(bytes: Uint8Array): ShardState {
       autoLeave: readFlag(reader),
     },
     ...(version >= versions.withResharding && readReshardingState(reader)),
-    ...(version === versions.withDivision && readDivisionState(reader)),
+    ...(version >= versions.withDivision && readDivisionState(reader)),
+    ...(version === versions.withCorrection && {
+      correction: { offsetMs: reader.varint(), epochOffsetMs: reader.varint() },
+    }),
   };
   reader.end();
   return state;

@@ -137,6 +137,7 @@ export const recordCommand: fc.Arbitrary<Command> = fc.oneof(
   }),
   fc.record({ type: fc.constant('blockLink'), dedup, code: name, blocked: fc.boolean(), cold }),
   fc.record({ type: fc.constant('useReserve') }),
+  fc.record({ type: fc.constant('correctTime'), offsetMs: fc.nat() }),
   fc.record({ type: fc.constant('expireLink'), code: name, cold }),
   fc.record({ type: fc.constant('retainExpired'), code: name, keepMs: orUndefined(number), cold }),
   fc.record({ type: fc.constant('collectRecords'), keys: fc.array(key, { maxLength: 3 }) }),

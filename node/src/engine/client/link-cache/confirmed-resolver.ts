@@ -76,7 +76,7 @@ export class ConfirmedResolver {
   #remember(view: ReadView, { code, stamp }: RequestedCode, result: ReadResult): LinkResolution {
     const resolution = resolutionOf(result);
     if (result.kind === 'notFound') this.#cache.putAbsent(code, stamp, view);
-    else this.#cache.put(code, stamp, { slot: view.slot, resolution });
+    else this.#cache.put(code, stamp, { slot: view.slot, resolution, timeMs: view.timeMs });
     return resolution;
   }
 }

@@ -140,3 +140,12 @@ it('counts hits and misses since the last takeStats call', () => {
   expect(cache.takeStats()).toMatchObject({ hits: 2, misses: 1 });
   expect(cache.takeStats()).toMatchObject({ hits: 0, misses: 0 });
 });
+
+it('forgets that a link has expired once the time is corrected', () => {
+  const { cache } = cached();
+  const resolution = { kind: 'gone', reason: 'expired' } as const;
+  const ahead = { ...view, timeMs: 86_400_000 };
+  cache.put('a', cache.stamp(shard, 'a'), { ...ahead, resolution });
+  expect(cache.find('a', ahead)).toEqual(resolution);
+  expect(cache.find('a', view)).toBeUndefined();
+});

@@ -11,6 +11,7 @@
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { isFuture } from '../../../core/cluster/retention-hold.ts';
 import { resolutionAt } from '../../../core/statemachine/reads/resolution.ts';
 import type { LinkResolution } from '../../../core/statemachine/reads/resolution.ts';
 import type { ReadView } from '../../contract/engine-api.ts';
@@ -28,6 +29,8 @@ interface Entry {
   /** The slot that the rows were read from. Installing a snapshot changes the slot, which invalidates the entry. */
   readonly slot: number;
   readonly resolution: LinkResolution;
+  /** The time of the read, if the resolution can be that of an expired link. */
+  readonly timeMs?: number;
 }
 
 export interface LinkCacheStats {
@@ -84,6 +87,8 @@ export class LinkCache {
   findLink(code: string, view: Pick<ReadView, 'slot' | 'timeMs'>): LinkResolution | undefined {
     const entry = this.#links.get(code);
     if (entry === undefined || !this.#readIsValid(entry, view)) return undefined;
+    // The link expired or started at a time that has since been corrected.
+    if (isFuture(entry.varint(), view.timeMs)) return undefined;
     this.#hits++;
     return resolutionAt(readResolution(entry), view.timeMs);
   }
@@ -108,8 +113,11 @@ export class LinkCache {
   }
 
   /** Caches the result of a complete read that began after `stamp` was taken. */
-  put(code: string, stamp: LinkStamp, { slot, resolution }: Entry): void {
-    this.#links.set(code, (writer) => writeResolution(writeValidity(writer, stamp, slot), resolution));
+  put(code: string, stamp: LinkStamp, entry: Entry): void {
+    const { slot, resolution } = entry;
+    this.#links.set(code, (writer) =>
+      writeResolution(writeValidity(writer, stamp, slot).varint(trueSinceMs(entry)), resolution),
+    );
   }
 
   /** Like `put`, for a code that has never existed. */
@@ -129,6 +137,12 @@ export class LinkCache {
   #readIsValid(entry: ByteReader, view: Pick<ReadView, 'slot'>): boolean {
     return entry.varint() === view.slot && this.#versions.at(entry.varint()) === (entry.uint32() | 0);
   }
+}
+
+/** Returns a time from which the resolution is known to be true, or 0 if it is true at all earlier times. */
+function trueSinceMs({ resolution, timeMs = 0 }: Entry): number {
+  if (resolution.kind === 'gone' && resolution.reason === 'expired') return Math.floor(timeMs);
+  return resolution.kind === 'conditional' && !resolution.isEarly ? (resolution.options.validFromMs ?? 0) : 0;
 }
 
 function writeValidity(writer: ByteWriter, { bucket, version }: LinkStamp, slot: number): ByteWriter {

@@ -3,6 +3,7 @@ import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { sequenceOfName, shardManifestName, shardManifestPrefix } from '../../../core/backup/backup-names.ts';
 import { windowMsAt } from '../../../core/backup/retention-window.ts';
+import { largeJumpMs, retentionHeldAtMs } from '../../../core/cluster/retention-hold.ts';
 import { chunkPrefix } from '../../../core/lifecycle/chunk-names.ts';
 import { objectStatuses } from '../../../core/lifecycle/object-status.ts';
 import type { FullLifecycle } from '../../../core/lifecycle/object-status.ts';
@@ -105,7 +106,8 @@ export class GarbageCollector {
         return first === undefined ? 0 : this.#context.storeClock.estimateMs - first.modifiedMs;
       },
     };
-    return records.garbage.map((record) => ({ record, wait: garbageWait(record, view, rule) }));
+    const isHeld = this.#isHeld(view.timeMs);
+    return records.garbage.map((record) => ({ record, wait: isHeld ? 'age' : garbageWait(record, view, rule) }));
   }
 
   /**
@@ -113,6 +115,7 @@ export class GarbageCollector {
    * `findings` call.
    */
   overdueMs(shard: ShardId): number {
+    if (this.#isHeld()) return 0;
     const nowMs = this.#context.clock.monotonicMs();
     const seenMs = [...(this.#seenMs.get(shard)?.values() ?? [])];
     const firstSeenMs = seenMs.reduce((first, one) => Math.min(first, one), nowMs);
@@ -186,6 +189,10 @@ export class GarbageCollector {
     return aborted.length;
   }
 
+  #isHeld(shardTimeMs?: number): boolean {
+    return retentionHeldAtMs(this.#context.shards.map(), this.#context.clock.nowMs(), shardTimeMs) !== undefined;
+  }
+
   #windowMs(): number {
     return windowMsAt(this.#context.window, this.#context.shards.map());
   }
@@ -212,7 +219,9 @@ export class GarbageCollector {
     }
     if (orphans.length === 0) return { due: [], kept, foreign };
     const nowMs = await this.#context.storeClock.nowMs(place.clusterId, listed);
-    const due = orphans.filter(({ modifiedMs }) => nowMs - modifiedMs > this.#settings.orphanMinAgeMs);
+    const isOld = ({ modifiedMs }: ObjectInfo): boolean =>
+      nowMs - modifiedMs > this.#settings.orphanMinAgeMs || (nowMs > 0 && modifiedMs - nowMs > largeJumpMs);
+    const due = this.#isHeld() ? [] : orphans.filter(isOld);
     return { due, kept: kept + orphans.length - due.length, foreign };
   }
 

@@ -10,6 +10,7 @@ import {
 } from '../../../core/backup/backup-names.ts';
 import { retentionMs } from '../../../core/backup/retention-window.ts';
 import type { CleanupStep } from '../../../core/cluster/meta-commands.ts';
+import { retentionNowMs } from '../../../core/cluster/retention-hold.ts';
 import { chunkPrefix, clusterOfName } from '../../../core/lifecycle/chunk-names.ts';
 import { callWithin } from '../../../ports/deadline.ts';
 import { BackgroundWork } from '../base/background-work.ts';
@@ -48,7 +49,7 @@ export class RetiredObjects {
     for (const { id, replicas, unlistedAtMs } of map.retired ?? []) {
       if (unlistedAtMs === undefined) {
         if (publishedEpoch >= map.epoch) this.#start(id, async () => this.#record(id, 'unlisted'));
-      } else if (replicas.length === 0 && clock.nowMs() >= unlistedAtMs + keepMs)
+      } else if (replicas.length === 0 && retentionNowMs(map, clock.nowMs()) >= unlistedAtMs + keepMs)
         this.#start(id, async () => this.#delete(map.clusterId, id, unlistedAtMs + keepMs));
     }
   }

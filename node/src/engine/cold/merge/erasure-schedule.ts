@@ -2,6 +2,7 @@
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { isBeingDivided } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
+import { isRetentionHeld, largeJumpMs } from '../../../core/cluster/retention-hold.ts';
 import { bytesOf } from '../../../core/lifecycle/choose-merge.ts';
 import { runsOf } from '../../../core/lifecycle/chunk-set.ts';
 import type { Erasure } from '../../../core/lifecycle/plan-merges.ts';
@@ -26,7 +27,9 @@ export interface ErasureSettings {
   readonly searchEveryMs: number;
 }
 
-type ErasureRole = Pick<NodeRole, 'leads' | 'lowDiskShards'> & { readonly map: Pick<ClusterMap, 'succession'> };
+type ErasureRole = Pick<NodeRole, 'leads' | 'lowDiskShards'> & {
+  readonly map: Pick<ClusterMap, 'succession' | 'clock'>;
+};
 
 interface Found extends Erasure {
   /** The time at which the chunk was written, according to the object store's clock. */
@@ -121,7 +124,7 @@ export class ErasureSchedule {
       if (found !== undefined && isBeingDivided(map, shard)) found.wasMerged = false;
       if (found !== undefined && !records.chunks.some(({ object }) => object.name === found.chunk))
         this.#found.delete(shard);
-      if (!leads.has(shard)) continue;
+      if (!leads.has(shard) || isRetentionHeld(map, clock.nowMs())) continue;
       const period = Math.floor(clock.nowMs() / this.#settings.searchEveryMs + spread * shard);
       const tenure = this.#tenures.get(shard) ?? { sinceMs: clock.monotonicMs(), period };
       this.#tenures.set(shard, tenure);
@@ -195,8 +198,9 @@ export class ErasureSchedule {
     this.#suspects.set(shard, { period, chunks: dead.chunks });
     const isWorthwhile = isLowOnDisk && dead.bytes >= worthwhile * bytesOf({ chunks: chunks() });
     const oldMs = this.#context.clock.nowMs() - (isWorthwhile ? 0 : rewriteAfterMs);
-    const isDue = (name: string): boolean =>
-      dead.chunks.has(name) && before.has(name) && (written.get(name) ?? oldMs + 1) <= oldMs;
+    const isOld = (writtenMs: number | undefined): boolean =>
+      writtenMs !== undefined && (writtenMs <= oldMs || writtenMs - this.#context.clock.nowMs() > largeJumpMs);
+    const isDue = (name: string): boolean => dead.chunks.has(name) && before.has(name) && isOld(written.get(name));
     const names = runsOf(chunks()).flatMap((run) => run.chunks.map(({ object }) => object.name));
     // Pick the oldest chunk that is due. Runs are ordered from newest to oldest.
     const chunk = names.findLast(isDue);

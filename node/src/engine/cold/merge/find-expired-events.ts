@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { compareBytes } from '@shortlink/common/bytes.ts';
+import { isFuture } from '../../../core/cluster/retention-hold.ts';
 import type { ChunkRecord } from '../../../core/lifecycle/types.ts';
+import { decodeEvent } from '../../../core/statemachine/rows/event-row.ts';
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { decodeRecordRow, unexpired } from '../../../core/statemachine/rows/record-row.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
@@ -19,7 +21,10 @@ export async function findExpiredEvents(context: ChunkContext, chunks: readonly 
     const { firstKey, lastKey, name } = chunk.object;
     if (compareBytes(lastKey, index.gte) < 0 || compareBytes(firstKey, index.lt) >= 0) continue;
     for await (const rows of rowsOfChunk(context, chunk, [index])) {
-      const oldest = rows.map(({ value }) => decodeRecordRow(value)).find((record) => record !== undefined);
+      // Events that a wrong clock has dated in the future can precede expired ones.
+      const oldest = rows
+        .map(({ value }) => decodeRecordRow(value))
+        .find((record) => record !== undefined && !isFuture(decodeEvent(record.value).timeMs, context.clock.nowMs()));
       if (oldest === undefined) continue;
       if (unexpired(oldest, context.clock.nowMs()) === undefined) found.push(name);
       break;

@@ -2,6 +2,7 @@
 // Finds a shard's old chunks and their creation times by listing the object store.
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { largeJumpMs } from '../../../core/cluster/retention-hold.ts';
 import { chunkPrefix, clusterOfName } from '../../../core/lifecycle/chunk-names.ts';
 import type { ChunkRecord } from '../../../core/lifecycle/types.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
@@ -11,6 +12,7 @@ const listTimeoutMs = 30_000;
 /**
  * Returns the creation time of each object that is at least `ageMs` old and shares a prefix with one of `chunks`. There
  * can be several prefixes, because a chunk adopted in a restore keeps the prefix of the cluster that wrote it.
+ * An object that is dated in the future counts as old, because its age is unknown.
  * @throws ObjectStoreError
  */
 export async function oldChunks(
@@ -27,7 +29,7 @@ export async function oldChunks(
       const query = { prefix: chunkPrefix(cluster, shard), limit: limits.objectListMaxNames, cursor };
       const page = await objects.list(query, { timeoutMs: listTimeoutMs });
       for (const { name, modifiedMs } of page.objects)
-        if (modifiedMs <= clock.nowMs() - ageMs) old.set(name, modifiedMs);
+        if (modifiedMs <= clock.nowMs() - ageMs || modifiedMs - clock.nowMs() > largeJumpMs) old.set(name, modifiedMs);
       cursor = page.nextCursor;
     } while (cursor !== undefined);
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import { clockProbeName } from '../../../core/backup/backup-names.ts';
+import { isFuture } from '../../../core/cluster/retention-hold.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { ObjectStore } from '../../../ports/object-store.ts';
@@ -20,6 +21,8 @@ export class StoreClock {
   /** The store's time minus the monotonic clock. */
   #offsetMs = -Infinity;
   #probedAtMs = -Infinity;
+  /** This node's wall clock minus the monotonic clock, when the estimate was last used. */
+  #wallOffsetMs = -Infinity;
 
   constructor(objects: ObjectStore, clock: Clock, mayWrite: (cluster: ClusterId) => Promise<boolean>) {
     this.#objects = objects;
@@ -29,6 +32,7 @@ export class StoreClock {
 
   /** The current estimate, without making a request. It is -Infinity until the first measurement. */
   get estimateMs(): number {
+    this.#forgetIfSetBack();
     return this.#clock.monotonicMs() + this.#offsetMs;
   }
 
@@ -37,7 +41,9 @@ export class StoreClock {
    * accept the temporary object, the timestamps in `listed` serve as a lower bound.
    */
   async nowMs(cluster: ClusterId, listed: readonly { readonly modifiedMs: number }[] = []): Promise<number> {
-    for (const { modifiedMs } of listed) this.#hasReached(modifiedMs);
+    this.#forgetIfSetBack();
+    // An object that was written under a wrong clock keeps its date, which the store has not reached.
+    for (const { modifiedMs } of listed) if (!isFuture(modifiedMs, this.#clock.nowMs())) this.#hasReached(modifiedMs);
     try {
       if (this.#clock.monotonicMs() - this.#probedAtMs >= probeEveryMs) await this.#probe(cluster);
     } catch (error) {
@@ -58,6 +64,16 @@ export class StoreClock {
       this.#offsetMs = head.modifiedMs - this.#probedAtMs;
     }
     await this.#objects.delete(name, { timeoutMs });
+  }
+
+  /** A directory has this node's clock, so the estimate is wrong once that clock is set back. */
+  #forgetIfSetBack(): void {
+    const wallOffsetMs = this.#clock.nowMs() - this.#clock.monotonicMs();
+    if (isFuture(this.#wallOffsetMs, wallOffsetMs)) {
+      this.#offsetMs = -Infinity;
+      this.#probedAtMs = -Infinity;
+    }
+    this.#wallOffsetMs = wallOffsetMs;
   }
 
   #hasReached(storeMs: number): void {

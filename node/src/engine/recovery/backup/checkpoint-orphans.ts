@@ -2,6 +2,7 @@
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { checkpointPrefix, checkpointRowsPrefix, indexOfRowsName } from '../../../core/backup/backup-names.ts';
 import type { CheckpointManifest } from '../../../core/backup/manifests.ts';
+import { isRetentionHeld } from '../../../core/cluster/retention-hold.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
 import { getDocument, listObjects, listSequence } from '../../cold/object-store/documents.ts';
 import { Recurrence } from './recurrence.ts';
@@ -48,6 +49,7 @@ export class CheckpointOrphans {
     if (newest === undefined) return;
     this.#recurrence.pause();
     const { clock, objects, history } = this.#context;
+    if (isRetentionHeld(this.#context.shards.map(), clock.nowMs())) return;
     const { clusterId, shard } = newest.manifest;
     const createdBeforeMs = clock.nowMs() - this.#minAgeMs;
     // With a retention window, old checkpoints are still needed, and `WindowSweep` deletes the orphans.

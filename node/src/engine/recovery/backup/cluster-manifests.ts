@@ -10,6 +10,9 @@ import { listSequence, putDocument } from '../../cold/object-store/documents.ts'
 import { ManifestThinning } from './manifest-thinning.ts';
 import { sequenceOf } from './restorable-range.ts';
 
+/** The map changes every day, because it records the time. */
+const keptDays = 30;
+
 /**
  * Backs up the cluster map to the object store, with one manifest for each epoch that the meta group leader observes.
  */
@@ -42,7 +45,7 @@ export class ClusterManifests {
     const writtenAtMs = this.#context.clock.nowMs();
     await putDocument(this.#context, clusterManifestName(clusterId, epoch), { ...manifest, writtenAtMs });
     this.#published = epoch;
-    this.#thinning ??= new ManifestThinning(this.#context, clusterManifestPrefix(clusterId));
+    this.#thinning ??= new ManifestThinning(this.#context, clusterManifestPrefix(clusterId), keptDays);
     // Any node may delete old maps, because no document references an old map and the newest maps are always kept.
     await this.#thinning.published(async () => {
       await this.#context.history.assertOwn(clusterId, this.#timeline);

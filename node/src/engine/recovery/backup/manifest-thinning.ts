@@ -3,6 +3,7 @@ import { limits } from '@shortlink/common/limits.ts';
 import { retentionMs, splitAtAnchor } from '../../../core/backup/retention-window.ts';
 import type { ListedManifest } from '../../../core/backup/thin-manifests.ts';
 import { thinManifests } from '../../../core/backup/thin-manifests.ts';
+import { isRetentionHeld } from '../../../core/cluster/retention-hold.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
 import { listSequence } from '../../cold/object-store/documents.ts';
 
@@ -14,9 +15,11 @@ const thinEveryManifests = 16;
 export class ManifestThinning {
   readonly #context: ChunkContext;
   readonly #prefix: string;
+  readonly #keptDays: number;
   #sinceThinned = 0;
 
-  constructor(context: ChunkContext, prefix: string) {
+  constructor(context: ChunkContext, prefix: string, keptDays = Infinity) {
+    this.#keptDays = keptDays;
     this.#context = context;
     this.#prefix = prefix;
   }
@@ -30,8 +33,9 @@ export class ManifestThinning {
     this.#sinceThinned = 0;
     const manifests = await listSequence(this.#context, this.#prefix);
     const needed = await this.#inWindow(manifests);
-    const thinned = thinManifests(manifests, this.#context.clock.nowMs());
+    const thinned = thinManifests(manifests, this.#context.clock.nowMs(), this.#keptDays);
     const names = thinned.filter((name) => !needed.has(name)).slice(0, limits.objectListMaxNames);
+    if (isRetentionHeld(this.#context.shards.map(), this.#context.clock.nowMs())) return;
     if (names.length === 0 || !(await mayDelete())) return;
     for (const name of names) {
       await this.#context.objects.delete(name, { timeoutMs: deleteTimeoutMs });

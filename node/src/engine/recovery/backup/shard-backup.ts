@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { shardManifestPrefix } from '../../../core/backup/backup-names.ts';
 import type { CheckpointAges } from '../../../core/backup/checkpoint-plan.ts';
+import { isFuture } from '../../../core/cluster/retention-hold.ts';
 import { servingStateOf } from '../../../core/statemachine/state/resharding-state.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
@@ -89,7 +90,8 @@ export class ShardBackup {
 
   /** The age of the newest checkpoint, or Infinity if none is known. Later changes would be lost if all nodes failed. */
   get checkpointAgeMs(): number {
-    return Math.max(0, this.#context.clock.nowMs() - this.#freshAsOfMs);
+    const nowMs = this.#context.clock.nowMs();
+    return isFuture(this.#freshAsOfMs, nowMs) ? Infinity : Math.max(0, nowMs - this.#freshAsOfMs);
   }
 
   /** Requests a checkpoint at or after this index, even if no row has changed. Returns whether the request is new. */

@@ -22,6 +22,7 @@ import type { CheckpointManifest, CheckpointPart } from '../../../core/backup/ma
 import { windowMsAt } from '../../../core/backup/retention-window.ts';
 import { defaultChunkParameters } from '../../../core/chunk/format/chunk-parameters.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
+import { retentionHeldAtMs } from '../../../core/cluster/retention-hold.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
 import { propose } from '../../cold/base/propose.ts';
 import { getDocument, listSequence, putDocument } from '../../cold/object-store/documents.ts';
@@ -161,7 +162,8 @@ export class ShardCheckpoints {
     // The newest checkpoint is damaged, so keep the older ones for a restore to fall back to.
     if (this.isDamaged) return [];
     const rule = this.#ageRule(this.#listedSinceMs, this.#ages.garbageMinAgeMs);
-    const due = deletableGarbage(newest.manifest.garbage, timeMs, rule);
+    const heldAtMs = retentionHeldAtMs(this.#context.shards.map(), this.#context.clock.nowMs(), timeMs);
+    const due = deletableGarbage(newest.manifest.garbage, Math.min(timeMs, heldAtMs ?? Infinity), rule);
     // A checkpoint written by release 0.1 may list itself as garbage.
     return due.filter((name) => !this.#deleted.has(name) && name !== newest.name);
   }

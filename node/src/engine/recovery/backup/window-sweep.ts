@@ -8,6 +8,7 @@ import {
 import type { CheckpointManifest } from '../../../core/backup/manifests.ts';
 import { retentionMs, splitAtAnchor } from '../../../core/backup/retention-window.ts';
 import type { ListedManifest } from '../../../core/backup/thin-manifests.ts';
+import { isRetentionHeld } from '../../../core/cluster/retention-hold.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
 import { listObjects, listSequence } from '../../cold/object-store/documents.ts';
 import { readDocumentOrError } from './damage.ts';
@@ -64,7 +65,7 @@ export class WindowSweep {
     const { newest } = this.#checkpoints;
     const keepMs = retentionMs(context.window, context.shards.map());
     this.#recurrence.pause();
-    if (newest === undefined || keepMs === 0) return;
+    if (newest === undefined || keepMs === 0 || this.#isHeld()) return;
     const { clusterId, shard } = newest.manifest;
     const listed = await listSequence(context, checkpointPrefix(clusterId, shard));
     // A mismatch means that another node has taken a newer checkpoint, or that the listing is stale.
@@ -75,7 +76,8 @@ export class WindowSweep {
     // Delete oldest first, and documents before parts, so that every remaining document can still be restored.
     const documents = [...checkpoints.expired.toReversed(), ...manifests.expired.toReversed()].map(({ name }) => name);
     const names = [...documents, ...(await this.#unneededParts(newest.manifest, checkpoints.kept, horizonMs))];
-    if (names.length > 0 && !(await this.#mayDelete())) return;
+    // The clock may have jumped during the listings.
+    if (this.#isHeld() || (names.length > 0 && !(await this.#mayDelete()))) return;
     for (const name of names.slice(0, batchMax)) {
       await context.objects.delete(name, { timeoutMs: deleteTimeoutMs });
       context.observer.count('garbageDeleted');
@@ -83,6 +85,10 @@ export class WindowSweep {
     if (documents.length <= batchMax) this.#oldestVersion = manifests.kept.at(-1)?.sequence ?? -1;
     if (names.length <= batchMax) this.#recurrence.done();
     else this.#recurrence.again();
+  }
+
+  #isHeld(): boolean {
+    return isRetentionHeld(this.#context.shards.map(), this.#context.clock.nowMs());
   }
 
   /**

@@ -10,6 +10,7 @@ import type { ClusterPolicy } from '../../../core/cluster/cluster-map.ts';
 import { initializeWithRanges } from '../../../core/cluster/initialize.ts';
 import { emptyMetaState } from '../../../core/cluster/meta-state.ts';
 import type { MetaState } from '../../../core/cluster/meta-state.ts';
+import { timeOffsetMs } from '../../../core/cluster/retention-hold.ts';
 import type { KvEngine } from '../../../ports/kv-engine.ts';
 import { putDocument } from '../../cold/object-store/documents.ts';
 import { copyChunks } from './copy-chunks.ts';
@@ -23,7 +24,7 @@ import { newerCheckpointAtMs } from './read-backup.ts';
 import type { StoredCluster, StoredShard } from './read-backup.ts';
 import { RebuildError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';
-import { restoreShard } from './restore-shard.ts';
+import { restoreShard, timeOf } from './restore-shard.ts';
 import type { RestoredShard } from './restore-shard.ts';
 import { stageShards } from './stage-shards.ts';
 
@@ -95,7 +96,12 @@ export async function rebuildCluster(context: RebuildContext, options: RebuildOp
   const { rebuilt, revision, problems } = await countRebuilds(context, backup.map, clusterId, rebuildsInBackups);
   const isMarked = options.copy === true && levelOf(backup.map) >= markedCopyLevel;
   const policy = { ...options.policy, rebuilt: isMarked ? { ...rebuilt, isCopy: true } : rebuilt };
-  const target = { copyTo, damaged, usedRevision: Math.max(usedRevision, revision) };
+  const target = {
+    copyTo,
+    damaged,
+    usedRevision: Math.max(usedRevision, revision),
+    offsetMs: timeOffsetMs(backup.map),
+  };
   const { shardReplicas } = { ...backup.map.policy, ...policy };
   const haveSameRows = options.nodes.length > 1 && options.nodes.length <= shardReplicas;
   const staged = haveSameRows
@@ -161,7 +167,10 @@ function newState(
   // then be rolled back to an earlier release, just as the old cluster could.
   const policy = { ...map.policy, ...params.policy, formedForLevel: undefined };
   const record = { clusterId, founders, initialShards: map.shards.length, policy };
-  const timeMs = Math.max(0, ...shards.map(({ manifest }) => manifest?.timeMs ?? 0));
+  const timeMs = Math.max(
+    map.clock?.recordedMs ?? 0,
+    ...shards.map((shard) => Math.min(shard.manifest?.timeMs ?? 0, timeOf(shard))),
+  );
   const reason = `rebuilt from cluster ${from}`;
   const { state } = initializeWithRanges({ ...emptyMetaState, timeMs }, record, { ranges: map.shards, reason });
   // Keep the old cluster's feature level, because rows and chunks may use that level's formats. Nodes that do not
@@ -171,7 +180,7 @@ function newState(
   // Keep the token revocations, because a salvaged volume still has the key with which its node signed tokens.
   const { domains, bans, deniedTokens, caches } = map;
   const restored = { ...state.map, version: mapVersionAt(level), level, domains, bans, deniedTokens };
-  return { ...state, map: withRestoredCaches(restored, caches) };
+  return { ...state, map: { ...withRestoredCaches(restored, caches), clock: map.clock } };
 }
 
 function reportOf(

@@ -34,6 +34,8 @@ export interface ShardTarget {
   readonly damaged: ReadonlyMap<string, string>;
   /** The highest revision that the old cluster may have assigned, including in writes after the restored state. */
   readonly usedRevision: number;
+  /** The total of the old cluster's corrections of the time. */
+  readonly offsetMs: number;
 }
 
 export type ShardSink = Pick<NewVolumes, 'copiesOf' | 'bootstrapShard'>;
@@ -74,10 +76,13 @@ export async function restoreShard(
   }
   writeRows(copies, info, (scope) => recordsOf(shard, target, scope));
   const revision = Math.max(hot.maxRevision, target.usedRevision, ...revisionsOf(shard)) + revisionGap;
+  const { offsetMs } = target;
+  const epochOffsetMs = Math.max(0, (checkpoint?.idempotencyEpochs[0] ?? 0) - timeOf(shard));
   const known: Partial<ShardState> = {
     ...form,
     revision,
     timeMs: timeOf(shard),
+    correction: offsetMs > 0 ? { offsetMs, epochOffsetMs } : undefined,
     generations: [hot.generation],
     chunkSetVersion: manifest?.chunkSetVersion ?? 0,
     retiredVersion: manifest?.chunkSetVersion ?? 0,
@@ -97,7 +102,9 @@ function nextGeneration({ manifest, checkpoint }: StoredShard): number {
 
 /** Returns the shard time of the restored state. */
 export function timeOf({ manifest, checkpoint }: StoredShard): number {
-  return Math.max(0, manifest?.timeMs ?? 0, checkpoint?.timeMs ?? 0);
+  // The older document has the later time if the time was corrected in between.
+  const newest = (manifest?.index ?? -1) > (checkpoint?.index ?? -1) ? manifest : checkpoint;
+  return newest?.timeMs ?? 0;
 }
 
 /** Returns the shard time of the oldest row in the checkpoint. Chunk merges rely on it: see `coveredUntilMs`. */

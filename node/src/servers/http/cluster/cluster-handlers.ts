@@ -18,6 +18,8 @@ export function clusterHandlers(admin: AdminService, events: EventService): Hand
     },
     getAvailability: async (_input, { options }) => admin.availability(options),
     raiseLevel: async ({ body }, { options }) => admin.raiseLevel(body.level, options),
+    confirmClock: async (_input, { options }) => admin.confirmClock(options),
+    correctClock: async (_input, { options }) => admin.correctClock(options),
     removeNode: async ({ id }, { options }) => admin.removeNode(id, options),
     cancelRemoveNode: async ({ id }, { options }) => admin.cancelRemoveNode(id, options),
     transferLeadership: async ({ id, body }, { options }) =>

@@ -25,6 +25,24 @@ test('small partitions share two proposals, and need less than one read each', a
   expect(await records('clickSegment')).toEqual([]);
 });
 
+test('clicks are folded once at the revisions that release 0.7 gave a backup after a century', async () => {
+  const { shards, record, click, clicks, fold, records } = clickCluster();
+  await click();
+  await fold();
+  shards.skipRevisions(2 ** 48);
+  shards.level = 8;
+  await record([0, 1, 2].map((hours) => ({ link, visitor: person, atMs: nowMs - hours * hourMs })));
+  await expect(fold()).rejects.toThrow('shortlink level --raise 9');
+  shards.level = 9;
+  for (const expected of [4, 5]) {
+    expect(await clicks()).toBe(expected);
+    await fold();
+    expect(await records('clickSegment')).toEqual([]);
+    expect(await clicks()).toBe(expected);
+    await click();
+  }
+});
+
 test('a large partition is folded alone', { tags: ['integration'] }, async () => {
   const { tools, record, records } = clickCluster();
   const referrers = Array.from({ length: 1500 }, (_, i) => `${i}.${'x'.repeat(200)}.example`);

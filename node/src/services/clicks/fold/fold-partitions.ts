@@ -4,12 +4,18 @@
 // while another node runs it (docs/spec/clicks.md).
 import { defined } from '@shortlink/common/assert.ts';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { levelTooLow } from '@shortlink/common/features.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
+import { widePositionLevel } from '@shortlink/common/levels.ts';
+import { levelOf } from '../../../core/cluster/cluster-map.ts';
+import { isFuture, retentionNowMs } from '../../../core/cluster/retention-hold.ts';
 import { dropCommands } from '../../../core/statemachine/commands/clicks/drop-clicks.ts';
 import type { DropClicks } from '../../../core/statemachine/commands/clicks/drop-clicks.ts';
 import type { SeriesFold } from '../../../core/statemachine/commands/clicks/fold-clicks.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import type { RecordEntry } from '../../../core/statemachine/reads/reads.ts';
+import { clickPosition } from '../../../core/statemachine/rows/click-position.ts';
 import { encodeFloor, partitionOf, partitionOfSegment, slotOf } from '../../../core/statemachine/rows/click-records.ts';
 import type { StoredEntry } from '../../../core/statemachine/rows/click-records.ts';
 import { recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
@@ -39,6 +45,7 @@ interface Cut {
   readonly isWhole: boolean;
 }
 
+const widePositions = { level: widePositionLevel, feature: 'folds after the restore of an old backup' };
 const timeoutMs = 30_000;
 /** A fold takes no further partitions once their segments have this size. */
 const smallBytes = 256 * 1024;
@@ -83,6 +90,9 @@ async function foldCut(
 ): Promise<boolean> {
   const { shard } = stored;
   if (revision === 0) return true;
+  const level = levelOf(tools.shards.map());
+  if (level < widePositions.level && typeof clickPosition(revision, 0) === 'bigint')
+    throw new ServiceError('preconditionFailed', levelTooLow(widePositions, level));
   // The floor and the segments are read after `revision` was committed, so the scan finds every live segment up to that
   // revision. An earlier floor could hide a late segment, and the heads would then advance past its entries.
   const floor = await stored.floor();
@@ -103,10 +113,10 @@ async function foldCut(
 
   const heads = await stored.heads(all);
   if (heads.some((head) => unfolded(bySeries.get(head.series) ?? [], head).length > 0)) return false;
-  const value = encodeFloor({
-    lateBeforeMs: Math.max(floor.lateBeforeMs, Math.floor(tools.clock.nowMs()) - lateAfterMs),
-    startsMs,
-  });
+  const nowMs = Math.floor(tools.clock.nowMs());
+  // A floor that a wrong clock has left in the future would make every segment late.
+  const lateBeforeMs = Math.max(isFuture(floor.lateBeforeMs, nowMs) ? 0 : floor.lateBeforeMs, nowMs - lateAfterMs);
+  const value = encodeFloor({ lateBeforeMs, startsMs: startsMs.map((ms) => Math.min(ms, lateBeforeMs)) });
   const purged = heads.filter(({ isErased }) => isErased).map(({ series }) => series);
   for (const commands of deletions(tools, segments, purged, { ifRevision: floor.revision, value }))
     await tools.shards.write(shard, commands, foldOptions(tools.clock));
@@ -171,7 +181,7 @@ async function foldSeries(
   batch: readonly string[],
   bySeries: ReadonlyMap<string, readonly StoredEntry[]>,
 ): Promise<void> {
-  const retention = { keepDays, firstDay: firstKeptDay(keepDays, clock.nowMs()) };
+  const retention = { keepDays, firstDay: firstKeptDay(keepDays, retentionNowMs(shards.map(), clock.nowMs())) };
   for (let rest = batch, limit = entriesPerStep; rest.length > 0;) {
     const pending = (await stored.heads(rest)).flatMap((head): PendingFold[] => {
       const { series } = head;

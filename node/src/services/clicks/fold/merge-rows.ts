@@ -12,6 +12,7 @@ import {
   mergeBlocks,
 } from '../../../core/statemachine/rows/click-cells.ts';
 import type { CellBlock } from '../../../core/statemachine/rows/click-cells.ts';
+import type { ClickPosition } from '../../../core/statemachine/rows/click-position.ts';
 import { clickRowKey } from '../../../core/statemachine/rows/click-records.ts';
 import type { StoredEntry } from '../../../core/statemachine/rows/click-records.ts';
 import { dayMs } from '../../click-storage/click-series.ts';
@@ -22,7 +23,7 @@ import type { StoredClicks } from '../../click-storage/stored-clicks.ts';
 export interface PendingFold {
   readonly series: string;
   /** The position in the head. It must have been read before the rows. */
-  readonly from: number;
+  readonly from: ClickPosition;
   /** The next entries, in order. */
   readonly entries: readonly StoredEntry[];
 }

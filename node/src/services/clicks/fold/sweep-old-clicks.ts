@@ -2,6 +2,7 @@
 // Deletes the statistics of days past `clicks.keepDays`. Records that were written under this option expire on their
 // own, so only those from before it was set or lowered need this.
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { retentionNowMs } from '../../../core/cluster/retention-hold.ts';
 import { dropCommands } from '../../../core/statemachine/commands/clicks/drop-clicks.ts';
 import { dayOfClickRow } from '../../../core/statemachine/rows/click-records.ts';
 import { recordKinds, recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
@@ -19,7 +20,7 @@ export async function sweepOldClicks(
   pause: () => Promise<void>,
 ): Promise<boolean> {
   const stored = new StoredClicks(shards, shard, () => foldOptions(clock));
-  const firstDay = firstKeptDay(keepDays, clock.nowMs());
+  const firstDay = firstKeptDay(keepDays, retentionNowMs(shards.map(), clock.nowMs()));
   let isFinal = true;
   for (const kind of ['seriesBucket', 'clickRow'] as const) {
     const range = { kind, gte: recordSuffix(kind, ''), lt: Uint8Array.of(recordKinds[kind] + 1) };

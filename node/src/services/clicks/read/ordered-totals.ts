@@ -5,6 +5,7 @@
 // still read for each page, and their positions show which entries have been folded meanwhile.
 // Concurrent exports each keep a window, and share the memory for entries.
 import type { ShardId } from '@shortlink/common/ids.ts';
+import type { ClickPosition } from '../../../core/statemachine/rows/click-position.ts';
 import { allPartitions, scanSegment } from '../../../core/statemachine/rows/click-records.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { kindCounts } from '../../click-storage/click-series.ts';
@@ -18,7 +19,7 @@ interface Window {
   readonly readAtMs: number;
   readonly first: string;
   end: string | undefined;
-  readonly entries: Map<string, { readonly position: number; readonly clicks: number }[]>;
+  readonly entries: Map<string, { readonly position: ClickPosition; readonly clicks: number }[]>;
 }
 
 const windowMaxAgeMs = 60_000;

@@ -6,6 +6,7 @@ import { assert } from '@shortlink/common/assert.ts';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { coldExpiryLevel } from '@shortlink/common/levels.ts';
+import { isRetentionHeld } from '../../../core/cluster/retention-hold.ts';
 import type { ReadOp } from '../../../core/statemachine/reads/reads.ts';
 import { expiryIndexSuffix } from '../../../core/statemachine/rows/keys.ts';
 import { readWithin } from '../../../ports/deadline.ts';
@@ -41,9 +42,10 @@ export class ColdExpiry {
   async #collect(shard: ShardId): Promise<void> {
     const { shards, clock } = this.#dependencies;
     const startedMs = Math.floor(clock.nowMs());
+    if ((this.#doneUntilMs.get(shard) ?? 0) > startedMs) this.#doneUntilMs.delete(shard);
     let gte: Uint8Array | undefined = expiryIndexSuffix(this.#doneUntilMs.get(shard) ?? 0, emptyBytes);
     while (gte !== undefined) {
-      if (this.#jobs.isStopped) return;
+      if (this.#jobs.isStopped || isRetentionHeld(shards.map(), clock.nowMs())) return;
       const read: ReadOp = { type: 'uncollected', gte };
       const [page] = await shards.read(shard, [read], readWithin(clock, timeoutMs));
       assert(page?.kind === 'uncollected', 'a read of uncollected links returns them');

@@ -10,6 +10,7 @@ import { limits } from '@shortlink/common/limits.ts';
 import { hasFields, isOptional, isText } from '@shortlink/common/shape.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
+import { isRetentionHeld } from '../../../core/cluster/retention-hold.ts';
 import type { ReadOp } from '../../../core/statemachine/reads/reads.ts';
 import { expiryIndexSuffix } from '../../../core/statemachine/rows/keys.ts';
 import { readWithin } from '../../../ports/deadline.ts';
@@ -68,7 +69,7 @@ export class ExpiryJanitor {
   async round(): Promise<void> {
     const { shards, clock, retention } = this.#tools;
     const map = shards.map();
-    if (map === undefined || levelOf(map) < expiredLinkLevel) return;
+    if (map === undefined || levelOf(map) < expiredLinkLevel || isRetentionHeld(map, clock.nowMs())) return;
     const keepMs = expiredKeepMs(map, retention);
     const isScanDue = !this.#isScanned && map.policy.keepsExpiredLinks !== true;
     const sinceSweepMs = (shard: ShardId): number =>

@@ -2,6 +2,7 @@
 // Deletes a shard's expired streams, which notifies watchers and removes their index rows.
 import { assert } from '@shortlink/common/assert.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { retentionNowMs } from '../../../core/cluster/retention-hold.ts';
 import { reminderOf, remindersPrefix } from '../../../core/statemachine/rows/stream-index.ts';
 import { readWithin } from '../../../ports/deadline.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
@@ -15,7 +16,7 @@ const pageNames = 200;
  * @throws ServiceError
  */
 export async function collectExpiredStreams({ shards, clock }: ServiceDependencies, shard: ShardId): Promise<void> {
-  const nowMs = clock.nowMs();
+  const nowMs = retentionNowMs(shards.map(), clock.nowMs());
   for (let after: string | undefined = ''; after !== undefined;) {
     const options = readWithin(clock, timeoutMs);
     const [page] = await shards.read(

@@ -18,6 +18,10 @@ export interface ApplyContext {
   readonly state: ShardState;
   readonly tx: StateTx;
   readonly hasher: StateHasher;
+  /** The leader's clock, which may be behind shard time. */
+  readonly entryTimeMs: number;
+  /** Decides whether expired data may be deleted or overwritten. It is the shard time unless retention is held. */
+  readonly retentionMs: number;
   /** Term of the entry. */
   readonly term: number;
   /** The revision shared by all mutations of a transaction. If undefined, each mutation gets its own. */

@@ -6,6 +6,8 @@ import { defined } from '@shortlink/common/assert.ts';
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { addSums } from '../../rows/add-sums.ts';
+import type { ClickPosition } from '../../rows/click-position.ts';
+import { readClickPosition, writeClickPosition } from '../../rows/click-position.ts';
 import { clickRowKey } from '../../rows/click-records.ts';
 import {
   decodeSeriesHead,
@@ -38,8 +40,8 @@ export interface FoldedRow {
 export interface SeriesFold {
   readonly series: string;
   /** The position in the head before the fold, or 0 if it had none. */
-  readonly from: number;
-  readonly to: number;
+  readonly from: ClickPosition;
+  readonly to: ClickPosition;
   /** Added to the all-time totals. */
   readonly totals: Sums;
   readonly rows: readonly FoldedRow[];
@@ -99,7 +101,9 @@ function foldProblem({ series, from, to, totals }: SeriesFold): string | undefin
 }
 
 function writeFold(writer: ByteWriter, { series, from, to, totals, rows }: SeriesFold): void {
-  writeSums(writer.text(series).varint(from).varint(to), totals);
+  writeClickPosition(writer.text(series), from);
+  writeClickPosition(writer, to);
+  writeSums(writer, totals);
   writeList(writer, rows, (_, { day, hourOfDay, value, expiresAtMs }) => {
     writeOptionalNumber(writer.varint(day), hourOfDay);
     writeOptionalNumber(writer.bytes(value), expiresAtMs);
@@ -109,8 +113,8 @@ function writeFold(writer: ByteWriter, { series, from, to, totals, rows }: Serie
 function readFold(reader: ByteReader): SeriesFold {
   return {
     series: reader.text(),
-    from: reader.varint(),
-    to: reader.varint(),
+    from: readClickPosition(reader),
+    to: readClickPosition(reader),
     totals: readSums(reader),
     rows: readList(reader, () => ({
       day: reader.varint(),

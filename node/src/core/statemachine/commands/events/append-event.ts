@@ -71,7 +71,8 @@ export const appendEvent: CommandSpec<AppendEvent> = {
   coldCheck: undefined,
   apply(context, { keepMs, event }) {
     const rows = new NewRows(context);
-    putEvent(rows, { ...event, timeMs: context.state.timeMs, revision: nextRevision(context), fields: [] }, keepMs);
+    const time = { timeMs: context.state.timeMs, offsetMs: context.state.correction?.offsetMs };
+    putEvent(rows, { ...event, ...time, revision: nextRevision(context), fields: [] }, keepMs);
     rows.count();
     return { kind: 'nothing' };
   },

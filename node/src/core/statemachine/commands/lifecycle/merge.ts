@@ -40,7 +40,8 @@ function apply(context: ApplyContext, event: Merge): CommandResult {
   const { node, inputs } = event;
   const id = appliedIndex + 1;
   const headsAsOfMs =
-    division?.pass.headsAsOfMs ?? (level < streamLevel ? 0 : coveredUntilMs(event, { chunks, generations, timeMs }));
+    division?.pass.headsAsOfMs ??
+    (level < streamLevel ? 0 : coveredUntilMs(event, { chunks, generations, timeMs: context.retentionMs }));
   putMerge(context, { id, term: context.term, startedAtMs: timeMs, headsAsOfMs, node, inputs, result: undefined });
   return verdict(undefined);
 }

@@ -7,7 +7,7 @@ import type { CommandSpec } from '../base/command-spec.ts';
 import { codeProblem, numberProblem } from '../base/field-problems.ts';
 import { extensionProblem, linkChangeSpec } from './link-extension.ts';
 import type { LinkExtension } from './link-extension.ts';
-import { findLink, keepLink, tombstoneLink } from './link-rows.ts';
+import { findLink, isExpiryHeld, keepLink, tombstoneLink } from './link-rows.ts';
 
 /**
  * Replaces an expired link with a tombstone, which keeps the link's fields from `expiredLinkLevel` on. The leader
@@ -53,7 +53,8 @@ export const collectExpired: CommandSpec<CollectExpired> = {
 
 function apply(context: ApplyContext, command: CollectExpired): CommandResult {
   const found = findLink(context, command.code, undefined);
-  if (found.kind !== 'dead' || found.row.kind === 'dead') return { kind: 'nothing' };
+  if (found.kind !== 'dead' || found.row.kind === 'dead' || isExpiryHeld(context, found.row))
+    return { kind: 'nothing' };
   const { row } = found;
   const { revision, expiresAtMs } = row.link;
   if (revision !== command.revision || expiresAtMs !== command.expiresAtMs) return { kind: 'nothing' };

@@ -32,7 +32,7 @@ import { codeLengthProblem, codeProblem, numberProblem, textProblem } from '../b
 import { updateIndexes } from '../base/update-indexes.ts';
 import { extensionProblem, linkExtension } from './link-extension.ts';
 import type { LinkExtension } from './link-extension.ts';
-import { findLink, linkRowOf, putLinkRow } from './link-rows.ts';
+import { findLink, isExpiryHeld, linkRowOf, putLinkRow } from './link-rows.ts';
 
 export interface CreateLink extends Pick<LinkExtension, 'attributes'> {
   readonly type: 'createLink';
@@ -166,7 +166,9 @@ function apply(context: ApplyContext, command: CreateLink): CommandResult {
   assert(code !== undefined, 'createLink was applied without a code');
   const found = findLink(context, code, command.cold);
   if (found.kind === 'lookAgain') return found;
-  const isFree = found.kind === 'absent' || (found.kind === 'dead' && command.reuseDeadCodes && !isBlocked(found.row));
+  const isFree =
+    found.kind === 'absent' ||
+    (found.kind === 'dead' && command.reuseDeadCodes && !isBlocked(found.row) && !isExpiryHeld(context, found.row));
   if (!isFree) return command.generated ? { kind: 'redraw' } : { kind: 'taken', dead: found.kind === 'dead' };
   if (found.kind === 'dead') updateIndexes(context, linkIndexes(context.state), found.row, undefined);
   const revision = nextRevision(context);

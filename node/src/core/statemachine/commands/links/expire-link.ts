@@ -7,7 +7,7 @@ import type { CommandSpec } from '../base/command-spec.ts';
 import { codeProblem } from '../base/field-problems.ts';
 import { extensionProblem, linkChangeSpec } from './link-extension.ts';
 import type { LinkChange } from './link-extension.ts';
-import { findLink, keepLink } from './link-rows.ts';
+import { findLink, isExpiryHeld, keepLink } from './link-rows.ts';
 
 /**
  * Collects an expired link as `collectExpired` does, but also if it is in a chunk. It decides by the link's current row,
@@ -30,7 +30,8 @@ function apply(context: ApplyContext, command: ExpireLink): CommandResult {
   if (context.state.level < coldExpiryLevel) return { kind: 'nothing' };
   const found = findLink(context, command.code, command.cold);
   if (found.kind === 'lookAgain') return found;
-  if (found.kind !== 'dead' || found.row.kind === 'dead') return { kind: 'nothing' };
+  if (found.kind !== 'dead' || found.row.kind === 'dead' || isExpiryHeld(context, found.row))
+    return { kind: 'nothing' };
   keepLink(context, command, found.row, found.row.link);
   return { kind: 'collected' };
 }

@@ -14,7 +14,7 @@ import type { LinkChange } from './link-extension.ts';
 /** Returns the history of the link stored in `row`, newest version first. */
 export function findVersions(context: ApplyContext, command: LinkChange, row: LinkRow): readonly LinkVersion[] {
   const { timeMs } = context.state;
-  return versionsOf(row, unexpired(findHistory(context, command), timeMs)?.value, timeMs);
+  return versionsOf(row, unexpired(findHistory(context, command), context.retentionMs)?.value, timeMs);
 }
 
 /** Adds the change that was just applied to the link's history. `before` is the link's row before the change. */
@@ -29,13 +29,15 @@ export function recordVersion(
   const { revision, timeMs: nowMs } = context.state;
   const timeMs = action === 'expired' ? defined(link.expiresAtMs, 'expiry') : nowMs;
   const stored = findHistory(context, command);
-  const value = withVersion(unexpired(stored, nowMs)?.value, before, { timeMs, revision, action, actor, link }, keepMs);
+  const history = unexpired(stored, context.retentionMs)?.value;
+  const heldMs = nowMs - context.retentionMs;
+  const value = withVersion(history, before, { timeMs, revision, action, actor, link }, keepMs + heldMs);
   replaceRecord(context, historySuffix(link.code), stored, { value, revision, expiresAtMs: timeMs + keepMs });
 }
 
 /** Copies the history into the active generation, after the link's row was written there without a new version. */
 export function rewriteHistory(context: ApplyContext, command: LinkChange): void {
-  const stored = command.history && unexpired(findHistory(context, command), context.state.timeMs);
+  const stored = command.history && unexpired(findHistory(context, command), context.retentionMs);
   if (stored !== undefined) replaceRecord(context, historySuffix(command.code), stored, stored);
 }
 

@@ -106,12 +106,13 @@ function apply(context: ApplyContext, command: ImportLink): CommandResult {
   const found = findLink(context, code, command.cold);
   if (found.kind === 'lookAgain') return found;
   if (found.kind !== 'absent') return { kind: 'taken', dead: found.kind === 'dead' };
-  const { timeMs } = context.state;
+  const { retentionMs } = context;
+  const { timeMs, level } = context.state;
   const createRevision = nextRevision(context);
   for (let i = 1; i < command.versions.length; i++) nextRevision(context);
   const { revision } = context.state;
   const stored = { code, createdAtMs: timeMs, updatedAtMs: timeMs, createRevision };
-  putLinkRow(context, code, importedRow(context.state, command, createRevision, revision));
+  putLinkRow(context, code, importedRow({ timeMs, level, retentionMs }, command, createRevision, revision));
   const versions = command.versions.map((version, i) => ({
     ...version,
     timeMs: Math.min(version.timeMs, timeMs),
@@ -119,14 +120,18 @@ function apply(context: ApplyContext, command: ImportLink): CommandResult {
     link: { ...((i === 0 ? link : undefined) ?? version.link), ...stored, revision: revision - i },
   }));
   const expiresAtMs = versions[0] && versions[0].timeMs + command.keepMs;
-  if (expiresAtMs !== undefined && expiresAtMs > timeMs)
+  if (expiresAtMs !== undefined && expiresAtMs > retentionMs)
     replaceRecord(context, historySuffix(code), undefined, { value: encodeHistory(versions), revision, expiresAtMs });
   return { kind: 'nothing' };
 }
 
 /** Returns the row that the command creates at this shard time and feature level. */
 export function importedRow(
-  { timeMs, level }: Pick<ApplyContext['state'], 'timeMs' | 'level'>,
+  {
+    timeMs,
+    level,
+    retentionMs = timeMs,
+  }: Pick<ApplyContext['state'], 'timeMs' | 'level'> & { readonly retentionMs?: number },
   { code, link: given, removal }: ImportLink,
   createRevision: Revision,
   revision: Revision,
@@ -134,5 +139,5 @@ export function importedRow(
   if (removal !== undefined) return { kind: 'dead', dead: { ...removal, revision } };
   const link = { ...defined(given, 'link'), code, createdAtMs: timeMs, updatedAtMs: timeMs, createRevision, revision };
   // A link that expired before its import needs no collection, which would record a `link.expired` event.
-  return level >= expiredLinkLevel && isExpired(link, timeMs) ? keptRow(link, revision) : { kind: 'live', link };
+  return level >= expiredLinkLevel && isExpired(link, retentionMs) ? keptRow(link, revision) : { kind: 'live', link };
 }

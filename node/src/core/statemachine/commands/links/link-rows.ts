@@ -43,6 +43,11 @@ export function findLink(context: ApplyContext, code: string, cold: ColdLookupRe
   return { kind: 'live', link: row.link };
 }
 
+/** Returns whether an expired link must remain uncollected, because its expiry may be due to a wrong clock. */
+export function isExpiryHeld({ retentionMs }: ApplyContext, row: LinkRow): boolean {
+  return row.kind === 'live' && !isExpired(row.link, retentionMs);
+}
+
 /** Identifies the link to change, with the client's preconditions. */
 interface LinkTarget extends LinkChange {
   /** The required revision of the link. Undefined skips the check. */
@@ -92,15 +97,21 @@ export function putLinkRow(context: ApplyContext, code: string, row: LinkRow, be
   updateIndexes(context, linkIndexes(context.state), before, row);
 }
 
+/** A row cannot store an update before the creation, which may be in the future after a correction of the time. */
+export function updateTimeMs({ state }: ApplyContext, { createdAtMs }: Link): number {
+  return Math.max(state.timeMs, createdAtMs);
+}
+
 /** Writes a new version of a live or expired link, and returns it. */
 export function changeLink(context: ApplyContext, command: LinkChange, { row }: ChangeableLink, changed: Link): Link {
   const { timeMs } = context.state;
-  const link = { ...changed, updatedAtMs: timeMs, revision: nextRevision(context) };
+  const link = { ...changed, updatedAtMs: updateTimeMs(context, changed), revision: nextRevision(context) };
   // An expired link remains uncollected, so that it still gets its `link.expired` event. Below `coldExpiryLevel`, one
   // that expired in a chunk gets none.
   const hasNoEvent = command.cold?.prior !== undefined && context.state.level < coldExpiryLevel;
   const isCollected = row.kind === 'dead' || (hasNoEvent && isExpired(row.link, timeMs));
-  const after: LinkRow = isCollected && isExpired(link, timeMs) ? keptRow(link, link.revision) : { kind: 'live', link };
+  const after: LinkRow =
+    isCollected && isExpired(link, context.retentionMs) ? keptRow(link, link.revision) : { kind: 'live', link };
   putLinkRow(context, link.code, after, row);
   recordVersion(context, command, row, { action: 'updated', link });
   return link;

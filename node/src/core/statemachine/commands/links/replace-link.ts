@@ -18,7 +18,7 @@ import { findVersions, recordVersion } from './history-rows.ts';
 import { linkProblem } from './import-link.ts';
 import { extensionProblem, linkChangeSpec } from './link-extension.ts';
 import type { LinkChange } from './link-extension.ts';
-import { changeable, changeLink, findLink, putLinkRow } from './link-rows.ts';
+import { changeable, changeLink, findLink, putLinkRow, updateTimeMs } from './link-rows.ts';
 
 export interface ReplaceLink extends Omit<LinkChange, 'attributes'> {
   readonly type: 'replaceLink';
@@ -72,7 +72,7 @@ function apply(context: ApplyContext, command: ReplaceLink): CommandResult {
   const target = changeable(context, row);
   let link: Link = { ...command.link, code, createdAtMs, createRevision };
   if (target === undefined) {
-    link = { ...link, updatedAtMs: context.state.timeMs, revision: nextRevision(context) };
+    link = { ...link, updatedAtMs: updateTimeMs(context, link), revision: nextRevision(context) };
     putLinkRow(context, code, { kind: 'live', link }, row);
     recordVersion(context, command, row, { action: 'restored', link });
   } else {

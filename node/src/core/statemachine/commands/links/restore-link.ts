@@ -18,7 +18,7 @@ import { lacksFormerDestinations, recordFormerDestinations } from './destination
 import { findVersions, recordVersion } from './history-rows.ts';
 import { extensionProblem, linkChangeSpec } from './link-extension.ts';
 import type { LinkChange } from './link-extension.ts';
-import { findLink, putLinkRow } from './link-rows.ts';
+import { findLink, putLinkRow, updateTimeMs } from './link-rows.ts';
 
 export interface RestoreLink extends Omit<LinkChange, 'attributes'> {
   readonly type: 'restoreLink';
@@ -86,7 +86,7 @@ function apply(context: ApplyContext, command: RestoreLink): CommandResult {
     ...asEdited(withBlock(wanted, false), latest.link),
     creatorId,
     expiresAtMs,
-    updatedAtMs: timeMs,
+    updatedAtMs: updateTimeMs(context, wanted),
     revision: nextRevision(context),
   };
   putLinkRow(context, link.code, { kind: 'live', link }, row);

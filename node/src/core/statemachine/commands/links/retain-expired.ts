@@ -57,7 +57,7 @@ function apply(context: ApplyContext, command: RetainExpired): CommandResult {
   const link = row.kind === 'live' ? row.link : (row.dead.link ?? recoverLink(context, command, row.dead));
   if (link === undefined) return { kind: 'nothing' };
   const { expiresAtMs: timeMs = 0 } = link;
-  if (link.expiredUrl === undefined && timeMs + (command.keepMs ?? Infinity) <= context.state.timeMs) {
+  if (link.expiredUrl === undefined && timeMs + (command.keepMs ?? Infinity) <= context.retentionMs) {
     const dead = { reason: 'expired', timeMs, revision: nextRevision(context), ...remainsOf(link) } as const;
     putLinkRow(context, command.code, { kind: 'dead', dead }, row);
   } else if (row.kind === 'live' || linkIn(row) === undefined) keepLink(context, command, row, link);

@@ -32,7 +32,7 @@ export const collectRecords: CommandSpec<CollectRecords> = {
     for (const key of keys) {
       const stored = findRecord(context, key, undefined);
       if (stored === 'lookAgain' || stored === undefined) continue;
-      if (unexpired(stored, context.state.timeMs) === undefined) replaceRecord(context, key, stored, undefined);
+      if (unexpired(stored, context.retentionMs) === undefined) replaceRecord(context, key, stored, undefined);
     }
     return { kind: 'nothing' };
   },

@@ -4,7 +4,7 @@ import type { Revision } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { namespaces } from '../../rows/keys.ts';
-import { recordKeyProblem, recordKinds, recordRoutingKey, unexpired } from '../../rows/record-row.ts';
+import { recordKeyProblem, recordKinds, recordRoutingKey, recordTimeMs, unexpired } from '../../rows/record-row.ts';
 import { readOptional, readOptionalNumber, writeOptional, writeOptionalNumber } from '../../rows/wire-fields.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
@@ -68,7 +68,7 @@ export const writeRecord: CommandSpec<WriteRecord> = {
 function apply(context: ApplyContext, { key, value, expiresAtMs, ifRevision, cold }: WriteRecord): CommandResult {
   const stored = findRecord(context, key, cold);
   if (stored === 'lookAgain') return { kind: 'lookAgain' };
-  const actual = unexpired(stored, context.state.timeMs)?.revision ?? 0;
+  const actual = unexpired(stored, recordTimeMs(key, context.state.timeMs, context.retentionMs))?.revision ?? 0;
   if (ifRevision !== undefined && ifRevision !== actual) return { kind: 'revisionMismatch', actual };
   if (value !== undefined || stored !== undefined) {
     const revision = nextRevision(context);

@@ -102,7 +102,7 @@ export const addCountsOnce: CommandSpec<AddCountsOnce> = {
     const records = openRecords(context, keysOfDeltas([delta]), coldLookups);
     if (records === undefined) return { kind: 'lookAgain' };
     nextRevision(context);
-    applyDeltas([delta], records, context.state.timeMs);
+    applyDeltas([delta], records, context.retentionMs);
     return { kind: 'nothing' };
   },
 };
@@ -133,7 +133,7 @@ function applyBatch(context: ApplyContext, command: AddCounts): CommandResult {
   if (ids.some(({ sequence }, i) => sequence <= decodeLastBatch(records[i]?.get()))) return { kind: 'nothing' };
   const { timeMs } = context.state;
   nextRevision(context);
-  applyDeltas(command.deltas, records.slice(ids.length), timeMs);
+  applyDeltas(command.deltas, records.slice(ids.length), context.retentionMs);
   defined(records[0], 'record of the writer').put(encodeLastBatch(command.sequence), timeMs + writerTtlMs);
   return { kind: 'nothing' };
 }

@@ -80,7 +80,7 @@ export function openRecords(
     get() {
       const stored = findRecord(context, key, cold[i]);
       assert(stored !== 'lookAgain', 'a row that passed the cold check failed it on the second lookup');
-      return unexpired(stored, state.timeMs)?.value;
+      return unexpired(stored, context.retentionMs)?.value;
     },
     // No index covers these records, so the previous version is not needed.
     put: (value, expiresAtMs) =>

@@ -92,17 +92,17 @@ function apply(context: ApplyContext, command: ChangeStream): CommandResult {
   const head = isEnd ? found.value : liveHead(context, found.value);
   if (head === undefined) return streamResult('notFound', undefined);
   if (action === 'erase') return erase(context, command, head);
-  const after = { ...head, ...changed(head, command, context.state.timeMs) };
+  const after = { ...head, ...changed(head, command, context) };
   putHead(context, name, { head: after, wasLiving: true }, nextRevision(context));
   return streamResult('done', after, { first: after.first });
 }
 
-function changed(head: StreamHead, command: ChangeStream, timeMs: number): Partial<StreamHead> {
+function changed(head: StreamHead, command: ChangeStream, context: ApplyContext): Partial<StreamHead> {
   const { action, number, text } = command;
   if (action === 'delete') return { isDeleted: true, first: head.next };
   if (action === 'trim') return { first: Math.min(head.next, Math.max(head.first, number)) };
-  if (action === 'keep' || action === 'keepMarked') return withRetention(head, command, timeMs);
-  return action === 'fence' ? { fence: text } : { usedMs: timeMs };
+  if (action === 'keep' || action === 'keepMarked') return withRetention(head, command, context.retentionMs);
+  return action === 'fence' ? { fence: text } : { usedMs: context.state.timeMs };
 }
 
 function withRetention(head: StreamHead, command: ChangeStream, timeMs: number): Partial<StreamHead> {

@@ -4,6 +4,7 @@
 import type { CommandResult } from '../../results/command-result.ts';
 import { namespaces } from '../../rows/keys.ts';
 import { encodeKvValue } from '../../rows/kv-row.ts';
+import { headAt } from '../../rows/stream-head.ts';
 import { reminderKey } from '../../rows/stream-index.ts';
 import type { EndReminder } from '../../rows/stream-index.ts';
 import { streamHeadKey, streamNameProblem, streamPoint, streamPointRow } from '../../rows/stream-keys.ts';
@@ -13,7 +14,7 @@ import { coldCheckOfOneRow, readColdLookup, writeColdLookup } from '../base/cold
 import type { ColdLookupResult } from '../base/cold-lookup.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { numberProblem } from '../base/field-problems.ts';
-import { findHead, liveHead, putHead } from './stream-state.ts';
+import { findHead, putHead } from './stream-state.ts';
 
 /**
  * The outcome depends only on the stream's head and on shard time, so early, duplicate and outdated commands are
@@ -50,7 +51,7 @@ function apply(context: ApplyContext, command: CollectStream): CommandResult {
   removeRow(context, namespaces.streamByName, reminderKey(command), tombstone);
   const before = found.value;
   if (before === undefined) return { kind: 'nothing' };
-  const head = liveHead(context, before) ?? { ...before, isDeleted: true, first: before.next };
+  const head = headAt(before, context.retentionMs) ?? { ...before, isDeleted: true, first: before.next };
   // A stream that is still live is re-indexed with its current expiry.
   putHead(context, command.name, { head, wasLiving: false }, revision);
   return { kind: 'nothing' };

@@ -36,7 +36,9 @@ export function findHead(context: ApplyContext, name: string, cold: ColdLookupRe
 
 /** Returns the head unless the stream is missing, deleted or expired. */
 export function liveHead(context: ApplyContext, head: StreamHead | undefined): StreamHead | undefined {
-  return headAt(head, context.state.timeMs);
+  const live = headAt(head, context.state.timeMs);
+  // Commands store this head, which makes its trimming permanent.
+  return live !== undefined && context.retentionMs < context.state.timeMs ? headAt(head, context.retentionMs) : live;
 }
 
 export function putStreamRow(context: ApplyContext, key: Uint8Array, value: Uint8Array, revision: Revision): void {

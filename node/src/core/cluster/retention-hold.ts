@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides whether data may be deleted because of its age. A cluster cannot distinguish a clock that has jumped ahead
+// from a long downtime, so it holds retention after both. The map records a recent time at which the cluster was
+// running. Every thread can therefore detect a jump on its own, even before the meta group has recorded the hold.
+
+export interface ClusterClock {
+  /** A recent time at which the cluster was running. Only a correction lowers it. */
+  readonly recordedMs: number;
+  /** Set after a large jump from `fromMs`. The cluster has run for `ranMs` since. */
+  readonly hold?: { readonly fromMs: number; readonly ranMs: number } | undefined;
+  /** The time of the last correction, and the total by which all corrections have lowered the cluster's time. */
+  readonly correction?: { readonly atMs: number; readonly offsetMs: number } | undefined;
+}
+
+type MapClock = { readonly clock?: ClusterClock | undefined } | undefined;
+
+/** A clock that is further than this ahead of the recorded time holds retention. */
+export const largeJumpMs: number = 24 * 3_600_000;
+
+/** A hold ends after this much running time. */
+export const holdMs: number = 3 * 24 * 3_600_000;
+
+const skewMarginMs = 60_000;
+
+/** Returns whether a recorded time is later than skew between synchronized clocks can explain. */
+export function isFuture(timeMs: number, nowMs: number): boolean {
+  return timeMs > nowMs + skewMarginMs;
+}
+
+/** Returns the time at which retention is held, which is the last one before the jump. Undefined if it is not held. */
+export function retentionHeldAtMs(map: MapClock, nowMs: number, shardTimeMs = 0): number | undefined {
+  if (map?.clock === undefined) return undefined;
+  const { recordedMs, hold } = map.clock;
+  const hasJumped = nowMs - recordedMs > largeJumpMs || isFuture(Math.max(recordedMs, shardTimeMs), nowMs);
+  if (hold === undefined && !hasJumped) return undefined;
+  return Math.min(hold?.fromMs ?? recordedMs, Math.floor(nowMs));
+}
+
+/** Returns whether deletions that depend on a wall clock must wait. */
+export function isRetentionHeld(map: MapClock, nowMs: number): boolean {
+  return retentionHeldAtMs(map, nowMs) !== undefined;
+}
+
+/** Returns the time at which age limits are evaluated for deletions. */
+export function retentionNowMs(map: MapClock, nowMs: number): number {
+  return retentionHeldAtMs(map, nowMs) ?? nowMs;
+}
+
+export function timeOffsetMs(map: MapClock): number {
+  return map?.clock?.correction?.offsetMs ?? 0;
+}

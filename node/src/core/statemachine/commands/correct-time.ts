@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { CommandSpec } from './base/command-spec.ts';
+import { numberProblem } from './base/field-problems.ts';
+
+/**
+ * Lowers shard time to the leader's clock, once for each correction in the cluster map. Only a map at `clockLevel` has
+ * corrections, so every node can decode this command.
+ */
+export interface CorrectTime {
+  readonly type: 'correctTime';
+  /** The offset in the cluster map. */
+  readonly offsetMs: number;
+}
+
+export const correctTime: CommandSpec<CorrectTime> = {
+  number: 90,
+  write: (writer, { offsetMs }) => void writer.varint(offsetMs),
+  read: (reader) => ({ type: 'correctTime', offsetMs: reader.varint() }),
+  problem: ({ offsetMs }) => numberProblem('offsetMs', offsetMs),
+  rows: () => [],
+  routingKeys: () => [],
+  coldCheck: undefined,
+  apply({ state, entryTimeMs }, { offsetMs }) {
+    const before = state.correction ?? { offsetMs: 0, epochOffsetMs: 0 };
+    if (offsetMs <= before.offsetMs) return { kind: 'nothing' };
+    // The target of a split or merge takes its time from its sources when it opens.
+    const aheadMs = state.fill === undefined ? Math.max(0, state.timeMs - entryTimeMs) : 0;
+    // T-I2: the sum of shard time and offset never decreases.
+    const loweredMs = Math.min(aheadMs, offsetMs - before.offsetMs);
+    state.timeMs -= loweredMs;
+    state.correction = { offsetMs, epochOffsetMs: before.epochOffsetMs + loweredMs };
+    state.generations = state.generations.map((one) => ({
+      ...one,
+      startedAtMs: Math.min(one.startedAtMs, state.timeMs),
+    }));
+    return { kind: 'nothing' };
+  },
+};

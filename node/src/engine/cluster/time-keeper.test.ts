@@ -1,0 +1,235 @@
+// SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
+import { defined } from '@shortlink/common/assert.ts';
+import { isText } from '@shortlink/common/shape.ts';
+import { expect, it } from 'vitest';
+import { MemoryBucket } from '../../../sim/object-store/memory-bucket.ts';
+import { keepAll } from '../../core/statemachine/rows/stream-retention.ts';
+import { createLink, deleteLink, linkOf, updateLink } from '../../core/statemachine/testing/commands.ts';
+import { appendStream, changeStream } from '../../core/statemachine/testing/stream-commands.ts';
+import { EventService } from '../../services/events/events.ts';
+import type { EventQuery } from '../../services/events/events.ts';
+import { jsonRecords } from '../../services/records/json-records.ts';
+import { newRecordStore } from '../../services/records/records.ts';
+import type { ChunkClusterOptions } from '../cold/testing/chunk-cluster.ts';
+import { rebuildContext, rebuildInMemory } from '../recovery/restore/testing/rebuild-in-memory.ts';
+import { linearizable, ReshardingCluster, splitAt, timeout } from '../resharding/testing/resharding-cluster.ts';
+
+const hourMs = 3_600_000;
+const dayMs = 24 * hourMs;
+const yearMs = 365 * dayMs;
+const accepted = { type: 'accepted' };
+const url = 'https://example.com/changed';
+const hot = { config: { eventsKeepMs: dayMs }, sealAfterBytes: 2 ** 30 };
+const cold: Partial<ChunkClusterOptions> = {
+  ...hot,
+  config: { ...hot.config, maxHotBytes: 2 ** 30 },
+  merges: { maxCandidates: 1, targetBytes: 2 ** 20 },
+  collector: { minAgeMs: 0, orphanMinAgeMs: hourMs },
+  work: { window: { lengthMs: dayMs, graceMs: 0, sweepEveryMs: 500 } },
+};
+
+async function run({ chunks }: ReshardingCluster, ms = 2500): Promise<void> {
+  const untilMs = chunks.cluster.nowMs + ms;
+  await chunks.until('the time has passed', () => chunks.cluster.nowMs > untilMs);
+}
+
+async function setClocks(cluster: ReshardingCluster, aheadMs: number): Promise<void> {
+  for (const i of cluster.chunks.nodes.keys()) cluster.chunks.cluster.aheadMsByNode.set(i, aheadMs);
+  await run(cluster);
+}
+
+function dataObjects({ chunks }: ReshardingCluster): string[] {
+  return chunks.objects('').filter((name) => !name.includes('/history/'));
+}
+
+function reasons({ node }: ReshardingCluster): string[] {
+  return node.engine.member.problems.all.map(({ reason }) => reason);
+}
+
+async function events(cluster: ReshardingCluster, query: Partial<EventQuery> = {}) {
+  const service = new EventService(cluster.dependencies, dayMs);
+  const page = await cluster.chunks.atRest(service.list({ limit: 100, ...query }, timeout));
+  return { ...page, subjects: page.events.map(({ subject }) => subject) };
+}
+
+/** Writes under a clock that is a year ahead, and then fixes the clock. */
+async function misdate(cluster: ReshardingCluster, code: string): Promise<void> {
+  await setClocks(cluster, yearMs);
+  await cluster.write(createLink(code));
+  await setClocks(cluster, 0);
+}
+
+it.each([
+  { tier: 'hot', options: hot },
+  { tier: 'cold', options: cold },
+])('a year’s jump deletes no $tier data, and its correction loses no write (T-I1)', async ({ tier, options }) => {
+  const cluster = await ReshardingCluster.start(options);
+  const { chunks } = cluster;
+  const upload = async (): Promise<void> => (tier === 'cold' ? cluster.upload() : undefined);
+  const expiresAtMs = chunks.cluster.nowMs + dayMs;
+  const reports = newRecordStore(cluster.dependencies, jsonRecords('sharedReport', isText));
+  await chunks.atRest(reports.put('kept', 'report', { ...timeout, expiresAtMs }));
+  await cluster.write(createLink('expiring', { expiresAtMs }), createLink('edited'), appendStream('log', ['old']));
+  await cluster.write(
+    updateLink('edited', { url }),
+    changeStream('log', 'keep', { retention: { ...keepAll, seconds: 3600 } }),
+  );
+  await upload();
+  await run(cluster);
+  const objects = dataObjects(cluster);
+  const before = await events(cluster);
+
+  await setClocks(cluster, yearMs);
+  expect(reasons(cluster)).toEqual(['RetentionHeld']);
+  expect(await cluster.read({ type: 'link', code: 'expiring' })).toMatchObject({ kind: 'gone' });
+  await cluster.write(createLink('misdated'), deleteLink('edited'), appendStream('log', ['new']));
+  await cluster.write({ type: 'expireLink', code: 'expiring' }, createLink('expiring', { reuseDeadCodes: true }));
+  await upload();
+  await run(cluster);
+  await cluster.complete(splitAt(1, 'm'));
+  await setClocks(cluster, 0);
+  expect(reasons(cluster)).toEqual(['ShardTimeAhead']);
+  expect(await cluster.admin({ type: 'confirmClock' })).toMatchObject({ type: 'refused' });
+
+  expect(await cluster.admin({ type: 'correctClock' })).toEqual(accepted);
+  await cluster.write(updateLink('misdated', { url }));
+  await upload();
+  await run(cluster);
+  expect(reasons(cluster)).toEqual([]);
+  expect(chunks.objects('')).toEqual(expect.arrayContaining(objects));
+  expect(await cluster.read({ type: 'link', code: 'expiring' })).toMatchObject({ link: { expiresAtMs } });
+  expect(await cluster.read({ type: 'link', code: 'misdated' })).toMatchObject({ link: { url } });
+  expect(await cluster.read({ type: 'linkHistory', code: 'edited' })).toMatchObject({ versions: { length: 3 } });
+  const trash = { type: 'trash', creatorId: undefined, sinceMs: 0, before: undefined, limit: 10 } as const;
+  expect(await chunks.atRest(cluster.shards.read(2, [trash], linearizable))).toMatchObject([
+    { removals: { length: 1 } },
+  ]);
+  const stream = await cluster.read({ type: 'stream', name: 'log', from: 1, maxBytes: 1000 });
+  expect(stream).toMatchObject({ head: { first: 1 }, batches: { length: 2 } });
+  expect(await chunks.atRest(reports.get('kept', linearizable))).toMatchObject({ value: 'report' });
+  expect((await events(cluster)).events.slice(0, 3)).toEqual(before.events);
+});
+
+it('old objects are kept after a real downtime until the clock is confirmed', async () => {
+  const cluster = await ReshardingCluster.start(cold);
+  for (const code of ['a', 'b']) {
+    await cluster.write(createLink(code));
+    await cluster.upload();
+    await run(cluster);
+  }
+  const objects = dataObjects(cluster);
+  const deleted = (): string[] => objects.filter((name) => cluster.chunks.bucket.head(name) === undefined);
+  await setClocks(cluster, yearMs);
+  await cluster.write(createLink('c'));
+  await run(cluster);
+  expect(deleted()).toEqual([]);
+  expect(await cluster.admin({ type: 'correctClock' })).toMatchObject({ type: 'refused' });
+  expect(await cluster.admin({ type: 'confirmClock' })).toEqual(accepted);
+  await cluster.chunks.until('a deletion', () => deleted().length > 0);
+  expect((await events(cluster)).subjects).toEqual(['c']);
+});
+
+it('the window survives a correction, although it contains checkpoints with future dates', async () => {
+  const cluster = await ReshardingCluster.start(cold);
+  await run(cluster);
+  const objects = dataObjects(cluster);
+  await setClocks(cluster, yearMs);
+  await cluster.write(createLink('a'));
+  await run(cluster);
+  await setClocks(cluster, 0);
+  await cluster.admin({ type: 'correctClock' });
+  await cluster.write(createLink('b'));
+  await run(cluster);
+  expect(cluster.chunks.objects('')).toEqual(expect.arrayContaining(objects));
+});
+
+it('a hold ends after three days of running time, across restarts and without counting downtime', async () => {
+  const cluster = await ReshardingCluster.start(hot);
+  const { cluster: engines } = cluster.chunks;
+  await setClocks(cluster, 5 * yearMs);
+  for (let shift = 0; shift < 6; shift++) {
+    expect(reasons(cluster)).toEqual(['RetentionHeld']);
+    await engines.pass(12 * hourMs);
+    await engines.run(10);
+    await engines.stop(0);
+    engines.nowMs += 12 * hourMs;
+    engines.start(0);
+    cluster.chunks.restarted(0);
+    await engines.run(30);
+  }
+  expect(reasons(cluster)).toEqual([]);
+});
+
+it('cursors miss no event across corrections, splits and restores (T-I2)', async () => {
+  const cluster = await ReshardingCluster.start(cold);
+  let { cursor } = await events(cluster);
+  const consume = async (from = cluster): Promise<string[]> => {
+    const page = await events(from, { cursor });
+    ({ cursor } = page);
+    return page.subjects;
+  };
+  for (const round of [1, 2]) {
+    await misdate(cluster, `a${round}`);
+    await cluster.upload();
+    await run(cluster);
+    expect(await consume()).toEqual([`a${round}`]);
+    const requests = [1, 2].map(async () => cluster.shards.admin({ type: 'correctClock' }, timeout));
+    expect(await cluster.chunks.atRest(Promise.all(requests))).toEqual([accepted, accepted]);
+    const sinceMs = cluster.chunks.cluster.nowMs;
+    if (round === 1) await cluster.complete(splitAt(1, 'm'));
+    const codes = [`b${round}`, `z${round}`, `c${round}`];
+    for (const code of codes) await cluster.write(createLink(code));
+    expect(await consume()).toEqual(codes);
+    expect((await events(cluster, { sinceMs })).subjects).toEqual(codes);
+  }
+  await run(cluster);
+  const { nowMs } = cluster.chunks.cluster;
+  const bucket = new MemoryBucket();
+  const context = { ...rebuildContext(cluster.chunks.bucket, nowMs), to: rebuildContext(bucket, nowMs).to };
+  const { platters } = await rebuildInMemory(context, 1, { copy: true });
+  const copy = await ReshardingCluster.start({ ...cold, bucket, platters, seed: 9 });
+  copy.chunks.cluster.nowMs = nowMs;
+  await copy.write(createLink('d'));
+  expect(await consume(copy)).toEqual(['d']);
+  expect(reasons(copy)).toEqual([]);
+});
+
+it('idempotency keys survive a correction, and then expire as usual', async () => {
+  const cluster = await ReshardingCluster.start(hot);
+  await misdate(cluster, 'a');
+  const command = createLink('b');
+  const first = await cluster.write(command);
+  await cluster.admin({ type: 'correctClock' });
+  expect(await cluster.write(command)).toEqual(first);
+  for (const code of ['c', 'd']) {
+    await cluster.chunks.cluster.pass(60_000);
+    const [result] = await cluster.write(createLink(code));
+    expect(linkOf(defined(result, 'result')).createdAtMs).toBeLessThanOrEqual(cluster.chunks.cluster.nowMs);
+  }
+  expect(await cluster.write(command)).toMatchObject([{ kind: 'taken' }]);
+});
+
+it('a node names its own wrong clock, and the others stay healthy', async () => {
+  const { chunks } = await ReshardingCluster.start({ nodes: 3 });
+  chunks.cluster.aheadMsByNode.set(2, 300_000);
+  await chunks.cluster.run(40);
+  const skewed = { reason: 'ClockSkewed', message: 'this node’s clock is 300 seconds ahead of the other nodes' };
+  expect(chunks.nodes.map(({ engine }) => engine.member.problems.all)).toEqual([[], [], [skewed]]);
+});
+
+it('below feature level 9, shard time that is ahead is reported, and can be corrected after the upgrade', async () => {
+  const cluster = await ReshardingCluster.start({ config: { supportedLevel: 8 } });
+  await misdate(cluster, 'a');
+  expect(cluster.map.clock).toBeUndefined();
+  expect(reasons(cluster)).toEqual(['ShardTimeAhead']);
+  expect(await cluster.admin({ type: 'correctClock' })).toMatchObject({
+    message: expect.stringContaining('--raise 9'),
+  });
+  await cluster.chunks.cluster.stop(0);
+  cluster.chunks.cluster.start(0, { supportedLevel: 9 });
+  cluster.chunks.restarted(0);
+  await cluster.chunks.until('level 9', () => cluster.node.engine.volume.map?.level === 9);
+  expect(await cluster.admin({ type: 'correctClock' })).toEqual(accepted);
+  expect(reasons(cluster)).toEqual([]);
+});
