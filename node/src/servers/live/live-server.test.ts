@@ -90,3 +90,11 @@ it('unknown paths and unsupported methods get the same errors as in the HTTP API
   ]);
   expect((await fetch(`${live.url}/x`)).status).toBe(404);
 });
+
+it('successful and failed responses return the request ID', async () => {
+  live = await startLive();
+  for (const query of ['key=k', 'key=']) {
+    const { headers } = await live.request(query, { headers: { 'x-request-id': 'trace-1' } });
+    expect(headers.get('x-request-id')).toBe('trace-1');
+  }
+});

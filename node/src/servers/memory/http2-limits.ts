@@ -2,13 +2,12 @@
 // Caps the connections and new streams of a thread's HTTP/2 ports. Node.js reports neither the incomplete headers of a
 // connection, nor a stream before it has created it, and it frees rejected streams only at the end of the event loop's
 // turn. A stream takes a few bytes on the wire, so one turn could otherwise create any number of them.
-import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
+import { onServerStream } from '@shortlink/proto/server-streams.ts';
+import type { StartedStream } from '@shortlink/proto/server-streams.ts';
 import type { OnDropped } from '../../telemetry/overload-metrics.ts';
 import { connectionsWithin } from './http-limits.ts';
 
-const streamStarted = 'http2.server.stream.start';
 /** The objects of a stream and its call. */
 const streamBytes = 8192;
 /** The minimum is enough for 1,000 ordinary calls. */
@@ -17,6 +16,7 @@ const perTurn = { minBytes: 12 * 2 ** 20, shareOfSpare: 1 / 4 };
 export class Http2Limits {
   readonly #memory: { readonly spareBytes: number };
   readonly #onDropped: OnDropped;
+  readonly #unsubscribe: () => void;
   #connections = 0;
   /** The streams that were opened in this turn. */
   #openedBytes = 0;
@@ -24,7 +24,7 @@ export class Http2Limits {
   constructor(memory: { readonly spareBytes: number }, onDropped: OnDropped) {
     this.#memory = memory;
     this.#onDropped = onDropped;
-    subscribe(streamStarted, this.#onStream);
+    this.#unsubscribe = onServerStream(this.#onStream);
   }
 
   /** Closes the new connection if there is no memory for it. */
@@ -38,11 +38,10 @@ export class Http2Limits {
   }
 
   stop(): void {
-    unsubscribe(streamStarted, this.#onStream);
+    this.#unsubscribe();
   }
 
-  readonly #onStream = (message: unknown): void => {
-    const { stream, headers } = message as { stream: ServerHttp2Stream; headers: IncomingHttpHeaders };
+  readonly #onStream = ({ stream, headers }: StartedStream): void => {
     if (this.#openedBytes === 0) setImmediate(() => (this.#openedBytes = 0));
     this.#openedBytes += streamBytes;
     for (const name in headers) this.#openedBytes += name.length + String(headers[name]).length;

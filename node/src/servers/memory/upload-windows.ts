@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Gives uploads a large HTTP/2 flow control window within a memory budget. A call that is not being read still receives
 // its whole window, which no reservation covers, and the setting applies to every call on the connection.
-import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import type { Http2Session, IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
+import type { Http2Session, ServerHttp2Stream } from 'node:http2';
+import { onServerStream } from '@shortlink/proto/server-streams.ts';
 
-const streamStarted = 'http2.server.stream.start';
 const uploadPath = '/shortlink.streams.v1.StreamService/AppendLarge';
 const defaultWindowBytes = 65_535;
 
@@ -50,8 +49,7 @@ export function widenUploadWindows(windowBytes: number, budgetBytes: number): ()
     connections.set(session, connection);
     return connection;
   };
-  const onStream = (message: unknown): void => {
-    const { stream, headers } = message as { stream: ServerHttp2Stream; headers: IncomingHttpHeaders };
+  return onServerStream(({ stream, headers }) => {
     if (stream.session === undefined) return;
     const connection = connections.get(stream.session) ?? open(stream.session);
     const isUpload = headers[':path'] === uploadPath;
@@ -66,7 +64,5 @@ export function widenUploadWindows(windowBytes: number, budgetBytes: number): ()
     if (isUpload) connection.uploads++;
     if (connection.isWide || connection.isChanging) charged.add(stream);
     update(connection);
-  };
-  subscribe(streamStarted, onStream);
-  return () => unsubscribe(streamStarted, onStream);
+  });
 }
