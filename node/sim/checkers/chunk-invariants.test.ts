@@ -7,10 +7,16 @@ import { ChunkInvariants } from './chunk-invariants.ts';
 import { Violations } from './violations.ts';
 
 /** Each state lists the objects of one generation. An object that is no longer listed becomes garbage. */
-function countViolations(states: readonly (readonly string[])[]): number {
+function countViolations(states: readonly (readonly string[])[], isRestored: boolean): number {
   const violations = new Violations();
   const promises = { redundancy: 0, minAgeUs: 0 };
-  const checker = new ChunkInvariants(new World({ seed: 1 }), { bucket: new MemoryBucket(), violations, promises });
+  const clusterId = isRestored ? 'successor' : undefined;
+  const checker = new ChunkInvariants(new World({ seed: 1 }), {
+    bucket: new MemoryBucket(),
+    violations,
+    promises,
+    clusterId,
+  });
   for (const [index, names] of states.entries()) {
     const unlinked = (states[index - 1] ?? []).filter((name) => !names.includes(name));
     checker.check(1, index, {
@@ -25,6 +31,7 @@ function countViolations(states: readonly (readonly string[])[]): number {
 it.each([
   { name: 'is retired twice', states: [[], ['a'], ['a', 'b']], violations: 1 },
   { name: 'is retired to two objects at once', states: [[], ['a', 'b']], violations: 1 },
+  { name: 'is first seen as two objects', states: [['a', 'b']], violations: 1 },
   { name: 'is retired again after a restore', states: [['a'], ['a', 'b']], violations: 1 },
   { name: 'is rewritten as two objects', states: [[], ['a'], ['b', 'c']], violations: 0 },
   { name: 'is restored as two objects', states: [['b', 'c']], violations: 0 },
@@ -44,6 +51,6 @@ it.each([
     ],
     violations: 0,
   },
-])('a generation that $name', ({ states, violations }) => {
-  expect(countViolations(states)).toBe(violations);
+])('a generation that $name', ({ name, states, violations }) => {
+  expect(countViolations(states, name.includes('restore'))).toBe(violations);
 });

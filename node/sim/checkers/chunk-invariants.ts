@@ -191,7 +191,7 @@ export class ChunkInvariants {
   /** Checks the records that a replica has after it applied the log up to `index`. */
   check(shard: ShardId, index: number, records: LifecycleRecords): void {
     // A restored shard inherits its first records. Their garbage is treated as infinitely old.
-    const isInherited = !this.#shards.has(shard);
+    const isInherited = this.#clusterId !== undefined && !this.#shards.has(shard);
     const atUs = isInherited ? Number.NEGATIVE_INFINITY : this.#world.nowUs;
     const history = this.#historyOf(shard);
     const names = namesOf(records);
