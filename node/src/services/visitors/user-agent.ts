@@ -32,7 +32,10 @@ export const userAgentMaxLength = 320;
  * those applications, the pattern matches only the fetcher's User-Agent header.
  */
 const previewFetchers =
-  /facebookexternalhit|facebot|twitterbot|slackbot|slack-imgproxy|discordbot|telegrambot|linkedinbot|pinterestbot|redditbot|skypeuripreview|microsoftpreview|bingpreview|snap url preview|mattermost-bot|embedly|iframely|vkshare|cardyb|mastodon\/|^whatsapp\/|^synapse/i;
+  /facebookexternalhit|facebot|twitterbot|slackbot|slack-imgproxy|discordbot|telegrambot|linkedinbot|pinterestbot|redditbot|skypeuripreview|microsoftpreview|bingpreview|snap url preview|mattermost-bot|embedly|iframely|vkshare|cardyb|mastodon\/|^whatsapp\/|^viber$|^synapse/i;
+
+/** Samsung's SMS application fetches previews with the exact header of a desktop browser from 2013. */
+const samsungMessages = 'Mozilla/5.0 (X11; Ubuntu; Linux i686; rv:24.0) Gecko/20100101 Firefox/24.0';
 
 /** Word, Excel and Outlook fetch a clicked link themselves, before they open the browser. */
 const officeFetchers =
@@ -72,7 +75,7 @@ export function mayBeAutomatic({ kind, isAmbiguous }: UserAgent): boolean {
 export function classifyUserAgent(header: string): UserAgent {
   const text = header.slice(0, userAgentMaxLength);
   if (text === '') return { kind: 'person' };
-  if (previewFetchers.test(text)) return { kind: 'preview' };
+  if (previewFetchers.test(text) || text === samsungMessages) return { kind: 'preview' };
   if (httpClients.test(text)) return { kind: 'person', browser: 'HTTP client' };
   if (ambiguousClients.test(text)) return { kind: 'person', browser: 'HTTP client', isAmbiguous: true };
   const resemblesBot = isbot(text);

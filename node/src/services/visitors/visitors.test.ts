@@ -28,6 +28,9 @@ test.each([
   [userAgents.googlebot, 'bot', undefined, undefined],
   ['curl/8.5.0 uptime-monitor', 'bot', undefined, undefined],
   [userAgents.slack, 'preview', undefined, undefined],
+  ['Mozilla/5.0 (X11; Ubuntu; Linux i686; rv:24.0) Gecko/20100101 Firefox/24.0', 'preview', undefined, undefined],
+  ['Mozilla/5.0 (X11; Ubuntu; Linux i686; rv:128.0) Gecko/20100101 Firefox/128.0', 'person', 'desktop', 'Firefox'],
+  ['Viber', 'preview', undefined, undefined],
   ['WhatsApp/2.23.20.0 A', 'preview', undefined, undefined],
   ['facebookexternalhit/1.1 (+http://www.facebook.com/externalhit_uatext.php)', 'preview', undefined, undefined],
 ])('classifies the user agent "%s" as a %s', (userAgent, kind, device, browser) => {
