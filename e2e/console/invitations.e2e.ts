@@ -53,9 +53,9 @@ test(
     for (const name of ['marketing', 'Invite']) await press(admin, name);
     const invitation = await takeUrl(admin);
 
-    // Like a mail scanner, the phone opens the page first.
+    // Like a mail scanner, the phone opens the page first. A mail filter has encoded its URL.
     const phone = await open();
-    await phone.goto(invitation);
+    await phone.goto(invitation.replace('#', '%23'));
     await capture(phone, 'join', 'Welcome, Ann Lee');
     const ann = await open(new URL(invitation).hash.slice(1));
     await accept(ann);

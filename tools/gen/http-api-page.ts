@@ -15,6 +15,7 @@ each operation that returns a result as \`api.OPERATION_ID()\`.
 
 - Authenticate with \`Authorization: Bearer TOKEN\`.
 - Request bodies are uncompressed \`application/json\` in UTF-8. Unknown fields are rejected.
+- Responses are UTF-8. If your HTTP library needs a charset in \`Content-Type\`, send \`Accept: application/json; charset=utf-8\`.
 - Responses may gain fields, so clients must ignore those that they do not know.
 - [Errors](errors.md) have a [Problem](#problem) body (RFC 9457).
 - A read that returns an \`ETag\` honors \`If-None-Match\` (304) and \`If-Match\` (412).

@@ -16,6 +16,7 @@ import type { OnDropped } from '../../telemetry/overload-metrics.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import { isConsolePath } from '../console/console-site.ts';
 import type { ConsoleResponse, ConsoleSite } from '../console/console-site.ts';
+import { repairedLocation } from '../console/escaped-fragment.ts';
 import { UnsentResponses } from '../memory/unsent-responses.ts';
 import { apiCorsHeaders, preflightHeaders } from '../shared/cors.ts';
 import { endResponse } from '../shared/end-response.ts';
@@ -34,12 +35,14 @@ import type { RequestServices } from '../shared/served-request.ts';
 import { sessionTokenOf } from './access/session-cookie.ts';
 import { apiHandlers } from './handlers.ts';
 import type { ApiServices } from './handlers.ts';
+import { asksForCharset } from './request/accept.ts';
 import { audited, isAudited } from './request/audited-requests.ts';
 import { readJsonBody } from './request/body.ts';
 import type { JsonBody } from './request/body.ts';
 import type { DescribeChange, Handlers } from './request/handler.ts';
 import { invoke } from './request/invoke.ts';
 import type { ApiResponse } from './request/invoke.ts';
+import { withCharset } from './request/json-charset.ts';
 import { RequestAuthentication } from './request/request-authentication.ts';
 import { credentialsOf } from './request/request-credentials.ts';
 import { newRouter } from './request/router.ts';
@@ -139,7 +142,7 @@ export class ApiServer {
     metrics.add('shortlink_node_api_requests_total', 1, { transport: 'http', outcome });
     metrics.observe('shortlink_node_api_request_seconds', (performance.now() - startMs) / 1000, { transport: 'http' });
     served.finish('http', result.status);
-    this.#send(served, result);
+    this.#send(served, asksForCharset(message.headers.accept) ? withCharset(result) : result);
   }
 
   /** `isPage` is true if the request comes from an origin that CORS allows. */
@@ -148,6 +151,8 @@ export class ApiServer {
     if (isPage && message.method === 'OPTIONS')
       return { status: 204, headers: preflightHeaders(methods, message.headers) };
     const { path, query } = requestTarget(message.url ?? '/');
+    const location = repairedLocation(path, query);
+    if (location !== undefined) return { status: 302, headers: { location } };
     if (isConsolePath(path)) return this.#serveConsole(served, path);
     if (isScimPath(path)) return serveScim(this.#options, served);
     const other = this.#serveOtherApi?.(path, served);

@@ -133,3 +133,19 @@ test('stalled anonymous forms are disconnected, and keep no other request out', 
   await expect.poll(async () => (await yourls(create)).status, { timeout: 4000 }).toBe(200);
   expect(sockets.some(({ destroyed }) => !destroyed)).toBe(true);
 });
+
+test('JSON responses and errors name their charset, which the HTTP API does only on request', async () => {
+  const { seed, send, yourls, shlink } = await startCompatibleApi();
+  await seed('menu', 0, { title: 'Menü' });
+  const get = async (code: string, accept: string) =>
+    send(`/api/v1/links/${code}`, { headers: { authorization: `Bearer ${apiToken}`, accept } });
+  for (const code of ['menu', 'café']) {
+    const responses = [
+      await shlink('GET', `/short-urls/${code}`),
+      await yourls({ action: 'expand', shorturl: code }),
+      await get(code, 'application/json; charset=UTF-8'),
+    ];
+    for (const { headers } of responses) expect(headers.get('content-type')).toMatch(/json; charset=utf-8$/);
+  }
+  expect((await get('menu', 'application/json')).headers.get('content-type')).toBe('application/json');
+});

@@ -8,6 +8,7 @@ import { mayUseCookies } from '../../shared/cors.ts';
 import { HttpError } from '../../shared/error-body.ts';
 import { checkHost, checkOrigin } from '../../shared/host-check.ts';
 import type { ApiServerOptions } from '../api-server.ts';
+import { withCharset } from '../request/json-charset.ts';
 import { Exchange } from './exchange.ts';
 import { serveShlink } from './serve-shlink.ts';
 import { serveYourls } from './serve-yourls.ts';
@@ -26,7 +27,7 @@ export function compatibleApis(enabled: readonly string[]): NonNullable<ApiServe
       throw new HttpError('noSuchResource', `this API is disabled; add ${name} to the option api.compatibility`);
     if (!services.authenticator.isConfigured) rejectOtherSites(services, served.message);
     const exchange = new Exchange(services, handlers, served);
-    return name === 'yourls' ? serveYourls(exchange) : serveShlink(exchange);
+    return (name === 'yourls' ? serveYourls(exchange) : serveShlink(exchange)).then(withCharset);
   };
 }
 

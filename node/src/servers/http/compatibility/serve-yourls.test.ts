@@ -118,7 +118,8 @@ test('expand and url-stats take a code or a short URL of any domain, and XML kee
       link: { clicks },
     });
   expect((await yourls({ action: 'expand', shorturl: 'a/b', format: 'simple' })).body).toBe(url);
-  expect((await yourls({ action: 'expand', shorturl: 'a/b', format: '' })).body).toContain(
+  expect((await yourls({ action: 'expand', shorturl: 'a/b', format: '' })).body).toBe(url);
+  expect((await yourls({ action: 'expand', shorturl: 'a/b', format: 'xml' })).body).toContain(
     '<longurl>https://example.org/?a=1&amp;b=2</longurl><title>&lt;/title&gt;\uFFFD</title>',
   );
 });

@@ -21,8 +21,9 @@ export async function serveYourls(exchange: Exchange): Promise<ApiResponse> {
   const fields = new Map<string, string>();
   const add = (encoded: string): void => {
     // The format is read first, because it also applies to an error in another parameter.
-    const format = /(?:^|&)format=(\w+)/.exec(encoded)?.[1];
-    if (format !== undefined) fields.set('format', format);
+    const format = /(?:^|&)format(?:=(\w*)|&|$)/.exec(encoded);
+    // Unlike other parameters, an empty format differs from a missing one: YOURLS treats it as `simple`.
+    if (format !== null) fields.set('format', format[1] ?? '');
     for (const [name, value] of parseFields(encoded)) if (value.trim() !== '') fields.set(name, value.trim());
     // A script with a caller's choice of callback would defeat the Content-Security-Policy of the console.
     if (fields.get('format') === 'jsonp') throw new ServiceError('invalid', 'JSONP is not supported; use format=json');

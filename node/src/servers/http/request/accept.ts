@@ -13,3 +13,8 @@ export function prefersPlainText(accept: string | undefined): boolean {
   const json = weights.get('application/json') ?? weights.get('application/*') ?? weights.get('*/*') ?? 0;
   return (weights.get('text/plain') ?? 0) > json;
 }
+
+/** Whether the client asks for a charset on JSON, as in `Accept: application/json; charset=utf-8`. */
+export function asksForCharset(accept: string | undefined): boolean {
+  return accept !== undefined && /json\s*;\s*charset="?utf-8/i.test(accept);
+}
