@@ -128,9 +128,11 @@ export async function send(node: TestNode, request: ApiRequest): Promise<unknown
 }
 
 async function call({ api, live }: TestNode, { method, path, headers, body }: ApiRequest): Promise<ApiResponse> {
+  // A token would take precedence over the session.
+  const credentials = headers?.['cookie'] === undefined ? asAdmin : {};
   const response = await fetch(`${path.startsWith('/streams/') ? live : api}${path}`, {
     method,
-    headers: { ...(body === undefined ? {} : { 'content-type': 'application/json' }), ...asAdmin, ...headers },
+    headers: { ...(body === undefined ? {} : { 'content-type': 'application/json' }), ...credentials, ...headers },
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     signal: AbortSignal.timeout(timeoutMs),
   });

@@ -10,6 +10,8 @@ import type { Query } from './questions.ts';
 
 const url = 'https://example.com/';
 const team = 'invited';
+/** `writeScimUsers` later deactivates Kim. */
+const keyHolders = ['kay', 'kim'];
 
 /** The invited people who later use single sign-on. Dan's address is not verified, so he gets a second entry. */
 export const invitedAccounts = {
@@ -49,9 +51,10 @@ async function writeAddressKey(node: TestNode, name: string): Promise<Query> {
 /** Invites people with and without an earlier key or a later single sign-on, and leaves one invitation unused. */
 export async function writeInvitations(node: TestNode): Promise<Query[]> {
   await put(node, `teams/${team}`, {});
-  const queries = [await writeAddressKey(node, 'kim'), await writeAddressKey(node, 'newsletter')];
-  for (const name of ['ida', 'kim', ...Object.keys(invitedAccounts)]) {
-    const { userId, token } = await (name === 'kim' ? inviteKeyHolder : invite)(node, name);
+  const queries: Query[] = [];
+  for (const name of [...keyHolders, 'newsletter']) queries.push(await writeAddressKey(node, name));
+  for (const name of ['ida', ...keyHolders, ...Object.keys(invitedAccounts)]) {
+    const { userId, token } = await (keyHolders.includes(name) ? inviteKeyHolder : invite)(node, name);
     const browser = new SignInClient(node.api);
     assert.equal(await browser.accept(token), 204);
     const key = await browser.createKey(`laptop of ${name}`);
