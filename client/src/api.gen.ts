@@ -2604,6 +2604,7 @@ export interface NewInvitation {
 }
 
 export interface NewLink {
+  /** The destination, or `alias-of:CODE` for an alias of a link on the same domain. */
   readonly url: string;
   /** Generated if omitted. */
   readonly code?: string;

@@ -33,6 +33,7 @@ import {
   reshardingLevel,
   roomLevel,
   importUpdateLevel,
+  linkAliasLevel,
   reportUpdateLevel,
   reuseLevel,
   creationOrderLevel,
@@ -189,6 +190,7 @@ export const features = {
     feature: 'imports that update links',
     page: 'import.md#correct-an-import',
   },
+  linkAliases: { level: linkAliasLevel, feature: 'aliases of links', page: 'links.md#aliases' },
   secretImportCodes: {
     level: importUpdateLevel,
     feature: 'separate codes for imported rows with a password or visit limit',

@@ -183,6 +183,9 @@ export const importUpdateLevel = 8;
 /** From this level on, a link records that an import wrote it, and whether it was edited since. */
 export const importMarkLevel = 9;
 
+/** From this level on, a link can be an alias of another. */
+export const linkAliasLevel = 9;
+
 /** From this level on, clicks are stored as combinations, in segments and rows (docs/spec/clicks.md). */
 export const clickLevel = 6;
 

@@ -54,7 +54,7 @@ export const link = z
 
 export const newLink = z
   .strictObject({
-    url,
+    url: url.describe('The destination, or `alias-of:CODE` for an alias of a link on the same domain.'),
     code: linkCode.optional().describe('Generated if omitted.'),
     domain: z.string().optional().describe('The name of a configured domain. It is appended to the code as @DOMAIN.'),
     codeLength: z.int().optional().meta({

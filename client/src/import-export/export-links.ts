@@ -3,6 +3,7 @@
 import type { ExportedLink, Methods } from '../api.gen.ts';
 import { booleanOptionNames, hasBooleanRestriction } from '../boolean-options.gen.ts';
 import { splitCode } from '../codes.ts';
+import { isAliasUrl } from '../link-aliases.gen.ts';
 import { originalsCell, originalsHeading, textHeadings } from './fields/converted-text.ts';
 import { csvLine, guarded } from './formats/csv.ts';
 
@@ -103,7 +104,7 @@ const writers: Readonly<Record<ExportFormat, Writer>> = {
     header: csvLine(['Long URL', 'Short code', 'Domain', 'Title', 'Tags']),
     line: (link) =>
       // Shlink would keep the apostrophe that guards a formula.
-      isRestricted(link) || [link.code, link.url ?? ''].some((text) => guarded(text) !== text)
+      isRestricted(link) || isAliasUrl(link.url) || [link.code, link.url ?? ''].some((text) => guarded(text) !== text)
         ? undefined
         : csvLine([link.url, splitCode(link.code).path, link.domain, link.title, link.tags?.join('|')]),
   },

@@ -2,6 +2,7 @@
 // Identifies a link at the top of its screen, with its status and actions.
 import type { Api } from '@shortlink/client';
 import { splitCode } from '@shortlink/client/codes.ts';
+import { isAliasUrl } from '@shortlink/client/link-aliases.gen.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { defaultHost, shortUrl } from '../addresses/short-url.ts';
@@ -23,6 +24,7 @@ import { Menu } from '../ui/menu.tsx';
 import type { MenuItem } from '../ui/menu.tsx';
 import { Time } from '../ui/time.tsx';
 import { tintOf } from '../ui/tint.ts';
+import { AliasDialog, AliasList } from './aliases.tsx';
 
 export function LinkHeader({
   link,
@@ -71,6 +73,7 @@ export function LinkHeader({
               · Owned by <OwnerName id={creatorId} />
             </>
           )}
+          <AliasList link={link} />
         </small>
       </div>
       {!isDeleted && (
@@ -79,7 +82,7 @@ export function LinkHeader({
           <Button icon="qr" onClick={showQr}>
             QR code
           </Button>
-          <OpenButton link={link} isPreview={obstacle !== undefined || link.maxVisits !== undefined} />
+          <OpenButton link={link} isPreview={!isAliasUrl(url) && (obstacle ?? link.maxVisits) !== undefined} />
           {menu}
         </div>
       )}
@@ -126,6 +129,11 @@ function actionsOf(
       label: disabled ? 'Enable' : 'Disable',
       icon: disabled ? 'check' : 'block',
       onSelect: async () => setDisabled([link], !disabled),
+    },
+    !isAliasUrl(link.url) && {
+      label: 'Add alias',
+      icon: 'plus',
+      onSelect: () => show(<AliasDialog link={link} onClose={onClose} />),
     },
     duplicate,
     block,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
+import { isAliasUrl } from '@shortlink/client/link-aliases.gen.ts';
 import type { VNode } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { shortUrl, withoutScheme } from '../addresses/short-url.ts';
@@ -24,6 +25,7 @@ import { Icon } from '../ui/icon.tsx';
 import { useTitle } from '../ui/layout.tsx';
 import { Empty, Loaded, Notice } from '../ui/states.tsx';
 import { Tabs } from '../ui/tabs.tsx';
+import { AliasStatistics } from './aliases.tsx';
 import { LinkHeader } from './link-header.tsx';
 
 const tabs = ['analytics', 'settings', 'history'] as const;
@@ -100,6 +102,7 @@ function Details(state: LinkState): VNode {
 }
 
 function Analytics({ link, removal }: LinkState): VNode {
+  if (isAliasUrl(link.url)) return <AliasStatistics link={link} />;
   if (removal?.action === 'deleted')
     return (
       <Empty icon="chart" title="No statistics in the trash">

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows a destination as a short text and chips for its campaign.
+import { aliasedPath, isAliasUrl } from '@shortlink/client/link-aliases.gen.ts';
 import type { VNode } from 'preact';
 import { withoutScheme } from '../addresses/short-url.ts';
 import { readableUrl } from '../text/readable-url.ts';
@@ -11,7 +12,9 @@ export function DestinationText({ url }: { readonly url: string }): VNode {
   return (
     <span class="destination truncate muted" title={readableUrl(url)}>
       <Icon name="redirect" />
-      {withoutScheme(readableUrl(untagged(url))).replace(/^www\./, '')}
+      {isAliasUrl(url)
+        ? `Alias of /${aliasedPath(url)}`
+        : withoutScheme(readableUrl(untagged(url))).replace(/^www\./, '')}
     </span>
   );
 }

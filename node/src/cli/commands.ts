@@ -50,6 +50,7 @@ import { exportCommand } from './commands/import-export/export.ts';
 import { importCommand } from './commands/import-export/import.ts';
 import { banAdd, banList, banRemove } from './commands/links/ban.ts';
 import { domainAdd, domainList, domainRemove, domainUpdate } from './commands/links/domain.ts';
+import { linkAlias } from './commands/links/link-alias.ts';
 import { linkCheck } from './commands/links/link-check.ts';
 import { linkBlock, linkTransfer, linkUnblock } from './commands/links/link-control.ts';
 import { linkHistory, linkPurge, linkRestore, linkTrash } from './commands/links/link-history.ts';
@@ -101,6 +102,7 @@ export const shortlink: Program = {
     linkTrash,
     eventsCommand,
     linkPurge,
+    linkAlias,
     linkTransfer,
     linkBlock,
     linkUnblock,

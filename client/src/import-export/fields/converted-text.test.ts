@@ -24,6 +24,7 @@ test.each([
   ['1/2', '01/02/27'],
   ['2024-03-10', '3/10/2024'],
   ['2024-03-10', '45361'],
+  ['12:30', '1899-12-30T12:30:00.000'],
   ['true', 'WAHR'],
 ])('restores %s from %s', (original, cell) => {
   expect(codesOf(original, cell)).toEqual([original, original]);

@@ -81,7 +81,8 @@ function roundingOf(cell: string): number {
 
 /** A spreadsheet reorders the parts of a date, adds the missing ones, and names the month in its own language. */
 function isDateOf(parts: readonly number[], cell: string): boolean {
-  const remaining = [...datePartsOf(cell)];
+  // A workbook stores a time of day as a time on the day zero of its calendar.
+  const remaining = [...datePartsOf(cell.replace(/^1899-12-3[01]/, ''))];
   const words = wordsOf(cell).filter((word) => !monthName.test(word) && !/^(?:t|z|[ap]m)$/i.test(word));
   if (words.length > 1 || words.some((word) => !foreignMonth.test(word))) return false;
   const missing = parts.filter((part) => {

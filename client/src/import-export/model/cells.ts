@@ -27,7 +27,7 @@ export function isNullLiteral(text: string): boolean {
 }
 
 export function isAbsoluteUrl(text: string): boolean {
-  return /^(?:[a-z][a-z\d+.-]{0,30}:\/\/|mailto:|tel:)\S/i.test(text);
+  return /^(?:[a-z][a-z\d+.-]{0,30}:\/\/|mailto:|tel:|alias-of:)\S/i.test(text);
 }
 
 /** Whether a text without a scheme begins with a host. `v1.2` and `page.html` do not. */

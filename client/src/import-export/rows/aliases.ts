@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Resolves links whose destination is another short link. The cluster rejects such a destination because it could form
 // a loop, so these rows wait until all others are imported, and then get the destination of the link that they name.
+// A row with `alias-of:` also waits for its target, but keeps its destination.
 import type { ImportedLink, ImportResult, Link, Methods } from '../../api.gen.ts';
 import { hasBooleanRestriction } from '../../boolean-options.gen.ts';
 import { joinCode } from '../../codes.ts';
+import { aliasedPath, isAliasUrl } from '../../link-aliases.gen.ts';
 import { relativeProblem, unknownOrigin } from '../fields/destinations.ts';
 import { pathCode } from '../fields/link-names.ts';
 import { excerpt } from '../model/source.ts';
@@ -65,6 +67,7 @@ export class Aliases {
   }
 
   #namedBy({ url = '', domain }: ImportedLink, isOwnHost: boolean): string | undefined {
+    if (isAliasUrl(url)) return joinCode(aliasedPath(url), domain);
     const host = /^https?:\/\/([^/?#]*)/i.exec(url)?.[1];
     const configured = host === undefined ? undefined : this.#domains.of(host);
     if ((configured === undefined && !isOwnHost && !url.startsWith('/')) || !URL.canParse(url, unknownOrigin))
@@ -84,6 +87,10 @@ export class Aliases {
   /** Yields the waiting rows in order. `find` returns the link that has a code, or why there is none. */
   async *resolved(find: (code: string) => Promise<Target | string>): AsyncGenerator<readonly LinkRow[]> {
     for (const [row, named] of this.#waiting) {
+      if (named !== undefined && isAliasUrl(row.link.url)) {
+        yield [await this.#unlessContested(row, named, find)];
+        continue;
+      }
       const target = await this.#follow(row, find, 0);
       if (named === undefined) yield [row];
       else if (typeof target === 'string')
@@ -105,6 +112,15 @@ export class Aliases {
     }
   }
 
+  /** A new alias must not lead to an unrelated link that has the code of its target. */
+  async #unlessContested(row: Row, target: string, find: (code: string) => Promise<Target | string>): Promise<LinkRow> {
+    if (!this.#contested.has(target)) return row;
+    const existing = await find(codeOf(row.link) ?? '');
+    if (typeof existing !== 'string' && existing.url === row.link.url) return row;
+    const message = `the row is an alias of ${excerpt(target)}, which was not imported with that code`;
+    return { line: row.line, status: 'invalid', message };
+  }
+
   /** Returns where a row leads in the end, or why it cannot be imported. */
   async #follow(row: Row, find: (code: string) => Promise<Target | string>, hops: number): Promise<Target | string> {
     const [own, code] = [targetOf(row.link), this.#waiting.get(row)];
@@ -117,6 +133,7 @@ export class Aliases {
     const target = next ? await this.#follow(next, find, hops + 1) : (this.#targets.get(code) ?? (await find(code)));
     if (next === undefined) this.#targets.set(code, target);
     if (typeof target === 'string') return next ? target : `${subject}, which cannot be read: ${target}`;
+    if (isAliasUrl(target.url)) return `${subject}, which is an alias`;
     // A copy would outlive an expiry, and have its own visits.
     if (target.isRestricted)
       return `${subject}, which is disabled or has a password, a confirmation, dates or a visit limit`;

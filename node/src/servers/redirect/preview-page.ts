@@ -8,7 +8,7 @@ import type { Resolution } from '../../services/links/visit/redirect.ts';
 import { escapeMarkup } from './page-template.ts';
 import type { Page } from './page-template.ts';
 import type { Slot } from './slot.ts';
-import { rawPathOf } from './target.ts';
+import { relativeUrlOf } from './target.ts';
 
 /** Returns the path of the link whose preview the request asks for, if its domain has preview pages. */
 export function previewedPath({ path, domain, form }: Slot): string | undefined {
@@ -19,7 +19,7 @@ export function previewedPath({ path, domain, form }: Slot): string | undefined 
 export function previewPage({ code, resolution }: Match, head: string): Page | undefined {
   const urls = publicDestinations(resolution);
   if (urls.length === 0) return undefined;
-  const href = escapeMarkup(shortUrlOf(code, head));
+  const href = escapeMarkup(relativeUrlOf(encodeURI(splitCode(code).path), head));
   return {
     icon: 'arrow',
     title: 'previewTitle',
@@ -40,11 +40,4 @@ function publicDestinations(link: Resolution): readonly string[] {
 function destinationMarkup(url: string): string {
   const [, start = '', host = '', rest = url] = /^([^:]+:\/\/(?:[^/?#]*@)?)([^/?#]*)(.*)$/.exec(url) ?? [];
   return `<p class="url" translate="no">${escapeMarkup(start)}<strong>${escapeMarkup(host)}</strong>${escapeMarkup(rest)}</p>`;
-}
-
-/** Returns the link's URL with the visitor's query. It is relative, because a proxy may have removed a path prefix. */
-function shortUrlOf(code: string, head: string): string {
-  const root = '../'.repeat(rawPathOf(head).split('/').length - 1) || './';
-  const [, query = ''] = /^[^ ]+ [^ ?]*(\?[^ ]*)/.exec(head) ?? [];
-  return root + encodeURI(splitCode(code).path) + Buffer.from(query, 'latin1').toString();
 }

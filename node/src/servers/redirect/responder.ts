@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Looks up the link of each request on a connection, and chooses the response.
 import type { Socket } from 'node:net';
+import { unescape } from 'node:querystring';
 import { joinCode } from '@shortlink/common/domains.ts';
+import { aliasedPath, isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { isRedirectStatus, uncachedOptionOf } from '@shortlink/common/link-attributes.ts';
 import type { ConditionalLink } from '../../core/statemachine/reads/resolution.ts';
 import { fallbackRevision } from '../../services/click-storage/click-series.ts';
 import { isCodePath } from '../../services/links/fields/link-codes.ts';
-import { findLink } from '../../services/links/visit/find-link.ts';
+import { findLink, isAlias } from '../../services/links/visit/find-link.ts';
 import type { LinkQuery, Match } from '../../services/links/visit/find-link.ts';
 import { acceptsForm } from '../../services/links/visit/link-gate.ts';
 import type { GateOutcome, LinkGate } from '../../services/links/visit/link-gate.ts';
@@ -21,7 +23,7 @@ import type { MissLimiter } from './miss-limiter.ts';
 import { previewedPath, previewPage } from './preview-page.ts';
 import type { Responses } from './responses.ts';
 import type { Slot } from './slot.ts';
-import { rawPathOf } from './target.ts';
+import { rawPathOf, relativeUrlOf } from './target.ts';
 import { textOf } from './visit-queue.ts';
 import type { RequestHead, VisitedLink } from './visit-queue.ts';
 import type { VisitorPages } from './visitor-pages.ts';
@@ -139,6 +141,7 @@ export class Responder {
       const page = previewPage(match, head);
       if (page === undefined)
         return isTemplate ? this.#notFound(slot) : this.#respond(slot, usual.code, usual.resolution);
+      if (isAlias(match.resolution)) return this.#forward(slot, match.resolution.url, '', '+');
       count('preview');
       this.#send(slot, responses.preview(pages.render(page, head), slot));
     });
@@ -151,6 +154,7 @@ export class Responder {
     // known to be a miss.
     if (misses !== undefined && this.#rejectIfBlocked(slot)) return;
     if ((resolution.kind === 'found' || resolution.kind === 'stale') && slot.form === undefined) {
+      if (isAliasUrl(resolution.url)) return this.#forward(slot, resolution.url, remainder);
       const response =
         resolution.kind === 'found'
           ? responses.redirect(resolution.url, resolution.expiresAtMs, slot.close)
@@ -166,6 +170,30 @@ export class Responder {
     if (resolution.kind === 'gone') return this.#gone(slot, code, resolution);
     if (resolution.kind === 'unavailable') return this.#withoutRedirect(slot, resolution);
     this.#notFound(slot, resolution.kind === 'notFound' && resolution.reason === 'blocked' ? 'blocked' : undefined);
+  }
+
+  /**
+   * Redirects a visitor of an alias to the short URL of its target, where the visit is checked and counted. That URL is
+   * resolved first, because a longer code or a repair could lead it to another link, or back to an alias.
+   */
+  #forward(slot: Slot, url: string, remainder = '', suffix = ''): void {
+    const { batcher, count, responses } = this.#context;
+    const target = aliasedPath(url);
+    const domain = slot.domain?.name;
+    const rawPath = remainder === '' ? encodeURI(target) : `${encodeURI(target)}/${remainder}`;
+    const path = unescape(rawPath)
+      .normalize()
+      .replace(/(?<!\/)\/+$/, '');
+    const query = { path, rawPath, domain, ignoresCase: this.#ignoresCase(slot), exact: undefined };
+    findLink(batcher, query, ({ code, resolution }) => {
+      if (this.#socket.destroyed) return;
+      if (resolution.kind === 'unavailable') return this.#withoutRedirect(slot, resolution);
+      const response = responses.temporaryRedirect(relativeUrlOf(rawPath + suffix, textOf(slot.head)), slot);
+      if (code !== joinCode(target, domain) || isAlias(resolution) || response === undefined)
+        return this.#notFound(slot);
+      count('found');
+      this.#send(slot, response);
+    });
   }
 
   #notFound(slot: Slot, reason?: 'blocked' | 'scheduled'): void {
@@ -192,6 +220,7 @@ export class Responder {
     const finish = (outcome: GateOutcome): void => {
       if (outcome.kind === 'gone') return this.#gone(slot, code, outcome);
       if (outcome.kind !== 'redirect') return this.#withoutRedirect(slot, outcome);
+      if (isAliasUrl(outcome.destination)) return this.#forward(slot, outcome.destination, remainder);
       const response = isRedirectStatus(status)
         ? responses.redirect(outcome.url, link.expiresAtMs, slot.close, status)
         : responses.temporaryRedirect(outcome.url, slot, ageMs);

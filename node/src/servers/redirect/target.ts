@@ -34,6 +34,18 @@ export function rawPathOf(head: string): string {
   return /^[^ ]+ (?:https?:\/\/[^/? ]+)?\/([^? ]*)/i.exec(head)?.[1] ?? '';
 }
 
+/**
+ * Returns the URL of an encoded path on the request's domain, with the visitor's query. It is relative, because a proxy
+ * may have removed a path prefix.
+ */
+export function relativeUrlOf(path: string, head: string): string {
+  const root = '../'.repeat(rawPathOf(head).split('/').length - 1) || './';
+  const [, query = ''] = /^[^ ]+ [^ ?]*(\?[^ ]*)/.exec(head) ?? [];
+  return (
+    root + path + query.replaceAll(/[\u007F-\u00FF]/g, (byte) => `%${byte.charCodeAt(0).toString(16).toUpperCase()}`)
+  );
+}
+
 /** No code ends with a slash, so `/hello/` can only mean `/hello`. Users and some programs add the trailing slash. */
 function withoutTrailingSlashes(text: string): string {
   let end = text.length;

@@ -171,6 +171,7 @@ export const linkOperations: readonly LinkOperation[] = [
   http('importLinks', 'create', async (api, target) => api.importLinks({ body: { links: [fresh(target)] } })),
   http('change', 'create', async (api, target) => api.change({ body: [{ createLink: fresh(target) }] })),
   http('updateLink', 'write', async (api, { code }) => api.updateLink({ code, body: { url } })),
+  http('createLink', 'write', async (api, { code }) => api.createLink({ body: { url: `alias-of:${code}` } })),
   importUpdate('', 'updated'),
   importUpdate('-gone', 'restored'),
   http('deleteLink', 'write', async (api, { code }) => api.deleteLink({ code })),

@@ -30,6 +30,8 @@ export type ImportLinks = (links: readonly ImportedLink[], options: ImportOption
 
 /** The maximum number of planning rounds. */
 const roundsMax = 3;
+/** The kinds of error that reject one row, and not the request. */
+const rowErrors = new Set(['forbidden', 'invalid', 'preconditionFailed']);
 
 export function newImportLinks(dependencies: CreateContext & FinderDependencies): ImportLinks {
   const context = { ...dependencies, finder: new LinkFinder(dependencies, dependencies.policy.codeLength) };
@@ -143,9 +145,10 @@ async function permitted(context: CreateContext, plans: readonly Plan[], options
     // A removed link can be restored, so its last state counts.
     const state = create?.link ?? create?.versions[0]?.link;
     return {
-      link: { code, creatorId: state?.creatorId ?? actor?.creatorId, attributes: state },
+      link: { code, url: state?.url, creatorId: state?.creatorId ?? actor?.creatorId, attributes: state },
       actor,
       isImport: true,
+      mayPrecedeTarget: options.dryRun === true || create?.removal !== undefined,
     };
   });
   const errors = await creationErrors(context, creations, options);
@@ -155,7 +158,7 @@ async function permitted(context: CreateContext, plans: readonly Plan[], options
   return plans.map((plan) => {
     const { code = '', create, message } = plan;
     const error = create && errors[next++];
-    if (error?.kind === 'forbidden') return { status: 'invalid', message: error.message };
+    if (error !== undefined && rowErrors.has(error.kind)) return { status: 'invalid', message: error.message };
     if (error !== undefined) throw error;
     if (create?.link === undefined) return plan;
     const { warnings } = withSpellingWarning(withWarnings(context.policy, { ...create.link, code }, true), spellings);
@@ -170,7 +173,7 @@ async function permittedUpdate(context: CreateContext, plan: Plan, options: Impo
     await checkReplacement(context, plan.replace, options);
   } catch (thrown) {
     const error = asServiceError(thrown);
-    if (error.kind !== 'forbidden' && error.kind !== 'invalid') throw error;
+    if (!rowErrors.has(error.kind)) throw error;
     return { status: 'invalid', message: error.message };
   }
   return withNotes(plan, plan.message, ...(withWarnings(context.policy, plan.replace.after).warnings ?? []));

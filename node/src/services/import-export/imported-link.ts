@@ -16,7 +16,7 @@ import { isRemoval } from '../../core/statemachine/rows/link-history.ts';
 import type { LinkAction, LinkVersion } from '../../core/statemachine/rows/link-history.ts';
 import { expiredUrlOf } from '../../core/statemachine/rows/link-row.ts';
 import type { DeadReason, Link } from '../../core/statemachine/rows/link.ts';
-import { checkUrl } from '../links/fields/allowed-urls.ts';
+import { checkLinkUrl, checkUrl } from '../links/fields/allowed-urls.ts';
 import { checkAttributes } from '../links/fields/check-attributes.ts';
 import { checkNewCode } from '../links/fields/link-codes.ts';
 import { checkHost } from '../links/fields/link-domains.ts';
@@ -162,7 +162,7 @@ export function lacksHash({ hasPassword, passwordHash }: ImportedState): boolean
 function linkOf({ policy }: CreateContext, state: ImportedState, row: ImportedLink & Pick<Link, 'creatorId'>): Link {
   if (state.url === undefined) throw invalid('url is required');
   if ((state.expiresAtMs ?? 0) < 0) throw invalid('a time must not be before 1970');
-  const url = checkUrl(state.url, policy.destinations);
+  const url = checkLinkUrl(state.url, policy.destinations);
   const given = { ...state, importedVisits: row.importedVisits, origin: encodeOrigin(row) };
   const attributes = checkAttributes(given, policy.destinations);
   return {

@@ -3,8 +3,11 @@
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { aliasedPath, aliasUrl, isAliasUrl } from '@shortlink/common/link-aliases.ts';
+import { asServiceError } from '../../shared/result-errors.ts';
 import { describeCharacter } from './describe-character.ts';
 import type { HostLists } from './host-lists.ts';
+import { isCodePath, normalizeCode } from './link-codes.ts';
 
 export interface DestinationPolicy {
   /** Schemes without the colon, in lower case. */
@@ -30,6 +33,25 @@ export type Destination =
  */
 const controlCharacter = /\p{Cc}/u;
 const tooLong = `must be at most ${limits.urlMaxBytes} bytes`;
+
+/** Like `checkUrl` for the field `url` of a link, which can also make it an alias. @throws ServiceError invalid */
+export function checkLinkUrl(url: string, policy: DestinationPolicy): string {
+  if (isAliasUrl(url)) {
+    const path = normalizeCode(aliasedPath(url.trim()));
+    if (isCodePath(path)) return aliasUrl(path);
+    throw new ServiceError('invalid', 'an alias must name a code on its own domain, as in alias-of:menu', {
+      field: 'url',
+    });
+  }
+  try {
+    return checkUrl(url, policy);
+  } catch (error) {
+    const { message, field, reason } = asServiceError(error);
+    if (reason !== 'ownHost') throw error;
+    const advice = 'to give a link another code, create an alias with the URL alias-of:CODE';
+    throw new ServiceError('invalid', `${message}; ${advice}`, { field, reason });
+  }
+}
 
 /** Returns the normalized URL. @throws ServiceError invalid if it is not an allowed destination */
 export function checkUrl(url: string, policy: DestinationPolicy, field = 'url'): string {

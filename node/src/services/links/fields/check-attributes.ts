@@ -23,7 +23,7 @@ import type { CallOptions } from '../../../ports/shards.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { requireLevel } from '../../shared/require-level.ts';
 import { statusConflict } from '../../shared/result-errors.ts';
-import { checkUrl } from './allowed-urls.ts';
+import { checkLinkUrl, checkUrl } from './allowed-urls.ts';
 import type { DestinationPolicy } from './allowed-urls.ts';
 import { isPasswordHash } from './passwords.ts';
 import type { PasswordChange } from './passwords.ts';
@@ -63,7 +63,7 @@ export function checkAttributes(
 
 /** Validates a stored link again, because the policy may have changed. @throws ServiceError invalid */
 export function checkDestinations(link: Link, policy: DestinationPolicy): void {
-  checkUrl(link.url, policy);
+  checkLinkUrl(link.url, policy);
   withCheckedUrls(link, policy);
 }
 

@@ -6,6 +6,7 @@
 // Without a quorum, a miss is only known to have been true some time ago. A template or a lower-case code may then
 // still redirect, with that age, but every other outcome is `unavailable`.
 import { joinCode } from '@shortlink/common/domains.ts';
+import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { acceptsRemainder, remainderOf } from '@shortlink/common/url-template.ts';
 import { isCodePath } from '../fields/link-codes.ts';
 import { pastedCode } from './pasted-code.ts';
@@ -66,6 +67,10 @@ export function findLink(lookups: Lookups, given: LinkQuery, done: (match: Match
   }
 }
 
+export function isAlias(resolution: Resolution): resolution is Resolution & { readonly url: `alias-of:${string}` } {
+  return 'url' in resolution && isAliasUrl(resolution.url);
+}
+
 /** Proxies and base URLs that end with a slash add these. */
 function withoutLeadingSlashes(query: LinkQuery): LinkQuery {
   return { ...query, path: query.path.replace(/^\/+/, ''), rawPath: query.rawPath.replace(/^(?:\/|%2f)+/i, '') };
@@ -116,9 +121,9 @@ function firstMatch(candidates: readonly Candidate[], query: LinkQuery): Match |
 
 function matchOf({ code, kind, isFirstSegment }: Candidate, resolution: Resolution, query: LinkQuery): Match {
   if (!isFirstSegment || resolution.kind === 'unavailable') return { code, resolution };
-  if (resolution.kind !== 'conditional' || !acceptsRemainder(resolution.options))
-    return kind === 'prefix' ? notFound : { code, resolution };
-  const remainder = remainderOf(query.rawPath, resolution.options);
+  const options = resolution.kind === 'conditional' ? resolution.options : {};
+  if (!acceptsRemainder(options) && !isAlias(resolution)) return kind === 'prefix' ? notFound : { code, resolution };
+  const remainder = remainderOf(query.rawPath, options);
   if (remainder === undefined) return notFound;
   // A repair drops the `)` of `docs/)`, but must not drop the search term of `find/<div>`.
   const isPunctuation = kind !== 'prefix' && !/\/.*[\p{L}\p{N}]/su.test(query.path);

@@ -15,7 +15,7 @@ import { checkRevision } from '../../shared/check-revision.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { requestDedup, writeOptionalNumber, writeOptionalText } from '../../shared/idempotency-keys.ts';
 import type { Keyed } from '../../shared/idempotency-keys.ts';
-import { checkUrl } from '../fields/allowed-urls.ts';
+import { checkLinkUrl } from '../fields/allowed-urls.ts';
 import { checkAttributes, checkValidity } from '../fields/check-attributes.ts';
 import { knownCode } from '../fields/link-codes.ts';
 import { storedExpiry } from '../fields/link-fields.ts';
@@ -51,7 +51,7 @@ export function updateCommand(
   }
   const code = knownCode(given);
   checkRevision(ifRevision);
-  const url = changes.url === undefined ? undefined : checkUrl(changes.url, context.policy.destinations);
+  const url = changes.url === undefined ? undefined : checkLinkUrl(changes.url, context.policy.destinations);
   const expiresAtMs = typeof expiry === 'number' ? storedExpiry(expiry, context.clock.nowMs(), changes) : expiry;
   checkValidity({ validFromMs: changes.validFromMs, expiresAtMs });
   const canonical = new ByteWriter().text('updateLink').text(code);

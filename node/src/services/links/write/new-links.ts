@@ -20,7 +20,7 @@ import {
   writeOptionalText,
 } from '../../shared/idempotency-keys.ts';
 import type { RequestKey } from '../../shared/idempotency-keys.ts';
-import { checkUrl } from '../fields/allowed-urls.ts';
+import { checkLinkUrl } from '../fields/allowed-urls.ts';
 import { checkAttributes, checkValidity } from '../fields/check-attributes.ts';
 import { checkNewCode } from '../fields/link-codes.ts';
 import { checkHost } from '../fields/link-domains.ts';
@@ -42,7 +42,7 @@ export interface CheckedLink extends Omit<NewLink, LinkAttributeName | 'password
 /** @throws ServiceError invalid */
 export function checkNewLink({ policy, clock }: CreateContext, link: NewLink, actor?: Caller): CheckedLink {
   const { codeLength, creatorId = actor?.creatorId } = link;
-  const url = checkUrl(link.url, policy.destinations);
+  const url = checkLinkUrl(link.url, policy.destinations);
   const domain = link.domain === undefined ? defaultDomain : checkHost(link.domain, 'domain');
   const code = link.code === undefined ? undefined : checkNewCode(joinCode(link.code, domain));
   if (codeLength !== undefined) checkCodeLength(codeLength);

@@ -7,6 +7,7 @@
 // disagree. Links that are disabled or removed count as if they redirected, because their owners can revive them.
 import { defined } from '@shortlink/common/assert.ts';
 import { defaultDomain, splitCode } from '@shortlink/common/domains.ts';
+import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { acceptsRemainder } from '@shortlink/common/url-template.ts';
 import type { LinkPolicy } from '../fields/link-fields.ts';
 import { findLink } from '../visit/find-link.ts';
@@ -77,7 +78,7 @@ function affectedPaths(policy: LinkPolicy, code: string): readonly LinkQuery[] {
 function resolutionOf(holder: Holder | undefined): Resolution {
   if (holder === undefined) return unused;
   if (holder.isBlocked) return blocked;
-  return holder.link !== undefined && acceptsRemainder(holder.link) ? template : plain;
+  return holder.link !== undefined && (acceptsRemainder(holder.link) || isAliasUrl(holder.link.url)) ? template : plain;
 }
 
 function matchingCode(query: LinkQuery, resolve: (code: string) => Resolution): string {

@@ -6,6 +6,7 @@
 // - Only administrators are exempt from the creators and reserved codes of a domain.
 // - A *confined* writer, which may change only its own links, cannot divert a path of another owner's link, or of a
 //   blocked one (`path-owners.ts`).
+// - An alias leads to an ordinary link that the writer may change (`alias-rules.ts`).
 // - A change that makes a link redirect again is checked like a new link, including all of its destinations.
 // - A disabled link passes visitors on to its repair, such as `wiki` for `wiki.`, but a deleted or expired one does not.
 //   Removing it can therefore divert a path too.
@@ -14,6 +15,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { attributesOf } from '@shortlink/common/link-attributes.ts';
 import { acceptsRemainder } from '@shortlink/common/url-template.ts';
 import type { PathOptions } from '@shortlink/common/url-template.ts';
@@ -34,17 +36,20 @@ import { asServiceError } from '../../shared/result-errors.ts';
 import { checkDestinations } from '../fields/check-attributes.ts';
 import { anonymousCreatorId } from '../fields/link-fields.ts';
 import { pastedCode } from '../visit/pasted-code.ts';
+import { aliasErrors, checkAliasChange } from './alias-rules.ts';
+import type { Alias } from './alias-rules.ts';
 import { checkNotBanned, checkPlacement } from './brand-rules.ts';
 import { holderOf, readHolders } from './code-holders.ts';
 import type { Holder } from './code-holders.ts';
 import type { CreateContext } from './new-links.ts';
 import { divertedCodes, matchesOneCase, relatedCodes } from './path-owners.ts';
 
-interface Creation {
+interface Creation extends Pick<Alias, 'mayPrecedeTarget'> {
   readonly link: {
     /** Undefined if the code will be generated, in which case `domain` names its domain. */
     readonly code?: string | undefined;
     readonly domain?: string | undefined;
+    readonly url?: string | undefined;
     readonly creatorId?: string | undefined;
     readonly attributes?: PathOptions | undefined;
   };
@@ -104,14 +109,15 @@ export function checkTransfer(
   checkPlacement(currentMap(dependencies.shards), { code: undefined, domain: splitCode(code).domain, creatorId });
 }
 
-/** Returns, for each new link, the error that rejects it. Only the custom codes of confined writers need reads. */
+/** Returns, for each new link, the error that rejects it. Only aliases and confined writers' custom codes need reads. */
 export async function creationErrors(
   context: CreateContext,
   creations: readonly Creation[],
   options: CallOptions,
 ): Promise<readonly (ServiceError | undefined)[]> {
   const claims = new Map<number, Claim>();
-  const errors = creations.map(({ link, actor, isImport = false }, index) => {
+  const aliases = new Map<number, Alias>();
+  const errors = creations.map(({ link, actor, isImport = false, mayPrecedeTarget }, index) => {
     const { code, attributes = {}, creatorId = anonymousCreatorId } = link;
     const domain = code === undefined ? link.domain : splitCode(code).domain;
     const { isExempt, owns } = writerOf(actor, isImport ? undefined : creatorId);
@@ -124,12 +130,18 @@ export async function creationErrors(
     }
     if (owns !== undefined && code !== undefined && relatedCodes(context.policy, code).length > 0)
       claims.set(index, { code, owns, by: 'creation' });
+    if (isAliasUrl(link.url)) aliases.set(index, { url: link.url, domain, owns, isImport, mayPrecedeTarget });
     return undefined;
   });
+  if (aliases.size > 0) {
+    const found = await aliasErrors(context, [...aliases.values()], options).catch(asServiceError);
+    for (const [i, index] of [...aliases.keys()].entries())
+      errors[index] = found instanceof ServiceError ? found : found[i];
+  }
   if (claims.size === 0) return errors;
   try {
     const holders = await holdersAround(context, [...claims.values()], options);
-    for (const [index, claim] of claims) errors[index] = diversionError(context, claim, holders);
+    for (const [index, claim] of claims) errors[index] ??= diversionError(context, claim, holders);
   } catch (error) {
     for (const index of claims.keys()) errors[index] = asServiceError(error);
   }
@@ -152,14 +164,15 @@ export async function checkTransaction(
     return checkUpdates(context, updates, options);
   }
   const attributes = updates.reduce((all, update) => ({ ...all, ...update.attributes }), created.attributes ?? {});
-  const link = { ...created, attributes: attributesOf(attributes) };
+  const url = updates.findLast((update) => update.url !== undefined)?.url ?? created.url;
+  const link = { ...created, url, attributes: attributesOf(attributes) };
   const [error] = await creationErrors(context, [{ link, actor: options.actor }], options);
   if (error !== undefined) throw error;
 }
 
 /**
- * Checks the updates that one request makes to one link. The link is read only if they could revive it, or give a
- * template to a code with capitals. @throws ServiceError
+ * Checks the updates that one request makes to one link. The link is read only if they could revive it, make it an
+ * alias, or give a template to a code with capitals. @throws ServiceError
  */
 export async function checkUpdates(
   context: CreateContext,
@@ -258,6 +271,7 @@ function writerOf(actor: Caller | undefined, creatorId = ''): Writer {
 
 function dependsOnLink({ policy }: CreateContext, update: UpdateLink): boolean {
   const { code, disabled, expiresAtMs, attributes = {} } = update;
+  if (isAliasUrl(update.url)) return true;
   if (disabled === false || expiresAtMs !== undefined || attributes.expiredUrl) return true;
   if ((attributes.validFromMs ?? attributes.maxVisits) !== undefined) return true;
   return acceptsRemainder(attributes) && matchesOneCase(policy, code);
@@ -277,6 +291,8 @@ async function checkChange(context: CreateContext, change: Change, options: Call
   const { code, creatorId } = after;
   const { domain } = splitCode(code);
   const { owns } = writer;
+  if (isAliasUrl(after.url) && (after.url !== before.link.url || endsRemoval))
+    await checkAliasChange(context, before.link.url, { url: after.url, domain, owns }, options);
   if (owns !== undefined && acceptsRemainder(after) && !acceptsRemainder(before.link))
     checkTemplateCode(context, code, after);
   const nowMs = context.clock.nowMs();

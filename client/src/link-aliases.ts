@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+// Adds and lists the aliases of a link.
+import type { Link, Methods } from './api.gen.ts';
+import { defaultDomain, splitCode } from './codes.ts';
+import { aliasUrl } from './link-aliases.gen.ts';
+
+type Target = Pick<Link, 'code' | 'creatorId'>;
+
+/** Creates an alias at `path` on the domain of the target, and for its owner. */
+export async function addAlias(api: Methods, { code, creatorId }: Target, path: string): Promise<Link> {
+  const target = splitCode(code);
+  return api.createLink({ body: { url: aliasUrl(target.path), code: path, domain: target.domain, creatorId } });
+}
+
+/** `complete` is false if the search index may lack some aliases, or if there are more than 100. */
+export async function listAliases(
+  api: Methods,
+  code: string,
+  options?: { signal: AbortSignal },
+): Promise<{ readonly links: readonly Link[]; readonly complete: boolean }> {
+  const { path, domain = defaultDomain } = splitCode(code);
+  const { links, complete, nextCursor } = await api.searchLinks({ url: aliasUrl(path), domain, limit: 100 }, options);
+  return { links, complete: complete && nextCursor === undefined };
+}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, test } from 'vitest';
+import { userAgents } from '../harness/user-agents.ts';
+import { adminToken, useSite } from './testing/site.ts';
+import { capture, expectText, field, press, signIn } from './testing/steps.ts';
+
+const site = useSite({ authentication: true, set: ['links.publicUrl=https://go.example.com'] });
+const url = 'https://example.com/menu';
+
+/** Returns the response of the short URL to which the alias redirects. */
+async function visitAlias(): Promise<Response> {
+  const request = { redirect: 'manual', headers: { 'user-agent': userAgents.chrome } } as const;
+  const alias = await fetch(`${site.cluster.node(0).redirect}/mneu?table=4`, request);
+  return fetch(new URL(String(alias.headers.get('location')), alias.url), request);
+}
+
+test("an alias rescues a misprint, within its target's limit and statistics", async () => {
+  await site.api.createLink({ body: { code: 'menu', url, maxVisits: 1, forwardQuery: true } });
+  const page = await site.open();
+  await signIn(page, adminToken);
+  await field(page, 'Long URL').fill('https://go.example.com/menu');
+  await press(page, 'Shorten');
+  await expectText(page, 'create an alias');
+  await page.evaluate("location.assign('#/links/menu')");
+  await expectText(page, 'Owned by');
+  await press(page, 'More actions');
+  await page.getByRole('menuitem', { name: 'Add alias' }).click();
+  await field(page, 'Code').fill('https://go.example.com/mneu');
+  await press(page, 'Add alias');
+  await capture(page, 'link-aliases', 'Aliases:');
+  await page.getByRole('link', { name: /mneu/ }).click();
+  await capture(page, 'link-alias', 'This link is an alias');
+
+  expect((await visitAlias()).headers.get('location')).toBe(`${url}?table=4`);
+  expect((await visitAlias()).status).toBe(410);
+  await expect.poll(async () => (await site.api.getClicks({ code: 'menu' })).total, { timeout: 30_000 }).toBe(1);
+  expect(await site.api.getClicks({ code: 'mneu' })).toMatchObject({ total: 0 });
+});

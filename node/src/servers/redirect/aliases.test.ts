@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, test } from 'vitest';
+import { browser, callOptions, outcomeOf, startRedirects } from './testing/redirect-fixture.ts';
+
+const url = 'alias-of:menu';
+
+test('an alias forwards the path, the query and a preview, and only its target counts the visit', async () => {
+  const { create, visit, counted } = await startRedirects({ domain: { previewPage: true } });
+  await create('menü', { forwardPath: true });
+  await create('mneu', { url: 'alias-of:menü' });
+  await create('a/b', { url: 'alias-of:men%C3%BC' });
+  expect(await visit('/mneu?qr&q=é')).toBe('302 ./men%C3%BC?qr&q=%C3%A9');
+  expect(await visit('/mneu/x/y%20z')).toBe('302 ../../men%C3%BC/x/y%20z');
+  expect(await visit('/a/b')).toBe('302 ../men%C3%BC');
+  expect(await visit('/mneu+')).toBe('302 ./men%C3%BC+');
+  await visit('/men%C3%BC');
+  expect(counted).toEqual(['menü']);
+});
+
+test("an alias's own password is checked first", async () => {
+  const { create, get, post } = await startRedirects();
+  await create('menu');
+  await create('mneu', { url, password: 'secret' });
+  expect(await get('/mneu', ...browser)).toContain('type="password"');
+  expect(outcomeOf(await post('/mneu', 'password=secret'))).toBe('303 ./menu');
+});
+
+test('an alias never leads to a link with a longer code, or back to itself through a repair', async () => {
+  const { create, visit, links } = await startRedirects();
+  await create('menu', { forwardPath: true });
+  await create('menu/other');
+  await create('mneu', { url });
+  await create('inc.');
+  await create('inc', { url: 'alias-of:inc.' });
+  await links.update('inc.', { disabled: true }, callOptions);
+  for (const path of ['/mneu/other', '/mneu/%6Fther/', '/mneu/../inc', '/inc', '/inc.'])
+    expect(await visit(path), path).toBe('404');
+});
+
+test('no create, update or restore makes a chain', async () => {
+  const { create, links } = await startRedirects();
+  await create('menu');
+  await create('a', { url });
+  await expect(create('b', { url: 'alias-of:a' })).rejects.toThrow('itself an alias');
+  await expect(create('b', { url: 'alias-of:b' })).rejects.toThrow('does not exist');
+  await expect(create('b', { url: 'alias-of:menu@other.example' })).rejects.toThrow('its own domain');
+  await expect(create('b', { expiredUrl: url })).rejects.toThrow('scheme');
+  await expect(links.update('menu', { url }, callOptions)).rejects.toThrow('cannot become an alias');
+  await links.update('a', { url: 'https://example.org/' }, callOptions);
+  await expect(links.restore('a', callOptions)).rejects.toThrow('cannot become an alias');
+});
+
+test('an alias requires feature level 9', async () => {
+  const { create, shards } = await startRedirects();
+  shards.level = 8;
+  await create('menu');
+  await expect(create('a', { url })).rejects.toThrow('feature level 9');
+});

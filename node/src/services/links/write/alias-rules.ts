@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// Keeps aliases from forming chains: the target must already exist and not be an alias, and an ordinary link never
+// becomes one. Reusing the code of a removed link bypasses this, so the redirect server checks each target again.
+import { joinCode } from '@shortlink/common/domains.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { features } from '@shortlink/common/features.ts';
+import { aliasedPath, isAliasUrl } from '@shortlink/common/link-aliases.ts';
+import type { CallOptions } from '../../../ports/shards.ts';
+import type { ServiceDependencies } from '../../shared/dependencies.ts';
+import { requireLevel } from '../../shared/require-level.ts';
+import { readHolders } from './code-holders.ts';
+import type { Holder } from './code-holders.ts';
+
+export interface Alias {
+  readonly url: string;
+  readonly domain: string | undefined;
+  /** Set if the writer may change only some links. */
+  readonly owns: ((creatorId: string) => boolean) | undefined;
+  /** An import also copies the aliases of deleted links. */
+  readonly isImport?: boolean;
+  /** Whether the target may be missing, because an import has not written it yet. */
+  readonly mayPrecedeTarget?: boolean | undefined;
+}
+
+/** Returns, for each alias, the error that rejects its target. @throws ServiceError */
+export async function aliasErrors(
+  dependencies: ServiceDependencies,
+  aliases: readonly Alias[],
+  options: CallOptions,
+): Promise<readonly (ServiceError | undefined)[]> {
+  await requireLevel(dependencies, features.linkAliases, options);
+  const holders = await readHolders(dependencies, aliases.map(targetOf), options);
+  return aliases.map((alias) => targetError(alias, holders.get(targetOf(alias))));
+}
+
+/** @throws ServiceError */
+export async function checkAliasChange(
+  dependencies: ServiceDependencies,
+  formerUrl: string,
+  alias: Alias,
+  options: CallOptions,
+): Promise<void> {
+  if (!isAliasUrl(formerUrl))
+    throw invalid('an existing link cannot become an alias, because it may have aliases of its own');
+  const [error] = await aliasErrors(dependencies, [alias], options);
+  if (error !== undefined) throw error;
+}
+
+function targetOf({ url, domain }: Alias): string {
+  return joinCode(aliasedPath(url), domain);
+}
+
+function targetError(alias: Alias, holder: Holder | undefined): ServiceError | undefined {
+  const { owns, isImport, mayPrecedeTarget } = alias;
+  const target = `the link "${targetOf(alias)}"`;
+  if (holder === undefined) return mayPrecedeTarget === true ? undefined : invalid(`${target} does not exist`);
+  const { link, removal } = holder;
+  if (owns !== undefined && (link === undefined || !owns(link.creatorId)))
+    return new ServiceError('forbidden', `${target} is not yours, so you cannot give it an alias`, { field: 'url' });
+  if (holder.isBlocked && isImport !== true) return invalid(`${target} is blocked`);
+  if (isAliasUrl(link?.url)) return invalid(`${target} is itself an alias; use "${aliasedPath(link.url)}" instead`);
+  return isImport !== true && (link === undefined || removal === 'deleted')
+    ? invalid(`${target} was removed`)
+    : undefined;
+}
+
+function invalid(message: string): ServiceError {
+  return new ServiceError('invalid', message, { field: 'url' });
+}
