@@ -357,6 +357,13 @@ describe('an update that keeps edits', () => {
     });
   });
 
+  test('notices an edit that did not advance the modification time', async () => {
+    const { createdAtMs, updatedAtMs } = await links.create({ code: 'a', url }, options);
+    await changes.redirected('a');
+    const exported = { ...row, createdAtMs, updatedAtMs, source: { isExport: true } };
+    expect(await one(exported, keep)).toMatchObject({ status: 'conflict' });
+  });
+
   test('recognizes a link from below feature level 9 by its imported total', async () => {
     shards.level = 8;
     await all(['a', 'b'].map((code) => ({ code, url, clicks: 1 })));

@@ -5,7 +5,7 @@
 // A row of an export identifies its link by the creation time, and its version by the modification time. For any other
 // row, the link's import mark shows whether it has been edited since its last import.
 import { originalCreationMs, originalUpdateMs } from '@shortlink/common/link-origin.ts';
-import { isUneditedImport, wasImported } from '../../core/statemachine/rows/import-mark.ts';
+import { importMarks, isUneditedImport, wasImported } from '../../core/statemachine/rows/import-mark.ts';
 import type { DeadReason, Link } from '../../core/statemachine/rows/link.ts';
 import type { LiveRow } from './import-plan.ts';
 import type { ImportedLink } from './imported-link.ts';
@@ -53,6 +53,9 @@ function isLocalExport({ source, updatedAtMs = 0 }: ImportedLink, link: Link): b
 }
 
 function isCurrentVersion({ updatedAtMs }: ImportedLink, link: Link): boolean {
+  const wasEdited = wasImported(link) ? link.importMark === importMarks.edited : link.revision !== link.createRevision;
+  // While the clock is behind a link's creation time, all of its versions have that time.
+  if (wasEdited && link.updatedAtMs === link.createdAtMs) return false;
   return updatedAtMs === originalUpdateMs(link);
 }
 
