@@ -1164,6 +1164,7 @@ export interface BackupStatus {
   readonly intervalMs: number;
   /** How long backups are kept. */
   readonly keepMs: number;
+  /** The newest backup, unless it is missing from the backup store. */
   readonly last?: Backup;
   /** Object Lock protects all objects of the last backup until this time. */
   readonly lockedUntil?: string;
@@ -1176,7 +1177,7 @@ export interface BackupStatus {
   };
   /** Absent while backups are current. */
   readonly problem?: {
-    /** BackupDamaged: an object of a backup is missing or corrupt. BackupOverdue: a scheduled backup is late, or no backup has ever succeeded. BackupUnlocked: the Object Lock of an object that the last backup shares could not be extended. VerificationOverdue: a scheduled verification is late. */
+    /** BackupDamaged: an object of a backup is missing or corrupt. BackupOverdue: a scheduled backup is late, none has ever succeeded, or the newest is not in the store or has a future date. BackupUnlocked: the Object Lock of an object that the last backup shares could not be extended. VerificationOverdue: the newest backup cannot be read or failed its verification, or a scheduled verification is late. */
     readonly reason: "BackupDamaged" | "BackupOverdue" | "BackupUnlocked" | "VerificationOverdue";
     readonly message: string;
   };
@@ -1606,6 +1607,8 @@ export interface Cluster {
   readonly replicas: ReadonlyArray<ReplicaStatus>;
   /** Null while the meta group leader is unreachable. */
   readonly ring: Ring | null;
+  /** Whether backup.url is set on this node. Omitted by release 0.7 and earlier. */
+  readonly hasBackupStore?: boolean;
   /** Omitted by release 0.3 and earlier. */
   readonly audit?: AuditStatus;
   /** Omitted by release 0.6 and earlier. */
@@ -3018,7 +3021,7 @@ export interface ScrubFinding {
   /** missing: a recorded chunk is not in the object store. corrupt: its content differs from what was recorded. extra: it is in the object store but no longer used. unreadable: reading it failed. */
   readonly problem: "missing" | "corrupt" | "extra" | "unreadable";
   readonly detail: string;
-  /** repaired: it was, or is being, uploaded again. lost: no node has an intact copy. failed: the repair failed and can be retried. */
+  /** repaired: it was, or is being, uploaded again. lost: no node or backup has an intact copy. failed: the repair failed and can be retried. */
   readonly repair: "repaired" | "lost" | "failed" | null;
 }
 

@@ -68,6 +68,13 @@ export const healthStates = {
     meaning: 'A node has not reached a leader of a shard for three election timeouts.',
     todo: 'See [quorum loss](../operations/node-failure.md#quorum-loss).',
   },
+  ChunkUnreadable: {
+    severity: 'warning',
+    affects: ['uploads'],
+    alert: 'ShortLinkWorkStopped',
+    meaning: 'Some links or other data cannot be read, because no intact copy of their chunk is available.',
+    todo: 'Start any nodes that are down, and [repair the chunk](../operations/backup.md#repair-a-chunk-from-a-backup).',
+  },
   ObjectStoreFailing: {
     severity: 'warning',
     affects: storeWork,
@@ -107,7 +114,8 @@ export const healthStates = {
     severity: 'warning',
     affects: ['backups'],
     alert: 'ShortLinkBackupsNotCurrent',
-    meaning: 'A scheduled backup has not completed.',
+    meaning:
+      'A scheduled backup has not completed, or the newest backup is not in the backup store or has a future date.',
     todo: 'Run `shortlink backup create --wait`, which shows the error.',
   },
   BackupFailed: {
@@ -128,7 +136,8 @@ export const healthStates = {
     severity: 'warning',
     affects: ['backups'],
     alert: 'ShortLinkBackupsNotCurrent',
-    meaning: 'A scheduled verification has not completed.',
+    meaning:
+      'The newest backup cannot be read or failed its verification, or a scheduled verification has not completed.',
     todo: 'Run `shortlink backup verify --wait`, which shows the error.',
   },
   CountsDropped: {
@@ -213,7 +222,7 @@ export const healthStates = {
     affects: ['backups'],
     alert: 'ShortLinkHealthUnknown',
     meaning:
-      'The state of the backups is unread, the backup store is unchecked, or the first scheduled backup is not complete.',
+      'The state of the backups is unread, the backup store or the newest backup is unchecked, or the first scheduled backup is not complete.',
     todo: 'If this persists, run `shortlink backup status`.',
   },
 } as const satisfies Readonly<Record<string, HealthState>>;

@@ -204,6 +204,9 @@ export const inheritedUtmLevel = 8;
 /** From this level on, a verification saves its position, lets backups overtake it, and may compare only checksums. */
 export const resumableVerificationLevel = 8;
 
+/** From this level on, the manifest of a backup records its position among the other backups. */
+export const backupOrderLevel = 9;
+
 /** A link can have both a redirect status and `forwardQuery`. */
 export const queryStatusLevel = 8;
 

@@ -81,7 +81,9 @@ describe.skipIf(whyNoS3Servers() !== undefined)('backups in a bucket with Object
 
     // Raising the retention period by one day simulates the passing of a day between the two backups.
     await retainFor(1);
-    const warning = expect.stringContaining('could not be locked, which requires s3:PutObjectRetention');
+    const warning = expect.stringContaining(
+      'could not be locked: extending a lock, which requires s3:PutObjectRetention',
+    );
     expect(await backup('create', 'first', '--wait')).toMatchObject({ exitCode: 0 });
     await retainFor(2);
     expect(await backup('create', 'second', '--wait')).toMatchObject({ exitCode: 0, err: warning });

@@ -39,7 +39,7 @@ const status = z
     url: z.string().optional().describe('The backup store, if one is configured.'),
     intervalMs: natural.describe('Interval between scheduled backups; 0 without a schedule.'),
     keepMs: natural.describe('How long backups are kept.'),
-    last: backup.optional(),
+    last: backup.optional().describe('The newest backup, unless it is missing from the backup store.'),
     lockedUntil: timestamp.optional().describe('Object Lock protects all objects of the last backup until this time.'),
     verification: z
       .object({
@@ -53,9 +53,11 @@ const status = z
       .object({
         reason: describedEnum({
           BackupDamaged: 'an object of a backup is missing or corrupt',
-          BackupOverdue: 'a scheduled backup is late, or no backup has ever succeeded',
+          BackupOverdue:
+            'a scheduled backup is late, none has ever succeeded, or the newest is not in the store or has a future date',
           BackupUnlocked: 'the Object Lock of an object that the last backup shares could not be extended',
-          VerificationOverdue: 'a scheduled verification is late',
+          VerificationOverdue:
+            'the newest backup cannot be read or failed its verification, or a scheduled verification is late',
         }),
         message: z.string(),
       })

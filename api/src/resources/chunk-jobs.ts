@@ -38,7 +38,7 @@ const scrubFinding = z
     detail: z.string(),
     repair: describedEnum({
       repaired: 'it was, or is being, uploaded again',
-      lost: 'no node has an intact copy',
+      lost: 'no node or backup has an intact copy',
       failed: 'the repair failed and can be retried',
     }).nullable(),
   })

@@ -226,6 +226,10 @@ export const cluster = z
     shards: z.array(shard),
     replicas: z.array(replicaStatus),
     ring: ring.nullable().describe(needsMetaLeader),
+    hasBackupStore: z
+      .boolean()
+      .optional()
+      .describe('Whether backup.url is set on this node. Omitted by release 0.7 and earlier.'),
     audit: audit.optional().describe('Omitted by release 0.3 and earlier.'),
     health: health.optional().describe('Omitted by release 0.6 and earlier.'),
   })

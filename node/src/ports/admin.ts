@@ -137,6 +137,9 @@ export interface NodeStatus {
   readonly fullDiskShards?: readonly ShardId[] | undefined;
   /** The value of `chunks.maxHotBytes`. Undefined without an object store. */
   readonly maxHotBytes?: number | undefined;
+  readonly hasBackupStore?: boolean | undefined;
+  /** Whether the clock guard rejects this node's wall clock. */
+  readonly isClockUntrusted?: boolean | undefined;
   readonly problems?: readonly HealthProblem[] | undefined;
 }
 

@@ -10,6 +10,7 @@ import type {
 import type { Backup, BackupJob, BackupList, BackupReport } from '../ports/recovery-api.ts';
 
 export function backupReport({
+  url,
   earliestTime,
   last,
   verification,
@@ -17,6 +18,7 @@ export function backupReport({
   jobs,
 }: GetBackupStatusResponse): BackupReport {
   return {
+    url: url === '' ? undefined : url,
     earliestMs: earliestTime && timestampMs(earliestTime),
     last: last && backupOf(last),
     verifiedAtMs: verification?.time && timestampMs(verification.time),

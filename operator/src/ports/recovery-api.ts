@@ -3,6 +3,8 @@ import type { KeepOutcome } from '@shortlink/common/cli/keep-history.ts';
 import type { SalvageProgress, SalvageRequest } from '@shortlink/common/salvage/messages.ts';
 
 export interface BackupReport {
+  /** The reporting node's backup store; undefined if it has none. */
+  readonly url?: string | undefined;
   /** The earliest time to which the cluster can be restored; undefined if the cluster has no retention window. */
   readonly earliestMs: number | undefined;
   readonly last: Backup | undefined;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Health } from '@shortlink/client/api.gen.ts';
 
+export const noBackupsText = 'this cluster makes no backups, because backup.url is not set';
+
 /** Describes the cluster's health for `shortlink info`. */
 export function healthText(health: Health | undefined): string {
   if (health === undefined) return 'health: unknown, because this node runs release 0.6 or earlier';

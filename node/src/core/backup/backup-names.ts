@@ -24,6 +24,11 @@ export function clockProbeName(cluster: ClusterId): string {
   return `${clusterPrefix(cluster)}clock`;
 }
 
+/** Returns the name of a temporary object that shows whether the backup store can read a new object. */
+export function readProbeName(cluster: ClusterId): string {
+  return `${clusterPrefix(cluster)}read-probe`;
+}
+
 /** Returns the prefix of the objects that show which history of a cluster owns its documents. */
 export function historyPrefix(cluster: ClusterId): string {
   return `${clusterPrefix(cluster)}history/`;

@@ -3,6 +3,7 @@
 // is stored in one record, so any node can queue a job or report the status, and a new meta group leader can resume a
 // running job.
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
+import { isFuture } from '../cluster/retention-hold.ts';
 
 export interface BackupSummary {
   readonly name: string;
@@ -94,7 +95,7 @@ export interface BackupState {
   readonly wantedCheckpoints?: readonly (readonly [ShardId, number])[] | undefined;
   /** The newest backup of this cluster. */
   readonly last?: BackupSummary | undefined;
-  /** The start time of the backup that expires next. Undefined if only the newest backup exists. */
+  /** The time of the backup that expires next. Undefined if only the newest backup exists. */
   readonly oldestAtMs?: number | undefined;
   /**
    * The name of a backup whose manifest is damaged. That backup could reference any object, so nothing is pruned while
@@ -118,6 +119,20 @@ export function emptyBackupState(clusterId: ClusterId, nowMs: number): BackupSta
 
 export function pendingJobs({ jobs }: BackupState): readonly BackupJob[] {
   return jobs.filter(({ state }) => state === 'queued' || state === 'running');
+}
+
+/** Returns the last job of a kind that has ended. A verification counts only if it concerns the newest backup. */
+export function lastAttempt({ jobs, last }: BackupState, kind: BackupJob['kind']): BackupJob | undefined {
+  const ended = jobs.filter((job) => job.kind === kind && job.endedAtMs !== undefined);
+  if (kind !== 'verify') return ended.at(-1);
+  if (last === undefined) return undefined;
+  // An earlier backup may have had the same name.
+  const created = jobs.findLast((job) => job.kind === 'create' && job.backup === last.name && job.state === 'done');
+  return ended.findLast(({ id, backup, requestedAtMs, endedAtMs = 0 }) => {
+    if (id > (created?.id ?? 0)) return backup === last.name;
+    // A backup that overtakes a verification relies on the objects that are being verified.
+    return requestedAtMs <= last.startedAtMs && last.startedAtMs < endedAtMs;
+  });
 }
 
 /** Whether the queue is waiting for a verification that backups may overtake. */
@@ -155,9 +170,16 @@ export function withJob(state: BackupState, request: JobRequest, nowMs: number):
     ...(request.checksums === true && { checksums: true }),
   };
   const pending = pendingJobs(state);
+  const verify = lastAttempt(state, 'verify');
+  const recency = (one: BackupJob): number => {
+    // The job is the only record of a verification that could not read the backup.
+    if (one === verify && one.state === 'failed') return Infinity;
+    const { endedAtMs = 0 } = one;
+    return isFuture(endedAtMs, nowMs) ? 0 : endedAtMs;
+  };
   const forgotten = state.jobs
     .filter((one) => !pending.includes(one))
-    .toSorted((a, b) => (a.endedAtMs ?? 0) - (b.endedAtMs ?? 0))
+    .toSorted((a, b) => recency(a) - recency(b))
     .slice(0, -endedJobsMax);
   return { ...state, jobs: [...state.jobs.filter((one) => !forgotten.includes(one)), job] };
 }

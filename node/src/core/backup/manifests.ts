@@ -128,6 +128,10 @@ export interface BackupManifest extends DocumentHeader {
   readonly jobId: number;
   /** The backup has every write that was acknowledged before this time. */
   readonly startedAtMs: number;
+  /** Higher than that of every backup that the store contained. Like `follows`, it requires `backupOrderLevel`. */
+  readonly sequence?: number | undefined;
+  /** Identifies earlier backups of the cluster, which are known to be older even if their manifests become damaged. */
+  readonly follows?: readonly { readonly name: string; readonly modifiedMs: number }[] | undefined;
   readonly map: ClusterMap;
   /** In the same order as the shards in the cluster map. */
   readonly shards: readonly { readonly manifest: ShardManifest; readonly checkpoint: CheckpointManifest }[];

@@ -29,6 +29,7 @@ import type { Peers } from '../../ports/peers.ts';
 import type { LevelReport, RingReport } from '../../ports/ring-report.ts';
 import type { EngineHealth } from '../contract/engine-api.ts';
 import type { EngineConfig } from '../contract/engine-config.ts';
+import type { ClockGuard } from '../host/clock-guard.ts';
 import type { Departure } from '../host/departure.ts';
 import type { Replica } from '../host/replica.ts';
 import type { Replicas } from '../host/replicas.ts';
@@ -54,7 +55,8 @@ import type { Volume } from './volume.ts';
 
 /** The node components that admin requests need. */
 export interface AdminDeps {
-  readonly config: Pick<EngineConfig, 'name' | 'region' | 'maxHotBytes'>;
+  readonly config: Pick<EngineConfig, 'name' | 'region' | 'maxHotBytes' | 'hasBackupStore'>;
+  readonly clockGuard: ClockGuard;
   readonly volume: Volume;
   readonly maps: Pick<MapFeed, 'learn'>;
   readonly replicas: Replicas;
@@ -314,7 +316,7 @@ export class Admin {
   }
 
   #nodeStatus(): NodeStatus {
-    const { config, volume, replicas, router, health, diskSpace, member, self, peers } = this.#deps;
+    const { config, volume, replicas, router, health, diskSpace, member, self, peers, clockGuard } = this.#deps;
     const { nodeId, map } = volume;
     const shards = [metaShardId, ...(map === undefined ? [] : liveShards(map)).map((shard) => shard.id)];
     const { waitingFor, obstacle, servesStale } = health();
@@ -338,6 +340,8 @@ export class Admin {
       lowDiskShards: shards.filter((shard) => diskSpace.of(shard) !== undefined),
       fullDiskShards: shards.filter((shard) => diskSpace.of(shard) === 'rows'),
       maxHotBytes: config.maxHotBytes,
+      hasBackupStore: config.hasBackupStore,
+      isClockUntrusted: clockGuard.trustedNowMs(map?.nodes.length ?? 1) === undefined,
       problems: member.problems.all,
     };
   }

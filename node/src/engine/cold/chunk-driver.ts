@@ -4,6 +4,7 @@ import { defaultCheckpointAges } from '../../core/backup/checkpoint-plan.ts';
 import type { CheckpointAges } from '../../core/backup/checkpoint-plan.ts';
 import type { ChunkPolicy } from '../../core/lifecycle/plan-generations.ts';
 import { BackupSchedule } from '../recovery/backup/backup-schedule.ts';
+import type { BackupInspector } from '../recovery/backup/jobs/backup-inspector.ts';
 import { BackupJobs } from '../recovery/backup/jobs/backup-jobs.ts';
 import type { BackupPorts } from '../recovery/backup/jobs/backup-ports.ts';
 import { HistoryWatch } from '../recovery/history/history-watch.ts';
@@ -15,6 +16,7 @@ import { CollectionSchedule } from './maintenance/collection-schedule.ts';
 import { GarbageCollector } from './maintenance/garbage-collector.ts';
 import type { GarbageSettings } from './maintenance/garbage-collector.ts';
 import { RetiredObjects } from './maintenance/retired-objects.ts';
+import { UnreadableChunks } from './maintenance/unreadable-chunks.ts';
 import { ErasureSchedule } from './merge/erasure-schedule.ts';
 import type { ErasureSettings } from './merge/erasure-schedule.ts';
 import { MergeDriver } from './merge/merge-driver.ts';
@@ -52,6 +54,7 @@ export class ChunkDriver {
   readonly watch: ShardWatch;
   readonly backups: BackupSchedule;
   readonly collector: GarbageCollector;
+  readonly unreadable: UnreadableChunks;
   readonly #context: ChunkContext;
   readonly #roundMs: number;
   readonly #restMs: number;
@@ -88,12 +91,17 @@ export class ChunkDriver {
     const orphansEveryMs = Math.min(orphansEveryMaxMs, collector.orphanMinAgeMs);
     this.#garbage = new CollectionSchedule(context, this.collector, orphansEveryMs);
     this.#retired = new RetiredObjects(context, collector.minAgeMs);
-    this.#copies = new CopyDriver(context);
+    this.unreadable = new UnreadableChunks(context);
+    this.#copies = new CopyDriver(context, this.unreadable);
     this.#backupJobs = backupPorts && new BackupJobs(context, backupPorts);
   }
 
   get backupProblems(): readonly HealthProblem[] {
     return this.#backupJobs?.problems ?? [];
+  }
+
+  get backupInspector(): BackupInspector | undefined {
+    return this.#backupJobs?.inspector;
   }
 
   start(): void {
@@ -138,6 +146,7 @@ export class ChunkDriver {
       }
     }
     for (const shard of await this.#copies.round(shards, role)) this.watch.expire(shard);
+    this.unreadable.round(shards);
     this.#context.observer.round({ shards, ring: role.ring, placement: role.reportedPlacement });
   }
 }

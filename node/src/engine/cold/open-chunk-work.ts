@@ -82,6 +82,7 @@ export function openChunkWork(ports: ChunkWorkPorts, settings: ChunkWorkSettings
   const context: ChunkContext = {
     ...ports,
     shards,
+    openBackupStore: ports.backups?.openStore,
     peers: new EngineChunkPeers(engine, ports.self),
     supersession,
     history,
@@ -98,6 +99,6 @@ export function openChunkWork(ports: ChunkWorkPorts, settings: ChunkWorkSettings
     },
   };
   const driver = new ChunkDriver(context, settings, ports.backups);
-  const maintenance = new MaintenanceJobs(context, driver.collector, ports.onRepair);
-  return { context, driver, maintenance, backups: new BackupRequests(context, ports.backups) };
+  const maintenance = new MaintenanceJobs(context, driver.collector, driver.unreadable, ports.onRepair);
+  return { context, driver, maintenance, backups: new BackupRequests(context, ports.backups, driver.backupInspector) };
 }

@@ -44,6 +44,8 @@ export interface EngineConfig {
    * store.
    */
   readonly maxHotBytes: number | undefined;
+  /** Whether `backup.url` is set, which the node's status reports. */
+  readonly hasBackupStore?: boolean | undefined;
   /** How long a draining node's replicas wait for their rows to reach the object store. 0 without an object store. */
   readonly drainUploadMs: number;
   /** The minimum time for which a draining node remains a member. */

@@ -114,10 +114,13 @@ root.run(async () => {
   const settings = chunkWorkSettings(config);
   const { context, driver, maintenance, backups } = openChunkWork({ ...ports, backups: backupPorts }, settings);
   copies.onBatch((corrupt) => {
-    for (const { name } of corrupt) void context.dropCopy(name).catch(fatal);
+    for (const { name } of corrupt) {
+      driver.unreadable.suspect(name);
+      void context.dropCopy(name).catch(fatal);
+    }
   });
   const problems = reportProblems(engine, context, storeHealth);
-  problems.watch(() => [...progress.all, ...driver.backupProblems]);
+  problems.watch(() => [...progress.all, ...driver.unreadable.problems, ...driver.backupProblems]);
   const onUnsafe = (verdict: string): void => problems.watch(() => problemIf('ObjectStoreUnsafe', verdict));
   void openGate(gate, storeHealth, context, { logger, onUnsafe, isStopping: () => parts.disposed }).catch(fatal);
   parts.defer(await watchSalvageMarker(ports));

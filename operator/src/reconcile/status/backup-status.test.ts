@@ -2,7 +2,15 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
 import { storedCluster } from '../../crd/read-cluster.ts';
-import { backupStatus, newBackupEvents } from './backup-status.ts';
+import { backupStatus, backupVerdicts, newBackupEvents } from './backup-status.ts';
+
+it('does not count a backup in the former bucket as current', () => {
+  const cluster = storedCluster({ metadata: { name: 'links' }, spec: { backup: { url: 's3://new' } } });
+  const last = { name: 'b', clusterId: 'c', startedAtMs: 0, bytes: 1 };
+  const report = { earliestMs: undefined, last, verifiedAtMs: 0, problem: undefined, jobs: [] };
+  expect(backupVerdicts(cluster, { ...report, url: 's3://old' })).toMatchObject([{ reason: 'NoBackupYet' }]);
+  expect(backupVerdicts(cluster, { ...report, url: 's3://new' })).toMatchObject([{ reason: 'Current' }]);
+});
 
 it('publishes the result of a verification once, although a later backup ended first', () => {
   let cluster = storedCluster({

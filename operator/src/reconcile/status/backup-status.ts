@@ -50,6 +50,9 @@ export function backupVerdicts({ spec }: ShortLinkCluster, report: BackupReport 
   const { url, interval = '' } = spec.backup ?? {};
   if (url === undefined) return [];
   if (report === undefined) return [verdict('BackupsCurrent', 'NoAnswer', 'No node reports the state of backups.')];
+  // Until a changed URL has been rolled out, the report describes the former bucket.
+  if (report.url !== undefined && report.url !== url)
+    return [verdict('BackupsCurrent', 'NoBackupYet', `A node still uses ${report.url} instead of ${url}.`)];
   const { problem, last } = report;
   if (problem !== undefined) {
     const { reason, message } = problem;

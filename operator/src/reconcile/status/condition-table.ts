@@ -175,17 +175,17 @@ export const conditionTable = {
     },
   },
   BackupsCurrent: {
-    meaning: 'The newest backup is recent, and no damage was found. Present only if `spec.backup.url` is set.',
+    meaning: 'The newest backup is recent, in the bucket, and intact. Present only if `spec.backup.url` is set.',
     reasons: {
       Current: on('Backups and verifications are on schedule.', ''),
-      NoBackupYet: unknown('The first backup is not complete yet.', 'Wait, or run `kubectl shortlink backup create`.'),
+      NoBackupYet: unknown('The bucket has no backup yet.', 'Wait, or run `kubectl shortlink backup create`.'),
       NoAnswer: unknown('No node reports the state of backups.', 'See `Ready`.'),
       BackupOverdue: off(
-        'A scheduled backup has not completed.',
+        'A scheduled backup has not completed, or the newest backup is not in the backup store or has a future date.',
         'Run `kubectl shortlink backup create --wait`, which shows the error.',
       ),
       VerificationOverdue: off(
-        'A scheduled verification has not completed.',
+        'The newest backup cannot be read or failed its verification, or a scheduled verification has not completed.',
         'Run `kubectl shortlink backup verify --wait`, which shows the error.',
       ),
       BackupUnlocked: off(
@@ -193,7 +193,7 @@ export const conditionTable = {
         'See [versioned and locked buckets](../operations/backup.md#versioned-and-locked-buckets).',
       ),
       BackupDamaged: off(
-        'A verification found missing or corrupt objects, which the message names.',
+        'A backup has missing or corrupt objects, which the message names.',
         'See [verify backups](../operations/backup.md#verify-backups).',
       ),
     },

@@ -16,7 +16,8 @@ export const chunkScrubCommand = command({
   details: [
     'One node reads every referenced object, limited to chunks.bytesPerSecond, and verifies it against the shard’s metadata.',
     'With --repair, a node re-uploads each missing or corrupt object from its local copy, and another node ' +
-      'verifies the upload. Use `shortlink chunk gc` to delete extra objects.',
+      'verifies the upload. If no node has an intact copy, the object is restored from the backup store. ' +
+      'Use `shortlink chunk gc` to delete extra objects.',
     'Exits with code 1 if a missing or corrupt object remains. Interrupting the command does not stop the job.',
   ],
   args: [],
@@ -59,7 +60,7 @@ function throwIfUnhealthy(findings: readonly ScrubFinding[]): void {
   const lost = count(({ repair }) => repair === 'lost');
   const wrong = count(({ problem }) => problem !== 'unreadable');
   if (lost > 0) {
-    const message = `${lost} objects are lost: no node has an intact copy; start nodes that are down, or restore the objects from a backup`;
+    const message = `${lost} objects are lost: no node has an intact copy, and no backup has one; start nodes that are down, or restore the cluster to an earlier time`;
     throw new CliError('failed', message);
   }
   if (wrong > 0) throw new CliError('failed', `${wrong} objects are missing or corrupt; repair them with --repair`);

@@ -9,7 +9,7 @@ import type { Api } from '../../client/api-client.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
 import { endpointOf, findNode, readCluster, unreachableNodes } from '../../client/read-cluster.ts';
 import type { ClusterView } from '../../client/read-cluster.ts';
-import { healthText } from '../../output/health-text.ts';
+import { healthText, noBackupsText } from '../../output/health-text.ts';
 import { printResult } from '../../output/print-result.ts';
 import { nodeTable } from './node-table.ts';
 
@@ -41,6 +41,7 @@ function infoText(cluster: ClusterView): string {
     ...(typeof problem === 'string' ? [`warning: ${problem}`] : []),
     nodeTable(cluster),
     renderTable(['shard', 'leader', 'replicas'], shards),
+    ...(cluster.raw.hasBackupStore === false ? [`warning: ${noBackupsText}`] : []),
     healthText(cluster.raw.health),
   ].join('\n\n');
 }

@@ -88,7 +88,10 @@ it('backup status warns of a health problem that affects backups, and fails if b
     { reason: 'BackupStoreUnsafe', message: 'unsafe' },
     { reason: 'ClicksHeld', message: 'full' },
   ];
-  expect(await backup('status')).toMatchObject({ exitCode: 0, err: 'warning: BackupStoreUnsafe: unsafe' });
+  expect(await backup('status')).toMatchObject({
+    exitCode: 0,
+    err: 'warning: this cluster has no backup yet\nwarning: BackupStoreUnsafe: unsafe',
+  });
   api.shards.problems = [{ reason: 'Superseded', message: 'replaced' }];
   expect(await backup('status')).toMatchObject({ exitCode: 1, err: expect.stringContaining('replaced') });
 });

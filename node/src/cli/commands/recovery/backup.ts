@@ -13,6 +13,7 @@ import type { RawValues } from '@shortlink/common/options.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags, pollingApiOf } from '../../client/client-flags.ts';
 import { cells } from '../../output/cells.ts';
+import { noBackupsText } from '../../output/health-text.ts';
 import { longProgress } from '../../output/long-progress.ts';
 import { printResult } from '../../output/print-result.ts';
 
@@ -82,7 +83,8 @@ export const backupStatus = command({
   path: ['backup', 'status'],
   summary: 'Show the retention window, the last backup and verification, and pending jobs',
   details: [
-    'Exits with code 1 if a backup is damaged or could not be locked, or a scheduled backup or verification is overdue.',
+    'Exits with code 1 if the newest backup is missing, unreadable or damaged, failed its verification or could not be ' +
+      'locked, or if a scheduled backup or verification is overdue. It only warns if backup.url is not set or no backup has been made yet.',
     'It also warns of the health states that affect backups, and exits with code 1 if one of them is critical.',
   ],
   args: [],
@@ -91,6 +93,9 @@ export const backupStatus = command({
     const client = clientOf(apiOf(flags));
     const [status, { health }] = await Promise.all([client.getBackupStatus(), client.getCluster()]);
     printResult(io, flags.output, status, () => statusText(status));
+    if (status.url === undefined) io.err(`warning: ${noBackupsText}`);
+    else if (status.last === undefined && status.problem === undefined)
+      io.err('warning: this cluster has no backup yet');
     for (const { reason, severity, affects, meaning, message = meaning } of health?.problems ?? []) {
       if (!affects.includes('backups') || reason === status.problem?.reason) continue;
       if (severity === 'critical') throw new CliError('failed', message);
@@ -215,6 +220,7 @@ function statusText(status: BackupStatus): string {
     ...(lockedUntil !== undefined && { 'locked until': lockedUntil }),
     'last verification':
       verification === undefined ? 'none' : `${verification.backup} at ${verification.at}: ${result}`,
+    ...(status.problem !== undefined && { problem: status.problem.reason }),
   });
   if (jobs.length === 0) return summary;
   const rows = jobs.map((job) =>

@@ -66,6 +66,8 @@ export interface ChunkContext extends Pacing {
   /** This node's RocksDB, for the rows of sealed generations and the replica directory. */
   readonly reader: KvReader;
   readonly objects: ObjectStore;
+  /** Undefined without a backup store. @throws ObjectStoreError */
+  readonly openBackupStore?: (() => Promise<ObjectStore>) | undefined;
   readonly files: ChunkFiles;
   readonly peers: ChunkPeers;
   readonly self: NodeId;

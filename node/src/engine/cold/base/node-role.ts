@@ -29,6 +29,8 @@ export interface NodeRole {
   /** The term of each shard that this node leads. */
   readonly terms: ReadonlyMap<ShardId, number>;
   readonly leads: ReadonlySet<ShardId>;
+  /** Whether the clock guard trusts this node's wall clock. */
+  readonly isClockTrusted: boolean;
   /** Shards that reject stream messages, and possibly other writes, because one of their nodes is low on disk space. */
   readonly lowDiskShards: ReadonlySet<ShardId>;
   readonly replicas: ReadonlyMap<ShardId, LocalReplica>;
@@ -74,6 +76,7 @@ export class RoleReader {
       map,
       terms: termsLed(replicas),
       leads: new Set(leaders.filter(({ nodeId }) => nodeId === self).map(({ shard }) => shard)),
+      isClockTrusted: status.isClockUntrusted !== true,
       lowDiskShards: new Set(lowDiskShards),
       replicas: this.#localReplicas(),
       appliedIndexes: new Map(replicas.map(({ shard, appliedIndex }) => [shard, appliedIndex])),

@@ -11,6 +11,7 @@ import { RoleReader } from '../base/node-role.ts';
 import type { NodeRole } from '../base/node-role.ts';
 import { ShardWatch } from '../base/shard-watch.ts';
 import type { WatchedShard } from '../base/shard-watch.ts';
+import { UnreadableChunks } from '../maintenance/unreadable-chunks.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
 import { CopyDriver } from './copy-driver.ts';
 
@@ -30,7 +31,7 @@ async function expectOrder(order: readonly string[], change: (shard: WatchedShar
     begun.push(name);
     return gate.promise;
   };
-  const driver = new CopyDriver({ ...context, files: changedFiles(files, { create }) });
+  const driver = new CopyDriver({ ...context, files: changedFiles(files, { create }) }, new UnreadableChunks(context));
 
   for (const one of [shard, change(shard, role)]) await driver.round([one], role);
   gate.reject(new Error('enough'));

@@ -2,23 +2,27 @@
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { liveShards } from '../../../core/cluster/cluster-map.ts';
 import { planHoldings } from '../../../core/lifecycle/plan-holdings.ts';
-import type { HoldingsInput, HoldingsPlan } from '../../../core/lifecycle/plan-holdings.ts';
+import type { HeldObject, HoldingsInput, HoldingsPlan } from '../../../core/lifecycle/plan-holdings.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import { BackgroundWork } from '../base/background-work.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import type { NodeRole } from '../base/node-role.ts';
 import { propose } from '../base/propose.ts';
 import type { WatchedShard } from '../base/shard-watch.ts';
+import type { UnreadableChunks } from '../maintenance/unreadable-chunks.ts';
+import { isDamage } from '../object-store/object-source.ts';
 import { fetchChunk } from './fetch-copy.ts';
 
 /** Downloads the chunk copies that the ring assigns to this node, and deletes the copies that are no longer needed. */
 export class CopyDriver {
   readonly #context: ChunkContext;
   readonly #downloads: BackgroundWork;
+  readonly #unreadable: UnreadableChunks;
   #last: { readonly input: HoldingsInput; readonly plan: HoldingsPlan } | undefined;
 
-  constructor(context: ChunkContext) {
+  constructor(context: ChunkContext, unreadable: UnreadableChunks) {
     this.#context = context;
+    this.#unreadable = unreadable;
     this.#downloads = new BackgroundWork(context.observer);
   }
 
@@ -37,7 +41,7 @@ export class CopyDriver {
       // hours fetching old chunks.
       const isAwaited = held.freesRows === true || slices.some(({ object }) => object.name === held.object.name);
       const sinceMs = isAwaited ? 0 : Infinity;
-      this.#downloads.start(held.object.name, async () => fetchChunk(this.#context, held), sinceMs);
+      this.#downloads.start(held.object.name, async () => this.#download(held), sinceMs);
     }
     for (const { shard, holds, drops } of plan.reports) {
       const kept = await this.#report(shard, { type: 'holdings', node: self, holds, drops, placement });
@@ -46,6 +50,18 @@ export class CopyDriver {
     if (plan.unknown.length > 0 && liveShards(map).every(({ id }) => shards.some(({ shard }) => shard === id)))
       await this.#dropUnknown(plan.unknown, role);
     return plan.reports.map(({ shard }) => shard);
+  }
+
+  async #download(held: HeldObject): Promise<void> {
+    const { name } = held.object;
+    try {
+      const outcome = await fetchChunk(this.#context, held);
+      if (outcome === 'damaged') this.#unreadable.suspect(name);
+      if (outcome === 'copied') this.#unreadable.clear(name);
+    } catch (error) {
+      if (isDamage(error)) this.#unreadable.suspect(name);
+      throw error;
+    }
   }
 
   #plan(input: HoldingsInput): HoldingsPlan {

@@ -13,7 +13,7 @@ it('starts copying a chunk only if the disk has space for the whole chunk', asyn
   const { bytes, summary } = exampleChunk();
   bucket.put('one', bytes, 0);
   const held = { object: objectOf('one', summary), holders: [] };
-  const fetchWith = async (availableBytes: number, fields = {}): Promise<void> =>
+  const fetchWith = async (availableBytes: number, fields = {}): Promise<unknown> =>
     fetchChunk(
       { ...context, files: changedFiles(files, { availableBytes: () => availableBytes }) },
       { ...held, ...fields },

@@ -19,8 +19,9 @@ const pieceBytes = 1024 * 1024;
  *
  * The download is skipped if the chunk does not fit, and abandoned if the disk fills up. If a generation needs this
  * copy in order to retire, the download may use the reserved disk space, because retiring the generation frees space.
+ * @returns `damaged` if no source had an intact copy
  */
-export async function fetchChunk(context: ChunkContext, held: HeldObject): Promise<void> {
+export async function fetchChunk(context: ChunkContext, held: HeldObject): Promise<'copied' | 'damaged' | 'skipped'> {
   const { object, holders, freesRows = false } = held;
   try {
     const availableBytes = context.files.availableBytes();
@@ -33,10 +34,12 @@ export async function fetchChunk(context: ChunkContext, held: HeldObject): Promi
     const isCopied =
       (await tryFetch(context, { object, holders })) || (await tryFetch(context, { object, holders: [] }));
     if (isCopied) context.copied(object.name);
+    return isCopied ? 'copied' : 'damaged';
   } catch (error) {
     if (!(error instanceof ChunkDiskFullError)) throw error;
     context.observer.count('diskFull');
     context.observer.failed(`copying ${object.name}`, error);
+    return 'skipped';
   }
 }
 

@@ -17,6 +17,7 @@ import { collectShard } from './collect-shard.ts';
 import type { GarbageCollector } from './garbage-collector.ts';
 import { PublishedManifests } from './published-manifests.ts';
 import { scrubShard } from './scrub-shard.ts';
+import type { UnreadableChunks } from './unreadable-chunks.ts';
 
 const uncheckedStore = 'this node will not modify the object store until its startup checks pass; see the node’s log';
 
@@ -33,13 +34,15 @@ interface RunningJob extends Mutable<Pick<MaintenanceJob, 'id' | 'request' | 'st
 export class MaintenanceJobs implements ChunkMaintenance {
   readonly #context: ChunkContext;
   readonly #collector: GarbageCollector;
+  readonly #unreadable: UnreadableChunks;
   readonly #onRepair: (() => void) | undefined;
   readonly #manifests: PublishedManifests;
   #latest: RunningJob | undefined;
 
-  constructor(context: ChunkContext, collector: GarbageCollector, onRepair?: () => void) {
+  constructor(context: ChunkContext, collector: GarbageCollector, unreadable: UnreadableChunks, onRepair?: () => void) {
     this.#context = context;
     this.#collector = collector;
+    this.#unreadable = unreadable;
     this.#onRepair = onRepair;
     this.#manifests = new PublishedManifests(context);
   }
@@ -109,7 +112,12 @@ export class MaintenanceJobs implements ChunkMaintenance {
       progress.bytes += all;
       progress.bytesDone += done;
     };
-    return scrubShard(this.#context, { ...what, collector: this.#collector, onBytes });
+    const scrub = await scrubShard(this.#context, { ...what, collector: this.#collector, onBytes });
+    for (const { name, problem, repair } of scrub.findings) {
+      if (repair === 'repaired') this.#unreadable.clear(name);
+      else if (problem === 'missing' || problem === 'corrupt') this.#unreadable.suspect(name);
+    }
+    return scrub;
   }
 }
 

@@ -103,7 +103,12 @@ it('a store without the objects of a cluster that has chunks counts as missing u
   for (const name of filled.objects('')) filled.bucket.delete(name);
   expect(await contents()).toBe('missing');
   const { context, driver } = nodeOf(filled);
-  const jobs = new MaintenanceJobs(context, driver.collector, () => void (nodeOf(filled).mayWrite = true));
+  const jobs = new MaintenanceJobs(
+    context,
+    driver.collector,
+    driver.unreadable,
+    () => void (nodeOf(filled).mayWrite = true),
+  );
   await jobs.start({ kind: 'scrub', repair: true });
   await filled.until('a rewritten chunk', () => filled.objects('.chunk').length > 0);
   expect(await contents()).toBe('expected');

@@ -7,10 +7,12 @@ import type { ChunkRecord } from '../../../core/lifecycle/types.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import type { RepairOutcome } from '../../../ports/chunk-maintenance.ts';
 import { callWithin } from '../../../ports/deadline.ts';
+import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import { readLifecycleNow } from '../base/read-lifecycle-now.ts';
 import { copySource } from '../copies/nearest-source.ts';
 import { passes, verifyObject } from '../object-store/verify-object.ts';
+import { restoreChunk } from './restore-chunk.ts';
 
 const proposeTimeoutMs = 10_000;
 /** How long to wait for other merges and for the repair itself. Both are limited by `chunks.bytesPerSecond`. */
@@ -24,7 +26,7 @@ const attemptsMax = 8;
  * - A generation's object is abandoned, and the generation is uploaded again.
  * - A merge output is abandoned together with its merge.
  * - A chunk is rewritten from a copy, by a merge with that chunk as its only input. Another node verifies the new
- *   object, which then replaces the old one.
+ *   object, which then replaces the old one. If no node has an intact copy, the object is restored from the backup store.
  */
 export async function repairObject(
   context: ChunkContext,
@@ -44,7 +46,7 @@ export async function repairObject(
     if (after === undefined) return 'repaired';
     return after.kind === 'chunk' ? await rewriteChunk(context, shard, after.record) : 'failed';
   } catch (error) {
-    if (!(error instanceof ServiceError)) throw error;
+    if (!(error instanceof ServiceError || error instanceof ObjectStoreError)) throw error;
     context.observer.failed(`repairing ${object.name}`, error);
     return 'failed';
   }
@@ -65,7 +67,7 @@ export async function referenceNow(
 
 async function rewriteChunk(context: ChunkContext, shard: ShardId, chunk: ChunkRecord): Promise<RepairOutcome> {
   const { object } = chunk;
-  if (await isLost(context, shard, chunk)) return 'lost';
+  if (await isLost(context, shard, chunk)) return restoreChunk(context, object);
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
     // Another merge of the shard may run first, and may include this chunk.
     const view = await waitUntilNoMerge(context, shard);

@@ -19,6 +19,7 @@ const role: NodeRole = {
   map,
   terms: new Map(),
   leads: new Set([1]),
+  isClockTrusted: true,
   lowDiskShards: new Set<number>(),
   appliedIndexes: new Map(),
   replicas: new Map(),

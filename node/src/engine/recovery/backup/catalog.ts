@@ -2,13 +2,18 @@
 // Reads the manifests of the backups in a backup store.
 import { summaryOf } from '../../../core/backup/backup-contents.ts';
 import { backupManifestName, backupOfName, backupsPrefix } from '../../../core/backup/backup-names.ts';
+import { comparePositions, positionOf } from '../../../core/backup/backup-order.ts';
+import type { BackupPosition } from '../../../core/backup/backup-order.ts';
 import type { BackupSummary, DamagedObject } from '../../../core/backup/backup-state.ts';
 import type { BackupManifest } from '../../../core/backup/manifests.ts';
 import type { BackupList } from '../../../ports/backups.ts';
 import { listObjects } from '../../cold/object-store/documents.ts';
 import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { ObjectMissingError } from '../../cold/object-store/object-source.ts';
-import { readDocumentOrError } from './damage.ts';
+import { readDocumentOrError, rejectionOrThrow } from './damage.ts';
+
+/** Limits the size of a manifest. */
+const followsMax = 1000;
 
 interface ListedBackup {
   readonly name: string;
@@ -26,23 +31,49 @@ export async function readBackupManifest(store: BackupStore, backup: string): Pr
   return manifest instanceof Error ? manifest : { ...manifest, name: backup };
 }
 
-/** Yields the manifests one at a time, to bound memory. @throws ObjectStoreError */
-export async function* backupsIn(store: BackupStore): AsyncGenerator<ListedBackup> {
+/**
+ * Yields the manifests one at a time, to bound memory. `onError` can convert the store's failure to read a manifest.
+ * @throws ObjectStoreError
+ */
+export async function* backupsIn(
+  store: BackupStore,
+  onError?: (error: unknown) => Error,
+): AsyncGenerator<ListedBackup> {
   for await (const { name: objectName, modifiedMs } of listObjects(store, backupsPrefix)) {
     const name = backupOfName(objectName);
     if (name === undefined) continue;
-    const manifest = await readBackupManifest(store, name);
+    const manifest = await readBackupManifest(store, name).catch(onError);
     if (!(manifest instanceof ObjectMissingError)) yield { name, modifiedMs, manifest };
   }
 }
 
 /** @throws ObjectStoreError */
 export async function listBackups(store: BackupStore): Promise<BackupList> {
-  const backups: BackupSummary[] = [];
+  const backups: { readonly summary: BackupSummary; readonly position: BackupPosition }[] = [];
   const unreadable: DamagedObject[] = [];
   for await (const { name, manifest } of backupsIn(store)) {
     if (manifest instanceof Error) unreadable.push({ name, problem: manifest.message });
-    else backups.push(summaryOf(manifest));
+    else backups.push({ summary: summaryOf(manifest), position: positionOf(manifest) });
   }
-  return { backups: backups.toSorted((a, b) => b.startedAtMs - a.startedAtMs), unreadable };
+  backups.sort((a, b) => comparePositions(b.position, a.position));
+  return { backups: backups.map(({ summary }) => summary), unreadable };
+}
+
+/**
+ * Returns the fields that order a new backup after all stored ones. The sequence is at least the backup's shard time,
+ * so that it also follows backups that are hidden now, or are copied into the store later.
+ * @throws ObjectStoreError
+ */
+export async function orderAfterStored(
+  store: BackupStore,
+  created: BackupManifest,
+): Promise<Pick<BackupManifest, 'sequence' | 'follows'>> {
+  let { sequence } = positionOf(created);
+  const follows = [];
+  for await (const { name, modifiedMs, manifest } of backupsIn(store, rejectionOrThrow)) {
+    if (manifest instanceof Error) continue;
+    sequence = Math.max(sequence, positionOf(manifest).sequence + 1);
+    if (manifest.clusterId === created.clusterId) follows.push({ name, modifiedMs });
+  }
+  return { sequence, follows: follows.slice(-followsMax) };
 }

@@ -6,6 +6,7 @@ import { describeCheckpointRow } from '../../../core/backup/describe-checkpoint-
 import type { BackupDocument, ExpectedDocument } from '../../../core/backup/manifests.ts';
 import { describeStateRow } from '../../../core/chunk/rows/describe-state-row.ts';
 import type { ChunkObject } from '../../../core/lifecycle/types.ts';
+import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { getDocument } from '../../cold/object-store/documents.ts';
 import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { ObjectMissingError, isDamage, objectSource } from '../../cold/object-store/object-source.ts';
@@ -55,6 +56,12 @@ export async function damageIn(work: () => Promise<void>): Promise<Error | undef
     if (isDamage(error)) return error;
     throw error;
   }
+}
+
+/** Returns the error if the store has rejected a request permanently, as for an archived object. Throws all others. */
+export function rejectionOrThrow(error: unknown): ObjectStoreError {
+  if (error instanceof ObjectStoreError && !error.retryable) return error;
+  throw error;
 }
 
 /**

@@ -5,7 +5,7 @@ import type { ClusterId } from '@shortlink/common/ids.ts';
 import type { BackupManifest } from '../../../core/backup/manifests.ts';
 import { ObjectMissingError } from '../../cold/object-store/object-source.ts';
 import { backupsIn, listBackups, readBackupManifest } from '../backup/catalog.ts';
-import { damageOfBytes } from '../backup/damage.ts';
+import { damageOfBytes, rejectionOrThrow } from '../backup/damage.ts';
 import { clustersIn } from '../backup/find-clusters.ts';
 import { rebuiltOf } from './count-rebuilds.ts';
 import { latestBackupName } from './latest-backup.ts';
@@ -86,7 +86,7 @@ export async function readNamedBackup(
 export async function highestRebuildCount({ from }: RebuildContext, { map }: BackupManifest): Promise<number> {
   const { origin } = rebuiltOf(map);
   let highest = 0;
-  for await (const { manifest } of backupsIn(from)) {
+  for await (const { manifest } of backupsIn(from, rejectionOrThrow)) {
     const other = manifest instanceof Error ? undefined : rebuiltOf(manifest.map);
     if (other?.origin === origin) highest = Math.max(highest, other.count);
   }

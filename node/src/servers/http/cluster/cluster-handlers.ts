@@ -14,7 +14,8 @@ export function clusterHandlers(admin: AdminService, events: EventService): Hand
     getCluster: async (_input, { options, principal }) => {
       const [status, ring] = await Promise.all([admin.status(options), admin.ring(options)]);
       const health = healthJson(clusterProblems(status, ring), principal?.scope === 'admin');
-      return { ...clusterJson(status, ring), audit: auditStatus(events.keepMs, status, ring), health };
+      const { hasBackupStore } = status;
+      return { ...clusterJson(status, ring), hasBackupStore, audit: auditStatus(events.keepMs, status, ring), health };
     },
     getAvailability: async (_input, { options }) => admin.availability(options),
     raiseLevel: async ({ body }, { options }) => admin.raiseLevel(body.level, options),

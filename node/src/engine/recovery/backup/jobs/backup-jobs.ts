@@ -12,19 +12,23 @@ import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
 import { backupLevel, resumableVerificationLevel } from '@shortlink/common/levels.ts';
+import { reportedState } from '../../../../core/backup/backup-evidence.ts';
 import { backupHealth, backupProblem, dueJob } from '../../../../core/backup/backup-policy.ts';
 import { currentJob, messageMaxLength, withJob, withJobChanged } from '../../../../core/backup/backup-state.ts';
 import type { BackupJob, BackupState, JobLane } from '../../../../core/backup/backup-state.ts';
 import { levelOf } from '../../../../core/cluster/cluster-map.ts';
+import { isRetentionHeld } from '../../../../core/cluster/retention-hold.ts';
 import { callWithin, readWithin } from '../../../../ports/deadline.ts';
 import { ObjectStoreError } from '../../../../ports/object-store.ts';
 import type { ChunkContext } from '../../../cold/base/chunk-context.ts';
 import type { NodeRole } from '../../../cold/base/node-role.ts';
 import { isPauseError } from '../../../cold/object-store/history-guard.ts';
+import { BackupInspector } from './backup-inspector.ts';
 import { BackupError } from './backup-ports.ts';
 import type { BackupPorts, JobRun } from './backup-ports.ts';
 import { createBackup } from './create-backup.ts';
 import { deleteBackup, pruneBackups } from './prune-backups.ts';
+import { ReplacementBackoff } from './replacement-backoff.ts';
 import { SharedState } from './shared-state.ts';
 import { verifyBackup } from './verify-backup.ts';
 
@@ -41,9 +45,11 @@ class TakenOverError extends Error {
 }
 
 export class BackupJobs {
+  readonly inspector: BackupInspector;
   readonly #context: ChunkContext;
   readonly #ports: BackupPorts;
   readonly #shared: SharedState;
+  readonly #replacements: ReplacementBackoff;
   #state: BackupState | undefined;
   #leads = false;
   #isStopped = false;
@@ -60,6 +66,8 @@ export class BackupJobs {
     this.#context = context;
     this.#ports = ports;
     this.#shared = new SharedState(ports.record, context.clock);
+    this.#replacements = new ReplacementBackoff(context.clock);
+    this.inspector = new BackupInspector(context, ports);
   }
 
   get wantedCheckpoints(): readonly (readonly [ShardId, number])[] {
@@ -69,7 +77,8 @@ export class BackupJobs {
   get problems(): readonly HealthProblem[] {
     const { policy, storeCheck } = this.#ports;
     const ofStore = this.#leads ? (storeCheck?.problems ?? []) : [];
-    return [...ofStore, ...backupHealth(this.#state, policy, this.#context.clock.nowMs())];
+    const state = this.#state && this.inspector.inspected(this.#state);
+    return [...ofStore, ...backupHealth(state, policy, this.#context.clock.nowMs())];
   }
 
   stop(): void {
@@ -77,15 +86,18 @@ export class BackupJobs {
   }
 
   /** Starts any work that is due, without waiting for it. */
-  round({ clusterId, map, terms }: NodeRole): void {
+  round({ clusterId, map, terms, isClockTrusted }: NodeRole): void {
     const { clock, mayWrite, onFatal } = this.#context;
     const { policy, observer } = this.#ports;
-    this.#leads = terms.has(metaShardId);
+    // A leader whose clock is not trusted is about to step down, and must not date or expire backups until then.
+    this.#leads = terms.has(metaShardId) && isClockTrusted;
     if (clock.monotonicMs() >= this.#pollAtMs) void this.#poll(clusterId).catch(onFatal);
     if (this.#leads) void this.#ports.storeCheck?.refresh().catch(onFatal);
     const state = this.#state;
     if (state === undefined) return;
-    observer.seen(state, backupProblem(state, policy, clock.nowMs()));
+    this.inspector.refresh(state);
+    const inspected = this.inspector.inspected(state);
+    observer.seen(reportedState(inspected), backupProblem(inspected, policy, clock.nowMs()));
     if (!this.#leads || !mayWrite() || levelOf(map) < backupLevel) return;
     const scheduled = this.#withDueJob(state);
     const isDue = (lane: JobLane): boolean =>
@@ -123,7 +135,10 @@ export class BackupJobs {
 
   #withDueJob(state: BackupState): BackupState {
     const nowMs = this.#context.clock.nowMs();
-    const due = dueJob(state, this.#ports.policy, nowMs);
+    const due = dueJob(this.inspector.inspected(state), this.#ports.policy, nowMs, {
+      replacement: this.#replacements.isWaiting,
+      pruning: isRetentionHeld(this.#context.shards.map(), nowMs),
+    });
     if (due === undefined) return state;
     const checksums = due.kind === 'verify' && this.#canResume && this.#ports.policy.verifyRows !== true;
     return withJob(state, { ...due, checksums }, nowMs);
@@ -203,9 +218,9 @@ export class BackupJobs {
   async #perform(run: JobRun): Promise<void> {
     const { kind, backup } = run.job;
     if (kind === 'verify') return verifyBackup(run, this.#ports.observer);
-    if (kind === 'create') await createBackup(run);
+    if (kind === 'create' && (await createBackup(run)).isReplacement) this.#replacements.replaced();
     if (kind === 'delete') await deleteBackup(run);
-    return pruneBackups(run, this.#ports.policy.keepMs).catch((error: unknown) => {
+    return pruneBackups(run, this.#ports.policy).catch((error: unknown) => {
       if (kind !== 'create' || !(error instanceof ObjectStoreError)) throw error;
       throw new BackupError(`backup ${backup} is complete, but older ones could not be pruned: ${error.message}`);
     });

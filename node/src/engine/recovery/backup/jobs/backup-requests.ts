@@ -3,6 +3,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { checkBackupName, latestBackup } from '@shortlink/common/backup-name.ts';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import { backupLevel, resumableVerificationLevel } from '@shortlink/common/levels.ts';
+import { reportedState } from '../../../../core/backup/backup-evidence.ts';
 import { backupManifestName } from '../../../../core/backup/backup-names.ts';
 import { backupProblem } from '../../../../core/backup/backup-policy.ts';
 import { pendingJobs, pendingJobsMax, withJob } from '../../../../core/backup/backup-state.ts';
@@ -27,6 +28,7 @@ import { isPauseError } from '../../../cold/object-store/history-guard.ts';
 import { keepHistory } from '../../history/keep-history.ts';
 import { listBackups } from '../catalog.ts';
 import { WindowStart } from '../window-start.ts';
+import type { BackupInspector } from './backup-inspector.ts';
 import type { BackupPorts } from './backup-ports.ts';
 import { SharedState } from './shared-state.ts';
 
@@ -40,12 +42,14 @@ type Configured = BackupPorts & { readonly state: SharedState };
 export class BackupRequests implements Backups {
   readonly #context: ChunkContext;
   readonly #ports: Configured | undefined;
+  readonly #inspector: BackupInspector | undefined;
   readonly #windowStart: WindowStart;
   /** The run of `keepHistory` that is in progress on this node. */
   #keeping: Promise<KeptHistory> | undefined;
 
-  constructor(context: ChunkContext, ports: BackupPorts | undefined) {
+  constructor(context: ChunkContext, ports: BackupPorts | undefined, inspector?: BackupInspector) {
     this.#context = context;
+    this.#inspector = inspector;
     this.#ports = ports && { ...ports, state: new SharedState(ports.record, context.clock) };
     this.#windowStart = new WindowStart(context);
   }
@@ -54,10 +58,14 @@ export class BackupRequests implements Backups {
     const map = this.#map();
     const ports = this.#ports;
     const policy = ports?.policy ?? { intervalMs: 0, verifyIntervalMs: 0, keepMs: 0 };
-    const [earliestMs, state] = await Promise.all([
-      this.#windowStart.earliestMs(map, remainingMs(this.#context.clock, options) / 2),
-      ports?.state.read(map.clusterId, { ...options, consistency: 'linearizable' }),
+    const waitMs = (): number => remainingMs(this.#context.clock, options) / 2;
+    const [earliestMs, inspected] = await Promise.all([
+      this.#windowStart.earliestMs(map, waitMs()),
+      ports?.state
+        .read(map.clusterId, { ...options, consistency: 'linearizable' })
+        .then(async (stored) => this.#inspector?.awaitInspected(stored, waitMs())),
     ]);
+    const state = inspected && reportedState(inspected);
     return {
       ...policy,
       windowMs: windowMsAt(this.#context.window, map),
@@ -66,7 +74,7 @@ export class BackupRequests implements Backups {
       last: state?.last,
       lockedUntilMs: state?.lock?.untilMs,
       verification: state?.verification,
-      problem: state && backupProblem(state, policy, this.#context.clock.nowMs()),
+      problem: inspected && backupProblem(inspected, policy, this.#context.clock.nowMs()),
       jobs: state?.jobs ?? [],
     };
   }

@@ -11,10 +11,13 @@ import { messageMaxLength } from '../../../../core/backup/backup-state.ts';
 import type { BackupLock } from '../../../../core/backup/backup-state.ts';
 import type { BackupManifest } from '../../../../core/backup/manifests.ts';
 import { levelOf } from '../../../../core/cluster/cluster-map.ts';
+import { isRetentionHeld } from '../../../../core/cluster/retention-hold.ts';
 import { ObjectStoreError } from '../../../../ports/object-store.ts';
 import type { JobRun } from './backup-ports.ts';
 
 const call = { timeoutMs: 30_000 };
+const heldText =
+  'retention is held after a clock jump; if the clock is correct, run "shortlink clock confirm" and create a backup';
 
 /**
  * Extends the locks of a backup's objects. Returns undefined if the manifest is not locked. A failure is reported in
@@ -27,8 +30,9 @@ export async function extendLocks(
 ): Promise<BackupLock | undefined> {
   const { name: backup, map, shards } = manifest;
   if (levelOf(map) < backupLockLevel) return undefined;
-  const wanted = (await target.objects.head(backupManifestName(backup), call))?.lock;
-  if (wanted === undefined) return undefined;
+  const stored = await target.objects.head(backupManifestName(backup), call);
+  if (stored?.lock === undefined) return undefined;
+  const { lock: wanted, modifiedMs: storeNowMs } = stored;
   const { untilMs } = wanted;
   try {
     for (const { object } of objectsOf(shards)) {
@@ -37,8 +41,10 @@ export async function extendLocks(
         untilMs: 0,
       };
       if (endMs >= untilMs) continue;
+      // A lock cannot be shortened, and the store may share this node's wrong clock.
+      if (isRetentionHeld(context.shards.map(), storeNowMs)) return { backup, problem: heldText };
       // The mode of an active lock cannot be changed.
-      const lock = endMs > context.clock.nowMs() ? { mode, untilMs } : wanted;
+      const lock = endMs > storeNowMs ? { mode, untilMs } : wanted;
       await target.objects.extendLock?.(object.name, lock, call);
       // This throws if another leader has taken over the job.
       await target.pace(0);
@@ -46,6 +52,7 @@ export async function extendLocks(
     return { backup, untilMs };
   } catch (error) {
     if (!(error instanceof ObjectStoreError)) throw error;
-    return { backup, problem: error.message.slice(0, messageMaxLength) };
+    const problem = `extending a lock, which requires s3:PutObjectRetention, failed: ${error.message}`;
+    return { backup, problem: problem.slice(0, messageMaxLength) };
   }
 }

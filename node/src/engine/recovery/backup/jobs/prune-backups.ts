@@ -2,16 +2,29 @@
 // Deletes backups, and then the objects that no remaining backup references. A cluster expires only its own backups, so
 // a restored or copied cluster that shares the backup store cannot delete the original cluster's backups.
 import type { ClusterId } from '@shortlink/common/ids.ts';
-import { objectsOf, summaryOf } from '../../../../core/backup/backup-contents.ts';
+import { objectsOf } from '../../../../core/backup/backup-contents.ts';
+import { isDoubtful } from '../../../../core/backup/backup-evidence.ts';
 import { backupManifestName, isRowsObjectOf } from '../../../../core/backup/backup-names.ts';
+import { comparePositions, positionOf } from '../../../../core/backup/backup-order.ts';
+import type { BackupPosition } from '../../../../core/backup/backup-order.ts';
+import type { BackupPolicy } from '../../../../core/backup/backup-policy.ts';
 import { pendingJobs } from '../../../../core/backup/backup-state.ts';
-import type { BackupSummary } from '../../../../core/backup/backup-state.ts';
+import type { BackupState } from '../../../../core/backup/backup-state.ts';
+import { isFuture, isRetentionHeld, largeJumpMs } from '../../../../core/cluster/retention-hold.ts';
 import { clusterPrefix } from '../../../../core/lifecycle/chunk-names.ts';
+import { ObjectStoreError } from '../../../../ports/object-store.ts';
 import { listObjects } from '../../../cold/object-store/documents.ts';
 import { StoreClock } from '../../../cold/object-store/store-clock.ts';
 import { backupsIn, readBackupManifest } from '../catalog.ts';
+import { rejectionOrThrow } from '../damage.ts';
 import { BackupError } from './backup-ports.ts';
 import type { JobRun } from './backup-ports.ts';
+import { inspectBackup } from './inspect-backup.ts';
+
+interface OwnBackup extends BackupPosition {
+  readonly name: string;
+  readonly modifiedMs: number;
+}
 
 const timeoutMs = 30_000;
 /** The number of deletions between checks that this node still owns the job. */
@@ -24,7 +37,7 @@ const staleUploadMs = 24 * 60 * 60_000;
  */
 export async function deleteBackup(run: JobRun): Promise<void> {
   const { target, job, clusterId } = run;
-  const manifest = await readBackupManifest(target, job.backup);
+  const manifest = await readBackupManifest(target, job.backup).catch(rejectionOrThrow);
   if ((await run.save()).last?.name === job.backup)
     throw new BackupError(`${job.backup} is the newest backup and is always kept; create another one first`);
   await deleteAll(run, [backupManifestName(job.backup)]);
@@ -42,24 +55,23 @@ export async function deleteBackup(run: JobRun): Promise<void> {
 }
 
 /** @throws ObjectStoreError, ServiceError */
-export async function pruneBackups(run: JobRun, keepMs: number): Promise<void> {
+export async function pruneBackups(run: JobRun, { keepMs, intervalMs }: BackupPolicy): Promise<void> {
   const { target, clusterId, context } = run;
-  const own: (BackupSummary & { readonly modifiedMs: number })[] = [];
-  for await (const { manifest, modifiedMs } of backupsIn(target))
-    if (!(manifest instanceof Error) && manifest.clusterId === clusterId)
-      own.push({ ...summaryOf(manifest), modifiedMs });
   const saved = await run.save();
-  const { last } = saved;
+  const own = await ownBackups(run, saved);
+  const newest = own.find(({ name }) => name === saved.last?.name);
+  const storeClock = new StoreClock(target.objects, context.clock, async () => true);
+  const nowMs = await storeClock.nowMs(clusterId, newest && [newest]);
+  // An age counts only as far as the clocks of both the store and this node confirm it.
+  const confirmedMs = Math.min(nowMs, context.clock.nowMs());
+  const older = withPlausibleTimes(own, nowMs).filter(({ name }) => name !== newest?.name);
   // Deleting the backup of an overtaken verification would make it report missing objects.
   const isAwaited = (name: string): boolean =>
     pendingJobs(saved).some(({ id, kind, backup }) => id < run.job.id && kind === 'verify' && backup === name);
-  const nowMs = await new StoreClock(target.objects, context.clock, async () => true).nowMs(clusterId, own);
-  const older = own.filter(({ name }) => name !== last?.name);
-  // If the newest backup is lost or unreadable, keep all of the older ones.
-  const expired =
-    older.length < own.length
-      ? older.filter(({ name, modifiedMs }) => nowMs - modifiedMs >= keepMs && !isAwaited(name))
-      : [];
+  // A cluster whose feature level records no clock jumps waits for the second scheduled backup after a gap instead.
+  const candidates = context.shards.map()?.clock === undefined && endsWithGap(own, intervalMs) ? [] : older;
+  const due = candidates.filter(({ name, modifiedMs }) => confirmedMs - modifiedMs >= keepMs && !isAwaited(name));
+  const expired = due.length > 0 && (await mayExpire(run, saved)) ? due : [];
   await deleteAll(
     run,
     expired.map(({ name }) => backupManifestName(name)),
@@ -67,12 +79,13 @@ export async function pruneBackups(run: JobRun, keepMs: number): Promise<void> {
   // A delete request can reach the store late, after a timeout or from a paused former leader, so the request must
   // never target an object that a later backup may use. An object is safe to delete if it predates the newest backup
   // and is not referenced by that backup, because the cluster will never use such an object again.
-  const newestMs = own.reduce((newest, { modifiedMs }) => Math.max(newest, modifiedMs), -Infinity);
+  const predatesNewest = (modifiedMs: number): boolean =>
+    newest !== undefined && (modifiedMs < newest.modifiedMs || isFuture(modifiedMs, nowMs));
   const stored: string[] = [];
   for await (const { name, modifiedMs } of listObjects(target, clusterPrefix(clusterId)))
-    if (modifiedMs < newestMs && isRowsObjectOf(clusterId, name)) stored.push(name);
+    if (predatesNewest(modifiedMs) && isRowsObjectOf(clusterId, name)) stored.push(name);
   const unreadable = await deleteUnneeded(run, clusterId, stored);
-  const left = older.filter((one) => !expired.includes(one)).map(({ startedAtMs }) => startedAtMs);
+  const left = candidates.filter((one) => !expired.includes(one)).map(({ modifiedMs }) => modifiedMs);
   const oldestAtMs = left.length === 0 ? undefined : left.reduce((a, b) => Math.min(a, b));
   await run.save(({ verification, ...state }) => {
     const isObsolete = verification?.damagedCount !== 0 && expired.some(({ name }) => name === verification?.backup);
@@ -80,6 +93,40 @@ export async function pruneBackups(run: JobRun, keepMs: number): Promise<void> {
   });
   const stale = { prefix: clusterPrefix(clusterId), startedBeforeMs: Math.max(0, nowMs - staleUploadMs) };
   await target.objects.abortUploads(stale, { timeoutMs });
+}
+
+/** Returns the cluster's readable backups, oldest first. */
+async function ownBackups({ target, clusterId }: JobRun, { last }: BackupState): Promise<readonly OwnBackup[]> {
+  const own: OwnBackup[] = [];
+  for await (const { name, manifest, modifiedMs } of backupsIn(target, rejectionOrThrow)) {
+    // A store that rejects even the newest manifest proves nothing about the other backups.
+    if (manifest instanceof ObjectStoreError && name === last?.name) throw manifest;
+    if (!(manifest instanceof Error) && manifest.clusterId === clusterId)
+      own.push({ ...positionOf(manifest), name, modifiedMs });
+  }
+  return own.toSorted(comparePositions);
+}
+
+/** Gives each backup with a future date the time of the next one, so that it expires like the others. */
+function withPlausibleTimes(backups: readonly OwnBackup[], nowMs: number): readonly OwnBackup[] {
+  return backups.map((backup, i) => {
+    if (!isFuture(backup.modifiedMs, nowMs)) return backup;
+    const next = backups.slice(i).find(({ modifiedMs }) => !isFuture(modifiedMs, nowMs)) ?? backup;
+    return { ...backup, modifiedMs: next.modifiedMs };
+  });
+}
+
+function endsWithGap(backups: readonly OwnBackup[], intervalMs: number): boolean {
+  const [previous, newest] = backups.slice(-2);
+  if (previous === undefined || newest === undefined || intervalMs === 0) return false;
+  return newest.modifiedMs - previous.modifiedMs > intervalMs + largeJumpMs;
+}
+
+/** Older backups are kept while the newest one or the clock is in doubt. */
+async function mayExpire({ target, context }: JobRun, state: BackupState): Promise<boolean> {
+  const inspection = state.last && (await inspectBackup(target, state.last));
+  if (inspection?.result !== 'present' || isDoubtful({ ...state, inspection })) return false;
+  return !isRetentionHeld(context.shards.map(), context.clock.nowMs());
 }
 
 /**
@@ -92,7 +139,7 @@ async function deleteUnneeded(
   candidates: readonly string[],
 ): Promise<string | undefined> {
   const unneeded = new Set(candidates);
-  for await (const { name, manifest } of backupsIn(run.target)) {
+  for await (const { name, manifest } of backupsIn(run.target, rejectionOrThrow)) {
     if (manifest instanceof Error) return name;
     if (manifest.clusterId === owner) for (const { object } of objectsOf(manifest.shards)) unneeded.delete(object.name);
   }

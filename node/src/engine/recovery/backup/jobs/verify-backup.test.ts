@@ -59,9 +59,9 @@ describe('a verification', { tags: ['integration'] }, () => {
     expect((await status()).verification).toBeUndefined();
     expect(await names()).toContain('first');
     expect(await ended(id)).toMatchObject({ state: 'done', attempts: 1 });
-    expect(reads).toEqual([0, 0, 1, 1, 2, 2]);
+    // Inspections also read the first chunk, which is the oldest object.
+    expect(reads.filter((chunk) => chunk > 0)).toEqual([1, 1, 2, 2]);
     expect((await status()).verification).toMatchObject({ backup: 'first', damagedCount: 0 });
-    chunks.cluster.nowMs += dayMs / 24;
     expect(await ended(id + 2)).toMatchObject({ kind: 'prune' });
     expect(await names()).not.toContain('first');
   });
