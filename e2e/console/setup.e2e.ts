@@ -5,7 +5,7 @@ import { capture, expectCodes, expectText, press } from './testing/steps.ts';
 
 // This file is not a country database, so that step must remain.
 const set = ['links.publicUrl=https://go.example.com', `redirect.countryFile=${import.meta.filename}`];
-const site = useSite({ authentication: false, set });
+const site = useSite({ authentication: false, set: [...set, 'objectStore.url='] });
 
 test('the setup checklist follows the state of the cluster, and stays hidden once dismissed', async () => {
   const page = await site.open();
@@ -37,6 +37,12 @@ test('the setup checklist follows the state of the cluster, and stays hidden onc
   await page.reload();
   await expectCodes(page, ['first']);
   expect(await page.getByText('Set up for a team').count()).toBe(0);
+});
+
+test('the Cluster page says that a cluster without an object store has no backups', async () => {
+  const page = await site.open('/cluster');
+  await expectText(page, 'No backups. They require an object store');
+  await page.screenshot({ path: '.reports/console/no-backups.png', fullPage: true });
 });
 
 test('a screen whose script cannot be downloaded offers a reload', async () => {

@@ -11,7 +11,7 @@ export const allowed: Readonly<
 > = {
   // Runs in browsers.
   client: { values: [] },
-  console: { values: ['client'] },
+  console: { values: ['client'], types: ['api'] },
   common: { values: [] },
   api: { values: ['common'] },
   proto: { values: [] },

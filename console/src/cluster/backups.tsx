@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import { ShortlinkError } from '@shortlink/client';
 import type { Api } from '@shortlink/client';
 import type { ComponentChildren, VNode } from 'preact';
 import { api } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
 import type { Query } from '../state/use-query.ts';
+import { hasKind } from '../text/error-kind.ts';
 import { capitalize, formatBytes, formatTime, plural } from '../text/format.ts';
 import { Card, Table } from '../ui/layout.tsx';
 import { Notice } from '../ui/states.tsx';
@@ -20,7 +20,7 @@ interface Row {
 export function useBackupStatus(): Query<Api.BackupStatus | null> {
   return useQuery('backups', async (options) =>
     api.getBackupStatus({}, options).catch((cause: unknown) => {
-      if (cause instanceof ShortlinkError && cause.kind === 'preconditionFailed') return null;
+      if (hasKind(cause, 'precondition-failed')) return null;
       throw cause;
     }),
   );
@@ -53,10 +53,10 @@ export function Backups(): VNode | null {
 function missingBackup(status: Api.BackupStatus | null): string | undefined {
   if (status === null) return 'No backups. They require an object store, and this cluster has none.';
   if (status.url === undefined) return 'No backups. Set backup.url to keep a copy outside the cluster’s object store.';
-  return status.last === undefined ? 'No backup has completed yet.' : undefined;
+  return status.last === undefined && status.problem === undefined ? 'No backup has completed yet.' : undefined;
 }
 
-function rowsOf({ windowMs, earliest, url, last, verification, jobs }: Api.BackupStatus): readonly Row[] {
+function rowsOf({ windowMs, earliest, url, last, verification, problem, jobs }: Api.BackupStatus): readonly Row[] {
   const withoutStart = windowMs === 0 ? 'No retention window' : 'The earliest time is not known yet';
   const window: Row = {
     id: 'Point-in-time restore',
@@ -65,6 +65,8 @@ function rowsOf({ windowMs, earliest, url, last, verification, jobs }: Api.Backu
   };
   if (url === undefined) return [window];
   const isIntact = verification?.damagedCount === 0;
+  const intactTone = problem === undefined ? 'good' : '';
+  const intactText = problem === undefined ? 'Intact' : 'Intact at that time';
   const running = jobs.filter(({ state }) => state === 'running');
   return [
     window,
@@ -79,8 +81,8 @@ function rowsOf({ windowMs, earliest, url, last, verification, jobs }: Api.Backu
       details: verification !== undefined && (
         <>
           {verification.backup}{' '}
-          <span class={`badge ${isIntact ? 'good' : 'bad'}`}>
-            {isIntact ? 'Intact' : plural(verification.damagedCount, 'damaged object')}
+          <span class={`badge ${isIntact ? intactTone : 'bad'}`}>
+            {isIntact ? intactText : plural(verification.damagedCount, 'damaged object')}
           </span>
         </>
       ),

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ShortlinkError } from '@shortlink/client';
+import { hasKind } from './error-kind.ts';
 import { capitalize } from './format.ts';
 
 /** Input that the console rejects before it sends a request. */
@@ -22,10 +23,10 @@ function causeOf(error: unknown): string {
   // The outcome of an import or a bulk action is still shown after the next sign-in.
   if (error instanceof ShortlinkError && error.status === 401) return 'Your session had ended. Try again.';
   // Without a kind, the response is the error page of a proxy.
-  if (error instanceof ShortlinkError && error.kind === '') return `The server responded with status ${error.status}.`;
+  if (hasKind(error, '')) return `The server responded with status ${error.status}.`;
   if (error instanceof ShortlinkError && error.status === 412 && error.field === 'ifRevision')
     return 'Someone else has changed this link. Review it and try again.';
-  if (error instanceof ShortlinkError && error.kind === 'unavailable' && error.reason === 'noQuorum')
+  if (hasKind(error, 'unavailable') && error.reason === 'noQuorum')
     return 'This is unavailable while too few nodes are reachable. Try again later.';
   if (!(error instanceof Error) || error.name === 'TypeError' || error.name === 'TimeoutError')
     return 'The server is not responding. Check your connection and try again.';
