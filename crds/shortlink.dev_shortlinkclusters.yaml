@@ -1055,6 +1055,13 @@ spec:
                         description: A host name, or `default` for the domain of all other hosts.
                         minLength: 1
                         maxLength: 128
+                      primaryHost:
+                        type: string
+                        description: >-
+                          The host that short URLs show, instead of `name` or `spec.links.publicUrl`. Set it to rename the
+                          domain. Earlier values keep serving its links. Requires feature level 9.
+                        minLength: 1
+                        maxLength: 128
                       aliases:
                         type: array
                         description: Further hosts that serve the same links.
@@ -1070,7 +1077,7 @@ spec:
                         maxLength: 2048
                       notFoundUrl:
                         type: string
-                        description: The destination of paths without a link, instead of a 404 page.
+                        description: The destination of paths without a link, instead of a 404 page. It can contain `{path}` and `{1}` to `{9}`.
                         maxLength: 2048
                       creators:
                         type: array

@@ -151,17 +151,33 @@ export interface Methods {
   }, options?: CallOptions) => Promise<FetchedTitle>;
   /** List domains. */
   readonly listDomains: (input?: Record<string, never>, options?: CallOptions) => Promise<DomainList>;
-  /** Add a domain, or replace its settings. Links of the default domain no longer resolve on the hosts of another domain. If `creators`, `reservedCodes`, `caseInsensitive` or `previewPage` is omitted, it keeps its value. */
+  /** Add a domain, or replace its settings. Links of the default domain no longer resolve on the hosts of another domain. If `primaryHost`, `creators`, `reservedCodes`, `caseInsensitive` or `previewPage` is omitted, it keeps its value. */
   readonly putDomain: (input: {
     /** A host name, or default for the domain of all other hosts. */
     readonly domain: string;
     readonly body: Loose<DomainSettings>;
   }, options?: CallOptions) => Promise<Domain>;
-  /** Remove a domain. Its hosts then serve the default domain. Its links are kept, and resolve again if it is added again. */
+  /** Count the links of a domain. */
+  readonly getDomainUsage: (input: {
+    /** A host name, or default for the domain of all other hosts. */
+    readonly domain: string;
+  }, options?: CallOptions) => Promise<DomainUsage>;
+  /** Change the host in a domain’s short URLs. Any host of the domain selects it. The previous host keeps serving its links. The `name` of the domain and the codes of its links do not change. */
+  readonly renameDomain: (input: {
+    /** A host name, or default for the domain of all other hosts. */
+    readonly domain: string;
+    readonly body: Loose<DomainRename>;
+  }, options?: CallOptions) => Promise<Domain>;
+  /** Remove a domain. Its links are kept, and resolve again if it is added again. If it had links, its hosts are retired: they serve no links until they are released. Otherwise they serve the default domain. */
   readonly deleteDomain: (input: {
     /** A host name, or default for the domain of all other hosts. */
     readonly domain: string;
   }, options?: CallOptions) => Promise<void>;
+  /** Release a former or retired host. The host then serves the default domain, and any domain can take it. Its old short URLs can lead to other links. */
+  readonly releaseHost: (input: {
+    /** A host name. */
+    readonly host: string;
+  }, options?: CallOptions) => Promise<ReleasedHost>;
   /** List UTM presets. */
   readonly listUtmPresets: (input?: Record<string, never>, options?: CallOptions) => Promise<UtmPresetList>;
   /** Create or replace a UTM preset. Applies to the team that the request acts for. Without a team it applies to everyone, which requires permission to change all links. */
@@ -1782,9 +1798,13 @@ export interface Domain {
   readonly name: string;
   /** Further hosts that serve the same links. */
   readonly aliases: ReadonlyArray<string>;
+  /** The host that short URLs show, instead of the name or `links.publicUrl`. */
+  readonly primaryHost?: string;
+  /** Hosts that short URLs showed earlier. They serve the same links until they are released. Ignored in requests. */
+  readonly formerHosts?: ReadonlyArray<string>;
   /** The destination of the path /. */
   readonly rootUrl?: string;
-  /** The destination of paths without a link, instead of a 404 page. */
+  /** The destination of paths without a link, instead of a 404 page. It can contain `{path}` and `{1}` to `{9}`. */
   readonly notFoundUrl?: string;
   /** If not empty, only these creator IDs can have new links. An entry that ends in `*` is a prefix. */
   readonly creators?: ReadonlyArray<string>;
@@ -1796,22 +1816,40 @@ export interface Domain {
   readonly previewPage?: boolean;
   /** True if a ShortLinkCluster declares the domain. Its operator reverts other changes. */
   readonly managed?: boolean;
+  /** Side effects of the write that returned the domain. */
+  readonly warnings?: ReadonlyArray<string>;
 }
 
 export interface DomainList {
   readonly domains: ReadonlyArray<Domain>;
+  /** The hosts of removed domains, which serve no links until they are released. */
+  readonly retiredHosts?: ReadonlyArray<{
+    readonly host: string;
+    readonly domain: string;
+  }>;
+  /** The base of the default domain’s short URLs, if the node knows it. */
+  readonly defaultUrl?: string;
   /** The host name in the short URLs of the default domain, if the node knows it. */
   readonly defaultHost?: string;
   /** The path that precedes the codes in those URLs, such as /go, if any. */
   readonly defaultPath?: string;
 }
 
+export interface DomainRename {
+  /** The host that short URLs show, instead of the name or `links.publicUrl`. */
+  readonly primaryHost: string;
+}
+
 export interface DomainSettings {
   /** Further hosts that serve the same links. */
   readonly aliases?: ReadonlyArray<string>;
+  /** The host that short URLs show, instead of the name or `links.publicUrl`. */
+  readonly primaryHost?: string;
+  /** Hosts that short URLs showed earlier. They serve the same links until they are released. Ignored in requests. */
+  readonly formerHosts?: ReadonlyArray<string>;
   /** The destination of the path /. */
   readonly rootUrl?: string;
-  /** The destination of paths without a link, instead of a 404 page. */
+  /** The destination of paths without a link, instead of a 404 page. It can contain `{path}` and `{1}` to `{9}`. */
   readonly notFoundUrl?: string;
   /** If not empty, only these creator IDs can have new links. An entry that ends in `*` is a prefix. */
   readonly creators?: ReadonlyArray<string>;
@@ -1821,6 +1859,13 @@ export interface DomainSettings {
   readonly caseInsensitive?: boolean;
   /** Whether `/CODE+` shows the destination of an unrestricted link. */
   readonly previewPage?: boolean;
+}
+
+export interface DomainUsage {
+  /** The number of live links in the domain. Absent if they could not be counted. */
+  readonly links?: number;
+  /** Whether removing the domain would retire its hosts. */
+  readonly retiresHosts: boolean;
 }
 
 export interface EventDestination {
@@ -1861,6 +1906,8 @@ export interface ExportPage {
   readonly links: ReadonlyArray<ExportedLink>;
   /** The URL under which the default domain's links are served, if the node knows it. */
   readonly shortUrlBase?: string;
+  /** The hosts in the short URLs of renamed domains, by domain name. */
+  readonly primaryHosts?: Readonly<Record<string, string>>;
   readonly nextCursor?: string;
   /** Why a filter value can match nothing. */
   readonly warnings?: ReadonlyArray<string>;
@@ -2885,6 +2932,14 @@ export interface Regions {
   /** The number of readers of each shard in each region other than its home. */
   readonly readers: number;
   readonly list: ReadonlyArray<Region>;
+}
+
+export interface ReleasedHost {
+  readonly host: string;
+  /** The domain to which it belonged, if any. */
+  readonly domain?: string;
+  /** The number of live links in the domain. Absent if they could not be counted. */
+  readonly links?: number;
 }
 
 export interface Replica {

@@ -3,6 +3,26 @@
 
 export const defaultDomain = 'default';
 
+interface DomainHosts {
+  readonly name: string;
+  readonly aliases: readonly string[];
+  readonly primaryHost?: string | undefined;
+  readonly formerHosts?: readonly string[] | undefined;
+}
+
+/** Returns every host that serves the domain's links. */
+export function hostsOf({ name, aliases, primaryHost = name, formerHosts = [] }: DomainHosts): readonly string[] {
+  return [...new Set([primaryHost, name, ...aliases, ...formerHosts])].filter((host) => host !== defaultDomain);
+}
+
+/** Returns the domain that has this name or normalized host. */
+export function findDomain<T extends DomainHosts>(domains: readonly T[] | undefined, host: string): T | undefined {
+  return domains?.find(
+    ({ name, aliases, primaryHost, formerHosts = [] }) =>
+      name === host || primaryHost === host || aliases.includes(host) || formerHosts.includes(host),
+  );
+}
+
 export function joinCode(path: string, domain: string | undefined): string {
   return domain === undefined || domain === defaultDomain ? path : `${path}@${domain}`;
 }

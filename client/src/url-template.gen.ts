@@ -34,7 +34,12 @@ export function templateProblem(template: string): string | undefined {
   const [unknown] = /\{+[^{}]{0,40}\}*|\}/.exec(template.replaceAll(placeholder, '_')) ?? [];
   if (unknown !== undefined)
     return `contains ${unknown}, but the placeholders are {path} and {1} to {9}; write other braces as %7B and %7D`;
-  const [start = '', ...rest] = template.split('{');
+  return placementProblem(template);
+}
+
+/** Like `templateProblem`, but accepts other braces as text. */
+export function placementProblem(template: string): string | undefined {
+  const [start = '', ...rest] = template.split(/\{(?:path|[1-9])\}/);
   if (rest.length > maxPlaceholders) return `can have at most ${maxPlaceholders} placeholders`;
   if (rest.length === 0 || /^\s*[a-z][\w+.-]*:\/\/[^\s/\\?#]+[/?#]/i.test(start)) return undefined;
   return 'must be an absolute URL with placeholders only after the host, such as https://example.com/{path}';
@@ -78,6 +83,15 @@ export function withRemainder(url: string, { urlTemplate }: PathOptions, remaind
   if (urlTemplate !== undefined) return expand(urlTemplate, remainder);
   const [, base, end = ''] = /^([^:]+:\/\/[^/?#][^?#]*)(.*)$/s.exec(url) ?? [];
   return base === undefined ? url : `${base}${base.endsWith('/') ? '' : '/'}${remainder}${end}`;
+}
+
+/**
+ * Expands a domain's `notFoundUrl` with the whole requested path, or with an empty one if it has a dot segment. Earlier
+ * releases did not validate the position of placeholders, so a URL with misplaced ones is returned unchanged.
+ */
+export function withRequestPath(url: string, rawPath: string): string {
+  if (!hasPlaceholder(url) || placementProblem(url) !== undefined) return url;
+  return expand(url, remainderOf(`/${rawPath}`, { urlTemplate: url }) ?? '');
 }
 
 function expand(template: string, remainder: string): string {

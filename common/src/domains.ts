@@ -5,19 +5,36 @@
 /** The domain that serves every host not assigned to another domain. Its codes have no suffix. */
 export const defaultDomain = 'default';
 
-export const domainLimits = { count: 100, aliases: 10, hostMaxBytes: 128, urlMaxBytes: 2048 } as const;
+export const domainLimits = {
+  count: 100,
+  aliases: 10,
+  formerHosts: 20,
+  retiredHosts: 1000,
+  hostMaxBytes: 128,
+  urlMaxBytes: 2048,
+} as const;
 
 /** The limit on bans, and on the creators and reserved codes of all domains together. Both are in the cluster map. */
 export const restrictionsMax = 1000;
 
-export function hostsOf({
-  name,
-  aliases,
-}: {
+interface DomainHosts {
   readonly name: string;
   readonly aliases: readonly string[];
-}): readonly string[] {
-  return name === defaultDomain ? aliases : [name, ...aliases];
+  readonly primaryHost?: string | undefined;
+  readonly formerHosts?: readonly string[] | undefined;
+}
+
+/** Returns every host that serves the domain's links. */
+export function hostsOf({ name, aliases, primaryHost = name, formerHosts = [] }: DomainHosts): readonly string[] {
+  return [...new Set([primaryHost, name, ...aliases, ...formerHosts])].filter((host) => host !== defaultDomain);
+}
+
+/** Returns the domain that has this name or normalized host. */
+export function findDomain<T extends DomainHosts>(domains: readonly T[] | undefined, host: string): T | undefined {
+  return domains?.find(
+    ({ name, aliases, primaryHost, formerHosts = [] }) =>
+      name === host || primaryHost === host || aliases.includes(host) || formerHosts.includes(host),
+  );
 }
 
 export function joinCode(path: string, domain: string | undefined): string {

@@ -15,6 +15,7 @@ import {
   clockLevel,
   coldExpiryLevel,
   divisionLevel,
+  domainHostLevel,
   domainLevel,
   eventLevel,
   expiredLinkLevel,
@@ -200,6 +201,11 @@ export const features = {
     level: attributionLevel,
     feature: 'clicks by former destination',
     page: 'analytics.md#read-statistics',
+  },
+  domainHosts: {
+    level: domainHostLevel,
+    feature: 'renamed domains and retired hosts',
+    page: 'domains.md#rename-a-domain',
   },
   domainSwitches: {
     level: redirectSettingLevel,

@@ -140,6 +140,13 @@ export const healthStates = {
       'The newest backup cannot be read or failed its verification, or a scheduled verification has not completed.',
     todo: 'Run `shortlink backup verify --wait`, which shows the error.',
   },
+  PublicUrlCaptured: {
+    severity: 'warning',
+    affects: [],
+    alert: 'ShortLinkWorkStopped',
+    meaning: 'The host of the public URL belongs to another domain, so it does not serve the default domain’s links.',
+    todo: 'Restore `links.publicUrl`, or [free its host](../domains.md#change-the-public-url).',
+  },
   CountsDropped: {
     severity: 'warning',
     affects: ['clicks'],

@@ -58,3 +58,32 @@ test('an administrator adds a domain, creates a link on it, searches for the lin
   await page.getByRole('group', { name: 'Short URL' }).getByText('go.example.com').waitFor();
   expect(await shorten(page, 'https://example.com/')).toMatch(/^https:\/\/go\.example\.com\//);
 });
+
+test('an administrator renames domains, and releases a former host', async () => {
+  await site.api.putDomain({ domain: 'shop.example', body: {} });
+  await site.api.createLink({ body: { code: 'menu', domain: 'shop.example', url: 'https://example.com/menu' } });
+  await site.api.renameDomain({ domain: 'shop.example', body: { primaryHost: 'typo.example' } });
+  const page = await site.open();
+  await navigate(page, 'Domains');
+  for (const [name, host] of Object.entries({ 'typo.example': 'store.example', default: 'new.example' })) {
+    await choose(page, `Actions for ${name}`, 'Rename');
+    await field(page, 'New host').fill(`https://${host}/`);
+    await page.getByRole('row', { name: `CNAME ${host}` }).waitFor();
+    await page.screenshot({ path: '.reports/console/domain-rename.png' });
+    await press(page, 'Rename domain');
+    await expectText(page, `Serves the links of ${host}`);
+  }
+  await expectAccessible(page);
+  await page.screenshot({ path: '.reports/console/domains-renamed.png' });
+  await press(page, 'Release typo.example');
+  await page.getByText('the short URLs of 1 link').waitFor();
+  await press(page, 'Release host');
+  await page.getByRole('row', { name: /^typo.example/ }).waitFor({ state: 'detached' });
+
+  await navigate(page, 'Links');
+  expect(await shorten(page, 'https://example.com/new')).toMatch(/^https:\/\/new\.example\//);
+  await page.goto('console/#/links/menu@shop.example');
+  await page.reload();
+  await press(page, 'QR code');
+  await page.getByRole('img', { name: 'QR code for https://store.example/menu?qr' }).waitFor();
+});

@@ -102,7 +102,7 @@ test.each(healthReasons)('%s is shown everywhere, and does not affect readiness'
   expect(log).toEqual([expect.stringContaining(message)]);
   expect(gauges).toMatchObject([{ labels: { reason, severity } }]);
   expect(availability).toMatchObject({ health: severity });
-  expect(info).toMatch(new RegExp(`health: ${severity}\\s+${reason} on node-1 .*\\s+${message}`));
+  expect(info).toMatch(new RegExp(`health: ${severity}\\s+${reason} on node-1.*\\s+${message}`));
   expect(notices).toMatchObject([{ reason, cause: 'The cause.' }]);
   const text = 'Node node-1: the cause.';
   const status = severity === 'unknown' ? 'Unknown' : 'False';

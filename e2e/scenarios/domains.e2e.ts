@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { connect } from '@shortlink/client';
@@ -74,5 +75,46 @@ it(
     await expect.poll(found, { timeout: 60_000 }).toEqual([generated.code, `ввоз@${domain}`, code]);
     await client.links.delete(code);
     expect(await everywhere(domain, path)).toEqual(thrice(410));
+  },
+);
+
+it(
+  'printed links survive a rename, a removal and a new public URL',
+  { tags: ['smoke'], timeout: 300_000 },
+  async () => {
+    await using cluster = await TestCluster.start({ nodes: 1, shards: 2, set: ['links.publicUrl=https://go.example'] });
+    const node = cluster.node(0);
+    const { api } = connect({ nodes: [node.api], timeoutMs: 60_000 });
+    const run = async (line: string) => cli(cluster, ...line.split(' '));
+    const patience = { timeout: 60_000 };
+    const shown = async (code: string) => (await api.getLink({ code })).shortUrl;
+    const info = async () => JSON.stringify(await api.getCluster());
+
+    await api.putDomain({ domain, body: { notFoundUrl: `${url}old/{path}` } });
+    await api.createLink({ body: { code: 'menu', url } });
+    await api.createLink({ body: { code: 'menu', domain, url: `${url}brand` } });
+    expect(await run(`domain rename ${domain} new.example`)).toMatchObject({ exitCode: 0 });
+    await expect.poll(async () => shown(`menu@${domain}`), patience).toBe('https://new.example/menu');
+    await expect.poll(async () => visit(node, 'new.example', 'a/b'), patience).toBe(`${url}old/a/b`);
+    expect(await visit(node, domain, 'menu')).toBe(`${url}brand`);
+    await api.deleteDomain({ domain });
+    // A host selects the default domain only after the node has recorded it.
+    await expect.poll(async () => api.getDomainUsage({ domain: 'go.example' }), patience).toMatchObject({ links: 1 });
+
+    await node.kill();
+    writeFileSync(node.configFile, readFileSync(node.configFile, 'utf8').replace('go.example', 'new.example'));
+    await node.startUntilReady();
+    await expect.poll(info, patience).toContain('PublicUrlCaptured');
+    expect(await shown('menu')).toBe('https://go.example/menu');
+    expect(await visit(node, 'new.example', 'menu')).toBe(404);
+
+    await api.releaseHost({ host: 'new.example' });
+    await expect.poll(info, patience).not.toContain('PublicUrlCaptured');
+    expect(await shown('menu')).toBe('https://new.example/menu');
+    for (const host of ['go.example', 'new.example']) {
+      expect(await visit(node, host, 'menu')).toBe(url);
+      expect((await fetch(`${node.ops}/domainz?domain=${host}`)).status).toBe(200);
+    }
+    expect(await visit(node, domain, 'menu')).toBe(404);
   },
 );

@@ -29,6 +29,7 @@ import { checkFree } from './servers/shared/listen.ts';
 import type { SharedReadiness } from './servers/shared/ready-route.ts';
 import { RemovalWatch } from './servers/shared/removal-watch.ts';
 import { CacheService } from './services/caches/caches.ts';
+import { captureProblem, startPublicHostRecorder } from './services/domains/public-url.ts';
 import { goLinkDomainSet } from './services/links/fields/link-domains.ts';
 import type { CountBuffer } from './services/series/count-buffer.ts';
 import { storesStreams } from './services/streams/stores-streams.ts';
@@ -134,7 +135,7 @@ export class ClientListeners {
     this.#live = prepareLive(config, dependencies, pool, rooms);
     this.#storesStreams = async () => storesStreams(services.shards, callWithin(systemClock, config.request.timeoutMs));
     this.#startRedirects = () => startRedirects(config, dependencies, pool, clicks.visits);
-    this.#startJobs = () => startJobs(services, dependencies);
+    this.#startJobs = () => startJobs(config, services, dependencies);
     this.#apis = newApiServers(config, access, {
       ...services,
       ...dependencies.requests,
@@ -152,10 +153,11 @@ export class ClientListeners {
       yourlsSignatures: access.yourlsSignatures,
       goLinkDomains: goLinkDomainSet(config.redirect.goLinkDomains),
       shortUrlBase: shortUrlBase(config.links.publicUrl, config.redirect.address),
+      nodeUrlBase: shortUrlBase('', config.redirect.address),
       linksUrl: config.links.publicUrl,
       apiUrl: config.api.publicUrl,
       brand: config.redirect,
-      consoleSite: newConsoleSite(config),
+      consoleSite: newConsoleSite(config, services),
       allowedHosts: config.auth.allowedHosts,
       strictHostCheck: config.auth.strictHostCheck,
       metrics,
@@ -315,10 +317,11 @@ function grpcLimits(config: Config) {
   return { maxConnections, pipelinesMaxBytes: requestBytes / copiesOfRequest, outputMaxBytes: outputBytes };
 }
 
-function newConsoleSite({ links, redirect }: Config): ConsoleSite {
+function newConsoleSite({ links, redirect }: Config, { domains }: Services): ConsoleSite {
+  const urls = domains.shortUrls(shortUrlBase(links.publicUrl, redirect.address), shortUrlBase('', redirect.address));
   const hasCountryDatabase = countryFileCheck(redirect.countryFile);
   return new ConsoleSite(loadConsoleBundle, () => ({
-    shortUrlBase: shortUrlBase(links.publicUrl, redirect.address),
+    shortUrlBase: urls.base,
     historyDays: links.historyDays,
     fetchesTitles: links.fetchTitles,
     hasCountryDatabase: hasCountryDatabase(),
@@ -326,13 +329,15 @@ function newConsoleSite({ links, redirect }: Config): ConsoleSite {
   }));
 }
 
-function startJobs(services: ReturnType<typeof newServices>, { engine, metrics, hub, onError }: ListenerDependencies) {
+function startJobs({ links }: Config, services: Services, { engine, metrics, hub, onError }: ListenerDependencies) {
   const jobs = new JobProblems(metrics);
   const problems = new ProblemReporter('main', new RemoteEngine(portChannel(engine.connect()), atOnce));
   problems.watch(() => [...jobs.all, ...problemIf('AdditionsHeld', services.counts.whyHeld)]);
   problems.watch(droppedCountsProbe(hub, systemClock));
+  problems.watch(() => problemIf('PublicUrlCaptured', captureProblem(links.publicUrl, services.shards.map())));
   return [
     problems,
+    startPublicHostRecorder(services.shards, links.publicUrl, { clock: systemClock, timers: systemTimers, onError }),
     services.newStreamJanitor({ onError, onRound: jobs.onRound }),
     services.newExpiryJanitor({ onError, onRound: jobs.onRound }),
     services.newWebhookDeliverer(onError),

@@ -32,7 +32,7 @@ export function healthPage(): string {
       .filter(([, state]) => state.severity === severity)
       .map(([reason, { affects, meaning, todo, alert }]) => [
         code(reason),
-        affects.join(', '),
+        affects.join(', ') || 'no background work',
         meaning,
         todo,
         `[${alert}](../operations/runbooks/${alert}.md)`,

@@ -7,9 +7,27 @@ import { boundedArray } from '../schemas.ts';
 
 const url = z.string().meta({ format: 'uri', maxLength: domainLimits.urlMaxBytes });
 const aliases = boundedArray(z.string(), domainLimits.aliases).describe('Further hosts that serve the same links.');
+const primaryHost = z.string().describe('The host that short URLs show, instead of the name or `links.publicUrl`.');
+const hosts = {
+  primaryHost: primaryHost.optional(),
+  formerHosts: boundedArray(z.string(), domainLimits.formerHosts)
+    .optional()
+    .describe(
+      'Hosts that short URLs showed earlier. They serve the same links until they are released. Ignored in requests.',
+    ),
+};
+const links = z
+  .int()
+  .optional()
+  .describe('The number of live links in the domain. Absent if they could not be counted.');
+const warnings = z.array(z.string()).optional().describe('Side effects of the write that returned the domain.');
 const destinations = {
   rootUrl: url.optional().describe('The destination of the path /.'),
-  notFoundUrl: url.optional().describe('The destination of paths without a link, instead of a 404 page.'),
+  notFoundUrl: url
+    .optional()
+    .describe(
+      'The destination of paths without a link, instead of a 404 page. It can contain `{path}` and `{1}` to `{9}`.',
+    ),
 };
 const restriction = (description: string) =>
   boundedArray(z.string().max(1024), restrictionsMax).optional().describe(description);
@@ -32,7 +50,7 @@ const managed = z
   .optional()
   .describe('True if a ShortLinkCluster declares the domain. Its operator reverts other changes.');
 const domain = z
-  .object({ name, aliases, ...destinations, ...restrictions, ...switches, managed })
+  .object({ name, aliases, ...hosts, ...destinations, ...restrictions, ...switches, managed, warnings })
   .meta({ id: 'Domain', description: 'Only administrators and auditors see `creators` and `reservedCodes`.' });
 const byName = {
   path: '/api/v1/domains/{domain}',
@@ -53,6 +71,14 @@ export const domainOperations = {
       schema: z
         .object({
           domains: z.array(domain),
+          retiredHosts: z
+            .array(z.object({ host: z.string(), domain: z.string() }))
+            .optional()
+            .describe('The hosts of removed domains, which serve no links until they are released.'),
+          defaultUrl: z
+            .string()
+            .optional()
+            .describe('The base of the default domain’s short URLs, if the node knows it.'),
           defaultHost: z
             .string()
             .optional()
@@ -71,19 +97,74 @@ export const domainOperations = {
     method: 'PUT',
     summary: 'Add a domain, or replace its settings',
     description:
-      'Links of the default domain no longer resolve on the hosts of another domain. If `creators`, `reservedCodes`, `caseInsensitive` or `previewPage` is omitted, it keeps its value.',
+      'Links of the default domain no longer resolve on the hosts of another domain. If `primaryHost`, `creators`, `reservedCodes`, `caseInsensitive` or `previewPage` is omitted, it keeps its value.',
     body: z
-      .strictObject({ aliases: aliases.optional(), ...destinations, ...restrictions, ...switches })
+      .strictObject({ aliases: aliases.optional(), ...hosts, ...destinations, ...restrictions, ...switches })
       .meta({ id: 'DomainSettings' }),
     response: { status: 200, description: 'The domain.', schema: domain },
     errors: ['conflict', 'preconditionFailed'],
+  }),
+  getDomainUsage: operation({
+    ...byName,
+    method: 'GET',
+    path: '/api/v1/domains/{domain}/usage',
+    summary: 'Count the links of a domain',
+    response: {
+      status: 200,
+      description: 'The links that a change of the domain would affect.',
+      schema: z
+        .object({ links, retiresHosts: z.boolean().describe('Whether removing the domain would retire its hosts.') })
+        .meta({ id: 'DomainUsage' }),
+    },
+  }),
+  renameDomain: operation({
+    ...byName,
+    method: 'POST',
+    path: '/api/v1/domains/{domain}:rename',
+    summary: 'Change the host in a domain’s short URLs',
+    description:
+      'Any host of the domain selects it. The previous host keeps serving its links. The `name` of the domain and the codes of its links do not change.',
+    body: z.strictObject({ primaryHost }).meta({ id: 'DomainRename' }),
+    response: { status: 200, description: 'The domain.', schema: domain },
+    errors: ['notFound', 'conflict', 'preconditionFailed'],
+    isIdempotent: true,
   }),
   deleteDomain: operation({
     ...byName,
     method: 'DELETE',
     summary: 'Remove a domain',
-    description: 'Its hosts then serve the default domain. Its links are kept, and resolve again if it is added again.',
-    response: { status: 204, description: 'The domain was removed, or did not exist.' },
-    errors: ['preconditionFailed'],
+    description:
+      'Its links are kept, and resolve again if it is added again. If it had links, its hosts are retired: they serve no links until they are released. Otherwise they serve the default domain.',
+    response: {
+      status: 204,
+      description: 'The domain was removed, or did not exist.',
+      headers: {
+        'X-Shortlink-Stranded-Links': 'The number of links that no longer resolve, if they could be counted.',
+      },
+    },
+    errors: ['conflict', 'preconditionFailed'],
+  }),
+  releaseHost: operation({
+    method: 'POST',
+    path: '/api/v1/hosts/{host}:release',
+    tag: 'links',
+    summary: 'Release a former or retired host',
+    description:
+      'The host then serves the default domain, and any domain can take it. Its old short URLs can lead to other links.',
+    parameters: { host: z.string().describe('A host name.') },
+    response: {
+      status: 200,
+      description: 'The host was released, or was already free.',
+      schema: z
+        .object({
+          host: z.string(),
+          domain: z.string().optional().describe('The domain to which it belonged, if any.'),
+          links,
+        })
+        .meta({ id: 'ReleasedHost' }),
+    },
+    errors: ['conflict', 'preconditionFailed'],
+    access: 'admin',
+    isIdempotent: true,
   }),
 };

@@ -229,6 +229,10 @@ export const importExportOperations = {
             .string()
             .optional()
             .describe("The URL under which the default domain's links are served, if the node knows it."),
+          primaryHosts: z
+            .record(z.string(), z.string())
+            .optional()
+            .describe('The hosts in the short URLs of renamed domains, by domain name.'),
           nextCursor: z.string().optional(),
           warnings: filterWarnings,
         })

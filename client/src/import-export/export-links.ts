@@ -62,11 +62,7 @@ const csvColumns: Readonly<
   ...Object.fromEntries(booleanOptionNames.map((name) => [snakeCase(name), (link: ExportedLink) => link[name]])),
   url_template: ({ urlTemplate }) => urlTemplate,
   blocked: ({ blocked }) => blocked,
-  short_url: ({ code }, base) => {
-    const { path, domain } = splitCode(code);
-    const root = domain === undefined ? base?.replace(/\/+$/, '') : `https://${domain}`;
-    return root && `${root}/${path}`;
-  },
+  short_url: ({ code }, base) => base && `${base.replace(/\/+$/, '')}/${splitCode(code).path}`,
   redirect_status: ({ redirectStatus }) => redirectStatus,
   [originalsHeading]: (link, base) =>
     originalsCell(textHeadings.map((heading) => [heading, String(csvColumns[heading]?.(link, base) ?? '')])),
@@ -137,10 +133,14 @@ export async function* exportLinks(
 ): AsyncGenerator<ExportPage> {
   const writer = writers[format];
   let { header } = writer;
-  for await (const { links: page, shortUrlBase = fallbackBase } of exportPages(api, filter)) {
+  for await (const { links: page, shortUrlBase = fallbackBase, primaryHosts = {} } of exportPages(api, filter)) {
     const rows = omitExpired ? page : page.map(withLastVersion);
     const links = format === 'ndjson' ? page : rows.filter((link) => !isDead(link));
-    const lines = links.map((link) => writer.line(link, shortUrlBase));
+    const hosts = new Map(Object.entries(primaryHosts));
+    const lines = links.map((link) => {
+      const { domain } = splitCode(link.code);
+      return writer.line(link, domain === undefined ? shortUrlBase : `https://${hosts.get(domain) ?? domain}`);
+    });
     const omitted = links.flatMap(({ code }, i) => (lines[i] === undefined ? [code] : []));
     const locked = links.filter((link) => link.hasPassword === true && link.passwordHash === undefined);
     const routed = links.filter((link, i) => lines[i] !== undefined && isRouted(link));

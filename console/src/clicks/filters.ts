@@ -2,6 +2,7 @@
 // The filters of the statistics. Each is a parameter of the route, so a view can be bookmarked, and Back undoes a step.
 import { capitalize } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
+import { primaryHostOf } from '../text/primary-hosts.ts';
 import { readableUrl } from '../text/readable-url.ts';
 
 interface Filter {
@@ -35,7 +36,7 @@ export const filters = {
   link: { title: 'Link', labelOf: linkName },
   tag: { title: 'Tag', labelOf: String },
   creator: { title: 'Owner', labelOf: String },
-  domain: { title: 'Domain', labelOf: String },
+  domain: { title: 'Domain', labelOf: primaryHostOf },
   utmSource: { title: 'UTM source', labelOf: utmLabel },
   utmMedium: { title: 'UTM medium', labelOf: utmLabel },
   utmCampaign: { title: 'UTM campaign', labelOf: utmLabel },

@@ -28,6 +28,9 @@ export function healthNotices(health: Api.Health | undefined): readonly HealthNo
     tone: severity === 'critical' ? 'bad' : 'warn',
     title: meaning,
     cause: message && `${capitalize(message)}.`,
-    scope: `${list.format(nodes)} · ${severity === 'unknown' ? 'May affect' : 'Affects'} ${list.format(affects)}`,
+    scope:
+      affects.length === 0
+        ? list.format(nodes)
+        : `${list.format(nodes)} · ${severity === 'unknown' ? 'May affect' : 'Affects'} ${list.format(affects)}`,
   }));
 }

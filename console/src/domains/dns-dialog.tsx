@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
+import { hostsOf } from '@shortlink/client/codes.ts';
 import type { VNode } from 'preact';
-import { defaultHost, isLoopback } from '../addresses/short-url.ts';
+import { isLoopback, shownHost } from '../addresses/short-url.ts';
 import { CopyButton } from '../ui/copy-button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Table } from '../ui/layout.tsx';
@@ -9,30 +10,38 @@ import { Notice } from '../ui/states.tsx';
 import { dnsRecordFor } from './dns-record.ts';
 
 export function DnsDialog({ domain, onClose }: { readonly domain: Api.Domain; readonly onClose: () => void }): VNode {
-  const { type, value } = dnsRecordFor(defaultHost);
   return (
-    <Dialog title={`Connect ${domain.name}`} onClose={onClose}>
+    <Dialog title={`Connect ${shownHost(domain.name)}`} onClose={onClose}>
       <p class="muted">Create these records at your DNS provider.</p>
+      <DnsRecords hosts={hostsOf(domain)} />
+    </Dialog>
+  );
+}
+
+export function DnsRecords({ hosts }: { readonly hosts: readonly string[] }): VNode {
+  const { type, value } = dnsRecordFor(shownHost());
+  return (
+    <>
       <div class="dns-records">
         <Table
-          rows={[domain.name, ...domain.aliases].map((id) => ({ id }))}
+          rows={hosts.map((id) => ({ id }))}
           columns={{
-            Type: () => <code>{isLoopback ? 'A' : type}</code>,
+            Type: () => <code>{isLoopback() ? 'A' : type}</code>,
             Name: ({ id }) => <Copyable text={id} />,
-            Value: () => (isLoopback ? <span class="muted">Your proxy’s address</span> : <Copyable text={value} />),
+            Value: () => (isLoopback() ? <span class="muted">Your proxy’s address</span> : <Copyable text={value} />),
           }}
         />
       </div>
-      {isLoopback && (
+      {isLoopback() && (
         <Notice tone="warn">
           The public address is unknown. Set <code>links.publicUrl</code> to see the exact records.
         </Notice>
       )}
       <small>
-        {type === 'CNAME' && !isLoopback && 'A root domain cannot have a CNAME record; use ALIAS or ANAME there. '}
+        {type === 'CNAME' && !isLoopback() && 'A root domain cannot have a CNAME record; use ALIAS or ANAME there. '}
         The proxy at that address needs a certificate for each name, and must preserve the Host header.
       </small>
-    </Dialog>
+    </>
   );
 }
 

@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
-import { defaultDomain, hostNameOf } from '@shortlink/client/codes.ts';
+import { defaultDomain, hostNameOf, hostsOf } from '@shortlink/client/codes.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { defaultHost } from '../addresses/short-url.ts';
+import { shownHost } from '../addresses/short-url.ts';
 import { completeUrl } from '../link/typed-urls.ts';
 import { api } from '../state/api.ts';
+import { plural } from '../text/format.ts';
 import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
 import { Notice } from '../ui/states.tsx';
+import { showToast } from '../ui/toasts.ts';
 import { useCreatorsField } from './creators-field.tsx';
 import { DomainSwitches } from './domain-switches.tsx';
 import type { SwitchChanges } from './domain-switches.tsx';
+import { useLinkCount } from './link-count.ts';
 
 interface DomainDialogProps {
   /** Without it, the dialog adds a domain. */
@@ -57,26 +60,21 @@ export function DomainDialog({ domain, suggestedName = '', onSaved, onClose }: D
       ...(notFoundUrl.trim() && { notFoundUrl: completeUrl(notFoundUrl) }),
     };
     const saved = await api.putDomain({ domain: host, body });
+    if (saved.warnings !== undefined) showToast({ text: `Saved, but ${saved.warnings.join('; ')}.` });
     onSaved?.(saved);
   };
-  const [title, label] = domain
-    ? [`Edit ${domain.name === defaultDomain ? defaultHost : domain.name}`, 'Save']
-    : ['New domain', 'Add domain'];
-  const warning = 'Links of the default domain stop working on this host and its aliases.';
+  const [title, label] = domain ? [`Edit ${shownHost(domain.name)}`, 'Save'] : ['New domain', 'Add domain'];
   return (
     <Dialog title={title} action={{ label, run }} onClose={onClose}>
       {domain?.managed === true && <ManagedDomainNotice />}
-      {!domain && (
-        <Field label="Host" placeholder="go.example.com" hint={warning} required value={name} onChange={setName} />
-      )}
-      {domain?.name !== defaultDomain && (
-        <Field label="Aliases" hint="Further hosts that serve the same links." value={aliases} onChange={setAliases} />
-      )}
+      {!domain && <HostField value={name} onChange={setName} />}
+      <Field label="Aliases" hint="Further hosts that serve the same links." value={aliases} onChange={setAliases} />
+      {domain && <DroppedAliases domain={domain} kept={itemsOf(aliases, /[\s,;]/)} />}
       <Field label="Home page" type="url" hint="Where the path / leads." value={rootUrl} onChange={setRootUrl} />
       <Field
         label="Unknown codes"
         type="url"
-        hint="Where they lead instead of a 404 page."
+        hint="Where they lead instead of a 404 page. {path} inserts the requested path."
         value={notFoundUrl}
         onChange={setNotFoundUrl}
       />
@@ -89,5 +87,30 @@ export function DomainDialog({ domain, suggestedName = '', onSaved, onClose }: D
       />
       <DomainSwitches domain={domain} changes={switches} onChange={setSwitches} />
     </Dialog>
+  );
+}
+
+function HostField(props: { readonly value: string; readonly onChange: (text: string) => void }): VNode {
+  const links = useLinkCount(defaultDomain);
+  const hint = `${links ? plural(links, 'link') : 'Links'} of the default domain will not work on this host and its aliases. To move links to a new host, rename their domain instead.`;
+  return <Field label="Host" placeholder="go.example.com" hint={hint} required {...props} />;
+}
+
+function DroppedAliases({
+  domain,
+  kept,
+}: {
+  readonly domain: Api.Domain;
+  readonly kept: readonly string[];
+}): VNode | null {
+  const links = useLinkCount(domain.name);
+  const hosts = hostsOf({ ...domain, aliases: kept.map(hostNameOf) });
+  const dropped = domain.aliases.filter((host) => !hosts.includes(host));
+  if (dropped.length === 0 || links === 0 || domain.name === defaultDomain) return null;
+  return (
+    <Notice tone="warn">
+      {links === undefined ? 'All links' : plural(links, 'link')} will stop working on {dropped.join(', ')}, where
+      visitors will reach the default domain.
+    </Notice>
   );
 }

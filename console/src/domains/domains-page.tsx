@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lists the domains, and adds, changes and removes them.
+// Lists the domains, and adds, changes, renames and removes them.
 import type { Api } from '@shortlink/client';
-import { defaultDomain } from '@shortlink/client/codes.ts';
+import { defaultDomain, hostsOf } from '@shortlink/client/codes.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { AddressWarning } from '../addresses/address-warning.tsx';
-import { defaultHost } from '../addresses/short-url.ts';
+import { shownHost } from '../addresses/short-url.ts';
 import { KubernetesBadge } from '../link/managed.tsx';
 import { api } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
@@ -18,9 +18,11 @@ import { Menu } from '../ui/menu.tsx';
 import { Loaded, Notice } from '../ui/states.tsx';
 import { DnsDialog } from './dns-dialog.tsx';
 import { DomainDialog, ManagedDomainNotice } from './domain-dialog.tsx';
+import { FormerHosts } from './former-hosts.tsx';
+import { RenameDialog } from './rename-dialog.tsx';
 
 /** Returns undefined if search is unavailable. */
-async function countLinks(domain: string, options?: { signal: AbortSignal }): Promise<number | undefined> {
+async function countLinks(domain: string, options: { signal: AbortSignal }): Promise<number | undefined> {
   const page = await api.searchLinks({ domain, includeTotal: true, limit: 1 }, options).catch(() => undefined);
   return page?.complete ? page.total : undefined;
 }
@@ -38,30 +40,33 @@ export function DomainsPage(): VNode {
   };
   const actions = (domain: Api.Domain): VNode => (
     <div class="actions">
-      <Button label={`Edit ${domain.name}`} onClick={() => setDialog(<DomainDialog domain={domain} onClose={close} />)}>
+      <Button
+        label={`Edit ${domain.primaryHost ?? domain.name}`}
+        onClick={() => setDialog(<DomainDialog domain={domain} onClose={close} />)}
+      >
         Edit
       </Button>
-      {domain.name !== defaultDomain && (
-        <Menu
-          label={`Actions for ${domain.name}`}
-          items={[
-            { label: 'DNS records', icon: 'globe', onSelect: () => showDns(domain) },
-            {
-              label: 'Remove',
-              icon: 'trash',
-              isDangerous: true,
-              onSelect: async () => {
-                const links = await countLinks(domain.name);
-                setDialog(<RemoveDialog domain={domain} links={links} onClose={close} />);
-              },
+      <Menu
+        label={`Actions for ${domain.primaryHost ?? domain.name}`}
+        items={[
+          {
+            label: 'Rename',
+            icon: 'edit',
+            onSelect: () => setDialog(<RenameDialog domain={domain} onClose={close} />),
+          },
+          domain.name !== defaultDomain && { label: 'DNS records', icon: 'globe', onSelect: () => showDns(domain) },
+          domain.name !== defaultDomain && {
+            label: 'Remove',
+            icon: 'trash',
+            isDangerous: true,
+            onSelect: async () => {
+              const usage = await api.getDomainUsage({ domain: domain.name });
+              setDialog(<RemoveDialog domain={domain} {...usage} onClose={close} />);
             },
-          ]}
-        />
-      )}
+          },
+        ]}
+      />
     </div>
-  );
-  const destination = (url: string | undefined): VNode => (
-    <span class={url ? 'breakable' : 'breakable muted'}>{url === undefined ? '404 page' : readableUrl(url)}</span>
   );
   return (
     <>
@@ -86,19 +91,28 @@ export function DomainsPage(): VNode {
           </div>
         )}
       </Loaded>
+      {query.data && <FormerHosts {...query.data} />}
       <AddressWarning code="" />
       {dialog}
     </>
   );
 }
 
-function DomainName({ name, aliases, creators = [], managed }: Api.Domain): VNode {
+function destination(url: string | undefined): VNode {
+  return <span class={url ? 'breakable' : 'breakable muted'}>{url === undefined ? '404 page' : readableUrl(url)}</span>;
+}
+
+function DomainName(domain: Api.Domain): VNode {
+  const { name, creators = [], managed } = domain;
+  const others = hostsOf(domain)
+    .filter((host) => host !== shownHost(name))
+    .join(', ');
   const isDefault = name === defaultDomain;
   return (
     <>
-      <strong>{isDefault ? defaultHost : name}</strong> {isDefault && <span class="badge">Default</span>}{' '}
+      <strong>{shownHost(name)}</strong> {isDefault && <span class="badge">Default</span>}{' '}
       {creators.length > 0 && <span class="badge outlined">Restricted</span>} {managed === true && <KubernetesBadge />}
-      <small>{isDefault ? 'And any host that is not listed' : aliases.join(', ')}</small>
+      <small>{isDefault ? `${others ? `${others} and` : 'And'} any host that is not listed` : others}</small>
     </>
   );
 }
@@ -113,17 +127,16 @@ function LinkCount({ name }: { readonly name: string }): VNode {
   );
 }
 
-interface RemoveProps {
+interface RemoveProps extends Api.DomainUsage {
   readonly domain: Api.Domain;
-  readonly links: number | undefined;
   readonly onClose: () => void;
 }
 
-function RemoveDialog({ domain, links, onClose }: RemoveProps): VNode {
+function RemoveDialog({ domain, links, retiresHosts, onClose }: RemoveProps): VNode {
   const { name } = domain;
   const action = { label: 'Remove domain', isDangerous: true, run: async () => api.deleteDomain({ domain: name }) };
   return (
-    <Dialog title={`Remove ${name}?`} action={action} onClose={onClose}>
+    <Dialog title={`Remove ${shownHost(name)}?`} action={action} onClose={onClose}>
       {domain.managed === true && <ManagedDomainNotice />}
       {links !== 0 && (
         <Notice tone="warn">
@@ -131,7 +144,8 @@ function RemoveDialog({ domain, links, onClose }: RemoveProps): VNode {
         </Notice>
       )}
       <p class="muted">
-        Its hosts will serve the default domain. Its links are kept, and work again if you add the domain again.
+        Its links are kept, and work again if you add {name} again. Its hosts will{' '}
+        {retiresHosts ? 'return 404 until you release them' : 'serve the default domain'}.
       </p>
     </Dialog>
   );

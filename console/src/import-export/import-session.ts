@@ -10,7 +10,7 @@ import { isRejected } from '@shortlink/client/import-export/rejected-rows.ts';
 import type { LinkRow } from '@shortlink/client/import-export/rows/link-rows.ts';
 import { changeNotices, hostNotices, noCounts, runImport } from '@shortlink/client/import-export/run-import.ts';
 import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/client/import-export/run-import.ts';
-import { defaultHost } from '../addresses/short-url.ts';
+import { shownHost } from '../addresses/short-url.ts';
 import { setJob } from '../jobs/jobs.ts';
 import { api } from '../state/api.ts';
 import { detectSignOut } from '../state/session.ts';
@@ -191,7 +191,7 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
     domain: domain === defaultDomain ? undefined : domain,
     owner,
     readOptions: settings,
-    defaultHost,
+    defaultHost: shownHost(),
     onBatch,
     onLink,
     signal,

@@ -5,7 +5,7 @@ import { splitCode } from '@shortlink/client/codes.ts';
 import { isAliasUrl } from '@shortlink/client/link-aliases.gen.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { defaultHost, shortUrl } from '../addresses/short-url.ts';
+import { shortUrl, shownHost } from '../addresses/short-url.ts';
 import { BlockDialog } from '../link/block-dialog.tsx';
 import { CampaignChips, DestinationText } from '../link/destination.tsx';
 import { deleteLinks, setDisabled } from '../link/link-actions.ts';
@@ -34,7 +34,7 @@ export function LinkHeader({
 }: LinkState & { readonly isEditable: boolean }): VNode {
   const { code, title, url, creatorId, tags = [] } = link;
   const isDeleted = removal?.action === 'deleted';
-  const { path, domain = defaultHost } = splitCode(code);
+  const { path, domain } = splitCode(code);
   const [dialog, setDialog] = useState<VNode>();
   const close = (): void => setDialog(undefined);
   const showQr = (): void => setDialog(<QrDialog link={link} onClose={close} />);
@@ -52,7 +52,7 @@ export function LinkHeader({
       </button>
       <div class="grow">
         <h1>
-          <span class="muted">{domain}/</span>
+          <span class="muted">{shownHost(domain)}/</span>
           <bdi>{path}</bdi>
         </h1>
         {title && <bdi class="link-title truncate">{title}</bdi>}

@@ -13,6 +13,7 @@ import { useStore } from '../state/store.ts';
 import { findTags } from '../state/tags.ts';
 import { usePageEvent } from '../state/use-page-event.ts';
 import { useQuery } from '../state/use-query.ts';
+import { primaryHostOf } from '../text/primary-hosts.ts';
 import { Icon } from '../ui/icon.tsx';
 import { ToolbarSelect } from '../ui/select.tsx';
 import { FilterPicker } from './filter-picker.tsx';
@@ -85,7 +86,7 @@ export function Filters({ user, domains }: FiltersProps): VNode {
           name="domain"
           options={[
             ['', 'Any domain'],
-            ...names.map((name) => [name, name === defaultDomain ? 'Default' : name] as const),
+            ...names.map((name) => [name, name === defaultDomain ? 'Default' : primaryHostOf(name)] as const),
           ]}
         />
       )}

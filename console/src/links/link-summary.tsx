@@ -2,7 +2,7 @@
 import type { Api } from '@shortlink/client';
 import { splitCode } from '@shortlink/client/codes.ts';
 import type { ComponentChildren, VNode } from 'preact';
-import { shortUrl, withoutScheme } from '../addresses/short-url.ts';
+import { shownHost } from '../addresses/short-url.ts';
 import { DestinationText } from '../link/destination.tsx';
 import { utmValuesOf } from '../link/utm.ts';
 
@@ -18,7 +18,7 @@ interface SummaryProps {
 export function LinkSummary({ link, copyButton, children }: SummaryProps): VNode {
   const { code, title, url } = link;
   const { source } = utmValuesOf(url);
-  const host = link.domain ?? withoutScheme(shortUrl('')).slice(0, -1);
+  const host = shownHost(link.domain);
   const address = (
     <span class="link-address">
       <a class="truncate" href={`#/links/${code}`}>

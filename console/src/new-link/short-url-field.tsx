@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
-import { defaultDomain } from '@shortlink/client/codes.ts';
 import type { VNode } from 'preact';
-import { defaultHost } from '../addresses/short-url.ts';
+import { shownHost } from '../addresses/short-url.ts';
 import { ignoresCase } from '../link/go-link-domains.ts';
 import type { FieldProps } from '../ui/field.tsx';
 import { Icon } from '../ui/icon.tsx';
@@ -16,23 +15,19 @@ interface ShortUrlProps {
   readonly isSeveral: boolean;
 }
 
-function hostOf(name: string): string {
-  return name === defaultDomain ? defaultHost : name;
-}
-
 /** The domain and the code, laid out as the short URL that they form. */
 export function ShortUrlField({ domains, domain, onDomainChange, code, isSeveral }: ShortUrlProps): VNode {
   return (
     <div class="short-url" role="group" aria-label="Short URL">
       <div class="short-url-host">
-        <span class="truncate">{hostOf(domain)}</span>
+        <span class="truncate">{shownHost(domain)}</span>
         {domains.length > 1 && (
           <>
             <Icon name="down" />
             <select aria-label="Domain" value={domain} onChange={(event) => onDomainChange(event.currentTarget.value)}>
               {domains.map(({ name }) => (
                 <option key={name} value={name}>
-                  {hostOf(name)}
+                  {shownHost(name)}
                 </option>
               ))}
             </select>

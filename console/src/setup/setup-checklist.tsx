@@ -50,7 +50,7 @@ function Checklist({ hasLinks, onHide }: { readonly hasLinks: boolean; readonly 
     <Disclosure
       key={hasLinks}
       title={`Set up for a team: ${plural(remaining, 'step')} left`}
-      hint={hasPublicBase ? 'Only administrators see this.' : 'Short URLs have no public address yet.'}
+      hint={hasPublicBase() ? 'Only administrators see this.' : 'Short URLs have no public address yet.'}
       startsOpen={!hasLinks}
     >
       <ol class="setup-steps">
@@ -87,7 +87,7 @@ function stepsOf(hasLinks: boolean, hasBackup: boolean | undefined, hasPeople: b
       title: 'Choose the host of short URLs',
       advice:
         'Visitors may be unable to open short URLs until you set links.publicUrl, or LINKS_HOST with Docker Compose.',
-      isDone: hasPublicBase,
+      isDone: hasPublicBase(),
       guideStep: 3,
     },
     {

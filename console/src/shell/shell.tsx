@@ -9,6 +9,7 @@ import { isJobRunning } from '../jobs/jobs.ts';
 import { LinkPage } from '../link-page/link-page.tsx';
 import { hasUnsavedEdits } from '../link/link-form.tsx';
 import { RenewalNotice } from '../people/renewal-notice.tsx';
+import { useDomainUpdates } from '../state/domains.ts';
 import { route } from '../state/route.ts';
 import { session, signOut } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
@@ -25,6 +26,7 @@ import { switchTheme } from './theme.ts';
 export function Shell({ user }: { readonly user: Api.Session }): VNode {
   const { path } = useStore(route);
   const availability = useAvailability();
+  useDomainUpdates(path);
   const main = useRef<HTMLElement>(null);
   // Keyboard and screen reader users continue at the top of the new screen, unless it has focused a field.
   useLayoutEffect(() => {

@@ -49,7 +49,14 @@ import { webhookCommands } from './commands/events/webhook.ts';
 import { exportCommand } from './commands/import-export/export.ts';
 import { importCommand } from './commands/import-export/import.ts';
 import { banAdd, banList, banRemove } from './commands/links/ban.ts';
-import { domainAdd, domainList, domainRemove, domainUpdate } from './commands/links/domain.ts';
+import {
+  domainAdd,
+  domainList,
+  domainRelease,
+  domainRemove,
+  domainRename,
+  domainUpdate,
+} from './commands/links/domain.ts';
 import { linkAlias } from './commands/links/link-alias.ts';
 import { linkCheck } from './commands/links/link-check.ts';
 import { linkBlock, linkTransfer, linkUnblock } from './commands/links/link-control.ts';
@@ -120,7 +127,9 @@ export const shortlink: Program = {
     domainAdd,
     domainUpdate,
     domainList,
+    domainRename,
     domainRemove,
+    domainRelease,
     banAdd,
     banList,
     banRemove,

@@ -6,7 +6,7 @@ import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { LinksService, MutateRequestSchema, UpdateLinkRequestSchema } from '@shortlink/proto/links.ts';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { newChangeService } from '../services/changes/changes.ts';
-import { newDomainService } from '../services/domains/domains.ts';
+import { DomainService } from '../services/domains/domains.ts';
 import { newImportExportService } from '../services/import-export/import-export.ts';
 import { HostLists } from '../services/links/fields/host-lists.ts';
 import { newLinksService } from '../services/links/links.ts';
@@ -35,7 +35,7 @@ beforeAll(async () => {
     links: newLinksService(dependencies, policy),
     changes: newChangeService(dependencies, policy),
     importExport: newImportExportService(dependencies, policy),
-    domains: newDomainService(dependencies, policy.destinations),
+    domains: new DomainService(dependencies, policy.destinations),
   };
   [api, grpc] = await Promise.all([startApi(services), startGrpc(services)]);
   await services.links.create({ code: 'kept', url: good }, options);

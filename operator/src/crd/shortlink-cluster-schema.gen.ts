@@ -780,6 +780,11 @@ export const shortLinkClusterSchema: Schema = {
                 "minLength": 1,
                 "maxLength": 128
               },
+              "primaryHost": {
+                "type": "string",
+                "minLength": 1,
+                "maxLength": 128
+              },
               "aliases": {
                 "type": "array",
                 "maxItems": 10,

@@ -582,11 +582,16 @@ export interface KeyResourcesNamespacesItemSpec {
 export interface DomainsItemSpec {
   /** A host name, or `default` for the domain of all other hosts. */
   readonly name: string;
+  /**
+   * The host that short URLs show, instead of `name` or `spec.links.publicUrl`. Set it to rename the domain. Earlier
+   * values keep serving its links. Requires feature level 9.
+   */
+  readonly primaryHost?: string;
   /** Further hosts that serve the same links. */
   readonly aliases?: readonly string[];
   /** The destination of the path `/`. */
   readonly rootUrl?: string;
-  /** The destination of paths without a link, instead of a 404 page. */
+  /** The destination of paths without a link, instead of a 404 page. It can contain `{path}` and `{1}` to `{9}`. */
   readonly notFoundUrl?: string;
   /** If not empty, only these creator IDs can have new links. */
   readonly creators?: readonly string[];

@@ -171,6 +171,7 @@ export type ClusterCommand =
 
 export interface DeclaredDomain {
   readonly name: string;
+  readonly primaryHost?: string;
   readonly aliases?: readonly string[];
   readonly rootUrl?: string;
   readonly notFoundUrl?: string;

@@ -19,6 +19,8 @@ export interface LinkFields {
 export interface StoredLink extends LinkFields {
   /** Ends in `@DOMAIN` unless the link belongs to the default domain. */
   readonly code: string;
+  /** Empty if the node does not know its public URL, or runs an early release. */
+  readonly shortUrl?: string;
   readonly creatorId: string;
   readonly revision: bigint;
   /** An administrator has blocked the link, so every change is rejected. */

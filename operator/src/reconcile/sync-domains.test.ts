@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { managedLevel } from '@shortlink/common/levels.ts';
+import { domainHostLevel, managedLevel } from '@shortlink/common/levels.ts';
 import { expect, it } from 'vitest';
 import { Scene } from './testing/scene.ts';
 
@@ -32,10 +32,13 @@ it(
   },
 );
 
-it('spec.domains waits for feature level 7 without calling the nodes', async () => {
+it.each([
+  [managedLevel, brand],
+  [domainHostLevel, { ...brand, primaryHost: 'new.example' }],
+])('spec.domains waits for feature level %i without calling the nodes', async (level, domain) => {
   const scene = new Scene();
-  scene.nodes.supportedLevel = managedLevel - 1;
-  expect(await apply(scene, { domains: [brand] })).toEqual(['Serving: domains not synced', 'LevelTooLow']);
+  scene.nodes.supportedLevel = level - 1;
+  expect(await apply(scene, { domains: [domain] })).toEqual(['Serving: domains not synced', 'LevelTooLow']);
   expect(scene.nodes.managedDomains).toEqual([]);
 });
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Makes a cluster's managed domains match `spec.domains`. This is not a step of the plan, because only the nodes can
 // normalize and compare domains, and because a rejected domain must not delay the repair of a cluster.
-import { managedLevel, releaseFor } from '@shortlink/common/levels.ts';
+import { domainHostLevel, managedLevel, releaseFor } from '@shortlink/common/levels.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
 import { ClusterError } from '../ports/cluster-api.ts';
 import type { ClusterApi } from '../ports/cluster-api.ts';
@@ -36,14 +36,20 @@ async function attempt(
   const { domains = [], paused } = cluster.spec;
   if (paused) return pending(cluster, 'reconciliation is paused');
   if (address === undefined || state?.level === undefined) return pending(cluster, 'no node reports the cluster state');
-  if (state.level.current < managedLevel) {
-    const message = `spec.domains requires feature level ${managedLevel}, and ${releaseFor(managedLevel)} on the nodes`;
+  // Nodes of earlier releases would ignore a primary host.
+  const level = domains.some(({ primaryHost }) => primaryHost !== undefined) ? domainHostLevel : managedLevel;
+  if (state.level.current < level) {
+    const message = `spec.domains requires feature level ${level}, and ${releaseFor(level)} on the nodes`;
     return verdict('DomainsSynced', 'LevelTooLow', message);
   }
   try {
     const rejected = await clusterApi.syncDomains(address, domains, signal);
     if (rejected.length === 0)
-      return verdict('DomainsSynced', 'Synced', `Up to date: ${domains.map(({ name }) => name).join(', ')}`);
+      return verdict(
+        'DomainsSynced',
+        'Synced',
+        `Up to date: ${domains.map(({ name, primaryHost = name }) => primaryHost).join(', ')}`,
+      );
     const problems = rejected.map(({ name, reason }) => `the domain ${name} was rejected: ${reason}`);
     const rest = problems.length > maxReported ? [`${problems.length - maxReported} more were rejected`] : [];
     return verdict('DomainsSynced', 'Rejected', [...problems.slice(0, maxReported), ...rest].join('; '));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Assigns the hosts in a file to the domains of the cluster.
 import type { Domain, DomainList } from '../../api.gen.ts';
-import { defaultDomain, hostNameOf } from '../../codes.ts';
+import { defaultDomain, findDomain, hostNameOf } from '../../codes.ts';
 import { pathCode } from '../fields/link-names.ts';
 import { ImportError } from '../model/source.ts';
 
@@ -45,7 +45,7 @@ export class DomainChoice {
   of(host: string): string | undefined {
     if (this.#byHost.has(host)) return this.#byHost.get(host);
     const wanted = hostNameOf(host);
-    const domain = this.#domains.find(({ name, aliases }) => name === wanted || aliases.includes(wanted))?.name;
+    const domain = findDomain(this.#domains, wanted)?.name;
     if (this.#byHost.size < hostsMax && host.length < 300) this.#byHost.set(host, domain);
     return domain;
   }

@@ -16,7 +16,7 @@ import type { BulkLoad } from '../../offline/bulk-load.ts';
 import { loadFailure } from '../../offline/staging.ts';
 import { newImportParser } from '../../servers/http/links/import-export-handlers.ts';
 import { linkJson } from '../../servers/http/links/link-json.ts';
-import { defaultAddressOf } from '../../servers/shared/short-url.ts';
+import { defaultAddressOf } from '../../services/domains/short-urls.ts';
 import { checkHost } from '../../services/links/fields/link-domains.ts';
 import { importFile } from '../client/import-client.ts';
 import type { Destination, ImportRequest } from '../client/import-client.ts';

@@ -7,7 +7,7 @@ export const noBackupsText = 'this cluster makes no backups, because backup.url 
 export function healthText(health: Health | undefined): string {
   if (health === undefined) return 'health: unknown, because this node runs release 0.6 or earlier';
   const problems = health.problems.flatMap(({ reason, nodes, affects, meaning, message }) => [
-    `  ${reason} on ${nodes.join(', ')} (affects ${affects.join(', ')})`,
+    `  ${reason} on ${nodes.join(', ')}${affects.length === 0 ? '' : ` (affects ${affects.join(', ')})`}`,
     `    ${message ?? meaning}`,
   ]);
   return [`health: ${health.status}`, ...problems].join('\n');

@@ -7,8 +7,9 @@ import type { ExportFilter } from '@shortlink/client/import-export/export-links.
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
-import { defaultDomain } from '@shortlink/common/domains.ts';
+import { defaultDomain, findDomain } from '@shortlink/common/domains.ts';
 import { counted } from '@shortlink/common/plural.ts';
+import { hasPlaceholder, withRequestPath } from '@shortlink/common/url-template.ts';
 import { hostMatcher, withoutDestinations } from '../../services/bans/domain-destinations.ts';
 import { longProgress } from '../output/long-progress.ts';
 import { codeProgress } from './code-progress.ts';
@@ -45,8 +46,9 @@ export class StaticExport {
   ): Promise<StaticExport> {
     const { domains } = await api.listDomains();
     const wanted = hostNameOf(host);
-    const domain = domains.find(({ name, aliases }) => name === wanted || aliases.includes(wanted));
-    if (domain !== undefined) return new StaticExport(api, await asServed(api, domain), filter, io);
+    const domain = findDomain(domains, wanted);
+    if (domain !== undefined)
+      return new StaticExport(api, withoutPlaceholders(await asServed(api, domain), io), filter, io);
     const names = domains.map(({ name }) => name).join(', ');
     throw new CliError('usage', `the cluster has no domain "${host}"; --domain must be one of: ${names}`);
   }
@@ -126,4 +128,11 @@ async function asServed(api: Api, domain: Domain): Promise<Domain> {
   if (domain.rootUrl === undefined && domain.notFoundUrl === undefined) return domain;
   const { banned = [] } = await api.getDestinationPolicy();
   return withoutDestinations(domain, hostMatcher(banned));
+}
+
+function withoutPlaceholders(domain: Domain, io: Io): Domain {
+  if (domain.notFoundUrl === undefined || !hasPlaceholder(domain.notFoundUrl)) return domain;
+  const notFoundUrl = withRequestPath(domain.notFoundUrl, '');
+  io.err(`shortlink: unknown codes lead to ${notFoundUrl}, because an export has no templates`);
+  return { ...domain, notFoundUrl };
 }

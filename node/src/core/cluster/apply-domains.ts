@@ -1,36 +1,157 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores domains in the cluster map, where redirect threads can read them without a quorum.
-import { defaultDomain, domainLimits, hostsOf, restrictionsMax } from '@shortlink/common/domains.ts';
+//
+// A host that short URLs have shown belongs to its domain until an administrator releases it. It becomes a former host
+// when the domain is renamed, and a retired host when the domain is removed.
+import { defined } from '@shortlink/common/assert.ts';
+import { defaultDomain, domainLimits, findDomain, hostsOf, restrictionsMax } from '@shortlink/common/domains.ts';
 import { features, requiresLevel } from '@shortlink/common/features.ts';
-import { domainLevel } from '@shortlink/common/levels.ts';
+import type { LevelRequirement } from '@shortlink/common/features.ts';
+import { domainHostLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from './cluster-map.ts';
-import type { ClusterMap, Domain } from './cluster-map.ts';
+import type { ClusterMap, Domain, RetiredHost } from './cluster-map.ts';
 import type { DomainCommand } from './meta-commands.ts';
 import { changed, rejected, unchanged } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
 
 export const domainLevelError = requiresLevel(features.domains);
 
+interface Directory {
+  readonly domains: readonly Domain[];
+  readonly retiredHosts: readonly RetiredHost[];
+}
+
+const commandLevels: Readonly<Record<DomainCommand['type'], LevelRequirement>> = {
+  putDomain: features.domains,
+  deleteDomain: features.domains,
+  renameDomain: features.domainHosts,
+  forgetDomain: features.domainHosts,
+  recordPublicHost: features.domainHosts,
+  releaseHost: features.domainHosts,
+};
+
+export function isDomainCommand(command: { readonly type: string }): command is DomainCommand {
+  return Object.hasOwn(commandLevels, command.type);
+}
+
 export function applyDomainCommand(state: MetaState, map: ClusterMap, command: DomainCommand): Outcome {
-  if (levelOf(map) < domainLevel) return rejected(state, domainLevelError);
-  const { domains = [] } = map;
-  const name = command.type === 'putDomain' ? command.domain.name : command.name;
-  const others = domains.filter((other) => other.name !== name);
-  if (command.type === 'deleteDomain')
-    return others.length === domains.length
-      ? unchanged(state, map)
-      : changed(state, { ...map, domains: others }, undefined);
-  const domain = withKeptSettings(command.domain, domains);
-  for (const other of others) {
-    const shared = hostsOf(other).find((host) => hostsOf(domain).includes(host));
-    if (shared !== undefined) return rejected(state, `the host ${shared} already belongs to the domain ${other.name}`);
+  const requirement = commandLevels[command.type];
+  if (levelOf(map) < requirement.level) return rejected(state, requiresLevel(requirement));
+  const keepsHosts = levelOf(map) >= domainHostLevel;
+  const before = { domains: map.domains ?? [], retiredHosts: map.retiredHosts ?? [] };
+  const after = applyTo(before, command);
+  if (typeof after === 'string') return rejected(state, after);
+  if (after === before) return unchanged(state, map);
+  const retiredHosts = keepsHosts && after.retiredHosts.length > 0 ? after.retiredHosts : undefined;
+  return changed(state, { ...map, domains: after.domains, retiredHosts }, undefined);
+}
+
+/** Returns the new directory, or why the command is rejected. */
+function applyTo(directory: Directory, command: DomainCommand): Directory | string {
+  switch (command.type) {
+    case 'putDomain': {
+      const { primaryHost, ...settings } = withKeptSettings(command.domain, directory.domains);
+      const domain = { ...settings, ...keptHosts(directory, settings.name) };
+      return store(directory, primaryHost === undefined ? domain : renamed(domain, primaryHost));
+    }
+    case 'renameDomain': {
+      const domain = named(directory, command.name);
+      if (domain === undefined) return `the domain ${command.name} does not exist`;
+      return store(directory, renamed({ ...domain, managed: undefined }, command.primaryHost));
+    }
+    case 'recordPublicHost': {
+      const domain = defined(named(directory, defaultDomain), 'the default domain');
+      const { formerHosts = [] } = domain;
+      if (formerHosts.includes(command.host)) return directory;
+      return store(directory, { ...domain, formerHosts: [...formerHosts, command.host] });
+    }
+    case 'deleteDomain':
+      return remove(directory, command.name);
+    case 'forgetDomain':
+      return { ...directory, retiredHosts: directory.retiredHosts.filter(({ domain }) => domain !== command.name) };
+    case 'releaseHost':
+      return release(directory, command.host);
   }
+}
+
+/** The default domain exists even if it has no settings. */
+function named({ domains }: Directory, name: string): Domain | undefined {
+  return domains.find((one) => one.name === name) ?? (name === defaultDomain ? { name, aliases: [] } : undefined);
+}
+
+/** Returns the primary and former hosts that a domain has, or had when it was removed. */
+function keptHosts(directory: Directory, name: string): Pick<Domain, 'primaryHost' | 'formerHosts'> {
+  const retired = (wanted: RetiredHost['role']): readonly string[] =>
+    directory.retiredHosts.filter(({ domain, role }) => domain === name && role === wanted).map(({ host }) => host);
+  const { primaryHost = retired('primary')[0], formerHosts = retired('former') } = named(directory, name) ?? {};
+  return { primaryHost, formerHosts: unlessEmpty(formerHosts) };
+}
+
+/** The domain's own name as `host` clears the primary host. */
+function renamed(domain: Domain, host: string): Domain {
+  const { name, primaryHost = name, formerHosts = [] } = domain;
+  const former = [...new Set([...formerHosts, primaryHost])].filter((one) => one !== host && one !== name);
+  return { ...domain, primaryHost: host === name ? undefined : host, formerHosts: unlessEmpty(former) };
+}
+
+function store({ domains, retiredHosts }: Directory, domain: Domain): Directory | string {
+  const hosts = hostsOf(domain);
+  const others = domains.filter(({ name }) => name !== domain.name);
+  for (const other of others) {
+    const shared = hostsOf(other).find((host) => hosts.includes(host));
+    if (shared === undefined) continue;
+    const advice = other.formerHosts?.includes(shared) === true ? releaseAdvice(shared) : '';
+    return `the host ${shared} already belongs to the domain ${other.name}${advice}`;
+  }
+  const retired = retiredHosts.find((one) => one.domain !== domain.name && hosts.includes(one.host));
+  if (retired !== undefined)
+    return `the host ${retired.host} belongs to the removed domain ${retired.domain}${releaseAdvice(retired.host)}`;
+  if ((domain.formerHosts?.length ?? 0) > domainLimits.formerHosts)
+    return `a domain can have at most ${domainLimits.formerHosts} former hosts; release one first`;
   const all = [...others, domain].sort((a, b) => (a.name < b.name ? -1 : 1));
   if (all.filter((one) => one.name !== defaultDomain).length > domainLimits.count)
-    return rejected(state, `the limit of ${domainLimits.count} domains has been reached; remove one first`);
+    return `the limit of ${domainLimits.count} domains has been reached; remove one first`;
   if (all.flatMap(({ creators = [], reservedCodes = [] }) => [...creators, ...reservedCodes]).length > restrictionsMax)
-    return rejected(state, `all domains together can have at most ${restrictionsMax} creators and reserved codes`);
-  return changed(state, { ...map, domains: all }, undefined);
+    return `all domains together can have at most ${restrictionsMax} creators and reserved codes`;
+  return { domains: all, retiredHosts: retiredHosts.filter(({ host }) => !hosts.includes(host)) };
+}
+
+function releaseAdvice(host: string): string {
+  return `; if its short URLs are no longer in use, run: shortlink domain release ${host}`;
+}
+
+function remove(directory: Directory, name: string): Directory | string {
+  const domain = directory.domains.find((one) => one.name === name);
+  if (domain === undefined) return directory;
+  const retired = hostsOf(domain).map((host) => ({ host, domain: name, role: roleOf(domain, host) }));
+  const retiredHosts = [...directory.retiredHosts, ...retired];
+  if (retiredHosts.length > domainLimits.retiredHosts)
+    return `the limit of ${domainLimits.retiredHosts} retired hosts has been reached; release some first`;
+  return { domains: directory.domains.filter((one) => one !== domain), retiredHosts };
+}
+
+function roleOf({ primaryHost, formerHosts = [] }: Domain, host: string): RetiredHost['role'] {
+  if (host === primaryHost) return 'primary';
+  return formerHosts.includes(host) ? 'former' : undefined;
+}
+
+function release(directory: Directory, host: string): Directory | string {
+  const domain = findDomain(directory.domains, host);
+  if (domain === undefined)
+    return { ...directory, retiredHosts: directory.retiredHosts.filter((one) => one.host !== host) };
+  if (host === domain.name) return `${host} is the name of a domain, and is reserved until that domain is removed`;
+  if (roleOf(domain, host) !== 'former')
+    return `the domain ${domain.name} still uses ${host}; rename the domain or change its aliases instead`;
+  const without = (hosts: readonly string[] = []): readonly string[] => hosts.filter((one) => one !== host);
+  return store(directory, {
+    ...domain,
+    aliases: without(domain.aliases),
+    formerHosts: unlessEmpty(without(domain.formerHosts)),
+  });
+}
+
+function unlessEmpty(hosts: readonly string[]): readonly string[] | undefined {
+  return hosts.length === 0 ? undefined : hosts;
 }
 
 /** Keeps the newer settings that `domain` omits, so that a client that does not know them cannot reset them. */

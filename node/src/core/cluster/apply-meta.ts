@@ -2,7 +2,7 @@
 import { applyBanCommand } from './apply-bans.ts';
 import { applyCacheCommand } from './apply-caches.ts';
 import { applyClockCommand } from './apply-clock.ts';
-import { applyDomainCommand } from './apply-domains.ts';
+import { applyDomainCommand, isDomainCommand } from './apply-domains.ts';
 import { raiseLevel } from './apply-level.ts';
 import { markBack, markOut, putNode, removeNode, setNodeState } from './apply-nodes.ts';
 import { applyOperatorCommand, takeOperatorEpoch } from './apply-operator-commands.ts';
@@ -41,6 +41,7 @@ export function applyMetaCommand(before: MetaState, command: MetaCommand, timeMs
 }
 
 function applyChange(state: MetaState, map: ClusterMap, command: Change): Outcome {
+  if (isDomainCommand(command)) return applyDomainCommand(state, map, command);
   const why = command.reason ?? '';
   switch (command.type) {
     case 'putNode':
@@ -62,9 +63,6 @@ function applyChange(state: MetaState, map: ClusterMap, command: Change): Outcom
     case 'assignCache':
     case 'claimCache':
       return applyCacheCommand(state, map, command);
-    case 'putDomain':
-    case 'deleteDomain':
-      return applyDomainCommand(state, map, command);
     case 'setBan':
       return applyBanCommand(state, map, command);
     case 'planSuccession':

@@ -207,6 +207,7 @@ export interface ClusterMap {
   readonly regions?: Regions | undefined;
   /** Sorted by name. Undefined until a domain is configured. */
   readonly domains?: readonly Domain[] | undefined;
+  readonly retiredHosts?: readonly RetiredHost[] | undefined;
   /** Oldest first. Undefined while there are none. */
   readonly bans?: readonly Ban[] | undefined;
   /** Requires `clockLevel`. */
@@ -224,6 +225,10 @@ export interface Domain {
   readonly name: string;
   /** Further hosts that serve the same links. */
   readonly aliases: readonly string[];
+  /** The host that short URLs show instead of the name, or instead of `links.publicUrl` on the default domain. */
+  readonly primaryHost?: string | undefined;
+  /** Earlier primary hosts, oldest first. The default domain also lists each host of `links.publicUrl`, even the current one. */
+  readonly formerHosts?: readonly string[] | undefined;
   readonly rootUrl?: string | undefined;
   readonly notFoundUrl?: string | undefined;
   /** If not empty, only these creators can have new links. An entry that ends in `*` is a prefix. */
@@ -236,6 +241,14 @@ export interface Domain {
   readonly previewPage?: boolean | undefined;
   /** True if the Kubernetes operator declares the domain. Any other write clears it, until the operator reverts that. */
   readonly managed?: boolean | undefined;
+}
+
+/** A host of a removed domain. It serves no links until it is released, or its domain is added again. */
+export interface RetiredHost {
+  readonly host: string;
+  readonly domain: string;
+  /** The role that the host regains with its domain. */
+  readonly role?: 'primary' | 'former' | undefined;
 }
 
 export interface CacheDefinition {

@@ -15,8 +15,8 @@ import {
 } from '@shortlink/common/shape.ts';
 import type { Shape } from '@shortlink/common/shape.ts';
 import type {
-  CacheDefinition,
   Ban,
+  CacheDefinition,
   CacheInfo,
   ClusterMap,
   ClusterPolicy,
@@ -26,9 +26,10 @@ import type {
   Rebuilt,
   Regions,
   ReplicaInfo,
+  Resharding,
+  RetiredHost,
   RetiredShard,
   ShardInfo,
-  Resharding,
 } from './cluster-map.ts';
 import { isHistoryToken } from './history-token.ts';
 import { initialShardsMax, streamShardsMax } from './initial-splits.ts';
@@ -69,6 +70,8 @@ const isCache = hasFields<CacheInfo>({ ...cacheDefinition, owner: isText, claim:
 const isDomain = hasFields<Domain>({
   name: isText,
   aliases: isListOf(isText),
+  primaryHost: isOptional(isText),
+  formerHosts: isOptional(isListOf(isText)),
   rootUrl: isOptional(isText),
   notFoundUrl: isOptional(isText),
   creators: isOptional(isListOf(isText)),
@@ -76,6 +79,11 @@ const isDomain = hasFields<Domain>({
   caseInsensitive: isOptional(isFlag),
   previewPage: isOptional(isFlag),
   managed: isOptional(isFlag),
+});
+const isRetiredHost = hasFields<RetiredHost>({
+  host: isText,
+  domain: isText,
+  role: isOptional(isOneOf('primary', 'former')),
 });
 const isBan = hasFields<Ban>({ kind: isOneOf('host', 'owner'), value: isText });
 const isClock = hasFields<ClusterClock>({
@@ -113,6 +121,7 @@ export const isClusterMap: Shape<ClusterMap> = hasFields<ClusterMap>({
   meta: isListOf(isReplica),
   caches: isOptional(isListOf(isCache)),
   domains: isOptional(isListOf(isDomain)),
+  retiredHosts: isOptional(isListOf(isRetiredHost)),
   bans: isOptional(isListOf(isBan)),
   deniedTokens: isOptional(
     isListOf(
@@ -190,6 +199,10 @@ const isMutation = isVariant<'type', MetaMutation>('type', {
   putDomain: hasFields<FieldsOf<'putDomain'>>({ domain: isDomain }),
   setBan: hasFields<FieldsOf<'setBan'>>({ ban: isBan, isBanned: isFlag }),
   deleteDomain: hasFields<FieldsOf<'deleteDomain'>>({ name: isText }),
+  renameDomain: hasFields<FieldsOf<'renameDomain'>>({ name: isText, primaryHost: isText }),
+  forgetDomain: hasFields<FieldsOf<'forgetDomain'>>({ name: isText }),
+  recordPublicHost: hasFields<FieldsOf<'recordPublicHost'>>({ host: isText }),
+  releaseHost: hasFields<FieldsOf<'releaseHost'>>({ host: isText }),
   planSuccession: hasFields<FieldsOf<'planSuccession'>>({
     plan: isPlan,
     isAutomatic: isFlag,

@@ -31,7 +31,12 @@ export type OperatorCommand =
 
 export type DomainCommand =
   | { readonly type: 'putDomain'; readonly domain: Domain }
-  | { readonly type: 'deleteDomain'; readonly name: string };
+  | { readonly type: 'deleteDomain'; readonly name: string }
+  | { readonly type: 'renameDomain'; readonly name: string; readonly primaryHost: string }
+  /** Releases all retired hosts of a removed domain. */
+  | { readonly type: 'forgetDomain'; readonly name: string }
+  | { readonly type: 'recordPublicHost'; readonly host: string }
+  | { readonly type: 'releaseHost'; readonly host: string };
 
 export interface BanCommand {
   readonly type: 'setBan';

@@ -156,7 +156,13 @@ test('snapshots carry clicks, reports, former destinations, and the settings of 
   const { chunks, shards } = cluster;
   const { visit, clicks } = clicksOn(cluster);
   const [code, url] = ['edited', 'https://example.com/first'];
-  const domain = { name: 'go.example', aliases: [], caseInsensitive: true, previewPage: true };
+  const domain = {
+    name: 'go.example',
+    aliases: [],
+    primaryHost: 'new.example',
+    caseInsensitive: true,
+    previewPage: true,
+  };
   await chunks.cluster.stop(2);
   await cluster.write(createLink(code, { url, attributes: { redirectStatus: 308 } }));
   await cluster.write(updateLink(code, { url: 'https://example.com/second' }));

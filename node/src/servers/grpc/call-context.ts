@@ -4,6 +4,7 @@ import type { Metadata } from '@grpc/grpc-js';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Acks } from '../../services/acks/acks.ts';
+import type { ShortUrls } from '../../services/domains/short-urls.ts';
 import type { OnDropped } from '../../telemetry/overload-metrics.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
@@ -22,8 +23,7 @@ export interface GrpcContext {
   readonly onDropped?: OnDropped | undefined;
   readonly clock: Clock;
   readonly limits: GrpcLimits;
-  /** The `links.publicUrl` option. */
-  readonly linksUrl?: string | undefined;
+  readonly shortUrls: ShortUrls;
   /** The timeout of a call, or of one message in a stream, unless the client's deadline is earlier. */
   readonly timeoutMs: number;
   /** Called with unexpected errors, for which the client receives INTERNAL. */

@@ -18,6 +18,7 @@ import {
   TrimResponseSchema,
 } from '@shortlink/proto/streams.ts';
 import type { Change, ChangeResult, ChangeService } from '../../services/changes/changes.ts';
+import type { ShortUrls } from '../../services/domains/short-urls.ts';
 import type { GrpcContext } from './call-context.ts';
 import { changesOf, linkMessage, newLinkOf } from './link-message.ts';
 import type { RawHandlers } from './raw-service.ts';
@@ -34,7 +35,7 @@ export function changesHandlers(context: GrpcContext, changes: ChangeService): R
       return create(ChangeResponseSchema, {
         revision: BigInt(revision),
         results: results.map((result, i) =>
-          create(PartResultSchema, { result: resultOf(parts[i]?.part.case, result, context.linksUrl) }),
+          create(PartResultSchema, { result: resultOf(parts[i]?.part.case, result, context.shortUrls) }),
         ),
       });
     }),
@@ -80,10 +81,10 @@ function changeOf({ part }: Part, index: number): Change {
 }
 
 /** Returns the response that this part would have received as a standalone request. */
-function resultOf(requestType: Part['part']['case'], result: ChangeResult, linksUrl = ''): PartResult['result'] {
+function resultOf(requestType: Part['part']['case'], result: ChangeResult, shortUrls: ShortUrls): PartResult['result'] {
   switch (result.kind) {
     case 'link': {
-      const link = linkMessage(result.link, linksUrl);
+      const link = linkMessage(result.link, shortUrls);
       return requestType === 'createLink'
         ? { case: 'createLink', value: create(CreateLinkResponseSchema, { link }) }
         : { case: 'updateLink', value: create(UpdateLinkResponseSchema, { link }) };

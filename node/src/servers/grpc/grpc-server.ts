@@ -181,7 +181,8 @@ export class GrpcServer {
   constructor(options: GrpcServerOptions) {
     const { links, kv, changes, watches, streams, largeMessages, streamTails, admin, chunks, tls } = options;
     const limits = { ...defaultGrpcLimits, ...options.limits };
-    const context: GrpcContext = { ...options, limits, openStreams: this.#streams };
+    const shortUrls = options.domains.shortUrls(options.linksUrl);
+    const context: GrpcContext = { ...options, limits, shortUrls, openStreams: this.#streams };
     this.#grpc = new Server({
       'grpc.max_receive_message_length': limits.messageMaxBytes,
       'grpc.max_send_message_length': -1,

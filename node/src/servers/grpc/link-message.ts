@@ -15,10 +15,10 @@ import { originalCreationMs, originalUpdateMs } from '@shortlink/common/link-ori
 import { LinkSchema, RedirectRuleSchema } from '@shortlink/proto/links.ts';
 import type { Link as LinkMessage, NewLink as NewLinkMessage, UpdateLinkRequest } from '@shortlink/proto/links.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
+import type { ShortUrls } from '../../services/domains/short-urls.ts';
 import type { NewLink } from '../../services/links/fields/link-fields.ts';
 import type { LinkChanges } from '../../services/links/write/change-links.ts';
 import type { SavedLink } from '../../services/links/write/link-warnings.ts';
-import { shortUrlOf } from '../shared/short-url.ts';
 import { millisecondsOf, numberOf, textOf, timestampOf } from './values.ts';
 
 /** @throws ServiceError invalid */
@@ -96,8 +96,8 @@ function attributeChangesOf(request: UpdateLinkRequest): LinkChanges {
   return changes;
 }
 
-/** @param linksUrl the `links.publicUrl` option, which watch events omit */
-export function linkMessage(link: Link, linksUrl?: string): LinkMessage {
+/** @param shortUrls undefined for watch events, which have no short URL */
+export function linkMessage(link: Link, shortUrls?: ShortUrls): LinkMessage {
   const message = create(LinkSchema, {
     code: link.code,
     url: link.url,
@@ -107,7 +107,7 @@ export function linkMessage(link: Link, linksUrl?: string): LinkMessage {
     ...(link.expiresAtMs === undefined ? {} : { expireTime: timestampOf(link.expiresAtMs) }),
     disabled: link.disabled,
     revision: BigInt(link.revision),
-    shortUrl: linksUrl === undefined ? '' : (shortUrlOf(link.code, linksUrl) ?? ''),
+    shortUrl: shortUrls?.of(link.code) ?? '',
   });
   return Object.assign(message, publicAttributesOf(link), optionFieldsOf(link));
 }

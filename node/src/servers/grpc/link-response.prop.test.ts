@@ -3,6 +3,7 @@ import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { BatchCreateLinksResponseSchema, MutateResponseSchema, ReadResponseSchema } from '@shortlink/proto/links.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { ShortUrls } from '../../services/domains/short-urls.ts';
 import { linkMessage } from './link-message.ts';
 import { encodeLinkResponse, encodeLinkResult } from './link-response.ts';
 
@@ -28,11 +29,11 @@ const requestId = fc.oneof(
   fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }),
   fc.constantFrom(0n, 127n, 128n, 2n ** 53n - 1n, 2n ** 53n, 2n ** 64n - 1n),
 );
-const linksUrl = fc.constantFrom('', 'https://s.example/');
+const shortUrls = fc.constantFrom('', 'https://s.example/').map((base) => new ShortUrls(base, () => undefined));
 
 test('encodeLinkResponse matches the output of the generic encoder for create and get responses', () => {
   fc.assert(
-    fc.property(requestId, link, linksUrl, (id, value, base) => {
+    fc.property(requestId, link, shortUrls, (id, value, base) => {
       const bytes = encodeLinkResponse(id, value, base);
       const message = linkMessage(value, base);
       const general = toBinary(
@@ -48,7 +49,7 @@ test('encodeLinkResponse matches the output of the generic encoder for create an
 
 test('concatenated link results equal the generic encoding of a batch response', () => {
   fc.assert(
-    fc.property(fc.array(link, { maxLength: 4 }), linksUrl, (links, base) => {
+    fc.property(fc.array(link, { maxLength: 4 }), shortUrls, (links, base) => {
       const results = links.map((value) => ({ outcome: { case: 'link' as const, value: linkMessage(value, base) } }));
       const general = toBinary(BatchCreateLinksResponseSchema, create(BatchCreateLinksResponseSchema, { results }));
       expect(Buffer.concat(links.map((value) => encodeLinkResult(value, base))).equals(general)).toBe(true);

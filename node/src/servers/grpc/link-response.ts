@@ -7,7 +7,7 @@ import { publicAttributesOf } from '@shortlink/common/link-attributes.ts';
 import { originalCreationMs, originalUpdateMs } from '@shortlink/common/link-origin.ts';
 import { LinkSchema } from '@shortlink/proto/links.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
-import { shortUrlOf } from '../shared/short-url.ts';
+import type { ShortUrls } from '../../services/domains/short-urls.ts';
 import { optionFieldsOf } from './link-message.ts';
 
 /** The Protobuf wire types that a link uses. */
@@ -21,20 +21,20 @@ const shortUrlField = 42;
  * Encodes a stream response with one link: `{ request_id, create | get: { link } }`. MutateResponse and ReadResponse
  * use the same field numbers for these fields, so one encoder serves both.
  */
-export function encodeLinkResponse(requestId: bigint, link: Link, linksUrl: string): Buffer {
-  return encodeWithLink(requestId, 2, link, linksUrl);
+export function encodeLinkResponse(requestId: bigint, link: Link, shortUrls: ShortUrls): Buffer {
+  return encodeWithLink(requestId, 2, link, shortUrls);
 }
 
 /**
  * Encodes a BatchCreateLinksResponse with a single link. Protobuf merges the repeated fields of concatenated messages,
  * so a full batch response is built by concatenating these single-link responses.
  */
-export function encodeLinkResult(link: Link, linksUrl: string): Buffer {
-  return encodeWithLink(0n, 1, link, linksUrl);
+export function encodeLinkResult(link: Link, shortUrls: ShortUrls): Buffer {
+  return encodeWithLink(0n, 1, link, shortUrls);
 }
 
 /** Encodes a message in which `field` is a nested message whose first field is the link. */
-function encodeWithLink(requestId: bigint, field: number, link: Link, linksUrl: string): Buffer {
+function encodeWithLink(requestId: bigint, field: number, link: Link, shortUrls: ShortUrls): Buffer {
   const urlBytes = Buffer.byteLength(link.url);
   const codeBytes = Buffer.byteLength(link.code);
   const creatorBytes = Buffer.byteLength(link.creatorId);
@@ -42,7 +42,7 @@ function encodeWithLink(requestId: bigint, field: number, link: Link, linksUrl: 
   const updated = timestampSize(originalUpdateMs(link));
   const expires = link.expiresAtMs === undefined ? 0 : timestampSize(link.expiresAtMs);
   const attributes = attributeFields(link);
-  const shortUrl = shortUrlOf(link.code, linksUrl);
+  const shortUrl = shortUrls.of(link.code);
   const shortUrlBytes = shortUrl === undefined ? 0 : Buffer.byteLength(shortUrl);
   const linkSize =
     (shortUrl === undefined ? 0 : 1 + nestedSize(shortUrlBytes)) +

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the gRPC calls that create, read, update, delete and list links (links.v1).
 import { create } from '@bufbuild/protobuf';
+import { domainLimits } from '@shortlink/common/domains.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import {
   BatchCreateLinksResponseSchema,
@@ -31,6 +32,7 @@ import type {
   UpdateLinkRequest,
 } from '@shortlink/proto/links.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
+import type { ShortUrls } from '../../services/domains/short-urls.ts';
 import type { LinksService } from '../../services/links/links.ts';
 import { pageMaxBytes } from '../../services/links/response-size.ts';
 import type { CreateOutcome, CreateRequest } from '../../services/links/write/create-request.ts';
@@ -62,16 +64,16 @@ type MutateOutcome = MutateResponse['outcome'] | OneLink;
 type ReadOutcome = ReadResponse['outcome'] | OneLink;
 
 export function linksHandlers(context: GrpcContext, links: LinksService): RawHandlers<typeof LinksContract> {
-  const { linksUrl = '' } = context;
-  const calls = linksCalls(links, linksUrl);
+  const { shortUrls } = context;
+  const calls = linksCalls(links, shortUrls);
   const creates = new RequestBatcher(links.createMany, ({ link }): MutateOutcome => linkOutcome(link));
-  const outcomeOfRead = (read: LinkRead): ReadOutcome => readOutcome(read, linksUrl);
+  const outcomeOfRead = (read: LinkRead): ReadOutcome => readOutcome(read, shortUrls);
   const { method } = LinksContract;
   return {
     createLink: unary(context, method.createLink, calls.create),
     batchCreateLinks: encodedUnary(context, method.batchCreateLinks.input, async (request, deadlineMs, actor) =>
       Buffer.concat(
-        (await calls.batchCreate(request, deadlineMs, actor)).map((outcome) => encodeResult(outcome, linksUrl)),
+        (await calls.batchCreate(request, deadlineMs, actor)).map((outcome) => encodeResult(outcome, shortUrls)),
       ),
     ),
     getRoutingHint: unary(context, method.getRoutingHint, async () =>
@@ -83,20 +85,20 @@ export function linksHandlers(context: GrpcContext, links: LinksService): RawHan
     listLinks: unary(context, method.listLinks, calls.list),
     mutate: pipelined<MutateRequest, MutateOutcome>(context, {
       decode: (bytes) => decodeMessage(MutateRequestSchema, bytes),
-      encode: (requestId, outcome) => encodeMutateResponse(requestId, outcome, linksUrl),
+      encode: (requestId, outcome) => encodeMutateResponse(requestId, outcome, shortUrls),
       encodeError: (requestId, error) =>
-        encodeMutateResponse(requestId, { case: 'error', value: errorMessage(error) }, linksUrl),
+        encodeMutateResponse(requestId, { case: 'error', value: errorMessage(error) }, shortUrls),
       start: ({ mutation }, exchange) => {
         if (mutation.case === 'create')
           creates.add({ ...createRequestOf(mutation.value), actor: exchange.actor }, exchange);
-        else settle(mutate(calls, mutation, exchange, linksUrl), exchange);
+        else settle(mutate(calls, mutation, exchange, shortUrls), exchange);
       },
     }),
     read: pipelined<ReadRequest, ReadOutcome>(context, {
       decode: (bytes) => decodeMessage(ReadRequestSchema, bytes),
-      encode: (requestId, outcome) => encodeReadResponse(requestId, outcome, linksUrl),
+      encode: (requestId, outcome) => encodeReadResponse(requestId, outcome, shortUrls),
       encodeError: (requestId, error) =>
-        encodeReadResponse(requestId, { case: 'error', value: errorMessage(error) }, linksUrl),
+        encodeReadResponse(requestId, { case: 'error', value: errorMessage(error) }, shortUrls),
       start: ({ read }, exchange) => {
         const { deadlineMs, actor } = exchange;
         if (read.case === 'get') settle(readLink(links, read.value, deadlineMs, actor).then(outcomeOfRead), exchange);
@@ -106,26 +108,26 @@ export function linksHandlers(context: GrpcContext, links: LinksService): RawHan
   };
 }
 
-function encodeMutateResponse(requestId: bigint, outcome: MutateOutcome, linksUrl: string): Buffer {
-  if (outcome.case === 'link') return encodeLinkResponse(requestId, outcome.value, linksUrl);
+function encodeMutateResponse(requestId: bigint, outcome: MutateOutcome, shortUrls: ShortUrls): Buffer {
+  if (outcome.case === 'link') return encodeLinkResponse(requestId, outcome.value, shortUrls);
   return encodeMessage(MutateResponseSchema, create(MutateResponseSchema, { requestId, outcome }));
 }
 
-function encodeReadResponse(requestId: bigint, outcome: ReadOutcome, linksUrl: string): Buffer {
-  if (outcome.case === 'link') return encodeLinkResponse(requestId, outcome.value, linksUrl);
+function encodeReadResponse(requestId: bigint, outcome: ReadOutcome, shortUrls: ShortUrls): Buffer {
+  if (outcome.case === 'link') return encodeLinkResponse(requestId, outcome.value, shortUrls);
   return encodeMessage(ReadResponseSchema, create(ReadResponseSchema, { requestId, outcome }));
 }
 
-function encodeResult(outcome: CreateOutcome, linksUrl: string): Buffer {
+function encodeResult(outcome: CreateOutcome, shortUrls: ShortUrls): Buffer {
   return outcome.ok
-    ? encodeLinkResult(outcome.link, linksUrl)
-    : encodeMessage(BatchCreateLinksResponseSchema, batchResponse([outcome], linksUrl));
+    ? encodeLinkResult(outcome.link, shortUrls)
+    : encodeMessage(BatchCreateLinksResponseSchema, batchResponse([outcome], shortUrls));
 }
 
-function batchResponse(outcomes: readonly CreateOutcome[], linksUrl: string): BatchCreateLinksResponse {
+function batchResponse(outcomes: readonly CreateOutcome[], shortUrls: ShortUrls): BatchCreateLinksResponse {
   const results = outcomes.map((outcome) => ({
     outcome: outcome.ok
-      ? { case: 'link' as const, value: linkMessage(outcome.link, linksUrl) }
+      ? { case: 'link' as const, value: linkMessage(outcome.link, shortUrls) }
       : { case: 'error' as const, value: errorMessage(outcome.error) },
   }));
   return create(BatchCreateLinksResponseSchema, { results });
@@ -138,14 +140,14 @@ function linkOutcome(link: Link): OneLink {
 type LinkRead = Awaited<ReturnType<typeof readLink>>;
 
 /** The dedicated link encoder writes neither the age of stale data nor `expired`. */
-function readOutcome(read: LinkRead, linksUrl: string): ReadOutcome {
+function readOutcome(read: LinkRead, shortUrls: ShortUrls): ReadOutcome {
   const { value, ageField } = read;
   if (ageField.age === undefined && !value.expired) return linkOutcome(value.link);
-  return { case: 'get', value: getResponse(read, linksUrl) };
+  return { case: 'get', value: getResponse(read, shortUrls) };
 }
 
-function getResponse({ value: { link, expired }, ageField }: LinkRead, linksUrl: string): GetLinkResponse {
-  return create(GetLinkResponseSchema, { link: linkMessage(link, linksUrl), expired, ...ageField });
+function getResponse({ value: { link, expired }, ageField }: LinkRead, shortUrls: ShortUrls): GetLinkResponse {
+  return create(GetLinkResponseSchema, { link: linkMessage(link, shortUrls), expired, ...ageField });
 }
 
 function createRequestOf({ link, idempotencyKey, routingHint }: CreateLinkRequest): CreateRequest {
@@ -158,7 +160,7 @@ function hintOf(text: string): string | undefined {
 
 type LinksCalls = ReturnType<typeof linksCalls>;
 
-function linksCalls(links: LinksService, linksUrl: string) {
+function linksCalls(links: LinksService, shortUrls: ShortUrls) {
   return {
     create: async ({ link, idempotencyKey, routingHint }: CreateLinkRequest, deadlineMs: number, actor: Caller) => {
       const created = await links.create(newLinkOf(link, 'link'), {
@@ -167,7 +169,7 @@ function linksCalls(links: LinksService, linksUrl: string) {
         idempotencyKey: textOf(idempotencyKey),
         near: hintOf(routingHint),
       });
-      return create(CreateLinkResponseSchema, { link: linkMessage(created, linksUrl) });
+      return create(CreateLinkResponseSchema, { link: linkMessage(created, shortUrls) });
     },
     batchCreate: async (request: BatchCreateLinksRequest, deadlineMs: number, actor: Caller) => {
       const rows = request.links.map((link, i) => newLinkOf(link, `links[${i}]`));
@@ -175,7 +177,7 @@ function linksCalls(links: LinksService, linksUrl: string) {
       return links.createBatch(rows, { ...options, near: hintOf(request.routingHint) });
     },
     get: async (request: GetLinkRequest, deadlineMs: number, actor: Caller) =>
-      getResponse(await readLink(links, request, deadlineMs, actor), linksUrl),
+      getResponse(await readLink(links, request, deadlineMs, actor), shortUrls),
     update: async (request: UpdateLinkRequest, deadlineMs: number, actor: Caller) => {
       const options = {
         deadlineMs,
@@ -184,7 +186,7 @@ function linksCalls(links: LinksService, linksUrl: string) {
         ifCreator: actor.writeOwner,
       };
       const link = await links.update(request.code, changesOf(request), options);
-      return create(UpdateLinkResponseSchema, { link: linkMessage(link, linksUrl) });
+      return create(UpdateLinkResponseSchema, { link: linkMessage(link, shortUrls) });
     },
     delete: async ({ code, ifRevision, idempotencyKey }: DeleteLinkRequest, deadlineMs: number, actor: Caller) => {
       const options = {
@@ -202,14 +204,15 @@ function linksCalls(links: LinksService, linksUrl: string) {
         creatorId,
         limit,
         cursor: textOf(pageToken),
-        maxBytes: pageMaxBytes - limit * (linksUrl.length + shortPathMaxBytes),
+        maxBytes:
+          pageMaxBytes - limit * (Math.max(shortUrls.base.length, domainLimits.hostMaxBytes) + shortPathMaxBytes),
       };
       const { value: page, ageField } = await readAs({ consistency, deadlineMs }, async (options) =>
         links.list(query, options),
       );
       const { cursor } = page;
       return create(ListLinksResponseSchema, {
-        links: page.links.map((link) => linkMessage(link, linksUrl)),
+        links: page.links.map((link) => linkMessage(link, shortUrls)),
         nextPageToken: cursor ?? '',
         ...ageField,
       });
@@ -223,13 +226,13 @@ async function mutate(
   calls: LinksCalls,
   mutation: Mutation,
   { deadlineMs, actor }: Pick<Exchange<MutateOutcome>, 'deadlineMs' | 'actor'>,
-  linksUrl: string,
+  shortUrls: ShortUrls,
 ): Promise<MutateOutcome> {
   switch (mutation.case) {
     case 'batchCreate':
       return {
         case: 'batchCreate',
-        value: batchResponse(await calls.batchCreate(mutation.value, deadlineMs, actor), linksUrl),
+        value: batchResponse(await calls.batchCreate(mutation.value, deadlineMs, actor), shortUrls),
       } as const;
     case 'update':
       return { case: 'update', value: await calls.update(mutation.value, deadlineMs, actor) } as const;

@@ -33,7 +33,7 @@ async function start(options: FixtureOptions = {}) {
       (await client.listKeys(create(method.listKeys.input, { region }), asAdmin)).keys.map(({ id }) => id).toSorted(),
     sync: async (...domains: MessageInitShape<typeof DomainSchema>[]) =>
       (await client.syncDomains(create(method.syncDomains.input, { domains }), asAdmin)).rejected,
-    stored: async () => (await services.domains.list(call)).slice(1),
+    stored: async () => (await services.domains.list(call)).domains.slice(1),
   };
 }
 
@@ -125,6 +125,16 @@ describe('managed domains', () => {
     const [, declared] = await stored();
     await sync();
     expect(await stored()).toEqual([manual, { ...declared, managed: undefined }]);
+  });
+
+  it('are renamed by their primary host, and keep every earlier one', async () => {
+    const { sync, stored, audited } = await start();
+    for (const primaryHost of ['b.example', 'C.example', 'c.example']) await sync({ name: 'a.example', primaryHost });
+    expect(await stored()).toMatchObject([{ primaryHost: 'c.example', formerHosts: ['b.example'], managed: true }]);
+    await sync({ name: 'a.example' });
+    await sync({ name: 'a.example', primaryHost: 'a.example' });
+    expect(await stored()).toMatchObject([{ primaryHost: undefined, formerHosts: ['b.example', 'c.example'] }]);
+    expect(audited()).toHaveLength(3);
   });
 
   it('can exchange an alias in any order, and a rejected one does not affect the others', async () => {

@@ -87,6 +87,8 @@ export interface ApiServices extends StoredCredentials {
   readonly links: LinksService;
   /** The URL under which the default domain's links are served, or only `:PORT` if the host is unknown. */
   readonly shortUrlBase?: string | undefined;
+  /** What `shortUrlBase` would be without `links.publicUrl`. */
+  readonly nodeUrlBase?: string | undefined;
   /** The `links.publicUrl` option. */
   readonly linksUrl?: string | undefined;
   /** Undefined unless `links.fetchTitles` is set. */
@@ -124,7 +126,10 @@ export interface ApiServices extends StoredCredentials {
 }
 
 export function apiHandlers(services: ApiServices): Handlers<typeof operations> {
-  const { admin, signed, streams, linksUrl = '' } = services;
+  const { admin, signed, streams } = services;
+  const shortUrls = services.domains.shortUrls(services.linksUrl);
+  // Without a public URL, these use the node's own address.
+  const localUrls = services.domains.shortUrls(services.shortUrlBase, services.nodeUrlBase);
   let document: JsonText | undefined;
   const redirectToLive = async (_input: unknown, { message, setHeader }: Context): Promise<void> => {
     const { path, query } = requestTarget(message.url ?? '');
@@ -132,22 +137,22 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     setHeader('access-control-allow-origin', '*');
   };
   return {
-    ...linkHandlers(services.links, linksUrl, services.shortUrlBase),
-    ...linkHistoryHandlers(services.links, linksUrl),
-    ...linkControlHandlers(services, linksUrl),
+    ...linkHandlers(services.links, shortUrls, localUrls),
+    ...linkHistoryHandlers(services.links, shortUrls),
+    ...linkControlHandlers(services, shortUrls),
     ...teamHandlers(services),
     ...eventHandlers(services.events, services),
-    ...importExportHandlers(services.importExport, services.clicks, services.search, services.shortUrlBase),
+    ...importExportHandlers(services.importExport, services.clicks, services.search, localUrls),
     ...titleHandlers(services.titles),
-    ...domainHandlers(services.domains, services.shortUrlBase),
+    ...domainHandlers(services.domains, localUrls),
     ...banHandlers(services),
     ...presetHandlers(services.presets, services.teams),
-    ...searchHandlers(services.search, services.clicks, linksUrl),
-    ...clickHandlers(services.clicks, services.shortUrlBase),
+    ...searchHandlers(services.search, services.clicks, shortUrls),
+    ...clickHandlers(services.clicks, localUrls),
     ...sharedReportHandlers(services),
     ...keyHandlers(services.kv),
     ...cacheHandlers(services.caches),
-    ...changeHandlers(services.changes, linksUrl),
+    ...changeHandlers(services.changes, shortUrls),
     ...streamHandlers(streams, new TtlRefresher(streams, signed.clock)),
     ...seriesHandlers(services.series),
     ...topicHandlers(services.topics, services.groups),

@@ -2,6 +2,18 @@
 import { describe, expect, it } from 'vitest';
 import { browser, callOptions, outcomeOf, startRedirects } from './testing/redirect-fixture.ts';
 
+it.each([
+  ['https://example.com/{path}', '/a/b%20c/?x=1', 'https://example.com/a/b%20c/'],
+  ['https://example.com/{path}', '/', 'https://example.com/'],
+  ['https://example.com/{path}', '//other.example/ü', 'https://example.com/other.example/%C3%BC'],
+  ['https://example.com/old/{path}', '/%2e%2e/admin', 'https://example.com/old/'],
+  ['https://example.com/{2}?q={1}&f={x}', '/a&b=c/d', 'https://example.com/d?q=a%26b%3Dc&f={x}'],
+  ['https://{path}.example.com/', '/other.example/', 'https://{path}.example.com/'],
+])('the notFoundUrl %s sends %s to %s', async (notFoundUrl, path, destination) => {
+  const { visit } = await startRedirects({ domain: { notFoundUrl } });
+  expect(await visit(path)).toBe(`302 ${destination}`);
+});
+
 describe('a case-insensitive domain', () => {
   it('matches lower-case codes in any case, after the exact code', async () => {
     const { create, visit, counted } = await startRedirects({ domain: { caseInsensitive: true } });

@@ -1,14 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the domain of a request by its host.
 import { defaultDomain, hostsOf } from '@shortlink/common/domains.ts';
-import type { Domain } from '../../core/cluster/cluster-map.ts';
+import type { Domain, RetiredHost } from '../../core/cluster/cluster-map.ts';
+
+/** The domain of all retired hosts, which has no links. */
+export const removedDomain: Domain = { name: '', aliases: [] };
 
 export class DomainTable {
   #byHost: ReadonlyMap<string, Domain> = new Map();
   #default: Domain | undefined;
 
-  update(domains: readonly Domain[] = []): void {
-    this.#byHost = new Map(domains.flatMap((domain) => hostsOf(domain).map((host) => [host, domain] as const)));
+  update(domains: readonly Domain[] = [], retiredHosts: readonly RetiredHost[] = []): void {
+    const others = domains.filter(({ name }) => name !== defaultDomain);
+    this.#byHost = new Map([
+      ...others.flatMap((domain) => hostsOf(domain).map((host) => [host, domain] as const)),
+      ...retiredHosts.map(({ host }) => [host, removedDomain] as const),
+    ]);
     this.#default = domains.find(({ name }) => name === defaultDomain);
   }
 

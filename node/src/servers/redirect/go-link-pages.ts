@@ -78,7 +78,8 @@ export class GoLinks {
    * here, because the response is not cached and so affects only their sender.
    */
   #addressOf(head: string, domain: Domain | undefined): { readonly base: string; readonly name: string } {
-    const configured = (domain?.name ?? defaultDomain) === defaultDomain ? this.#options.linksUrl : '';
+    const configured =
+      (domain?.primaryHost ?? domain?.name ?? defaultDomain) === defaultDomain ? this.#options.linksUrl : '';
     const scheme = /\r\nx-forwarded-proto:\s*https/i.test(head) ? 'https' : 'http';
     const host = /\r\nhost:[ \t]*([\w.:[\]-]+)/i.exec(head)?.[1] ?? '';
     const base = configured.replace(/\/+$/, '') || `${scheme}://${host}`;

@@ -5,6 +5,7 @@ import { unescape } from 'node:querystring';
 import { joinCode } from '@shortlink/common/domains.ts';
 import { aliasedPath, isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { isRedirectStatus, uncachedOptionOf } from '@shortlink/common/link-attributes.ts';
+import { withRequestPath } from '@shortlink/common/url-template.ts';
 import type { ConditionalLink } from '../../core/statemachine/reads/resolution.ts';
 import { fallbackRevision } from '../../services/click-storage/click-series.ts';
 import { isCodePath } from '../../services/links/fields/link-codes.ts';
@@ -16,6 +17,7 @@ import type { Resolution } from '../../services/links/visit/redirect.ts';
 import { readyPath } from '../shared/ready-route.ts';
 import type { SharedReadiness } from '../shared/ready-route.ts';
 import type { CodeBatcher } from './code-batcher.ts';
+import { removedDomain } from './domain-table.ts';
 import { fieldsOf } from './form-pages.ts';
 import { openSearchPath } from './go-link-pages.ts';
 import type { GoLinks } from './go-link-pages.ts';
@@ -94,6 +96,7 @@ export class Responder {
       return this.#send(slot, responses.readiness(readiness.status(query), slot));
     }
     if (misses !== undefined && this.#rejectIfBlocked(slot)) return;
+    if (domain === removedDomain) return this.#notFound(slot);
     // If case is ignored, a template needs a miss for each spelling. Look them up together, to wait for only one read.
     if (!isCodePath(path) || (this.#ignoresCase(slot) && path.includes('/'))) return this.#search(slot);
     const code = joinCode(path, domain?.name);
@@ -208,7 +211,8 @@ export class Responder {
       reason === 'scheduled' && !pages.hidesScheduledLinks ? reason : (specific ?? 'notFound'),
       slot,
     );
-    const url = rootUrl ?? (specific !== undefined && page.html !== undefined ? undefined : domain?.notFoundUrl);
+    const fallback = specific !== undefined && page.html !== undefined ? undefined : domain?.notFoundUrl;
+    const url = rootUrl ?? (fallback && withRequestPath(fallback, rawPathOf(textOf(head))));
     this.#send(slot, (url && responses.temporaryRedirect(url, slot)) ?? responses.page(404, page));
   }
 

@@ -22,6 +22,7 @@ export function describeDomain(describe: Describe, domain: Domain): void {
     domain;
   describe(`domain:${name}`, {
     aliases,
+    primaryHost: domain.primaryHost,
     rootUrl,
     notFoundUrl,
     creators,

@@ -24,7 +24,7 @@ import { newChangeService } from '../../services/changes/changes.ts';
 import { ClickService } from '../../services/clicks/clicks.ts';
 import type { ClickDependencies } from '../../services/clicks/clicks.ts';
 import { newClickReader } from '../../services/clicks/query/click-reader.ts';
-import { newDomainService } from '../../services/domains/domains.ts';
+import { DomainService } from '../../services/domains/domains.ts';
 import { EventService } from '../../services/events/events.ts';
 import { FailedSignIns } from '../../services/events/failed-sign-ins.ts';
 import { newImportExportService } from '../../services/import-export/import-export.ts';
@@ -173,7 +173,7 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
     caches: memoryCaches().service,
     events,
     failedSignIns: new FailedSignIns(events, systemTimers, 'links-0'),
-    domains: newDomainService(dependencies, linkPolicy.destinations),
+    domains: new DomainService({ ...dependencies, search }, linkPolicy.destinations),
     bans: newBanService({ ...dependencies, policy: linkPolicy }),
     importExport: newImportExportService({ ...dependencies, search }, linkPolicy),
     changes: newChangeService(dependencies, linkPolicy),

@@ -1,82 +1,196 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lists, configures and removes domains.
-import { defaultDomain, domainLimits, hostsOf } from '@shortlink/common/domains.ts';
+// Lists, configures, renames and removes domains.
+import { defaultDomain, findDomain, hostsOf } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
-import { banLevel, redirectSettingLevel } from '@shortlink/common/levels.ts';
+import { banLevel, domainHostLevel, redirectSettingLevel } from '@shortlink/common/levels.ts';
+import { counted } from '@shortlink/common/plural.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
 import type { DomainCommand } from '../../core/cluster/meta-commands.ts';
-import type { CallOptions } from '../../ports/shards.ts';
-import { parseDestination } from '../links/fields/allowed-urls.ts';
+import type { CallOptions, Shards } from '../../ports/shards.ts';
+import { hostMatcher } from '../bans/domain-destinations.ts';
 import type { DestinationPolicy } from '../links/fields/allowed-urls.ts';
-import { checkNewCode } from '../links/fields/link-codes.ts';
 import { checkHost, readDomains } from '../links/fields/link-domains.ts';
-import { checkCreatorId } from '../links/fields/link-fields.ts';
-import { reservedForm } from '../links/write/brand-rules.ts';
-import { changeMap } from '../shared/call-admin.ts';
+import { changeMap, readMap } from '../shared/call-admin.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
+import { currentMap } from '../shared/find-shard.ts';
 import { requireLevel } from '../shared/require-level.ts';
-import { asServiceError } from '../shared/result-errors.ts';
+import { checkDomain, checkNotOwnHosts, checkPrimaryHost, placeholderWarnings } from './check-domain.ts';
+import { usageOf } from './domain-links.ts';
+import type { DomainDependencies, DomainUsage } from './domain-links.ts';
+import { captorOf, ownerOf, publicHostOf, recordedHostOf } from './public-url.ts';
+import type { DomainMap } from './public-url.ts';
+import { ShortUrls } from './short-urls.ts';
 import { syncDomains } from './sync-domains.ts';
 import type { RejectedDomain } from './sync-domains.ts';
 
+export interface SavedDomain extends Domain {
+  readonly warnings?: readonly string[] | undefined;
+}
+
+export interface ReleasedHost {
+  readonly host: string;
+  /** The domain to which the host belonged. Undefined if it was already free. */
+  readonly domain?: string | undefined;
+  readonly links?: number | undefined;
+}
+
 /** Failures are ServiceErrors. */
-export interface DomainService {
+export class DomainService {
+  readonly #dependencies: DomainDependencies;
+  readonly #shards: Shards;
+  readonly #destinations: DestinationPolicy;
+  readonly #publicUrl: string;
+
+  constructor(dependencies: DomainDependencies, destinations: DestinationPolicy, publicUrl = '') {
+    this.#dependencies = dependencies;
+    this.#shards = dependencies.shards;
+    this.#destinations = destinations;
+    this.#publicUrl = publicUrl;
+  }
+
+  /** Returns a builder of short URLs that follows this node's copy of the cluster map. */
+  shortUrls(configured = '', fallback = ''): ShortUrls {
+    return new ShortUrls(configured, () => this.#shards.map(), fallback);
+  }
+
   /** The default domain comes first. */
-  list(options: CallOptions): Promise<readonly Domain[]>;
-  /** Adds a domain, or replaces its settings. Omitted creators, reserved codes and switches are kept. */
-  put(domain: Domain, options: WriteOptions): Promise<Domain>;
-  /** Removes a domain but keeps its links, which work again if the domain is added back. */
-  remove(name: string, options: WriteOptions): Promise<void>;
+  async list(options: CallOptions): Promise<DomainMap & { readonly domains: readonly Domain[] }> {
+    const { domains = [], retiredHosts } = await readMap(this.#shards, options);
+    const stored = domains.find(({ name }) => name === defaultDomain) ?? { name: defaultDomain, aliases: [] };
+    const current = stored.primaryHost ?? recordedHostOf(this.#publicUrl);
+    const former = stored.formerHosts?.filter((host) => host !== current) ?? [];
+    const first = { ...stored, formerHosts: former.length === 0 ? undefined : former };
+    return { domains: [first, ...domains.filter((one) => one !== stored)], retiredHosts };
+  }
+
+  /** Also counts the links of a removed domain. */
+  async usage(
+    given: string,
+    options: CallOptions,
+  ): Promise<Pick<DomainUsage, 'links'> & { readonly retiresHosts: boolean }> {
+    const host = checkHost(given, 'domain');
+    const map = await readMap(this.#shards, options);
+    const { links, isUnused } = await usageOf(this.#dependencies, ownerOf(host, map) ?? host, options);
+    return { links, retiresHosts: !isUnused && levelOf(map) >= domainHostLevel };
+  }
+
+  /** Adds a domain, or replaces its settings. An omitted primary host, restriction or switch is kept. */
+  async put(given: Domain, options: WriteOptions): Promise<SavedDomain> {
+    const domain = await withStorableSwitches(this.#dependencies, this.#check(given), options);
+    const isRestricted = [domain.creators, domain.reservedCodes].some((list) => list !== undefined && list.length > 0);
+    if (isRestricted) await requireLevel(this.#dependencies, features.domainRestrictions, options);
+    const isStorable = isRestricted || levelOf(this.#shards.map()) >= banLevel;
+    const stored = isStorable ? domain : { ...domain, creators: undefined, reservedCodes: undefined };
+    const before = findDomain((await this.list(options)).domains, domain.name);
+    await this.#write(stored, options);
+    const after = findDomain((await this.list(options)).domains, domain.name) ?? stored;
+    const warnings = [...placeholderWarnings(given), ...(await this.#aliasWarnings(before, after, options))];
+    return warnings.length === 0 ? after : { ...after, warnings };
+  }
+
+  /** Changes the host that short URLs show. The previous one keeps serving the domain. */
+  async rename(given: string, host: string, options: WriteOptions): Promise<Domain> {
+    await requireLevel(this.#dependencies, features.domainHosts, options);
+    const { name, rootUrl, notFoundUrl } = await this.#find(given, options);
+    const wanted = checkPrimaryHost(host, name);
+    checkNotOwnHosts(name, [wanted], this.#destinations);
+    const primaryHost = this.#storedHost(name, wanted);
+    const loop = [rootUrl, notFoundUrl].find(hostMatcher([primaryHost]));
+    if (loop !== undefined)
+      throw new ServiceError(
+        'conflict',
+        `the domain redirects to ${loop}, which would form a loop; change its rootUrl or notFoundUrl first`,
+      );
+    await this.#change({ type: 'renameDomain', name, primaryHost }, options);
+    return this.#find(name, options);
+  }
+
+  /** Removes a domain but keeps its links, which work again if it is added back. Returns their number, if it is known. */
+  async remove(given: string, options: WriteOptions): Promise<number | undefined> {
+    const host = checkHost(given, 'domain');
+    const { domains } = await this.list(options);
+    const name = domains.find(({ primaryHost }) => primaryHost === host)?.name ?? host;
+    if (name === defaultDomain)
+      throw new ServiceError('invalid', 'the default domain cannot be removed', { field: 'domain' });
+    // The hosts are retired before the links are counted, so that a failure or a concurrent create leaves them retired.
+    await this.#change({ type: 'deleteDomain', name }, options);
+    const { links, isUnused } = await usageOf(this.#dependencies, name, options);
+    if (isUnused && levelOf(this.#shards.map()) >= domainHostLevel)
+      await this.#change({ type: 'forgetDomain', name }, options);
+    return links;
+  }
+
+  /** Lets a former or retired host serve other links. */
+  async release(given: string, options: WriteOptions): Promise<ReleasedHost> {
+    const host = checkHost(given, 'host');
+    await requireLevel(this.#dependencies, features.domainHosts, options);
+    const domain = ownerOf(host, await readMap(this.#shards, options));
+    if (domain === undefined) return { host };
+    if (domain === defaultDomain && host === recordedHostOf(this.#publicUrl))
+      throw new ServiceError('conflict', `${host} is the host of links.publicUrl; change that option first`);
+    await this.#change({ type: 'releaseHost', host }, options);
+    return { host, domain, links: (await usageOf(this.#dependencies, domain, options)).links };
+  }
+
   /** Makes these the managed domains. Other domains keep their settings, and become unmanaged. */
-  sync(
+  async sync(
     declared: readonly Domain[],
     onWrite: (domain: Domain) => void,
     options: WriteOptions,
-  ): Promise<readonly RejectedDomain[]>;
-}
+  ): Promise<readonly RejectedDomain[]> {
+    await requireLevel(this.#dependencies, features.managedDomains, options);
+    return syncDomains(declared, await readDomains(this.#shards, options), {
+      check: (domain) => this.#check(domain),
+      write: async (domain) => {
+        await this.#write(domain, options);
+        onWrite(domain);
+      },
+    });
+  }
 
-export function newDomainService(dependencies: ServiceDependencies, destinations: DestinationPolicy): DomainService {
-  const { shards } = dependencies;
-  const change = async (command: DomainCommand, options: WriteOptions): Promise<void> => {
-    await requireLevel(dependencies, features.domains, options);
-    await changeMap(shards, { type: 'changeDomains', command }, options);
-  };
-  return {
-    list: async (options) => {
-      const domains = await readDomains(shards, options);
-      const stored = domains.find(({ name }) => name === defaultDomain);
-      return [stored ?? { name: defaultDomain, aliases: [] }, ...domains.filter((one) => one !== stored)];
-    },
-    put: async (given, options) => {
-      const domain = await withStorableSwitches(dependencies, checkDomain(given, destinations), options);
-      const isRestricted = [domain.creators, domain.reservedCodes].some(
-        (list) => list !== undefined && list.length > 0,
-      );
-      if (isRestricted) await requireLevel(dependencies, features.domainRestrictions, options);
-      const isStorable = isRestricted || levelOf(shards.map()) >= banLevel;
-      const stored = isStorable ? domain : { ...domain, creators: undefined, reservedCodes: undefined };
-      await change({ type: 'putDomain', domain: stored }, options);
-      return (await readDomains(shards, options)).find(({ name }) => name === domain.name) ?? stored;
-    },
-    remove: async (given, options) => {
-      const name = checkHost(given, 'domain');
-      if (name === defaultDomain)
-        throw new ServiceError('invalid', 'the default domain cannot be removed', { field: 'domain' });
-      await change({ type: 'deleteDomain', name }, options);
-    },
-    sync: async (declared, onWrite, options) => {
-      await requireLevel(dependencies, features.managedDomains, options);
-      return syncDomains(declared, await readDomains(shards, options), {
-        check: (domain) => checkDomain(domain, destinations),
-        write: async (domain) => {
-          await change({ type: 'putDomain', domain }, options);
-          onWrite(domain);
-        },
-      });
-    },
-  };
+  /** Finds a domain by its name or any of its hosts. */
+  async #find(given: string, options: CallOptions): Promise<Domain> {
+    const host = checkHost(given, 'domain');
+    const map = await this.list(options);
+    const name = ownerOf(host, map) ?? (host === publicHostOf(this.#publicUrl) ? defaultDomain : host);
+    const domain = map.domains.find((one) => one.name === name);
+    if (domain === undefined) throw new ServiceError('notFound', `domain ${host} not found`);
+    return domain;
+  }
+
+  #check(given: Domain): Domain {
+    const domain = checkDomain(given, this.#destinations);
+    return { ...domain, primaryHost: domain.primaryHost && this.#storedHost(domain.name, domain.primaryHost) };
+  }
+
+  /** Renaming the default domain to the host of `links.publicUrl` restores that URL, with its scheme, port and path. */
+  #storedHost(name: string, host: string): string {
+    const isPublic = name === defaultDomain && host === publicHostOf(this.#publicUrl);
+    return isPublic && captorOf(this.#publicUrl, currentMap(this.#shards)) === undefined ? name : host;
+  }
+
+  async #aliasWarnings(before: Domain | undefined, after: Domain, options: CallOptions): Promise<readonly string[]> {
+    const dropped = before?.aliases.filter((host) => !hostsOf(after).includes(host)) ?? [];
+    if (dropped.length === 0 || after.name === defaultDomain) return [];
+    const { links } = await usageOf(this.#dependencies, after.name, options);
+    if (links === 0) return [];
+    const subject = links === undefined ? 'all links' : counted(links, 'link');
+    return [
+      `${subject} of this domain stopped resolving on ${dropped.join(', ')}, where visitors now reach the default domain`,
+    ];
+  }
+
+  async #write(domain: Domain, options: WriteOptions): Promise<void> {
+    if (domain.primaryHost !== undefined) await requireLevel(this.#dependencies, features.domainHosts, options);
+    await this.#change({ type: 'putDomain', domain }, options);
+  }
+
+  async #change(command: DomainCommand, options: WriteOptions): Promise<void> {
+    await requireLevel(this.#dependencies, features.domains, options);
+    await changeMap(this.#shards, { type: 'changeDomains', command }, options);
+  }
 }
 
 /** Below their feature level the switches are off, so a request may turn them off, but the command must omit them. */
@@ -90,66 +204,4 @@ async function withStorableSwitches(
     return levelOf(dependencies.shards.map()) < redirectSettingLevel ? rest : domain;
   await requireLevel(dependencies, features.domainSwitches, options);
   return domain;
-}
-
-function checkDomain(given: Domain, destinations: DestinationPolicy): Domain {
-  const name = checkHost(given.name, 'domain');
-  const aliases = [...new Set(given.aliases.map((alias) => checkHost(alias, 'aliases')))].filter(
-    (alias) => alias !== name,
-  );
-  if (aliases.includes(defaultDomain))
-    throw new ServiceError('invalid', `"${defaultDomain}" is reserved for the default domain`, { field: 'aliases' });
-  const hosts = hostsOf({ name, aliases });
-  const used = [...destinations.ownHosts].map((host) => host.replace(/:\d+$/, '')).find((host) => hosts.includes(host));
-  if (used !== undefined && name !== defaultDomain)
-    throw new ServiceError(
-      'conflict',
-      `cannot use ${used}: this host already serves the default domain’s links (as a node address, or through links.publicUrl or links.ownHosts)`,
-    );
-  const policy = { ...destinations, ownHosts: new Set([...destinations.ownHosts, ...hosts]) };
-  const urlOf = (field: 'rootUrl' | 'notFoundUrl'): string | undefined => {
-    const text = given[field];
-    if (text === undefined) return undefined;
-    const parsed = parseDestination(text, policy);
-    if (parsed.ok && parsed.url.length <= domainLimits.urlMaxBytes) return parsed.url;
-    const reason = parsed.ok ? `must be at most ${domainLimits.urlMaxBytes} bytes` : parsed.reason;
-    throw new ServiceError('invalid', `${field} ${reason}`, { field });
-  };
-  const creators = given.creators && [...new Set(given.creators.map((id) => inField('creators', () => creatorOf(id))))];
-  const reservedCodes = given.reservedCodes && [
-    ...new Set(given.reservedCodes.map((code) => inField('reservedCodes', () => reservedCodeOf(code)))),
-  ];
-  return {
-    name,
-    aliases,
-    rootUrl: urlOf('rootUrl'),
-    notFoundUrl: urlOf('notFoundUrl'),
-    creators,
-    reservedCodes,
-    caseInsensitive: given.caseInsensitive,
-    previewPage: given.previewPage,
-  };
-}
-
-function creatorOf(text: string): string {
-  checkCreatorId(text.trim());
-  return text.trim();
-}
-
-function reservedCodeOf(text: string): string {
-  const code = checkNewCode(text.trim().replace(/^\//, '').replace(/\/$/, ''));
-  if (/[/@]/.test(code))
-    throw new ServiceError(
-      'invalid',
-      `"${code}" must not contain "/" or "@"; a reserved code covers the paths beneath it`,
-    );
-  return reservedForm(code);
-}
-
-function inField<T>(field: string, check: () => T): T {
-  try {
-    return check();
-  } catch (error) {
-    throw new ServiceError('invalid', `${field}: ${asServiceError(error).message}`, { field });
-  }
 }

@@ -32,7 +32,10 @@ export async function syncDomains(
     const domain = { ...check(given), managed: true };
     if (names.indexOf(domain.name) !== names.lastIndexOf(domain.name))
       throw new ServiceError('invalid', `${domain.name} is declared more than once`);
-    if (!stored.some((one) => settingsText(one) === settingsText(domain))) await write(domain);
+    const before = stored.find(({ name }) => name === domain.name);
+    if (before !== undefined && settingsText(before) === settingsText(domain)) return;
+    // A write would keep an omitted primary host, so the domain's name clears it.
+    await write({ ...domain, primaryHost: domain.primaryHost ?? (before?.primaryHost && domain.name) });
   };
   // An alias can move to another domain only after its previous domain has released it, so rejected domains are retried
   // for as long as others succeed.
@@ -61,5 +64,6 @@ async function rejectionsOf(
 
 function settingsText(domain: Domain): string {
   const { creators = [], reservedCodes = [], caseInsensitive = false, previewPage = false } = domain;
-  return canonicalJson({ ...domain, creators, reservedCodes, caseInsensitive, previewPage });
+  const hosts = { primaryHost: domain.primaryHost ?? domain.name, formerHosts: undefined };
+  return canonicalJson({ ...domain, ...hosts, creators, reservedCodes, caseInsensitive, previewPage });
 }

@@ -44,8 +44,7 @@ import { ClickService } from '../../services/clicks/clicks.ts';
 import type { ClickDependencies } from '../../services/clicks/clicks.ts';
 import { newClickReader } from '../../services/clicks/query/click-reader.ts';
 import type { ClickReader } from '../../services/clicks/query/click-reader.ts';
-import { newDomainService } from '../../services/domains/domains.ts';
-import type { DomainService } from '../../services/domains/domains.ts';
+import { DomainService } from '../../services/domains/domains.ts';
 import { EventService } from '../../services/events/events.ts';
 import { FailedSignIns } from '../../services/events/failed-sign-ins.ts';
 import { newImportExportService } from '../../services/import-export/import-export.ts';
@@ -221,7 +220,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     events,
     failedSignIns: new FailedSignIns(events, systemTimers, config.node.name),
     titles: titlesOf(config.links, policy),
-    domains: newDomainService(dependencies, policy.destinations),
+    domains: new DomainService({ ...dependencies, search }, policy.destinations, config.links.publicUrl),
     bans: newBanService({ ...dependencies, policy }),
     importExport: newImportExportService({ ...dependencies, search }, policy),
     changes: newChangeService(dependencies, policy),

@@ -143,7 +143,7 @@ root.run(async () => {
   let isCounting = false;
   engine.onMap((map) => (isCounting = queuesVisits(config.clicks.enabled, map)));
   const domains = new DomainTable();
-  engine.onMap((map) => domains.update(servedDomains(map)));
+  engine.onMap((map) => domains.update(servedDomains(map), map.retiredHosts));
   const onDropped = reportDrops('redirect', root);
   const memory = newRequestMemory(config, metrics, onDropped);
   const server = new RedirectServer({

@@ -6,6 +6,7 @@ import type { DomainsItemSpec, ShortLinkCluster } from '../../crd/shortlink-clus
 import { allowedRoles } from '../../reconcile/keys/key-access.ts';
 
 const settings = [
+  'primaryHost',
   'aliases',
   'rootUrl',
   'notFoundUrl',

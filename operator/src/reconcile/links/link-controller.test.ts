@@ -5,6 +5,7 @@ import { namespacesOf } from '../../../testing/kinds/infrastructure.ts';
 import { ClusterError } from '../../ports/cluster-api.ts';
 import { clusters } from '../kube/watched.ts';
 import { clusterKey, startResourceRig } from '../resources/testing/resource-rig.ts';
+import { recheckMs } from './link-status.ts';
 
 const resyncMs = 10 * 60_000;
 const call = { deadlineMs: Infinity, consistency: 'linearizable' } as const;
@@ -57,6 +58,9 @@ describe('a ShortLink', () => {
     await rig.kubectl.applyCluster({ links: {} });
     await rig.settle();
     expect(rig.kubectl.get('docs')?.status?.shortUrl).toBe('http://links-redirect.platform.svc/docs');
+    await rig.node.domains.rename('default', 'new.example', { deadlineMs: Infinity });
+    await rig.settle(recheckMs.Synced * 2);
+    expect(rig.kubectl.get('docs')?.status?.shortUrl).toBe('https://new.example/docs');
   });
 
   it('does not mistake normalized values for drift', async () => {

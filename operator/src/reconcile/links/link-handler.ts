@@ -26,6 +26,8 @@ export const linkKind: ResourceKind = {
   clusterInputs: ({ spec, status }) => ({
     namespaces: spec.linkResources?.namespaces,
     publicUrl: spec.links.publicUrl,
+    // The nodes report a new public URL only after they have restarted.
+    isUpgrading: status?.conditions?.some((one) => one.type === 'Upgrading' && one.status === 'True') === true,
     // The message names the domains, so a link that was applied together with its domain is retried immediately.
     domains: status?.conditions?.find(({ type }) => type === 'DomainsSynced')?.message,
   }),
@@ -59,7 +61,9 @@ export class LinkHandler implements ResourceHandler<ShortLink, LinkOutcome> {
     const onChanged = (fields: readonly string[]): void => publishEvent(changeEvent(resource, fields));
     const sync = { resource, cluster, findResource, onOwned, onChanged };
     const outcome = await this.#onNode(cluster, async (links) => syncLink({ ...sync, links }, signal));
-    return outcome.code === undefined ? outcome : { ...outcome, shortUrl: shortUrlOf(cluster, outcome.code) };
+    return outcome.code === undefined
+      ? outcome
+      : { ...outcome, shortUrl: shortUrlOf(cluster, outcome.code, outcome.shortUrl) };
   }
 
   async finalize({ resource, cluster }: Subject<ShortLink>, signal: AbortSignal): Promise<LinkOutcome | undefined> {

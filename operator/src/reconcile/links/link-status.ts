@@ -18,11 +18,15 @@ export const recheckMs = {
 export interface LinkOutcome extends Outcome<keyof typeof recheckMs> {
   /** The stored code of the link, if the resource owns one. */
   readonly code?: string | undefined;
-  readonly shortUrl?: string;
+  readonly shortUrl?: string | undefined;
 }
 
-/** Without a public URL, the default domain is reachable only through the cluster's redirect Service. */
-export function shortUrlOf({ metadata, spec }: ShortLinkCluster, code: string): string {
+/**
+ * Prefers the URL that the node reported, because the domain may have been renamed. Without a public URL, the default
+ * domain is reachable only through the cluster's redirect Service.
+ */
+export function shortUrlOf({ metadata, spec }: ShortLinkCluster, code: string, reported = ''): string {
+  if (reported !== '') return decodeURI(reported);
   const { path, domain } = splitCode(code);
   if (domain !== undefined) return `https://${domain}/${path}`;
   const service = `http://${objectNames(metadata.name).redirectService}.${metadata.namespace}.svc`;

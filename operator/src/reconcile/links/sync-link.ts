@@ -46,18 +46,19 @@ export async function syncLink(sync: Sync, signal: AbortSignal): Promise<LinkOut
       link = created;
     }
     await sync.onOwned();
-    const { code } = link;
-    if (link.blocked) return { reason: 'Blocked', message: 'an administrator has blocked the link', code };
-    if (problem !== undefined) return { reason: 'Invalid', message: problem, code };
+    const { code, shortUrl } = link;
+    if (link.blocked) return { reason: 'Blocked', message: 'an administrator has blocked the link', code, shortUrl };
+    if (problem !== undefined) return { reason: 'Invalid', message: problem, code, shortUrl };
     const changes = changedFields(fields, link);
     const names = Object.keys(changes);
     if (names.length > 0 || link.isPending) await links.update(link, changes, signal);
     if (names.length > 0 && (!isNew || link.isExpired)) sync.onChanged(names);
     if (link.isExpired) return codeGone(sync, 'the link has expired');
-    return { reason: 'Synced', message: `the link is ${fields.disabled ? 'disabled' : 'up to date'}`, code };
+    return { reason: 'Synced', message: `the link is ${fields.disabled ? 'disabled' : 'up to date'}`, code, shortUrl };
   } catch (error) {
     if (!(error instanceof LinkRejectedError) || isRace(error)) throw error;
-    return { reason: error.kind === 'linkBlocked' ? 'Blocked' : 'Invalid', message: error.message, code: link?.code };
+    const { code, shortUrl } = link ?? {};
+    return { reason: error.kind === 'linkBlocked' ? 'Blocked' : 'Invalid', message: error.message, code, shortUrl };
   }
 }
 

@@ -358,7 +358,7 @@ export const conditionTable = {
         'The domains in the message were left unchanged. The others are up to date.',
         'Correct their entries.',
       ),
-      LevelTooLow: off('The cluster is below feature level 7.', 'Complete the [upgrade](../operations/upgrade.md).'),
+      LevelTooLow: off('The feature level is too low.', 'Complete the [upgrade](../operations/upgrade.md).'),
       Pending: unknown('The current spec has not been applied yet.', 'If this persists, see `Ready`.'),
     },
   },

@@ -51,8 +51,13 @@ export function summaryOf(status: ShortLinkClusterStatus): string {
   if (find('Paused')?.status === 'True') return 'Paused';
   if (activity !== undefined) return activity;
   const warning = warnings.find(([type]) => find(type)?.status === 'False' && find(type)?.reason !== 'Disabled');
-  if (warning !== undefined) return `Serving: ${warning[1]}`;
-  return status.problems === undefined ? 'Healthy' : 'Serving: health unknown';
+  return warning === undefined ? healthSummary(status) : `Serving: ${warning[1]}`;
+}
+
+/** Summarizes the problems that no condition reports as a failure. */
+function healthSummary({ problems }: ShortLinkClusterStatus): string {
+  if (problems === undefined) return 'Healthy';
+  return problems.includes('PublicUrlCaptured') ? 'Serving: public URL captured' : 'Serving: health unknown';
 }
 
 function causeOf({ nodes = [], ring }: ShortLinkClusterStatus, reason: string): string {

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Adds, changes, lists and removes domains (`shortlink domain …`).
+// Adds, changes, renames, lists and removes domains (`shortlink domain …`).
 import type { Domain, Methods } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
-import { domainLimits, restrictionsMax } from '@shortlink/common/domains.ts';
+import { defaultDomain, domainLimits, restrictionsMax } from '@shortlink/common/domains.ts';
+import { counted } from '@shortlink/common/plural.ts';
 import { normalizeHost } from '../../../services/links/fields/link-codes.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
@@ -33,7 +35,11 @@ const settingFlags = {
     help: "Further hosts that serve the same links. The list is replaced as a whole; pass '' to empty it.",
   },
   'root-url': { kind: 'string', unit: 'URL', help: "Destination of the path /. Pass '' to remove." },
-  'not-found-url': { kind: 'string', unit: 'URL', help: "Destination of paths without a link. Pass '' to remove." },
+  'not-found-url': {
+    kind: 'string',
+    unit: 'URL',
+    help: "Destination of paths without a link, which can contain {path}. Pass '' to remove.",
+  },
   creator: {
     ...listFlag,
     unit: 'ID',
@@ -66,7 +72,10 @@ interface Settings {
 export const domainAdd = command({
   path: ['domain', 'add'],
   summary: 'Add a domain with its own codes',
-  details: ['Links of the default domain no longer resolve on this host or its aliases.'],
+  details: [
+    'Links of the default domain no longer resolve on this host or its aliases.',
+    'To move existing links to a new host, use `shortlink domain rename` instead.',
+  ],
   args: [hostArgument],
   flags: settingFlags,
   run: async ({ flags, args, io }) => {
@@ -77,12 +86,14 @@ export const domainAdd = command({
         'conflict',
         `the domain ${name} already exists; change it with: shortlink domain update ${name}`,
       );
+    const links = await countLinks(client, defaultDomain);
     const domain = await putDomain(client, { name, aliases: [] }, flags);
     if (flags.creator.length > 0) await checkOwners(apiOf(flags), io, exactCreatorsOf(domain));
     printResult(io, flags.output, domain, () => domainTable([domain]));
     io.err(
-      `${name} now serves only links created with --domain ${name}; links of the default domain no longer resolve on this host`,
+      `${name} now serves only links created with --domain ${name}; links of the default domain no longer resolve on this host${links ? ` (${counted(links, 'link')})` : ''}`,
     );
+    printWarnings(io, domain);
   },
 });
 
@@ -97,7 +108,32 @@ export const domainUpdate = command({
     const domain = await putDomain(client, before, flags);
     if (flags.creator.length > 0) await checkOwners(apiOf(flags), io, exactCreatorsOf(domain));
     printResult(io, flags.output, domain, () => domainTable([domain]));
+    printWarnings(io, domain);
     if (before.managed === true) io.err(managedWarning(domain.name));
+  },
+});
+
+export const domainRename = command({
+  path: ['domain', 'rename'],
+  summary: 'Change the host in the short URLs of a domain',
+  details: [
+    'The previous host keeps serving the same links. The name of the domain, which is part of its codes, does not change.',
+  ],
+  args: [
+    { name: 'domain', help: 'any host of the domain, or default' },
+    { name: 'host', help: 'the new host, whose DNS record must point to the cluster' },
+  ],
+  flags: clientFlags,
+  run: async ({ flags, args, io }) => {
+    const client = clientOf(apiOf(flags));
+    const request = { domain: nameOf({ host: args.domain }), body: { primaryHost: nameOf(args) } };
+    const { domains } = await client.listDomains();
+    const domain = await client.renameDomain(request);
+    printResult(io, flags.output, domain, () => domainTable([domain]));
+    const shown = domain.primaryHost ?? (domain.name === defaultDomain ? 'links.publicUrl' : domain.name);
+    io.err(`short URLs now use ${shown}; existing ones keep working for as long as their hosts point to the cluster`);
+    if (domains.some(({ name, managed }) => name === domain.name && managed === true))
+      io.err(managedWarning(domain.name));
   },
 });
 
@@ -109,23 +145,71 @@ export const domainList = command({
   run: async ({ flags, io }) => {
     const list = await clientOf(apiOf(flags)).listDomains();
     printResult(io, flags.output, list, () => domainTable(list.domains));
+    for (const { host, domain } of list.retiredHosts ?? []) io.err(retiredNotice(host, domain));
   },
 });
 
 export const domainRemove = command({
   path: ['domain', 'remove'],
   summary: 'Remove a domain; its links are kept',
-  details: ['Its hosts then serve the default domain. Its links resolve again if the domain is added again.'],
+  details: [
+    'Its links resolve again if the domain is added again. If it had links, its hosts return 404 until they are released.',
+  ],
   args: [hostArgument],
   flags: clientFlags,
   run: async ({ flags, args, io }) => {
     const client = clientOf(apiOf(flags));
     const { name, managed } = await existingDomain(client, nameOf(args));
+    const links = await countLinks(client, name);
     await client.deleteDomain({ domain: name });
-    printResult(io, flags.output, { name }, () => `removed domain ${name}`);
+    printResult(io, flags.output, { name, links }, () => `removed domain ${name}`);
+    const { retiredHosts = [] } = await client.listDomains();
+    const retired = retiredHosts.filter(({ domain }) => domain === name);
+    if (links !== 0) {
+      const effect = retired.length === 0 ? ', and its hosts now serve the default domain' : '';
+      io.err(
+        `shortlink: warning: ${linksText(links)} of ${name} stopped resolving${effect}; to serve them again, run: shortlink domain add ${name}`,
+      );
+    }
+    for (const { host } of retired) io.err(retiredNotice(host, name));
     if (managed === true) io.err(managedWarning(name));
   },
 });
+
+export const domainRelease = command({
+  path: ['domain', 'release'],
+  summary: 'Let a former host, or a host of a removed domain, serve other links',
+  details: ['The host then serves the default domain, and any domain can take it.'],
+  args: [hostArgument],
+  flags: clientFlags,
+  run: async ({ flags, args, io }) => {
+    const released = await clientOf(apiOf(flags)).releaseHost({ host: nameOf(args) });
+    const { host, domain, links } = released;
+    if (domain === undefined) throw new CliError('notFound', `${host} is neither a former nor a retired host`);
+    printResult(io, flags.output, released, () => `released host ${host}`);
+    if (links !== 0)
+      io.err(
+        `shortlink: warning: on ${host}, the short URLs of ${linksText(links)} of the domain ${domain} can now fail or lead to other links`,
+      );
+  },
+});
+
+/** Returns undefined if the links cannot be counted, as on a node of release 0.7. */
+async function countLinks(client: Methods, domain: string): Promise<number | undefined> {
+  return (await client.getDomainUsage({ domain }).catch(() => undefined))?.links;
+}
+
+function linksText(count: number | undefined): string {
+  return count === undefined ? 'all links' : counted(count, 'link');
+}
+
+function retiredNotice(host: string, domain: string): string {
+  return `${host} is retired from the domain ${domain}, and returns 404; to let it serve other links, run: shortlink domain release ${host}`;
+}
+
+function printWarnings(io: Io, { warnings = [] }: Domain): void {
+  for (const warning of warnings) io.err(`shortlink: warning: ${warning}`);
+}
 
 /** Omits the prefixes. */
 function exactCreatorsOf({ creators = [] }: Domain): readonly string[] {
@@ -143,7 +227,7 @@ function nameOf({ host }: { readonly host: string }): string {
 }
 
 async function findDomain(client: Methods, name: string): Promise<Domain | undefined> {
-  return (await client.listDomains()).domains.find((domain) => domain.name === name);
+  return (await client.listDomains()).domains.find((domain) => domain.name === name || domain.primaryHost === name);
 }
 
 async function existingDomain(client: Methods, name: string): Promise<Domain> {
@@ -173,8 +257,18 @@ function itemsOf(given: readonly string[]): readonly string[] | undefined {
 
 function domainTable(domains: readonly Domain[]): string {
   const list = (items: readonly string[] = []): string | undefined => items.join(', ') || undefined;
+  const isRenamed = domains.some(({ primaryHost, formerHosts }) => (primaryHost ?? formerHosts) !== undefined);
   return renderTable(
-    ['domain', 'aliases', 'root url', 'not-found url', 'creators', 'reserved', 'options'],
+    [
+      'domain',
+      'aliases',
+      'root url',
+      'not-found url',
+      'creators',
+      'reserved',
+      'options',
+      ...(isRenamed ? ['primary host', 'former hosts'] : []),
+    ],
     domains.map((one) =>
       cells(
         one.name,
@@ -184,6 +278,7 @@ function domainTable(domains: readonly Domain[]): string {
         list(one.creators),
         list(one.reservedCodes),
         list(switchesOf(one)),
+        ...(isRenamed ? [one.primaryHost, list(one.formerHosts)] : []),
       ),
     ),
   );

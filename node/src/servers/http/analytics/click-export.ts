@@ -9,12 +9,12 @@ import { datesOf, filterTexts } from '../../../services/clicks/export/export-con
 import type { ExportedLink } from '../../../services/clicks/export/export-links.ts';
 import type { ClickOptions, LinkSelector } from '../../../services/clicks/query/link-selection.ts';
 import { periodOf } from '../../../services/clicks/read/click-period.ts';
+import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import { incompleteExport } from '../../../services/search/incomplete-export.ts';
-import { shortUrlOf } from '../../shared/short-url.ts';
 
 interface ExportRequest {
   readonly clicks: ClickService;
-  readonly shortUrlBase: string;
+  readonly shortUrls: ShortUrls;
   readonly rows: 'links' | 'combinations';
   readonly query: ClickQuery;
   /** Returns the options of a page that starts now. */
@@ -24,13 +24,13 @@ interface ExportRequest {
 const contentTypes = { csv: 'text/csv; charset=utf-8', ndjson: 'application/x-ndjson' } as const;
 const nameMaxLength = 200;
 
-export async function exportPage({ clicks, shortUrlBase, rows: kind, query, options }: ExportRequest, cursor?: string) {
+export async function exportPage({ clicks, shortUrls, rows: kind, query, options }: ExportRequest, cursor?: string) {
   if (kind === 'links') {
     const { rows, ...page } = await clicks.exportLinks(query, cursor, options());
     const dates = datesOf(periodOf(query, defined(query.to, 'the last day of an export').ms));
     const filters =
       filterTexts({ ...query, creatorId: query.creatorId ?? options().ifCreator }).join('; ') || undefined;
-    return { links: rows.map((row) => ({ ...linkRowJson(row, shortUrlBase), ...dates, filters })), ...page };
+    return { links: rows.map((row) => ({ ...linkRowJson(row, shortUrls), ...dates, filters })), ...page };
   }
   const { rows, ...page } = await clicks.exportCombinations(query, cursor, options());
   return { combinations: rows.map(combinationJson), ...page };
@@ -75,11 +75,11 @@ export function downloadHeaders(prefix: string, selector: LinkSelector, format: 
   ] as const;
 }
 
-function linkRowJson({ link, clicks, scans, bots, previews, allTime, utm }: LinkRow, shortUrlBase: string) {
+function linkRowJson({ link, clicks, scans, bots, previews, allTime, utm }: LinkRow, shortUrls: ShortUrls) {
   const { code, fields } = link;
   return {
     code,
-    shortUrl: shortUrlOf(code, shortUrlBase),
+    shortUrl: shortUrls.of(code),
     ...(fields && {
       title: fields.title,
       url: fields.url,

@@ -7,6 +7,7 @@ import type { ClickService, ClickStats } from '../../../services/clicks/clicks.t
 import { clickCsv } from '../../../services/clicks/export/click-csv.ts';
 import { withStoredNames } from '../../../services/clicks/query/filter-values.ts';
 import type { ClickOptions } from '../../../services/clicks/query/link-selection.ts';
+import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import { referrerHost } from '../../../services/visitors/referrer.ts';
 import { hasScope, missingPermission } from '../../auth/authorization.ts';
 import { withFilterWarnings } from '../links/filter-warnings.ts';
@@ -14,7 +15,7 @@ import { JsonText, StreamedText } from '../request/handler.ts';
 import type { Context, Handlers } from '../request/handler.ts';
 import { downloadHeaders, exportPage, exportPieces } from './click-export.ts';
 
-export function clickHandlers(clicks: ClickService, shortUrlBase = ''): Handlers<typeof clickOperations> {
+export function clickHandlers(clicks: ClickService, shortUrls: ShortUrls): Handlers<typeof clickOperations> {
   return {
     getClicks: withFilterWarnings(async ({ format, omitSelection, excludeBlocked = false, ...given }, context) => {
       const currentLinks = excludeBlocked || given.currentLinks;
@@ -32,7 +33,7 @@ export function clickHandlers(clicks: ClickService, shortUrlBase = ''): Handlers
       const stored = await withStoredNames(selection, context.options);
       const query = clicks.withLastDay({ ...stored, interval: 'day' } as const);
       const options = () => ({ ...optionsOf(context), ...context.newDeadline() });
-      const request = { clicks, shortUrlBase, rows, query, options };
+      const request = { clicks, shortUrls, rows, query, options };
       const clicksHeld = await clicks.whyHeld();
       if (format === 'json') return { ...(await exportPage(request, cursor)), clicksHeld };
       const pieces = await exportPieces(request, format, cursor);

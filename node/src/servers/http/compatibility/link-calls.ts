@@ -7,7 +7,6 @@ import { limits } from '@shortlink/common/limits.ts';
 import { publicAttributes } from '@shortlink/common/link-attributes.ts';
 import { shorten } from '@shortlink/common/shorten.ts';
 import { copiesOfResponse } from '../../memory/request-memory.ts';
-import { shortUrlFor } from '../../shared/short-url.ts';
 import type { CallParameters, Exchange, Output } from './exchange.ts';
 
 export type CountedLink = Output<'getLink'> & { readonly clicks: number };
@@ -29,7 +28,7 @@ export function hasKind(error: unknown, ...kinds: readonly ErrorKind[]): boolean
 }
 
 export function shortUrl({ services, message }: Exchange, code: string): string {
-  return shortUrlFor(code, services.shortUrlBase ?? '', message.headers.host);
+  return services.domains.shortUrls(services.shortUrlBase, services.nodeUrlBase).forClient(code, message.headers.host);
 }
 
 /** Clients send the title of a page, which their user cannot correct. */

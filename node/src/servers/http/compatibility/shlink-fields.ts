@@ -112,15 +112,16 @@ export async function domainOf(exchange: Exchange, text: string | null | undefin
 
 export function shortUrlJson(exchange: Exchange, link: CountedLink): object {
   const { path, domain = null } = splitCode(link.code);
+  const url = shortUrl(exchange, link.code);
   return {
     shortCode: path,
-    shortUrl: shortUrl(exchange, link.code),
+    shortUrl: url,
     longUrl: link.url,
     dateCreated: dateOf(link.createdAt),
     ...visitsJson(link.clicks),
     tags: link.tags ?? [],
     meta: { validSince: dateOf(link.validFrom), validUntil: dateOf(link.expiresAt), maxVisits: link.maxVisits ?? null },
-    domain,
+    domain: domain && new URL(url).host,
     title: link.title ?? null,
     crawlable: false,
     forwardQuery: link.forwardQuery === true,

@@ -161,8 +161,8 @@ async function remove(request: ShlinkRequest): Promise<ApiResponse> {
 
 async function listDomains({ exchange }: ShlinkRequest): Promise<ApiResponse> {
   const { domains } = (await exchange.call('listDomains')).value;
-  const data = domains.map(({ name, rootUrl = null, notFoundUrl = null }) => ({
-    domain: name === defaultDomain ? defaultHost(exchange) : name,
+  const data = domains.map(({ name, primaryHost = name, rootUrl = null, notFoundUrl = null }) => ({
+    domain: name === defaultDomain ? defaultHost(exchange) : primaryHost,
     isDefault: name === defaultDomain,
     redirects: { baseUrlRedirect: rootUrl, regular404Redirect: notFoundUrl, invalidShortUrlRedirect: notFoundUrl },
   }));

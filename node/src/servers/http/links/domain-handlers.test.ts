@@ -54,6 +54,9 @@ test.each([
   ['www.a.example', {}, 'already belongs to the domain a.example'],
   ['b.example', { aliases: ['a.example'] }, 'already belongs to the domain a.example'],
   ['b.example', { notFoundUrl: 'https://b.example/missing' }, 'must not point to this service'],
+  ['default', { notFoundUrl: 'https://{path}.example.org/' }, 'only after the host'],
+  ['b.example', { primaryHost: 'go.example.com' }, 'serves the default domain'],
+  ['b.example', { primaryHost: 'default' }, 'reserved'],
   ['default', { rootUrl: 'javascript:alert(1)' }, 'not allowed'],
   ['default', { rootUrl: `${url}${'a'.repeat(2048)}` }, 'at most 2048 bytes'],
 ])('rejects the domain %s with %j', async (name, body, detail) => {
@@ -144,4 +147,16 @@ test('case-insensitivity and preview pages need feature level 7, and are kept un
   expect((await update('--preview-page', '--no-preview-page')).exitCode).toBe(2);
   await update('--no-preview-page');
   expect((await put('default')).body).toEqual({ ...plain, caseInsensitive: true });
+});
+
+test('notFoundUrl keeps its placeholders, and every destination warns of those that it does not replace', async () => {
+  const { put, create } = await start();
+  const saved = await put('default', { notFoundUrl: 'https://Example.org/ü/{path}' });
+  expect(saved.body).toEqual({ name: 'default', aliases: [], notFoundUrl: `${url}%C3%BC/{path}` });
+  const responses = [
+    await put('default', { notFoundUrl: `${url}{ORIGINAL_PATH}` }),
+    await put('default', { rootUrl: `${url}{path}` }),
+    await create({ expiredUrl: `${url}{path}`, maxVisits: 1 }),
+  ];
+  for (const { body } of responses) expect(body).toMatchObject({ warnings: [expect.stringMatching(/path\}/i)] });
 });

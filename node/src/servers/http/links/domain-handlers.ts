@@ -2,18 +2,21 @@
 // Implements the operations on domains.
 import type { domainOperations } from '@shortlink/api/resources/domains.ts';
 import type { DomainService } from '../../../services/domains/domains.ts';
+import { defaultAddressOf } from '../../../services/domains/short-urls.ts';
+import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import { describeDomain } from '../../shared/describe-change.ts';
-import { defaultAddressOf } from '../../shared/short-url.ts';
 import type { Handlers } from '../request/handler.ts';
 
-export function domainHandlers(domains: DomainService, shortUrlBase = ''): Handlers<typeof domainOperations> {
+export function domainHandlers(domains: DomainService, shortUrls: ShortUrls): Handlers<typeof domainOperations> {
   return {
     listDomains: async (_input, { options, principal }) => {
       const seesAll = principal?.scope === 'admin' || principal?.isAuditor === true;
       const hidden = seesAll ? {} : { creators: undefined, reservedCodes: undefined };
+      const map = await domains.list(options);
       return {
-        domains: (await domains.list(options)).map((domain) => ({ ...domain, ...hidden })),
-        ...defaultAddressOf(shortUrlBase),
+        domains: map.domains.map((domain) => ({ ...domain, ...hidden })),
+        retiredHosts: map.retiredHosts?.map(({ host, domain }) => ({ host, domain })),
+        ...defaultAddressOf(shortUrls.baseIn(map)),
       };
     },
     putDomain: async ({ domain, body }, { options, describeChange }) => {
@@ -21,9 +24,21 @@ export function domainHandlers(domains: DomainService, shortUrlBase = ''): Handl
       describeDomain(describeChange, stored);
       return stored;
     },
-    deleteDomain: async ({ domain }, { options, describeChange }) => {
-      await domains.remove(domain, options);
+    getDomainUsage: async ({ domain }, { options }) => domains.usage(domain, options),
+    renameDomain: async ({ domain, body }, { options, describeChange }) => {
+      const stored = await domains.rename(domain, body.primaryHost, options);
+      describeDomain(describeChange, stored);
+      return stored;
+    },
+    deleteDomain: async ({ domain }, { options, describeChange, setHeader }) => {
+      const links = await domains.remove(domain, options);
+      if (links !== undefined) setHeader('x-shortlink-stranded-links', String(links));
       describeChange(`domain:${domain}`);
+    },
+    releaseHost: async ({ host }, { options, describeChange }) => {
+      const released = await domains.release(host, options);
+      if (released.domain !== undefined) describeChange(`domain:${released.domain}`, { host: released.host });
+      return released;
     },
   };
 }

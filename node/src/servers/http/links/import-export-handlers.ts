@@ -11,6 +11,7 @@ import { publicAttributesOf } from '@shortlink/common/link-attributes.ts';
 import { originalCreationMs, originalUpdateMs } from '@shortlink/common/link-origin.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import type { ClickService } from '../../../services/clicks/clicks.ts';
+import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import type { ExportEntry } from '../../../services/import-export/export-links.ts';
 import type { ImportExportService } from '../../../services/import-export/import-export.ts';
 import type { ImportedLink, ImportedVersion } from '../../../services/import-export/imported-link.ts';
@@ -24,7 +25,7 @@ export function importExportHandlers(
   importExport: ImportExportService,
   clicks: ClickService,
   search: SearchService,
-  shortUrlBase = '',
+  shortUrls: ShortUrls,
 ): Handlers<typeof importExportOperations> {
   return {
     importLinks: async ({ body: { links, ...settings } }, { options, principal }) => {
@@ -55,7 +56,8 @@ export function importExportHandlers(
       const withHashes = principal?.scope === 'admin';
       return {
         links: entries.map((entry) => entryJson(entry, counts.get(entry.code), withHashes)),
-        shortUrlBase: shortUrlBase.startsWith('http') ? shortUrlBase : undefined,
+        shortUrlBase: shortUrls.base.startsWith('http') ? shortUrls.base : undefined,
+        primaryHosts: shortUrls.primaryHosts.size === 0 ? undefined : Object.fromEntries(shortUrls.primaryHosts),
         nextCursor: next,
       };
     }),

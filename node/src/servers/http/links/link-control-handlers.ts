@@ -6,6 +6,7 @@ import { teamNameOf } from '@shortlink/common/team-names.ts';
 import { userIdOf } from '@shortlink/common/user-ids.ts';
 import type { Teams } from '../../../services/access/teams.ts';
 import type { Users } from '../../../services/access/users.ts';
+import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import type { LinksService } from '../../../services/links/links.ts';
 import { asServiceError, foreignLink, notFound } from '../../../services/shared/result-errors.ts';
 import type { Principal } from '../../auth/principals.ts';
@@ -15,20 +16,20 @@ import { linkJson } from './link-json.ts';
 
 export function linkControlHandlers(
   { links, teams, users }: { readonly links: LinksService; readonly teams: Teams; readonly users: Users },
-  linksUrl: string,
+  shortUrls: ShortUrls,
 ): Handlers<typeof linkControlOperations> {
   return {
     transferLink: async ({ body: { code, creatorId: receiver, ifCreatorId } }, { options, principal }) => {
       const creatorId = await creatorIdFor(users, receiver);
       if (principal?.writeOwner === undefined)
-        return linkJson(await links.transfer(code, creatorId, { ...options, ifCreator: ifCreatorId }), linksUrl);
+        return linkJson(await links.transfer(code, creatorId, { ...options, ifCreator: ifCreatorId }), shortUrls);
       if (!(await mayActAs(teams, principal, creatorId)))
         throw new ServiceError('forbidden', 'you can transfer links only to yourself and your teams');
       // The link may belong to any of the caller's identities. The command checks that its owner is still the same.
       const owner = ifCreatorId ?? (await ownerOf(links, code, options));
       if (owner === undefined) throw notFound();
       if (!(await mayActAs(teams, principal, owner))) throw principal.owner === undefined ? foreignLink() : notFound();
-      return linkJson(await links.transfer(code, creatorId, { ...options, ifCreator: owner }), linksUrl);
+      return linkJson(await links.transfer(code, creatorId, { ...options, ifCreator: owner }), shortUrls);
     },
     blockLink: async ({ body: { code } }, { options }) => {
       await links.setBlocked(code, true, options);

@@ -2,13 +2,13 @@
 // Implements the operations on links.
 import type { Json } from '@shortlink/api/operation.ts';
 import type { linkChanges, linkOperations, newLink } from '@shortlink/api/resources/links.ts';
+import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import type { NewLink } from '../../../services/links/fields/link-fields.ts';
 import type { LinksService } from '../../../services/links/links.ts';
 import type { LinkChanges } from '../../../services/links/write/change-links.ts';
 import type { CreateOutcome } from '../../../services/links/write/create-request.ts';
 import { problemOfError } from '../../shared/error-body.ts';
 import { publicPrefix, requestHead } from '../../shared/public-url.ts';
-import { shortUrlFor, shortUrlOf } from '../../shared/short-url.ts';
 import { prefersPlainText } from '../request/accept.ts';
 import { RawResponse } from '../request/handler.ts';
 import type { Handlers } from '../request/handler.ts';
@@ -17,41 +17,44 @@ import { qrResponse } from './qr-image.ts';
 
 export function linkHandlers(
   links: LinksService,
-  linksUrl: string,
-  shortUrlBase = '',
+  shortUrls: ShortUrls,
+  localUrls: ShortUrls,
 ): Handlers<typeof linkOperations> {
   return {
     createLink: async ({ body }, { options, message, setHeader }) => {
       const link = await links.create(newLinkOf(body), options);
       const path = link.code.split('/').map(encodeURIComponent).join('/');
       setHeader('location', `${publicPrefix(requestHead(message))}/api/v1/links/${path}`);
-      const json = linkJson(link, linksUrl);
-      const shortUrl = json.shortUrl ?? shortUrlOf(link.code, shortUrlBase);
+      const json = linkJson(link, shortUrls);
+      const shortUrl = json.shortUrl ?? localUrls.of(link.code);
       if (shortUrl !== undefined) setHeader('link', `<${shortUrl}>; rel="shortlink"`);
       const isText = prefersPlainText(message.headers.accept);
       if (!isText && link.reused !== true) return json;
       const headers = { etag: `"${link.revision}"`, ...(isText && { 'content-type': 'text/plain; charset=utf-8' }) };
-      const text = isText ? shortUrlFor(link.code, shortUrlBase, message.headers.host) : JSON.stringify(json);
+      const text = isText ? localUrls.forClient(link.code, message.headers.host) : JSON.stringify(json);
       return new RawResponse(link.reused ? 200 : 201, headers, text);
     },
     createLinks: async ({ body }, { options }) => {
       const outcomes = await links.createBatch(body.links.map(newLinkOf), options);
-      return { results: outcomes.map((outcome) => batchResult(outcome, linksUrl)) };
+      return { results: outcomes.map((outcome) => batchResult(outcome, shortUrls)) };
     },
     listLinks: async (query, { options }) => {
       const page = await links.list(query, options);
-      return { links: page.links.map((link) => linkJson(link, linksUrl)), cursor: page.cursor ?? null };
+      return { links: page.links.map((link) => linkJson(link, shortUrls)), cursor: page.cursor ?? null };
     },
     getLink: async ({ code }, { options }) => {
       const link = await links.get(code, options);
       // Visits are read from a quorum, which a stale read must not need.
       const used = options.consistency === 'linearizable' ? await links.usedVisits(link, options) : 0;
-      return { ...linkJson(link, linksUrl), usedVisits: used || undefined };
+      return { ...linkJson(link, shortUrls), usedVisits: used || undefined };
     },
     getQrCode: async ({ code, ...image }, { options }) =>
-      qrResponse(shortUrlOf((await links.get(code, options)).code, shortUrlBase), image),
+      qrResponse(localUrls.of((await links.get(code, options)).code), image),
     updateLink: async ({ code, body }, { options }) =>
-      linkJson(await links.update(code, { ...linkChangesOf(body), ifRevision: options.ifRevision }, options), linksUrl),
+      linkJson(
+        await links.update(code, { ...linkChangesOf(body), ifRevision: options.ifRevision }, options),
+        shortUrls,
+      ),
     deleteLink: async ({ code }, { options }) => {
       await links.delete(code, options);
     },
@@ -66,9 +69,9 @@ export function linkChangesOf({ expiresAt, validFrom, ...fields }: Json<typeof l
   return { ...fields, expiresAtMs: expiresAt, validFromMs: validFrom };
 }
 
-function batchResult(outcome: CreateOutcome, linksUrl: string) {
+function batchResult(outcome: CreateOutcome, shortUrls: ShortUrls) {
   if (outcome.ok) {
-    const link = linkJson(outcome.link, linksUrl);
+    const link = linkJson(outcome.link, shortUrls);
     return link.reused === true ? ({ status: 200, link } as const) : ({ status: 201, link } as const);
   }
   const error = problemOfError(outcome.error);

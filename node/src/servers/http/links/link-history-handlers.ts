@@ -3,13 +3,14 @@
 import type { linkHistoryOperations } from '@shortlink/api/resources/link-history.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import type { LinkVersion } from '../../../core/statemachine/rows/link-history.ts';
+import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import type { LinksService } from '../../../services/links/links.ts';
 import type { Handlers } from '../request/handler.ts';
 import { linkJson } from './link-json.ts';
 
 const dayMs = 86_400_000;
 
-export function linkHistoryHandlers(links: LinksService, linksUrl: string): Handlers<typeof linkHistoryOperations> {
+export function linkHistoryHandlers(links: LinksService, shortUrls: ShortUrls): Handlers<typeof linkHistoryOperations> {
   const keptUntil = (latest: LinkVersion | undefined): string | undefined => {
     const timeMs = latest && links.keptUntilMs(latest);
     return timeMs === undefined ? undefined : formatTimestamp(timeMs);
@@ -21,7 +22,7 @@ export function linkHistoryHandlers(links: LinksService, linksUrl: string): Hand
         versions: versions.map(({ timeMs, link, ...change }) => ({
           ...change,
           at: formatTimestamp(timeMs),
-          link: linkJson(link, linksUrl),
+          link: linkJson(link, shortUrls),
         })),
         keptUntil: keptUntil(versions[0]),
       };
@@ -29,7 +30,7 @@ export function linkHistoryHandlers(links: LinksService, linksUrl: string): Hand
     restoreLink: async ({ body: { code, revision, ifRevision } }, { options }) =>
       linkJson(
         await links.restore(code, { ...options, revision, ifRevision: ifRevision ?? options.ifRevision }),
-        linksUrl,
+        shortUrls,
       ),
     purgeLink: async ({ body: { code } }, { options }) => {
       const { objectStoreUntilMs, backupsUntilMs } = await links.purge(code, options);
@@ -46,7 +47,7 @@ export function linkHistoryHandlers(links: LinksService, linksUrl: string): Hand
       const { removals, cursor } = await links.trash(query, options);
       return {
         links: removals.map((removal) => ({
-          ...linkJson(removal.link, linksUrl),
+          ...linkJson(removal.link, shortUrls),
           removedAt: formatTimestamp(removal.timeMs),
           reason: removal.action === 'expired' ? removal.action : ('deleted' as const),
           removedBy: removal.actor,

@@ -3,19 +3,19 @@ import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { splitCode } from '@shortlink/common/domains.ts';
 import { publicAttributesOf } from '@shortlink/common/link-attributes.ts';
 import { originalCreationMs, originalUpdateMs } from '@shortlink/common/link-origin.ts';
+import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import type { SavedLink } from '../../../services/links/write/link-warnings.ts';
-import { shortUrlOf } from '../../shared/short-url.ts';
 import { optionsJson } from './options-json.ts';
 
 /**
  * The JSON representation of a link in responses and watch events.
- * @param linksUrl the `links.publicUrl` option. A node's own address is no substitute, because every node must return
+ * @param shortUrls is based on `links.publicUrl`. A node's own address is no substitute, because every node must return
  * the same link. Watch events omit the argument, and have no `shortUrl`.
  */
-export function linkJson(link: SavedLink, linksUrl?: string) {
+export function linkJson(link: SavedLink, shortUrls?: ShortUrls) {
   return {
     code: link.code,
-    shortUrl: linksUrl === undefined ? undefined : shortUrlOf(link.code, linksUrl),
+    shortUrl: shortUrls?.of(link.code),
     domain: splitCode(link.code).domain,
     url: link.url,
     creatorId: link.creatorId,

@@ -5,6 +5,7 @@ import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import type { LinkStatus } from '@shortlink/common/link-status.ts';
 import type { LinkFilter } from '../../../ports/search-index.ts';
 import type { ClickService } from '../../../services/clicks/clicks.ts';
+import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import type { FoundLink, SearchService } from '../../../services/search/search.ts';
 import type { Handlers } from '../request/handler.ts';
 import { withFilterWarnings } from './filter-warnings.ts';
@@ -13,7 +14,7 @@ import { linkJson } from './link-json.ts';
 export function searchHandlers(
   search: SearchService,
   clicks: ClickService,
-  linksUrl: string,
+  shortUrls: ShortUrls,
 ): Handlers<typeof searchOperations> {
   return {
     searchLinks: withFilterWarnings(async (input, { options }) => {
@@ -26,7 +27,7 @@ export function searchHandlers(
       return {
         ...page,
         truncatedAt: truncatedAtMs === undefined ? undefined : formatTimestamp(truncatedAtMs),
-        links: page.links.map((link, i) => ({ ...foundJson(link, linksUrl), clicks: link.clicks ?? totals[i] })),
+        links: page.links.map((link, i) => ({ ...foundJson(link, shortUrls), clicks: link.clicks ?? totals[i] })),
       };
     }),
     listCreators: async ({ limit, ...given }, { options }) =>
@@ -57,9 +58,9 @@ export function filterOf({ q, tag = [], creatorId, domain, status = [] }: Filter
   };
 }
 
-function foundJson(link: FoundLink, linksUrl: string) {
+function foundJson(link: FoundLink, shortUrls: ShortUrls) {
   const { status, usedVisits, removedAtMs, removedBy, statusUntilMs } = link;
-  const json = { ...linkJson(link, linksUrl), status, usedVisits };
+  const json = { ...linkJson(link, shortUrls), status, usedVisits };
   if (removedAtMs === undefined) return json;
   const keptUntil = statusUntilMs === undefined ? undefined : formatTimestamp(statusUntilMs);
   return { ...json, removedAt: formatTimestamp(removedAtMs), removedBy, keptUntil };

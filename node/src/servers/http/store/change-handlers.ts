@@ -7,6 +7,7 @@ import { utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { isJson } from '@shortlink/common/json-type.ts';
 import type { Change, ChangeResult, ChangeService } from '../../../services/changes/changes.ts';
+import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import type { Append } from '../../../services/streams/streams.ts';
 import { valueCosts } from '../../memory/body-cost.ts';
 import { contentTypeOf } from '../../shared/content-type.ts';
@@ -17,7 +18,7 @@ import { compactJson, fieldOf, itemsOf } from '../request/json-source.ts';
 
 type AppendFields = Extract<Part, { readonly type: 'appendStream' }>['fields'];
 
-export function changeHandlers(changes: ChangeService, linksUrl: string): Handlers<typeof changeOperations> {
+export function changeHandlers(changes: ChangeService, shortUrls: ShortUrls): Handlers<typeof changeOperations> {
   return {
     change: async ({ body }, { options, bodyText, reserveValues }) => {
       for (const { type, fields } of body)
@@ -25,7 +26,7 @@ export function changeHandlers(changes: ChangeService, linksUrl: string): Handle
       const sources = body.some(({ type }) => type === 'appendStream') ? itemsOf(compactJson(bodyText)) : [];
       const parts = body.map((part, i) => changeOf(part, `parts[${i}].${part.type}`, sources[i] ?? ''));
       const { revision, results } = await changes.change(parts, options);
-      return { revision, results: results.map((result) => resultJson(result, linksUrl)) };
+      return { revision, results: results.map((result) => resultJson(result, shortUrls)) };
     },
   };
 }
@@ -88,10 +89,10 @@ function messageText(message: unknown, contentType: string, field: string): stri
   }
 }
 
-function resultJson(result: ChangeResult, linksUrl: string): Json<typeof changeResult> {
+function resultJson(result: ChangeResult, shortUrls: ShortUrls): Json<typeof changeResult> {
   switch (result.kind) {
     case 'link':
-      return linkJson(result.link, linksUrl);
+      return linkJson(result.link, shortUrls);
     case 'deleted':
       return { revision: result.revision };
     case 'kv':

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Validates the domains in requests.
-import { domainLimits } from '@shortlink/common/domains.ts';
+import { domainLimits, findDomain } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Domain } from '../../../core/cluster/cluster-map.ts';
 import type { CallOptions, Shards } from '../../../ports/shards.ts';
@@ -19,12 +19,18 @@ export async function requireDomain(shards: Shards, name: string, options: CallO
   if (currentMap(shards).domains?.some(isNamed) === true) return;
   const domains = await readDomains(shards, options);
   if (domains.some(isNamed)) return;
-  const owner = domains.find(({ aliases }) => aliases.includes(name));
+  const owner = findDomain(domains, name);
   const message =
     owner === undefined
       ? `the domain ${name} is not configured; add it with: shortlink domain add ${name}`
       : `${name} is an alias; use the domain ${owner.name}`;
   throw new ServiceError('invalid', message, { field: 'domain' });
+}
+
+/** Returns the name of the domain that has this name or host, or else the normalized host. @throws ServiceError invalid */
+export function domainNameOf(shards: Pick<Shards, 'map'>, text: string): string {
+  const host = checkHost(text, 'domain');
+  return findDomain(shards.map()?.domains, host)?.name ?? host;
 }
 
 /** Returns the normalized host. @throws ServiceError invalid */

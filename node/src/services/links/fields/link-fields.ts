@@ -27,7 +27,7 @@ export interface NewLink extends LinkAttributeChanges, PasswordChange, Compatibl
   readonly url: string;
   /** If undefined, a code is generated. */
   readonly code?: string | undefined;
-  /** The name of a configured domain. Defaults to the domain in `code`, or else to the default domain. */
+  /** The name or any host of a domain. Defaults to the domain in `code`, or else to the default domain. */
   readonly domain?: string | undefined;
   /** The length of a generated code. Defaults to `LinkPolicy.codeLength`. */
   readonly codeLength?: number | undefined;

@@ -27,7 +27,8 @@ export function withWarnings(policy: LinkPolicy, link: Link, isNewCode = false):
     const other = joinCode(path.replaceAll('/', '-'), domain);
     warnings.push(`${field} has no effect, because the code contains a slash; use a code such as "${other}"`);
   }
-  const literal = [link, ...rules].map(({ url }) => placeholder.exec(url)?.[0]).find((found) => found !== undefined);
+  const destinations = [link.url, link.expiredUrl ?? '', ...rules.map(({ url }) => url)];
+  const literal = destinations.map((url) => placeholder.exec(url)?.[0]).find((found) => found !== undefined);
   if (literal !== undefined) {
     const text = literal.replace('%7B', '{').replace('%7D', '}');
     warnings.push(`"${text}" in the destination is sent as it is, because only urlTemplate has placeholders`);

@@ -23,7 +23,7 @@ import type { RequestKey } from '../../shared/idempotency-keys.ts';
 import { checkLinkUrl } from '../fields/allowed-urls.ts';
 import { checkAttributes, checkValidity } from '../fields/check-attributes.ts';
 import { checkNewCode } from '../fields/link-codes.ts';
-import { checkHost } from '../fields/link-domains.ts';
+import { domainNameOf } from '../fields/link-domains.ts';
 import { anonymousCreatorId, checkCodeLength, checkCreatorId, storedExpiry } from '../fields/link-fields.ts';
 import type { LinkPolicy, NewLink } from '../fields/link-fields.ts';
 import { exclusiveOption } from '../reuse/link-identity.ts';
@@ -40,10 +40,10 @@ export interface CheckedLink extends Omit<NewLink, LinkAttributeName | 'password
 }
 
 /** @throws ServiceError invalid */
-export function checkNewLink({ policy, clock }: CreateContext, link: NewLink, actor?: Caller): CheckedLink {
+export function checkNewLink({ policy, clock, shards }: CreateContext, link: NewLink, actor?: Caller): CheckedLink {
   const { codeLength, creatorId = actor?.creatorId } = link;
   const url = checkLinkUrl(link.url, policy.destinations);
-  const domain = link.domain === undefined ? defaultDomain : checkHost(link.domain, 'domain');
+  const domain = link.domain === undefined ? defaultDomain : domainNameOf(shards, link.domain);
   const code = link.code === undefined ? undefined : checkNewCode(joinCode(link.code, domain));
   if (codeLength !== undefined) checkCodeLength(codeLength);
   if (code !== undefined && codeLength !== undefined) {

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { systemClock } from '../../../adapters/system/system-clock.ts';
 import { newBanService } from '../../bans/bans.ts';
 import { newChangeService } from '../../changes/changes.ts';
-import { newDomainService } from '../../domains/domains.ts';
+import { DomainService } from '../../domains/domains.ts';
 import { exportPage } from '../../import-export/export-links.ts';
 import { newImportLinks } from '../../import-export/import-links.ts';
 import type { Caller } from '../../shared/dependencies.ts';
@@ -142,7 +142,7 @@ test('no operation lets a banned owner write, or gives a link to an owner whom a
     const stored = async () => (await exportPage(context, '', { deadlineMs })).entries;
     for (const [id, one] of first) await run(asOwner(id), { action: 'create', link: one });
     await newBanService(context).add({ kind: 'owner', value: banned }, { deadlineMs });
-    const domains = newDomainService(context, context.policy.destinations);
+    const domains = new DomainService(context, context.policy.destinations);
     await domains.put({ name: 'default', aliases: [], creators }, { deadlineMs });
     const allowed = (creators.length === 0 ? owners : creators).filter((id) => id !== banned);
     for (const { id, credential, ...operation } of attempts) {

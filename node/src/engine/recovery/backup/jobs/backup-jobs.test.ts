@@ -67,6 +67,9 @@ describe('a backup (M-I10)', () => {
     const domain = { name: 'default', aliases: [], creators: ['ann'], reservedCodes: ['login'], managed: true };
     await during(chunks, member.driver.propose({ type: 'setBan', ban, isBanned: true }));
     await during(chunks, member.driver.propose({ type: 'putDomain', domain }));
+    const removed = { name: 'old.example', aliases: [], primaryHost: 'new.example' };
+    await during(chunks, member.driver.propose({ type: 'putDomain', domain: removed }));
+    await during(chunks, member.driver.propose({ type: 'deleteDomain', name: removed.name }));
     await during(chunks, member.driver.propose({ type: 'denyTokens', ids: [id], nowMs }));
     await chunks.until(
       'the new cluster map is published',
@@ -78,6 +81,7 @@ describe('a backup (M-I10)', () => {
     const { map, nodeId } = engineAt(restored.cluster, 0).volume;
     expect(map).toMatchObject({ caches: [{ ...cache, owner: nodeId }], deniedTokens: [{ ids: [id] }] });
     expect(map).toMatchObject({ bans: [ban], domains: [domain] });
+    expect(map?.retiredHosts).toMatchObject([{ host: 'new.example', role: 'primary' }, { host: 'old.example' }]);
     expect(isClusterMap(map)).toBe(true);
   });
 

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Api } from '@shortlink/client';
+import { hostNameOf, hostsOf } from '@shortlink/client/codes.ts';
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import { shownHost } from '../addresses/short-url.ts';
+import { api } from '../state/api.ts';
+import { Dialog } from '../ui/dialog.tsx';
+import { Field } from '../ui/field.tsx';
+import { DnsRecords } from './dns-dialog.tsx';
+import { ManagedDomainNotice } from './domain-dialog.tsx';
+
+export function RenameDialog({
+  domain,
+  onClose,
+}: {
+  readonly domain: Api.Domain;
+  readonly onClose: () => void;
+}): VNode {
+  const [text, setText] = useState('');
+  const current = shownHost(domain.name);
+  const host = hostNameOf(text);
+  const isNew = host.includes('.') && ![current, ...hostsOf(domain)].includes(host);
+  const run = async (): Promise<unknown> => api.renameDomain({ domain: domain.name, body: { primaryHost: text } });
+  return (
+    <Dialog title={`Rename ${current}`} action={{ label: 'Rename domain', run }} onClose={onClose}>
+      {domain.managed === true && <ManagedDomainNotice />}
+      <Field
+        label="New host"
+        placeholder="go.example.com"
+        hint={`Short URLs and QR codes will show this host. Those that use ${current} keep working, so keep its DNS record.`}
+        required
+        value={text}
+        onChange={setText}
+      />
+      {isNew && (
+        <>
+          <p class="muted">Create this record at your DNS provider first.</p>
+          <DnsRecords hosts={[host]} />
+        </>
+      )}
+    </Dialog>
+  );
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+import { domainHostLevel } from '@shortlink/common/levels.ts';
+import { expect, onTestFinished, test } from 'vitest';
+import { adminToken } from '../../../servers/testing/api-fixture.ts';
+import { captureProblem } from '../../../services/domains/public-url.ts';
+import { FakeShards } from '../../../services/testing/fake-shards.ts';
+import { startSite } from '../../testing/printed-links/site.ts';
+
+const brand = 'https://site.example/brand';
+const plain = 'https://site.example/plain';
+
+/** Creates `menu` on the default domain and on a.example. */
+async function start({ level = domainHostLevel, publicUrl = 'https://go.example' } = {}) {
+  const shards = new FakeShards();
+  shards.level = level;
+  const site = await startSite(shards, publicUrl);
+  onTestFinished(async () => void (await site.close()));
+  const run = async (line: string) => site.cli(...line.split(' '));
+  await run('domain add a.example --alias www.a.example');
+  await run(`link create ${plain} --code menu`);
+  await run(`link create ${brand} --code menu@a.example`);
+  const menus = async (...hosts: string[]) => site.visit(hosts.map((host) => `https://${host}.example/menu`));
+  return { shards, run, menus, request: site.api.request };
+}
+
+test('any host of a renamed domain selects it, and other writes keep its hosts', async () => {
+  const { run, menus, request } = await start();
+  await run('domain rename a.example https://B.example/');
+  await run('domain rename b.example c.example');
+  await request('PUT', '/api/v1/domains/a.example', { token: adminToken, body: { formerHosts: [] } });
+  expect(await menus('a', 'b', 'c')).toEqual([brand, brand, brand]);
+  const { body } = await request('POST', '/api/v1/links', { body: { url: brand, code: 'x', domain: 'c.example' } });
+  expect(body).toMatchObject({ code: 'x@a.example', shortUrl: 'https://c.example/x' });
+  expect((await run('link get https://b.example/menu')).out).toContain('https://c.example/menu');
+  expect((await run('link create https://b.example/loop')).err).toContain('this service itself');
+  for (const host of ['a', 'c', 'go']) expect((await run(`domain release ${host}.example`)).exitCode).toBe(4);
+  expect((await run('domain release b.example')).err).toContain('2 links');
+  expect(await menus('b')).toEqual([plain]);
+});
+
+test('renaming the default domain back restores the whole public URL', async () => {
+  const { run } = await start({ publicUrl: 'http://go.example:8080/s' });
+  await run('domain rename go.example new.example');
+  expect((await run('link get menu')).out).toContain('https://new.example/menu');
+  await run('domain rename new.example go.example');
+  expect((await run('link get menu')).out).toContain('http://go.example:8080/s/menu');
+});
+
+test('a domain cannot be renamed to the host to which it redirects', async () => {
+  const { run } = await start();
+  await run('domain update a.example --not-found-url https://b.example/{path}');
+  expect((await run('domain rename a.example b.example')).err).toContain('loop');
+});
+
+test('changes say how many links they strand, and adding a domain again restores its hosts', async () => {
+  const { run, menus, request } = await start();
+  expect((await run('domain update a.example --alias w.example')).err).toMatch(/1 link .* www\.a\.example/);
+  await run('domain rename a.example b.example');
+  const { headers } = await request('DELETE', '/api/v1/domains/b.example', { token: adminToken });
+  expect(headers.get('x-shortlink-stranded-links')).toBe('1');
+  expect((await run('domain add c.example --alias a.example')).err).toContain('domain release a.example');
+  expect(await menus('a', 'b', 'w')).toEqual([undefined, undefined, undefined]);
+  expect((await run('domain add a.example')).err).toContain('(1 link)');
+  expect(await menus('a', 'b', 'w')).toEqual([brand, brand, undefined]);
+});
+
+test('only the hosts of a domain that never had a link are free after its removal', async () => {
+  const { run, menus } = await start();
+  await run('link delete menu@a.example');
+  await run('domain add b.example');
+  for (const name of ['a.example', 'b.example']) await run(`domain remove ${name}`);
+  expect(await menus('a', 'b')).toEqual([undefined, plain]);
+});
+
+test('a public URL is captured until its host is released', async () => {
+  const { run, shards } = await start();
+  const problem = () => captureProblem('https://A.example', shards.map());
+  expect(problem()).toContain('the domain a.example');
+  await run('domain remove a.example');
+  expect(problem()).toContain('the removed domain a.example');
+  await run('domain release a.example');
+  expect(problem()).toBeUndefined();
+});
+
+test('below feature level 9, the cluster map has only what release 0.7 stores', async () => {
+  const { run, shards, request } = await start({ level: domainHostLevel - 1 });
+  expect((await run('domain rename default b.example')).err).toContain('feature level 9');
+  const body = { primaryHost: 'b.example' };
+  expect((await request('PUT', '/api/v1/domains/default', { token: adminToken, body })).status).toBe(412);
+  expect(JSON.stringify(shards.map()?.domains)).toBe('[{"name":"a.example","aliases":["www.a.example"]}]');
+  expect((await run('domain remove a.example')).err).toMatch(/1 link .* now serve the default domain/);
+  expect(shards.map()?.retiredHosts).toBeUndefined();
+});

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds out how many links a change of a domain affects. A domain's links are spread over all shards, so a small
+// cluster is scanned, which also finds the tombstones that the search index has dropped. A large one is searched.
+import { assert } from '@shortlink/common/assert.ts';
+import { defaultDomain, splitCode } from '@shortlink/common/domains.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { linkStatuses } from '@shortlink/common/link-status.ts';
+import { shortened } from '../../ports/deadline.ts';
+import type { CallOptions, Shards } from '../../ports/shards.ts';
+import type { SearchService } from '../search/search.ts';
+import type { ServiceDependencies } from '../shared/dependencies.ts';
+import { currentMap, retryMoved } from '../shared/find-shard.ts';
+
+export interface DomainDependencies extends ServiceDependencies {
+  readonly search?: Pick<SearchService, 'links'> | undefined;
+}
+
+export interface DomainUsage {
+  /** The number of links that are neither deleted nor expired. Undefined if they could not be counted. */
+  readonly links: number | undefined;
+  /** True only if the domain is known to have no links, not even deleted or expired ones. */
+  readonly isUnused: boolean;
+}
+
+const scanMaxCodes = 25_000;
+const unknown: DomainUsage = { links: undefined, isUnused: false };
+
+/** Uses at most half of the remaining time, and reports a failure as unknown usage, so that it cannot fail a change. */
+export async function usageOf(
+  { shards, search, clock }: DomainDependencies,
+  domain: string,
+  given: CallOptions,
+): Promise<DomainUsage> {
+  const options = shortened(clock, { deadlineMs: given.deadlineMs }, { share: 0.5 });
+  try {
+    const scanned = await retryMoved(async () => scan(shards, domain, options));
+    return scanned ?? (search ? await query(search, domain, options) : unknown);
+  } catch (error) {
+    if (error instanceof ServiceError) return unknown;
+    throw error;
+  }
+}
+
+/** Returns undefined if the cluster has too many codes. */
+async function scan(shards: Shards, domain: string, options: CallOptions): Promise<DomainUsage | undefined> {
+  const isInDomain = ({ code }: { readonly code: string }): boolean =>
+    (splitCode(code).domain ?? defaultDomain) === domain;
+  const reading = { ...options, consistency: 'linearizable' } as const;
+  let links = 0;
+  let hasRemoved = false;
+  let scanned = 0;
+  for (const { id } of currentMap(shards).shards) {
+    let after: string | undefined = '';
+    while (after !== undefined) {
+      if (scanned > scanMaxCodes) return undefined;
+      const [range] = await shards.read(id, [{ type: 'linkRange', after, limit: limits.batchMaxLinks }], reading);
+      assert(range?.kind === 'linkRange', 'a range read returns a range');
+      links += range.links.filter(isInDomain).length;
+      hasRemoved ||= range.removed.some(isInDomain);
+      scanned += range.links.length + range.removed.length;
+      after = range.next;
+    }
+  }
+  return { links, isUnused: links === 0 && !hasRemoved };
+}
+
+async function query(search: Pick<SearchService, 'links'>, domain: string, options: CallOptions): Promise<DomainUsage> {
+  const { total = Infinity, complete } = await search.links({ domain, includeTotal: true, limit: 1 }, options);
+  if (!complete || total >= limits.searchMaxTotal) return unknown;
+  const all = await search.links({ domain, statuses: linkStatuses, includeTotal: true, limit: 1 }, options);
+  return { links: total, isUnused: all.complete && all.total === 0 };
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+// Relates the node option `links.publicUrl` to the cluster's domains. The option changes with a restart, which no
+// command can validate. Each node therefore records its host in the cluster map while it is in use, so that the default
+// domain keeps that host afterwards, and reports a health problem if the host belongs to another domain.
+import { defaultDomain, domainLimits, findDomain } from '@shortlink/common/domains.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { domainHostLevel } from '@shortlink/common/levels.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
+import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
+import type { CancelTimer } from '../../ports/clock.ts';
+import { callWithin } from '../../ports/deadline.ts';
+import type { CallOptions, Shards } from '../../ports/shards.ts';
+import { normalizeHost } from '../links/fields/link-codes.ts';
+import { changeMap } from '../shared/call-admin.ts';
+import type { JobTools } from '../shared/leader-jobs.ts';
+
+export type DomainMap = Pick<ClusterMap, 'domains' | 'retiredHosts'>;
+
+const recordIntervalMs = 2000;
+const recordTimeoutMs = 10_000;
+
+export function publicHostOf(publicUrl: string): string | undefined {
+  return normalizeHost(URL.parse(publicUrl)?.hostname ?? '');
+}
+
+/** Returns undefined if the URL has a port or a path, because its host then also serves other content. */
+export function recordedHostOf(publicUrl: string): string | undefined {
+  return normalizeHost(URL.parse(publicUrl)?.href ?? '');
+}
+
+/** Returns the name of the domain, existing or removed, to which a host belongs. */
+export function ownerOf(host: string, { domains, retiredHosts }: DomainMap): string | undefined {
+  return findDomain(domains, host)?.name ?? retiredHosts?.find((one) => one.host === host)?.domain;
+}
+
+/** Returns the name of the domain that receives the requests for the public URL instead of the default domain. */
+export function captorOf(publicUrl: string, map: DomainMap): string | undefined {
+  const host = publicHostOf(publicUrl);
+  const owner = host && ownerOf(host, map);
+  return owner === defaultDomain ? undefined : owner;
+}
+
+export function captureProblem(publicUrl: string, map: DomainMap = {}): string | undefined {
+  const captor = captorOf(publicUrl, map);
+  if (captor === undefined) return undefined;
+  const kind = map.domains?.some(({ name }) => name === captor) === true ? 'domain' : 'removed domain';
+  return `links.publicUrl is ${publicUrl}, but that host belongs to the ${kind} ${captor}, so links of the default domain do not resolve there`;
+}
+
+/** Sends no request unless the host is missing from the map, and can be added. @throws ServiceError */
+export async function recordPublicHost(shards: Shards, publicUrl: string, options: CallOptions): Promise<void> {
+  const map = shards.map();
+  const host = recordedHostOf(publicUrl);
+  if (map === undefined || host === undefined || levelOf(map) < domainHostLevel) return;
+  const { primaryHost, formerHosts = [] } = findDomain(map.domains, defaultDomain) ?? {};
+  if (host === primaryHost || formerHosts.includes(host)) return;
+  if (formerHosts.length >= domainLimits.formerHosts || captorOf(publicUrl, map) !== undefined) return;
+  await changeMap(shards, { type: 'changeDomains', command: { type: 'recordPublicHost', host } }, options);
+}
+
+/** Keeps checking, because the feature level can rise and a captured host can be released at any time. */
+export function startPublicHostRecorder(
+  shards: Shards,
+  publicUrl: string,
+  { clock, timers, onError }: JobTools,
+): { stop(): void } {
+  let isStopped = false;
+  let cancel: CancelTimer | undefined;
+  const round = async (): Promise<void> => {
+    try {
+      await recordPublicHost(shards, publicUrl, callWithin(clock, recordTimeoutMs));
+    } catch (error) {
+      if (!(error instanceof ServiceError) && !isStopped) onError(error);
+    }
+    if (!isStopped) cancel = timers.after(recordIntervalMs, () => void round());
+  };
+  if (recordedHostOf(publicUrl) !== undefined) void round();
+  return {
+    stop: () => {
+      isStopped = true;
+      cancel?.();
+    },
+  };
+}
