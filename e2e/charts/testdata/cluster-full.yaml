@@ -157,6 +157,7 @@ spec:
       name: brand.example
       notFoundUrl: https://example.com/not-found
       previewPage: true
+      primaryHost: new-brand.example
       reservedCodes:
         - login
       rootUrl: https://example.com/
