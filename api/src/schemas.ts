@@ -77,4 +77,5 @@ export const problem = z
   })
   .meta({ id: 'Problem' });
 
+export const ownerWarnings = z.array(z.string()).optional().describe('Why an owner may not be the intended one.');
 export const filterWarnings = z.array(z.string()).optional().describe('Why a filter value can match nothing.');

@@ -109,14 +109,14 @@ export interface Methods {
   readonly putBan: (input: {
     /** What is banned: a destination host, or the owner of links. */
     readonly kind: "host" | "owner";
-    /** A host, a pattern such as `*.example.com`, or a creator ID. */
+    /** A host, a pattern such as `*.example.com`, a creator ID, or `person:ADDRESS` or `person:ID` for all creator IDs of a person. */
     readonly value: string;
   }, options?: CallOptions) => Promise<Ban>;
   /** Lift a ban. */
   readonly deleteBan: (input: {
     /** What is banned: a destination host, or the owner of links. */
     readonly kind: "host" | "owner";
-    /** A host, a pattern such as `*.example.com`, or a creator ID. */
+    /** A host, a pattern such as `*.example.com`, a creator ID, or `person:ADDRESS` or `person:ID` for all creator IDs of a person. */
     readonly value: string;
   }, options?: CallOptions) => Promise<void>;
   /** Block or unblock the links of an owner or a destination host. Scans some of the live, expired and deleted links. Repeat the request with `nextCursor` until that is absent. A URL stands for its whole host, so use `dryRun` first. Unblocking skips links that were blocked individually, and those that a ban or a host list rejects. */
@@ -822,10 +822,30 @@ export interface Methods {
     /** The user ID. */
     readonly id: string;
   }, options?: CallOptions) => Promise<void>;
+  /** Resolve names and addresses to creator IDs. Matches only the people, teams and keys that the caller may list. A creator ID that owns links is not replaced. Works with any credential except a signed token. */
+  readonly resolveOwners: (input?: {
+    /** IDs, names or email addresses. */
+    readonly name?: ReadonlyArray<string> | undefined;
+    /** Which names are replaced. `all` includes display names, which people can choose, so show the result before using it. */
+    readonly matching?: "none" | "verified" | "all" | undefined;
+    /** The kinds of owner to match. The default is all. */
+    readonly kind?: ReadonlyArray<"person" | "team" | "apiKey"> | undefined;
+  }, options?: CallOptions) => Promise<OwnerMatches>;
+  /** Merge another user or an address into a user. Moves links, teams, domain permissions, keys, shared reports and bans. Repeat the request with `nextCursor` until that is absent, and start again after a failure. A merge cannot be undone, so use `dryRun` first. */
+  readonly mergeUser: (input: {
+    /** The user who remains, with their ID and owner ID. */
+    readonly id: string;
+    readonly body: Loose<UserMerge>;
+  }, options?: CallOptions) => Promise<MergeResult>;
   /** Invite a person. Creates a user and their first invitation. No email is sent. */
   readonly inviteUser: (input: {
     readonly body: Loose<NewUser>;
   }, options?: CallOptions) => Promise<Invitation>;
+  /** Show what an invitation can adopt. */
+  readonly getAdoptable: (input: {
+    /** The address to invite. */
+    readonly email: string;
+  }, options?: CallOptions) => Promise<Adoptable>;
   /** Invite an existing user again. Replaces the user’s unused URL. Their sessions and keys stay valid. */
   readonly createInvitation: (input: {
     /** The user ID. */
@@ -1030,6 +1050,11 @@ export interface Methods {
   readonly getDescription: (input?: Record<string, never>, options?: CallOptions) => Promise<Document>;
 }
 
+export interface Adoptable {
+  /** What the address owns as a creator ID that belongs to no person. */
+  readonly adoptable?: Holdings;
+}
+
 export interface ApiKey {
   readonly id: string;
   readonly name: string;
@@ -1039,6 +1064,10 @@ export interface ApiKey {
   readonly creatorId: string;
   /** Set for a personal key, which has the current role of this user. */
   readonly userId?: string;
+  /** Set for an address key: the user whose offboarding revokes it. */
+  readonly holderId?: string;
+  /** True if the key belongs to no person, even if its creator ID is an email address. This is permanent. */
+  readonly application?: true;
   readonly status: "active" | "expired" | "revoked";
   readonly createdAt: string;
   readonly createdBy: string;
@@ -1057,6 +1086,8 @@ export interface ApiKeyChanges {
   readonly expiresAt?: string | null;
   /** Null removes the rate limit. */
   readonly requestsPerMinute?: number | null;
+  /** True if the key belongs to no person, even if its creator ID is an email address. This is permanent. */
+  readonly application?: true;
 }
 
 export interface ApiKeyPage {
@@ -1090,6 +1121,8 @@ export interface AuditEvent {
   readonly actor?: string;
   /** What the actor authenticated with, such as `key:ID`, `key:ID/signed:ID` or `user:ID/session:ID`. */
   readonly credential?: string;
+  /** How the person signed in, if `credential` is their session. Recorded from feature level 9. */
+  readonly signInMethod?: "oidc" | "invitation";
   /** The code of the link, or the request that was made. */
   readonly subject: string;
   /** The revision of the link after the change. */
@@ -1204,8 +1237,14 @@ export interface BackupStatus {
 export interface Ban {
   /** What is banned: a destination host, or the owner of links. */
   readonly kind: "host" | "owner";
-  /** A host, a pattern such as `*.example.com`, or a creator ID. */
+  /** A host, a pattern such as `*.example.com`, a creator ID, or `person:ADDRESS` or `person:ID` for all creator IDs of a person. */
   readonly value: string;
+  /** The person’s other creator IDs. Like the next fields, only in the response to a ban. */
+  readonly alsoBanned?: ReadonlyArray<string>;
+  /** What still has the access that this request withdrew. Absent if nothing has. */
+  readonly remainingAccess?: ReadonlyArray<RemainingAccess>;
+  /** Why an owner may not be the intended one. */
+  readonly warnings?: ReadonlyArray<string>;
 }
 
 export interface BanList {
@@ -1675,6 +1714,10 @@ export interface CreatedApiKey {
   readonly creatorId: string;
   /** Set for a personal key, which has the current role of this user. */
   readonly userId?: string;
+  /** Set for an address key: the user whose offboarding revokes it. */
+  readonly holderId?: string;
+  /** True if the key belongs to no person, even if its creator ID is an email address. This is permanent. */
+  readonly application?: true;
   readonly status: "active" | "expired" | "revoked";
   readonly createdAt: string;
   readonly createdBy: string;
@@ -1686,6 +1729,8 @@ export interface CreatedApiKey {
   readonly lastUsedAt?: string;
   /** True if a ShortLinkAPIKey declares the key. Its operator reverts changes, and replaces a revoked key. */
   readonly managed?: boolean;
+  /** Why an owner may not be the intended one. */
+  readonly warnings?: ReadonlyArray<string>;
   readonly token: string;
 }
 
@@ -2131,6 +2176,22 @@ export interface HoldOrder {
   readonly durationMs: number;
 }
 
+export interface Holdings {
+  readonly creatorIds: ReadonlyArray<string>;
+  /** The number of links, up to 1,000. */
+  readonly links: number;
+  /** True if there are more. */
+  readonly moreLinks?: boolean;
+  /** The teams that list one of the creator IDs. */
+  readonly teams: ReadonlyArray<string>;
+  /** The domains that list one of them in `creators`. */
+  readonly domains: ReadonlyArray<string>;
+  readonly keys: ReadonlyArray<ApiKey>;
+  /** The number of shared reports of these links. */
+  readonly reports: number;
+  readonly banned: boolean;
+}
+
 export interface HotKey {
   /** Quoted if it is text, and otherwise in hexadecimal. */
   readonly key: string;
@@ -2267,6 +2328,12 @@ export interface Invitation {
   /** That page. Absent unless `api.publicUrl` is set. */
   readonly url?: string;
   readonly expiresAt: string;
+  /** What the new user got by having their address as their owner ID. */
+  readonly adopted?: Holdings;
+  /** What the address owns as a creator ID that belongs to no person. */
+  readonly adoptable?: Holdings;
+  /** What the new user did not get, and their probable duplicates. */
+  readonly warnings?: ReadonlyArray<string>;
 }
 
 export interface InvitationAcceptance {
@@ -2514,6 +2581,8 @@ export interface LinkPage {
   readonly links: ReadonlyArray<Link>;
   /** Cursor for the next page; null on the last page. */
   readonly cursor: string | null;
+  /** Why an owner may not be the intended one. */
+  readonly warnings?: ReadonlyArray<string>;
 }
 
 export interface LinkPurge {
@@ -2532,7 +2601,7 @@ export type LinkStatus = "active" | "scheduled" | "usedUp" | "disabled" | "block
 
 export interface LinkTransfer {
   readonly code: string;
-  /** The new owner: `user:ID`, `team:NAME` or any other creator ID. */
+  /** The new owner: `user:ID`, `person:ADDRESS`, `team:NAME` or any other creator ID. */
   readonly creatorId: string;
   /** Returns 404 unless the link has this owner. */
   readonly ifCreatorId?: string;
@@ -2559,7 +2628,7 @@ export interface MatchingLink {
 export interface MatchingLinks {
   /** What is banned: a destination host, or the owner of links. */
   readonly kind: "host" | "owner";
-  /** A host, a pattern such as `*.example.com`, or a creator ID. */
+  /** A host, a pattern such as `*.example.com`, a creator ID, or `person:ADDRESS` or `person:ID` for all creator IDs of a person. */
   readonly value: string;
   /** False unblocks. The default is true. */
   readonly blocked?: boolean;
@@ -2575,6 +2644,18 @@ export interface MatchingLinks {
 
 export interface Merge {
   readonly withShard: number;
+}
+
+export interface MergeResult {
+  readonly user: User;
+  /** What moves to the user. Only in the response to a request without a cursor. */
+  readonly holdings?: Holdings;
+  readonly movedLinks: number;
+  /** Blocked and deleted links. Repeat the merge after unblocking or restoring them. */
+  readonly skippedLinks: number;
+  /** The effects on roles, sessions, keys and reports. */
+  readonly warnings?: ReadonlyArray<string>;
+  readonly nextCursor?: string;
 }
 
 export interface Message {
@@ -2631,6 +2712,8 @@ export interface NewApiKey {
   readonly expiresAt?: string | null;
   /** The rate limit of the key on each node. Further requests get 429. */
   readonly requestsPerMinute?: number;
+  /** True if the key belongs to no person, even if its creator ID is an email address. This is permanent. */
+  readonly application?: true;
 }
 
 export interface NewBackup {
@@ -2651,6 +2734,8 @@ export interface NewCacheValue {
 export interface NewInvitation {
   /** When the URL expires: in 7 days by default, and 30 at most. */
   readonly expiresAt?: string;
+  /** Required for a user with `providerGone`, and ignored for others. */
+  readonly role?: "viewer" | "member" | "contributor" | "editor" | "auditor" | "admin";
 }
 
 export interface NewLink {
@@ -2762,6 +2847,8 @@ export interface NewUser {
   /** viewer: reads all links. member: manages only its own links. contributor: reads all links and manages its own. editor: manages all links. auditor: reads all links, people, keys and the audit log. admin: full access. */
   readonly role: "viewer" | "member" | "contributor" | "editor" | "auditor" | "admin";
   readonly teams?: ReadonlyArray<string>;
+  /** Whether the person gets the links, teams and bans of their address. By default, they do if a key of that address was revoked in the last 30 days. */
+  readonly adopt?: boolean;
   /** When the URL expires: in 7 days by default, and 30 at most. */
   readonly expiresAt?: string;
 }
@@ -2819,6 +2906,39 @@ export interface OffsetReset {
 
 export interface OperatorEpoch {
   readonly operatorEpoch: number;
+}
+
+export interface OwnerCandidate {
+  readonly kind: "person" | "team" | "apiKey";
+  readonly creatorId: string;
+  readonly label: string;
+  readonly userId?: string;
+  readonly email?: string;
+  /** All creator IDs of a person, which a ban of `person:ID` covers. */
+  readonly creatorIds?: ReadonlyArray<string>;
+  readonly keyName?: string;
+  /** True for a person who is known only from address keys. */
+  readonly keysOnly?: boolean;
+  /** True if the provider reports that it has not verified `email`. */
+  readonly emailUnverified?: boolean;
+}
+
+export interface OwnerMatch {
+  readonly name: string;
+  /** The creator ID to use. It equals `name` unless `label` is set. */
+  readonly creatorId: string;
+  /** Describes the owner that replaced the name. */
+  readonly label?: string;
+  /** Why the name probably does not identify the intended owner. */
+  readonly problem?: string;
+  /** Whether there are candidates. */
+  readonly known: boolean;
+  /** The owners that have this ID, name or address. */
+  readonly candidates: ReadonlyArray<OwnerCandidate>;
+}
+
+export interface OwnerMatches {
+  readonly owners: ReadonlyArray<OwnerMatch>;
 }
 
 export interface PersonalKey {
@@ -2940,6 +3060,14 @@ export interface ReleasedHost {
   readonly domain?: string;
   /** The number of live links in the domain. Absent if they could not be counted. */
   readonly links?: number;
+}
+
+export interface RemainingAccess {
+  /** A probable duplicate with its sessions and personal keys, an address key, or a team that lists one of the person’s groups. */
+  readonly kind: "user" | "apiKey" | "team";
+  /** The ID of the user or key, or the name of the team. */
+  readonly id: string;
+  readonly message: string;
 }
 
 export interface Replica {
@@ -3452,16 +3580,18 @@ export interface Team {
   readonly isMember: boolean;
   /** Users in any of these provider groups are members. */
   readonly groups?: ReadonlyArray<string>;
-  /** Further members: user IDs, or the creator IDs of API keys. */
+  /** Further members: user IDs, `person:ADDRESS`, or the creator IDs of API keys. */
   readonly members?: ReadonlyArray<string>;
   /** Increases with every change. The ETag contains it. */
   readonly revision: number;
+  /** Why an owner may not be the intended one. */
+  readonly warnings?: ReadonlyArray<string>;
 }
 
 export interface TeamSettings {
   /** Users in any of these provider groups are members. */
   readonly groups?: ReadonlyArray<string>;
-  /** Further members: user IDs, or the creator IDs of API keys. */
+  /** Further members: user IDs, `person:ADDRESS`, or the creator IDs of API keys. */
   readonly members?: ReadonlyArray<string>;
   /** Confirms that the existing links and keys belong to the new team. */
   readonly adopt?: boolean;
@@ -3632,8 +3762,18 @@ export interface Uploads {
 export interface User {
   /** The user’s links and changes are attributed to `user:ID`. */
   readonly id: string;
-  /** Replaces `user:ID` as the owner of links and as a team member, for someone who first had an API key. */
+  /** Replaces `user:ID` as the owner of links and as a team member, for someone who began with their address. */
   readonly creatorId?: string;
+  /** The users who were merged into this one. */
+  readonly formerIds?: ReadonlyArray<string>;
+  /** The creator IDs that merges have replaced. */
+  readonly formerCreatorIds?: ReadonlyArray<string>;
+  /** The users who share an address with this one. Only for one user, or in a list with `addressKeys`. */
+  readonly duplicateIds?: ReadonlyArray<string>;
+  /** The `from` of a merge into this user that must be repeated. */
+  readonly unfinishedMerge?: string;
+  /** True if the user’s provider is no longer configured, so they can be invited. */
+  readonly providerGone?: boolean;
   readonly name: string;
   readonly email?: string;
   /** True if the provider reports that it has not verified `email`. */
@@ -3654,6 +3794,8 @@ export interface User {
   readonly pending?: boolean;
   /** Set while an invitation or device URL can be accepted. */
   readonly invitationExpiresAt?: string;
+  /** True if the unused URL cannot be accepted, because its issuer has lost access. */
+  readonly invitationInvalid?: boolean;
   /** The unrevoked API keys whose creator ID is the user’s address. Only in a list with `addressKeys`. */
   readonly addressKeys?: ReadonlyArray<ApiKey>;
   /** The IDs of the active `addressKeys` whose role exceeds the one that single sign-on gives this person. */
@@ -3662,6 +3804,12 @@ export interface User {
   readonly keysOnly?: boolean;
   /** The address keys that were revoked. Only in the response to disabling. */
   readonly revokedKeys?: ReadonlyArray<ApiKey>;
+  /** The address keys whose permissions changed. Only in the response to a new role. */
+  readonly changedKeys?: ReadonlyArray<ApiKey>;
+  /** The invited users and key holders at the account’s address. Only in the response to disabling. */
+  readonly alsoDisabledIds?: ReadonlyArray<string>;
+  /** What still has the access that this request withdrew. Absent if nothing has. */
+  readonly remainingAccess?: ReadonlyArray<RemainingAccess>;
   /** What was not revoked. Only in the response to disabling, unless it could not be read in time. */
   readonly integrations?: UserIntegrations;
 }
@@ -3706,14 +3854,25 @@ export interface UserIntegrations {
     readonly email?: string;
     readonly role: "viewer" | "member" | "contributor" | "editor" | "auditor" | "admin";
     readonly createdAt: string;
+    /** True if they have not signed in. */
+    readonly pending?: boolean;
   }>;
+}
+
+export interface UserMerge {
+  /** A user ID, or a creator ID that is an email address. */
+  readonly from: string;
+  /** Report the result without changing anything. */
+  readonly dryRun?: boolean;
+  /** The cursor returned with the previous page. */
+  readonly cursor?: string;
 }
 
 export interface UserNames {
   readonly users: ReadonlyArray<{
     readonly id: string;
     readonly name: string;
-    /** Replaces `user:ID` as the owner of links and as a team member, for someone who first had an API key. */
+    /** Replaces `user:ID` as the owner of links and as a team member, for someone who began with their address. */
     readonly creatorId?: string;
   }>;
 }

@@ -168,6 +168,9 @@ export const reportUpdateLevel = 9;
 /** From this level on, users can be invited and inherit the reports of keys, and a session records its browser. */
 export const invitationLevel = 8;
 
+/** From this level on, a user's record lists their former IDs and outlasts its deletion, and a key names its holder. */
+export const personLevel = 9;
+
 /** From this level on, shards store SCIM groups. */
 export const scimGroupLevel = 7;
 

@@ -77,7 +77,7 @@ function configuration({ redirectUri, accounts }: ProviderOptions): Configuratio
     jwks: { keys: [signingKey] },
     cookies: { keys: ['test'] },
     pkce: { required: () => true },
-    claims: { email: ['email', 'email_verified'], profile: ['name', 'groups'] },
+    claims: { email: ['email', 'email_verified'], profile: ['name', 'groups', 'roles', 'oid'] },
     features: { devInteractions: { enabled: false } },
     ttl: { AccessToken: 600, Grant: 600, IdToken: 600, Interaction: 600, Session: 600 },
     findAccount: (_context, sub) => ({ accountId: sub, claims: () => ({ ...accounts[sub], sub }) }),

@@ -16,7 +16,7 @@ import { TestCluster } from '../harness/test-cluster.ts';
 const adminToken = 'admin-test-token';
 
 it(
-  'users, sessions, personal keys and SCIM deactivations survive an upload, a shard split and a restore',
+  'users, merges, sessions, personal keys and SCIM deactivations survive an upload, a shard split and a restore',
   { tags: ['smoke'], timeout: 300_000 },
   async () => {
     const [folder, basePort] = [mkdtempSync(join(tmpdir(), 'shortlink-users-')), await freeBasePort(1)];
@@ -49,6 +49,8 @@ it(
     const dora = new SignInClient(publicUrl);
     const invitation = await as(adminToken).inviteUser({ body: { email: 'dora@example.com', role: 'editor' } });
     await dora.accept(invitation.token);
+    const second = await as(adminToken).inviteUser({ body: { email: 'dora@example.org', role: 'viewer' } });
+    await as(adminToken).mergeUser({ id: invitation.userId, body: { from: second.userId } });
     const unused = await as(adminToken).createInvitation({ id: invitation.userId, body: {} });
     const scim = async (init?: RequestInit, query = ''): Promise<unknown> => {
       const headers = { authorization: `Bearer ${adminToken}`, 'content-type': 'application/scim+json' };
@@ -71,6 +73,7 @@ it(
     expect(rebuilt).toMatchObject({ exitCode: 0 });
     await using restored = await TestCluster.open({ data, basePort, nodes: 1 });
     expect(await dora.session()).toMatchObject({ role: 'editor' });
+    expect(await as(adminToken).getUser({ id: second.userId })).toMatchObject({ id: invitation.userId });
     // The lost cluster may have accepted it after its last checkpoint.
     expect(await dora.accept(unused.token)).toBe(404);
     expect(await ann.session()).toMatchObject({ name: 'Ann', role: 'member' });

@@ -6,7 +6,7 @@ import { roles, rolesHelp } from '@shortlink/common/roles.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { scopes } from '../permissions.ts';
-import { positive, timestamp, timestampMs } from '../schemas.ts';
+import { positive, timestamp, timestampMs, ownerWarnings } from '../schemas.ts';
 import { creatorId } from './links.ts';
 import { grants } from './tokens.ts';
 
@@ -28,6 +28,11 @@ const requestsPerMinute = positive
   .max(limits.requestsPerMinuteMax)
   .describe('The rate limit of the key on each node. Further requests get 429.');
 
+const application = z
+  .literal(true)
+  .optional()
+  .describe('True if the key belongs to no person, even if its creator ID is an email address. This is permanent.');
+
 export const newApiKey = z
   .strictObject({
     name,
@@ -43,6 +48,7 @@ export const newApiKey = z
       ),
     expiresAt: timestampMs.nullish(),
     requestsPerMinute: requestsPerMinute.optional(),
+    application,
   })
   .refine((key) => (key.role === undefined) !== (key.grants === undefined), {
     path: ['role'],
@@ -58,6 +64,8 @@ export const apiKey = z
     grants: z.array(z.string()).optional(),
     creatorId,
     userId: z.string().optional().describe('Set for a personal key, which has the current role of this user.'),
+    holderId: z.string().optional().describe('Set for an address key: the user whose offboarding revokes it.'),
+    application,
     status: z.enum(['active', 'expired', 'revoked']),
     createdAt: timestamp,
     createdBy: z.string(),
@@ -114,7 +122,7 @@ export const apiKeyOperations = {
     response: {
       status: 201,
       description: 'The key and its token.',
-      schema: apiKey.extend({ token: z.string() }).meta({ id: 'CreatedApiKey' }),
+      schema: apiKey.extend({ warnings: ownerWarnings, token: z.string() }).meta({ id: 'CreatedApiKey' }),
     },
     errors: ['preconditionFailed'],
     access: 'admin',
@@ -151,6 +159,7 @@ export const apiKeyOperations = {
       .strictObject({
         expiresAt: timestampMs.nullish().describe('A past time expires the key now. Null removes the expiry.'),
         requestsPerMinute: requestsPerMinute.nullish().describe('Null removes the rate limit.'),
+        application,
       })
       .meta({ id: 'ApiKeyChanges' }),
     response: { status: 200, description: 'The updated key.', schema: apiKey },

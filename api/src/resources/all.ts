@@ -19,6 +19,7 @@ import { linkControlOperations } from './link-control.ts';
 import { linkHistoryOperations } from './link-history.ts';
 import { linkOperations } from './links.ts';
 import { liveOperations } from './live.ts';
+import { ownerOperations } from './owners.ts';
 import { personalKeyOperations, signInOperations, userOperations } from './people.ts';
 import { presetOperations } from './presets.ts';
 import { searchOperations } from './search.ts';
@@ -59,6 +60,7 @@ export const operations = {
   ...eventOperations,
   ...signInOperations,
   ...userOperations,
+  ...ownerOperations,
   ...invitationOperations,
   ...deviceOperations,
   ...personalKeyOperations,

@@ -2,14 +2,30 @@
 // Operations on bans of destination hosts and owners.
 import { z } from 'zod';
 import { operation } from '../operation.ts';
-import { cursor, natural } from '../schemas.ts';
+import { cursor, natural, ownerWarnings } from '../schemas.ts';
 import { linkCode } from './links.ts';
+import { remainingAccess } from './people.ts';
 
 const fields = {
   kind: z.enum(['host', 'owner']).describe('What is banned: a destination host, or the owner of links.'),
-  value: z.string().max(8192).describe('A host, a pattern such as `*.example.com`, or a creator ID.'),
+  value: z
+    .string()
+    .max(8192)
+    .describe(
+      'A host, a pattern such as `*.example.com`, a creator ID, or `person:ADDRESS` or `person:ID` for all creator IDs of a person.',
+    ),
 };
-const ban = z.object(fields).meta({ id: 'Ban' });
+const ban = z
+  .object({
+    ...fields,
+    alsoBanned: z
+      .array(z.string())
+      .optional()
+      .describe('The person’s other creator IDs. Like the next fields, only in the response to a ban.'),
+    remainingAccess,
+    warnings: ownerWarnings,
+  })
+  .meta({ id: 'Ban' });
 const matchingLinks = z
   .array(
     z

@@ -17,6 +17,10 @@ export const auditEvent = z
       .string()
       .optional()
       .describe('What the actor authenticated with, such as `key:ID`, `key:ID/signed:ID` or `user:ID/session:ID`.'),
+    signInMethod: z
+      .enum(['oidc', 'invitation'])
+      .optional()
+      .describe('How the person signed in, if `credential` is their session. Recorded from feature level 9.'),
     subject: z.string().describe('The code of the link, or the request that was made.'),
     revision: natural.optional().describe('The revision of the link after the change.'),
     fields: z.array(z.string()).optional().describe('The fields of the link that changed.'),

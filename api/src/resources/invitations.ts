@@ -5,7 +5,10 @@ import { emailAddress } from '@shortlink/common/user-ids.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { timestamp, timestampMs } from '../schemas.ts';
+import { holdings } from './owners.ts';
 import { teamNames, user, userName } from './people.ts';
+
+const adoptable = holdings.optional().describe('What the address owns as a creator ID that belongs to no person.');
 
 export const invitation = z
   .object({
@@ -13,6 +16,9 @@ export const invitation = z
     token: z.string().describe('Signs in once, at `/console/#/join/TOKEN`. Only this response contains it.'),
     url: z.string().optional().describe('That page. Absent unless `api.publicUrl` is set.'),
     expiresAt: timestamp,
+    adopted: holdings.optional().describe('What the new user got by having their address as their owner ID.'),
+    adoptable,
+    warnings: z.array(z.string()).optional().describe('What the new user did not get, and their probable duplicates.'),
   })
   .meta({ id: 'Invitation' });
 
@@ -43,6 +49,12 @@ export const invitationOperations = {
         name: userName.optional().describe('Defaults to the address.'),
         role: z.enum(roles).describe(rolesHelp),
         teams: teamNames.optional(),
+        adopt: z
+          .boolean()
+          .optional()
+          .describe(
+            'Whether the person gets the links, teams and bans of their address. By default, they do if a key of that address was revoked in the last 30 days.',
+          ),
         expiresAt,
       })
       .meta({ id: 'NewUser' }),
@@ -51,13 +63,31 @@ export const invitationOperations = {
     errors: ['conflict', 'notFound', 'preconditionFailed'],
     access: 'admin',
   }),
+  getAdoptable: operation({
+    method: 'GET',
+    path: '/api/v1/users:adoptable',
+    tag: 'access',
+    summary: 'Show what an invitation can adopt',
+    parameters: { email: email.describe('The address to invite.') },
+    response: {
+      status: 200,
+      description: 'What the address owns, if anything.',
+      schema: z.object({ adoptable }).meta({ id: 'Adoptable' }),
+    },
+    access: 'admin',
+  }),
   createInvitation: operation({
     ...post,
     path: '/api/v1/users/{id}/invitation',
     summary: 'Invite an existing user again',
     description: 'Replaces the user’s unused URL. Their sessions and keys stay valid.',
     parameters: userId,
-    body: z.strictObject({ expiresAt }).meta({ id: 'NewInvitation' }),
+    body: z
+      .strictObject({
+        expiresAt,
+        role: z.enum(roles).optional().describe('Required for a user with `providerGone`, and ignored for others.'),
+      })
+      .meta({ id: 'NewInvitation' }),
     response: created,
     isAtMostOnce: true,
     errors: ['notFound', 'preconditionFailed'],
@@ -120,6 +150,7 @@ const signedOut = {
   status: 204,
   description:
     'All sessions, including those of the person’s keys, and any unused URL are revoked. The keys stay valid.',
+  headers: { 'X-Shortlink-Warning': 'For an administrator, names the probable duplicates that were not signed out.' },
 } as const;
 
 export const deviceOperations = {

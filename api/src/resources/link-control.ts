@@ -36,7 +36,9 @@ export const linkControlOperations = {
     body: z
       .strictObject({
         code: linkCode,
-        creatorId: creatorId.describe('The new owner: `user:ID`, `team:NAME` or any other creator ID.'),
+        creatorId: creatorId.describe(
+          'The new owner: `user:ID`, `person:ADDRESS`, `team:NAME` or any other creator ID.',
+        ),
         ifCreatorId: creatorId.optional().describe('Returns 404 unless the link has this owner.'),
       })
       .meta({ id: 'LinkTransfer' }),

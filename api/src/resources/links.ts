@@ -12,6 +12,7 @@ import {
   cursor,
   cursorOrNull,
   errorStatus,
+  ownerWarnings,
   pageLimit,
   problem,
   revision,
@@ -155,7 +156,9 @@ export const linkOperations = {
     response: {
       status: 200,
       description: 'A page of links, oldest first.',
-      schema: z.object({ links: z.array(link), cursor: cursorOrNull }).meta({ id: 'LinkPage' }),
+      schema: z
+        .object({ links: z.array(link), cursor: cursorOrNull, warnings: ownerWarnings })
+        .meta({ id: 'LinkPage' }),
     },
     access: 'api',
     permissions: policy.link.list,

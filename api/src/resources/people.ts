@@ -28,12 +28,36 @@ export const userIntegrations = z
       .describe('Suspended while the user has no access. Offboarding revokes all but those of teams.'),
     invitedUsers: z
       .array(
-        z.object({ id, name: z.string(), email: z.string().optional(), role: z.enum(roles), createdAt: timestamp }),
+        z.object({
+          id,
+          name: z.string(),
+          email: z.string().optional(),
+          role: z.enum(roles),
+          createdAt: timestamp,
+          pending: z.boolean().optional().describe('True if they have not signed in.'),
+        }),
       )
       .optional()
       .describe('The enabled people for whom the user created an invitation, which the user could also have accepted.'),
   })
   .meta({ id: 'UserIntegrations' });
+
+export const remainingAccess = z
+  .array(
+    z
+      .object({
+        kind: z
+          .enum(['user', 'apiKey', 'team'])
+          .describe(
+            'A probable duplicate with its sessions and personal keys, an address key, or a team that lists one of the person’s groups.',
+          ),
+        id: z.string().describe('The ID of the user or key, or the name of the team.'),
+        message: z.string(),
+      })
+      .meta({ id: 'RemainingAccess' }),
+  )
+  .optional()
+  .describe('What still has the access that this request withdrew. Absent if nothing has.');
 
 export const user = z
   .object({
@@ -41,7 +65,20 @@ export const user = z
     creatorId: z
       .string()
       .optional()
-      .describe('Replaces `user:ID` as the owner of links and as a team member, for someone who first had an API key.'),
+      .describe(
+        'Replaces `user:ID` as the owner of links and as a team member, for someone who began with their address.',
+      ),
+    formerIds: z.array(id).optional().describe('The users who were merged into this one.'),
+    formerCreatorIds: z.array(z.string()).optional().describe('The creator IDs that merges have replaced.'),
+    duplicateIds: z
+      .array(id)
+      .optional()
+      .describe('The users who share an address with this one. Only for one user, or in a list with `addressKeys`.'),
+    unfinishedMerge: z.string().optional().describe('The `from` of a merge into this user that must be repeated.'),
+    providerGone: z
+      .boolean()
+      .optional()
+      .describe('True if the user’s provider is no longer configured, so they can be invited.'),
     name: z.string(),
     email: z.string().optional(),
     emailUnverified: z.boolean().optional().describe('True if the provider reports that it has not verified `email`.'),
@@ -60,6 +97,10 @@ export const user = z
       .describe('True if administrators assign the role, because the user has not used single sign-on.'),
     pending: z.boolean().optional().describe('True until the first sign-in.'),
     invitationExpiresAt: timestamp.optional().describe('Set while an invitation or device URL can be accepted.'),
+    invitationInvalid: z
+      .boolean()
+      .optional()
+      .describe('True if the unused URL cannot be accepted, because its issuer has lost access.'),
     addressKeys: z
       .array(apiKey)
       .optional()
@@ -75,6 +116,15 @@ export const user = z
       .array(apiKey)
       .optional()
       .describe('The address keys that were revoked. Only in the response to disabling.'),
+    changedKeys: z
+      .array(apiKey)
+      .optional()
+      .describe('The address keys whose permissions changed. Only in the response to a new role.'),
+    alsoDisabledIds: z
+      .array(id)
+      .optional()
+      .describe('The invited users and key holders at the account’s address. Only in the response to disabling.'),
+    remainingAccess,
     integrations: userIntegrations
       .optional()
       .describe('What was not revoked. Only in the response to disabling, unless it could not be read in time.'),
@@ -253,7 +303,11 @@ export const userOperations = {
     summary: 'Delete a user',
     description:
       'Deletes the profile, sessions and personal keys, and revokes the address keys. Links, webhooks and service keys are kept, and the person can use single sign-on again.',
-    response: { status: 204, description: 'The user is deleted.' },
+    response: {
+      status: 204,
+      description: 'The user is deleted.',
+      headers: { 'X-Shortlink-Warning': 'Names the probable duplicates that still have access, if any.' },
+    },
   }),
 };
 

@@ -3,14 +3,14 @@
 import { teamEntriesMax, teamNamePattern, teamNameRule } from '@shortlink/common/team-names.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
-import { boundedArray, revision } from '../schemas.ts';
+import { boundedArray, revision, ownerWarnings } from '../schemas.ts';
 import { creatorId } from './links.ts';
 
 const name = z.string().regex(teamNamePattern, `must be ${teamNameRule}`);
 const entries = (description: string) =>
   boundedArray(z.string().trim().min(1).max(256), teamEntriesMax).describe(description);
 const groups = entries('Users in any of these provider groups are members.');
-const members = entries('Further members: user IDs, or the creator IDs of API keys.');
+const members = entries('Further members: user IDs, `person:ADDRESS`, or the creator IDs of API keys.');
 
 export const team = z
   .object({
@@ -20,6 +20,7 @@ export const team = z
     groups: groups.optional(),
     members: members.optional(),
     revision,
+    warnings: ownerWarnings,
   })
   .meta({ id: 'Team', description: 'Only administrators and auditors see `groups` and `members`.' });
 

@@ -5,5 +5,6 @@
  */
 export const linkRollbackWarning =
   'Warning: One-time links that were used after the restored time work again. So do links that were deleted, ' +
-  'purged or given a password, and API keys that were revoked. The codes of later links are free for reuse. All ' +
+  'purged or given a password, and API keys that were revoked. People who were offboarded or signed out get their ' +
+  'sessions back, and can renew them. The codes of later links are free for reuse. All ' +
   'changes after that time are lost, so repeat them.';

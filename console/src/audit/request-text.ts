@@ -43,6 +43,7 @@ const phrases: Readonly<Record<string, string>> = {
   revokeSessions: 'sign out on all devices',
   revokeUserSessions: 'revoke all sessions of {user}',
   updateUser: 'change the account of {user}',
+  mergeUser: 'merge another entry into {user}',
   deleteUser: 'delete an account',
   createPersonalKey: 'create the personal key {name}',
   revokePersonalKey: 'revoke the personal key {name}',

@@ -117,7 +117,7 @@ test.for(['disabled', 'deleted', 'deactivated'] as const)(
       await expectNoAccess(world);
       await undo();
       await expectNoAccess(world);
-      expect(await (await world.singleSignOn()).getSession()).toMatchObject({ userId: id });
+      expect((await (await world.singleSignOn()).getSession()).userId === id).toBe(way !== 'deleted');
       await expectNoAccess(world);
       expect(await rolesOf(bob)).toEqual(['member']);
     });

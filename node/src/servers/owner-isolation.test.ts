@@ -100,6 +100,8 @@ async function start(owner: string) {
     testStart: [`${day}T00:00:00Z`],
     actor: [owner],
     user: [live.users.idOfAddress(owner)],
+    email: ['ann@example.com'],
+    name: [owner],
     type: ['link.created'],
   };
   const read = async (id: string, target: string, headers: Headers): Promise<string> => {

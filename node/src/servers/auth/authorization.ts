@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides what an authenticated principal may do. All listeners share these checks and their error messages.
+import { read } from '@shortlink/api/permissions.ts';
 import type { Permission, Scope } from '@shortlink/api/permissions.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { Caller } from '../../services/shared/dependencies.ts';
+import { sessionCredential } from '../../services/events/session-credential.ts';
+import type { Caller, Viewer } from '../../services/shared/dependencies.ts';
 import { formatGrant } from './grants.ts';
 import type { Principal } from './principals.ts';
+
+const allLinks = read('links', 'all');
 
 export function hasScope({ scope }: Principal, required: Scope): boolean {
   return scope === 'admin' || scope === required;
@@ -48,13 +52,18 @@ export function callerOf(principal: Principal): Caller {
     issuerCreatorId,
     personCreatorId,
     isAdmin,
+    viewer: principal.signedId === undefined && principal.may(allLinks) ? viewerOf(principal) : undefined,
   };
 }
 
+export function viewerOf({ scope, isAuditor, user }: Principal): Viewer {
+  return { seesPeople: scope === 'admin' || isAuditor === true, userId: user?.id };
+}
+
 /** Identifies a credential in the audit log. A session or signed token follows the ID of its parent. */
-export function credentialOf({ id, sessionId, signedId }: Principal): string {
+export function credentialOf({ id, sessionId, signedId, signInMethod }: Principal): string {
   if (signedId !== undefined) return `${id}/signed:${signedId}`;
-  return sessionId === undefined ? id : `${id}/session:${sessionId}`;
+  return sessionId === undefined ? id : sessionCredential(id, sessionId, signInMethod);
 }
 
 export function authenticationDisabled(feature: string): ServiceError {

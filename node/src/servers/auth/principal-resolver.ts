@@ -100,11 +100,16 @@ export class PrincipalResolver {
     if (stored === undefined || this.#hasCertificate(credentials)) return undefined;
     const bearer = this.#bearerOf(credentials);
     if (bearer !== undefined) return loadKey(stored, bearer.apiKeyId ?? apiKeyIdOf(this.#claimsOf(bearer)?.issuerId));
-    const { session } = credentials;
-    if (session === undefined) return undefined;
-    return stored.sessions
-      .load(session)
-      .then(async () => loadParent(stored, stored.sessions.verify(session)?.parentId));
+    return credentials.session === undefined ? undefined : this.#loadSession(stored, credentials.session);
+  }
+
+  async #loadSession(stored: StoredCredentials, token: string): Promise<void> {
+    await stored.sessions.load(token);
+    const parentId = stored.sessions.verify(token)?.parentId;
+    await loadParent(stored, parentId);
+    // The session may be newer than the cached user, whom its sign-in changed on another node.
+    const userId = userIdOf(parentId);
+    if (userId !== undefined && this.#ofSession(token) === undefined) await stored.users.load(userId, 'reload');
   }
 
   #resolveOwn(credentials: Credentials): Principal | undefined {
@@ -229,6 +234,8 @@ function loadKey({ apiKeys, users, teams }: StoredCredentials, id: string | unde
     if (key?.userId === undefined) return;
     const team = teamNameOf(key.creatorId);
     await Promise.all([users.load(key.userId), team && teams.load(team)]);
+    // The key may be newer than the cached user.
+    if (principalOfPersonalKey({ users, teams }, key, key.userId) === undefined) await users.load(key.userId, 'reload');
   };
   return apiKeys.load(id).then(async () => loadHolder(apiKeys.peek(id)));
 }

@@ -22,7 +22,12 @@ export function principalOfUser(users: Users, userId: string): Principal | undef
     const creatorId = creatorIdOf(user);
     const person = { id: user.id, groups: user.groups, sessionEpoch: user.invited?.sessionEpoch };
     const principal = role && principalOfApiKey({ id: user.id, name, role, creatorId });
-    principals.set(user, principal && { ...principal, name, id: name, user: person, personCreatorId: creatorId });
+    const method = user.invited ? 'invitation' : 'oidc';
+    const signInMethod = users.storesIdentity ? method : undefined;
+    principals.set(
+      user,
+      principal && { ...principal, name, id: name, user: person, personCreatorId: creatorId, signInMethod },
+    );
   }
   return principals.get(user);
 }
@@ -38,7 +43,13 @@ export function principalOfPersonalKey(
   const untilMs = ignoresAbsence ? Infinity : user && users.keysValidUntilMs(user);
   if (principal === undefined || untilMs === undefined) return undefined;
   const { id, expiresAtMs, requestsPerMinute } = principalOfApiKey(key);
-  const own = { ...principal, id, requestsPerMinute, expiresAtMs: Math.min(expiresAtMs, untilMs) };
+  const own = {
+    ...principal,
+    id,
+    signInMethod: undefined,
+    requestsPerMinute,
+    expiresAtMs: Math.min(expiresAtMs, untilMs),
+  };
   const team = teamNameOf(key.creatorId);
   return team === undefined ? own : actingFor(teams, team, own);
 }

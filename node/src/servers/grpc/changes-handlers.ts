@@ -19,19 +19,30 @@ import {
 } from '@shortlink/proto/streams.ts';
 import type { Change, ChangeResult, ChangeService } from '../../services/changes/changes.ts';
 import type { ShortUrls } from '../../services/domains/short-urls.ts';
+import type { Owners } from '../../services/owners/owners.ts';
 import type { GrpcContext } from './call-context.ts';
 import { changesOf, linkMessage, newLinkOf } from './link-message.ts';
+import { withOwnerId } from './named-owners.ts';
 import type { RawHandlers } from './raw-service.ts';
 import { appendOf } from './stream-messages.ts';
 import { unary } from './unary.ts';
 import { missingField, numberOf, textOf } from './values.ts';
 
-export function changesHandlers(context: GrpcContext, changes: ChangeService): RawHandlers<typeof ChangesContract> {
+export function changesHandlers(
+  context: GrpcContext,
+  changes: ChangeService,
+  owners: Owners,
+): RawHandlers<typeof ChangesContract> {
   const { method } = ChangesContract;
   return {
     change: unary(context, method.change, async ({ parts, idempotencyKey }, deadlineMs, actor) => {
       const options = { deadlineMs, actor, ifCreator: actor.writeOwner, idempotencyKey: textOf(idempotencyKey) };
-      const { revision, results } = await changes.change(parts.map(changeOf), options);
+      const resolved: Change[] = [];
+      for (const change of parts.map(changeOf))
+        resolved.push(
+          change.type === 'createLink' ? { ...change, link: await withOwnerId(owners, change.link, options) } : change,
+        );
+      const { revision, results } = await changes.change(resolved, options);
       return create(ChangeResponseSchema, {
         revision: BigInt(revision),
         results: results.map((result, i) =>

@@ -41,6 +41,7 @@ import type { DomainService } from '../../services/domains/domains.ts';
 import type { EventService } from '../../services/events/events.ts';
 import type { KvService } from '../../services/kv/kv.ts';
 import type { LinksService } from '../../services/links/links.ts';
+import type { Owners } from '../../services/owners/owners.ts';
 import type { SeriesService } from '../../services/series/series.ts';
 import type { LargeMessages } from '../../services/streams/large/large-messages.ts';
 import type { StreamTails } from '../../services/streams/stream-tails.ts';
@@ -88,6 +89,7 @@ import { writeAhead } from './write-ahead.ts';
 
 export interface GrpcServerOptions {
   readonly links: LinksService;
+  readonly owners: Owners;
   /** The `links.publicUrl` option. */
   readonly linksUrl?: string | undefined;
   readonly kv: KvService;
@@ -193,12 +195,12 @@ export class GrpcServer {
       'grpc.enable_channelz': 0,
       interceptors: [guardedCalls(options, context)],
     });
-    addRawService(this.#grpc, LinksContract, linksHandlers(context, links));
+    addRawService(this.#grpc, LinksContract, linksHandlers(context, links, options.owners));
     addRawService(this.#grpc, LinkAdminService, linkAdminHandlers(context, links));
     addRawService(this.#grpc, KvContract, kvHandlers(context, kv));
     addRawService(this.#grpc, CacheContract, cacheHandlers(context, options.caches));
     addRawService(this.#grpc, CacheAdminContract, cacheAdminHandlers(context, options.caches));
-    addRawService(this.#grpc, ChangesContract, changesHandlers(context, changes));
+    addRawService(this.#grpc, ChangesContract, changesHandlers(context, changes, options.owners));
     addRawService(this.#grpc, SeriesContract, seriesHandlers(context, options.series));
     addRawService(this.#grpc, TopicService, topicHandlers(context, options));
     addRawService(this.#grpc, WatchContract, watchHandlers(context, watches));

@@ -3,7 +3,7 @@ import { create } from '@bufbuild/protobuf';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import * as proto from '@shortlink/proto/links.ts';
 import { expect, onTestFinished, test } from 'vitest';
-import { asApp, collectResponses, startGrpc, withToken } from './testing/grpc-fixture.ts';
+import { asAdmin, asApp, collectResponses, startGrpc, withToken } from './testing/grpc-fixture.ts';
 
 test('single, batched and pipelined creates reuse a link, and responses have its short URL', async () => {
   const grpc = await startGrpc({ linksUrl: 'https://s.example' });
@@ -29,4 +29,25 @@ test('single, batched and pipelined creates reuse a link, and responses have its
   const key = { name: 'writer', role: 'custom', creatorId: 'ann', grants: ['write creatorId=ann'] } as const;
   const { token } = await grpc.apiKeys.create(key, { deadlineMs: Infinity });
   await expect(client.createLink(request, withToken(token))).rejects.toThrow('read creatorId=ann');
+});
+
+test('creates and lists resolve a person to their owner ID', async () => {
+  const grpc = await startGrpc();
+  onTestFinished(async () => grpc.close());
+  const client = serviceClient(proto.LinksService, grpc.client);
+  const email = 'ann@example.com';
+  const user = grpc.users.newInvited('a'.repeat(24), email, 'Ann', 'member');
+  await grpc.users.add({ ...user, creatorId: email }, { deadlineMs: Infinity });
+  const link = { url: 'https://example.com/', creatorId: `person:${email}` };
+  await client.createLink(create(proto.CreateLinkRequestSchema, { link }), asAdmin);
+  await client.batchCreateLinks(create(proto.BatchCreateLinksRequestSchema, { links: [link] }), asAdmin);
+  const call = client.mutate(asAdmin);
+  const { ended } = collectResponses(call);
+  call.end(create(proto.MutateRequestSchema, { mutation: { case: 'create', value: { link } } }));
+  await ended;
+  const { links } = await client.listLinks(
+    create(proto.ListLinksRequestSchema, { creatorId: `user:${user.id}` }),
+    asApp,
+  );
+  expect(links.map(({ creatorId }) => creatorId)).toEqual([email, email, email]);
 });

@@ -37,11 +37,13 @@ import type { LinksService } from '../../services/links/links.ts';
 import { pageMaxBytes } from '../../services/links/response-size.ts';
 import type { CreateOutcome, CreateRequest } from '../../services/links/write/create-request.ts';
 import { checkRoutingHint } from '../../services/links/write/routing-hint.ts';
+import type { Owners } from '../../services/owners/owners.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import type { GrpcContext } from './call-context.ts';
 import { errorMessage } from './grpc-errors.ts';
 import { changesOf, linkMessage, newLinkOf } from './link-message.ts';
 import { encodeLinkResponse, encodeLinkResult } from './link-response.ts';
+import { ownerIdFor, resolvingCreates } from './named-owners.ts';
 import { pipelined, settle } from './pipeline.ts';
 import type { Exchange } from './pipeline.ts';
 import { decodeMessage, encodeMessage } from './raw-service.ts';
@@ -63,9 +65,14 @@ interface OneLink {
 type MutateOutcome = MutateResponse['outcome'] | OneLink;
 type ReadOutcome = ReadResponse['outcome'] | OneLink;
 
-export function linksHandlers(context: GrpcContext, links: LinksService): RawHandlers<typeof LinksContract> {
+export function linksHandlers(
+  context: GrpcContext,
+  service: LinksService,
+  owners: Owners,
+): RawHandlers<typeof LinksContract> {
   const { shortUrls } = context;
-  const calls = linksCalls(links, shortUrls);
+  const links = resolvingCreates(service, owners);
+  const calls = linksCalls(links, owners, shortUrls);
   const creates = new RequestBatcher(links.createMany, ({ link }): MutateOutcome => linkOutcome(link));
   const outcomeOfRead = (read: LinkRead): ReadOutcome => readOutcome(read, shortUrls);
   const { method } = LinksContract;
@@ -102,7 +109,7 @@ export function linksHandlers(context: GrpcContext, links: LinksService): RawHan
       start: ({ read }, exchange) => {
         const { deadlineMs, actor } = exchange;
         if (read.case === 'get') settle(readLink(links, read.value, deadlineMs, actor).then(outcomeOfRead), exchange);
-        else settle(readOther(calls, read, deadlineMs), exchange);
+        else settle(readOther(calls, read, deadlineMs, actor), exchange);
       },
     }),
   };
@@ -160,7 +167,7 @@ function hintOf(text: string): string | undefined {
 
 type LinksCalls = ReturnType<typeof linksCalls>;
 
-function linksCalls(links: LinksService, shortUrls: ShortUrls) {
+function linksCalls(links: LinksService, owners: Owners, shortUrls: ShortUrls) {
   return {
     create: async ({ link, idempotencyKey, routingHint }: CreateLinkRequest, deadlineMs: number, actor: Caller) => {
       const created = await links.create(newLinkOf(link, 'link'), {
@@ -198,10 +205,14 @@ function linksCalls(links: LinksService, shortUrls: ShortUrls) {
       };
       return create(DeleteLinkResponseSchema, { revision: BigInt(await links.delete(code, options)) });
     },
-    list: async ({ creatorId, pageSize, pageToken, consistency }: ListLinksRequest, deadlineMs: number) => {
+    list: async (
+      { creatorId, pageSize, pageToken, consistency }: ListLinksRequest,
+      deadlineMs: number,
+      actor: Caller,
+    ) => {
       const limit = pageSize === 0 ? defaultPageSize : pageSize;
       const query = {
-        creatorId,
+        creatorId: await ownerIdFor(owners, creatorId, { deadlineMs, actor, isFilter: true }),
         limit,
         cursor: textOf(pageToken),
         maxBytes:
@@ -245,8 +256,8 @@ async function mutate(
 
 type OtherRead = Exclude<ReadRequest['read'], { case: 'get' }>;
 
-async function readOther(calls: LinksCalls, read: OtherRead, deadlineMs: number): Promise<ReadOutcome> {
-  if (read.case === 'list') return { case: 'list', value: await calls.list(read.value, deadlineMs) };
+async function readOther(calls: LinksCalls, read: OtherRead, deadlineMs: number, actor: Caller): Promise<ReadOutcome> {
+  if (read.case === 'list') return { case: 'list', value: await calls.list(read.value, deadlineMs, actor) };
   throw missingField('read');
 }
 

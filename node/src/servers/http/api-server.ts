@@ -169,7 +169,7 @@ export class ApiServer {
       isPage || skipsPreflight,
     );
     const credentials = { authorization, hasClientCertificate, team, session: sessionTokenOf(message.headers) };
-    const { authenticator, singleSignOn, clock, timeoutMs, acks, links } = this.#options;
+    const { authenticator, singleSignOn, clock, timeoutMs, acks, links, owners } = this.#options;
     const authentication = new RequestAuthentication(authenticator, credentials, singleSignOn?.keyGraceDays);
     served.authentication = authentication;
     const body = new RequestBody(served);
@@ -182,6 +182,7 @@ export class ApiServer {
       authentication,
       newDeadline: () => callWithin(clock, timeoutMs),
       acks,
+      owners,
       routingHint: links.routingHint(),
       served,
       receive: () => receive(served, body, operation),

@@ -20,6 +20,7 @@ import type { FailedSignIns } from '../../services/events/failed-sign-ins.ts';
 import type { ImportExportService } from '../../services/import-export/import-export.ts';
 import type { KvService } from '../../services/kv/kv.ts';
 import type { LinksService } from '../../services/links/links.ts';
+import type { Owners } from '../../services/owners/owners.ts';
 import type { Presets } from '../../services/presets/presets.ts';
 import type { SearchService } from '../../services/search/search.ts';
 import type { SeriesService } from '../../services/series/series.ts';
@@ -39,6 +40,7 @@ import { requestTarget } from '../shared/request-target.ts';
 import { apiKeyHandlers } from './access/api-key-handlers.ts';
 import { deviceHandlers } from './access/device-handlers.ts';
 import { invitationHandlers } from './access/invitation-handlers.ts';
+import { ownerHandlers } from './access/owner-handlers.ts';
 import { personalKeyHandlers } from './access/personal-key-handlers.ts';
 import { sessionHandlers } from './access/session-handlers.ts';
 import { signInHandlers } from './access/sign-in-handlers.ts';
@@ -82,6 +84,7 @@ export interface ApiServices extends StoredCredentials {
   /** Undefined unless `oidc.issuer` is set. */
   readonly singleSignOn?: SingleSignOn | undefined;
   readonly invitations: Invitations;
+  readonly owners: Owners;
   readonly scimUsers: ScimUsers;
   readonly scimGroups: ScimGroups;
   readonly links: LinksService;
@@ -157,10 +160,11 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...seriesHandlers(services.series),
     ...topicHandlers(services.topics, services.groups),
     ...tokenHandlers(signed, new TokenRevoker(admin, signed.clock)),
-    ...apiKeyHandlers(services.apiKeys, services.authenticator),
+    ...apiKeyHandlers(services, services.authenticator),
     ...sessionHandlers(services, services.authenticator, services.failedSignIns),
     ...signInHandlers(services, services.singleSignOn, services.failedSignIns),
     ...userHandlers(services),
+    ...ownerHandlers(services),
     ...invitationHandlers(services),
     ...deviceHandlers(services),
     ...personalKeyHandlers(services),

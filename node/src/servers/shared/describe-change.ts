@@ -14,7 +14,14 @@ export function describeKey(describe: Describe, key: ApiKey): void {
   const { id, name, role, grants, creatorId, userId, requestsPerMinute, expiresAtMs } = key;
   const access = userId === undefined ? { role, grants } : { user: `${userPrefix}${userId}` };
   const expiresAt = expiresAtMs === undefined ? undefined : formatTimestamp(expiresAtMs);
-  describe(`${apiKeyPrefix}${id}`, { name, ...access, creatorId, expiresAt, requestsPerMinute });
+  describe(`${apiKeyPrefix}${id}`, {
+    name,
+    ...access,
+    creatorId,
+    expiresAt,
+    requestsPerMinute,
+    application: key.isApplication,
+  });
 }
 
 export function describeDomain(describe: Describe, domain: Domain): void {

@@ -6,6 +6,7 @@ import { isLinkEvent } from '@shortlink/common/events.ts';
 import type { EventDetails } from '@shortlink/common/events.ts';
 import { destinationsOf } from '@shortlink/common/link-destinations.ts';
 import type { AuditEvent } from '../../core/statemachine/rows/event-row.ts';
+import { splitCredential } from '../../services/events/session-credential.ts';
 
 export function eventJson(event: AuditEvent): Json<typeof auditEvent> {
   const { id, type, actor, credential, subject, target, url, otherDestinations, creatorId, outcome } = event;
@@ -14,7 +15,7 @@ export function eventJson(event: AuditEvent): Json<typeof auditEvent> {
     type,
     time: formatTimestamp(event.timeMs),
     actor,
-    credential,
+    ...splitCredential(credential),
     subject,
     revision: isLinkEvent(type) ? event.revision : undefined,
     fields: event.fields.length > 0 ? event.fields : undefined,

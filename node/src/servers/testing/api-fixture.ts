@@ -32,6 +32,7 @@ import { newKvService } from '../../services/kv/kv.ts';
 import { newLinksService } from '../../services/links/links.ts';
 import type { LinksService } from '../../services/links/links.ts';
 import { withBannedHosts } from '../../services/links/write/brand-rules.ts';
+import { Owners } from '../../services/owners/owners.ts';
 import { Presets } from '../../services/presets/presets.ts';
 import { localRooms } from '../../services/rooms/testing/local-rooms.ts';
 import { newCountBuffer } from '../../services/series/count-buffer.ts';
@@ -147,6 +148,8 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
     sessions: new Sessions(dependencies, { sessionHours: 12, invitedSessionDays: 30 }, events),
     users: new Users(dependencies, userPolicy, events),
     teams: new Teams(dependencies),
+    domains: new DomainService({ ...dependencies, search }, linkPolicy.destinations),
+    bans: newBanService({ ...dependencies, policy: linkPolicy }),
   };
   const clicks = clickServices({ ...dependencies, links, search, reader: newClickReader(dependencies) });
   return {
@@ -154,6 +157,7 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
     managedKeys: new ManagedKeys(dependencies, stored.apiKeys),
     presets: new Presets(dependencies),
     scimGroups: new ScimGroups(dependencies),
+    owners: new Owners({ ...dependencies, ...stored, ...clicks, links }),
     invitations: new Invitations(dependencies, { ...stored, ...clicks }),
     scimUsers: new ScimUsers(dependencies, { ...stored, ...clicks }),
     authenticator: newAuthenticator(
@@ -173,8 +177,6 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
     caches: memoryCaches().service,
     events,
     failedSignIns: new FailedSignIns(events, systemTimers, 'links-0'),
-    domains: new DomainService({ ...dependencies, search }, linkPolicy.destinations),
-    bans: newBanService({ ...dependencies, policy: linkPolicy }),
     importExport: newImportExportService({ ...dependencies, search }, linkPolicy),
     changes: newChangeService(dependencies, linkPolicy),
     counts,

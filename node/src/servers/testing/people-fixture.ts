@@ -63,7 +63,9 @@ export async function startPeople(options: Parameters<typeof startApi>[0] = {}) 
     admin,
     browser,
     using,
-    id: api.users.idOfAddress(email),
+    /** The ID of the first person at the address, from feature level 9 and below it. */
+    id: api.users.idOfAddress(email, 1),
+    earlierId: api.users.idOfAddress(email),
     invite: async (role: Role = 'member') => admin.inviteUser({ body: { email, name: 'Ann', role } }),
     accept: async ({ token }: { readonly token: string }, retryKey: string = randomUUID(), client = browser()) => {
       await client.acceptInvitation({ body: { token, retryKey } });

@@ -5,8 +5,7 @@ import { features } from '@shortlink/common/features.ts';
 import { invitationLevel } from '@shortlink/common/levels.ts';
 import { roles } from '@shortlink/common/roles.ts';
 import type { Role } from '@shortlink/common/roles.ts';
-import { hasFields, isCount, isListOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
-import { emailAddress, normalAddress } from '@shortlink/common/user-ids.ts';
+import { hasFields, isCount, isFlag, isListOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
 import { callWithin } from '../../ports/deadline.ts';
 import { checkCreatorId, checkExpiry } from '../links/fields/link-fields.ts';
 import { IndexedRecords } from '../records/indexed-records.ts';
@@ -16,6 +15,7 @@ import { clientKey } from '../shared/idempotency-keys.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { RecordCache } from './record-cache.ts';
 import { derivedUserId, hashOf, idRangeOf, newChildId, newId, newToken } from './secrets.ts';
+import { addressIn, union } from './user-record.ts';
 
 /** The principal ID of an API key is this prefix followed by the key's ID. */
 export const apiKeyPrefix = 'key:';
@@ -28,6 +28,10 @@ export interface NewApiKey {
   readonly creatorId: string;
   /** Makes this a personal key, which has that user's current role instead of permissions of its own. */
   readonly userId?: string | undefined;
+  /** Makes this an address key of that user. Written from feature level 9, like `isApplication` and `keepsRole`. */
+  readonly holderId?: string | undefined;
+  /** Set if the key belongs to no person, although its creator ID is an address. */
+  readonly isApplication?: boolean | undefined;
   /** Makes this a managed key. See managed-keys.ts. */
   readonly managedRegion?: string | undefined;
   readonly expiresAtMs?: number | undefined;
@@ -38,6 +42,7 @@ export interface NewApiKey {
 export interface ApiKeyChanges {
   /** Only for keys without grants. */
   readonly role?: Role | undefined;
+  readonly isApplication?: boolean | undefined;
   /** A time in the past expires the key now. */
   readonly expiresAtMs?: number | null | undefined;
   readonly requestsPerMinute?: number | null | undefined;
@@ -51,6 +56,8 @@ export interface ApiKey extends NewApiKey {
   readonly createdBy: string;
   readonly revokedAtMs?: number | undefined;
   readonly lastUsedAtMs?: number | undefined;
+  /** Set once the key's role has differed from its holder's, after which a promotion no longer applies to it. */
+  readonly keepsRole?: boolean | undefined;
 }
 
 const isApiKey = hasFields<ApiKey>({
@@ -60,6 +67,9 @@ const isApiKey = hasFields<ApiKey>({
   grants: isOptional(isListOf(isText)),
   creatorId: isText,
   userId: isOptional(isText),
+  holderId: isOptional(isText),
+  isApplication: isOptional(isFlag),
+  keepsRole: isOptional(isFlag),
   managedRegion: isOptional(isText),
   hashes: isListOf(isText),
   createdAtMs: isCount,
@@ -88,7 +98,7 @@ export class ApiKeys {
 
   constructor(dependencies: ServiceDependencies) {
     this.#dependencies = dependencies;
-    const keysOf = (key: ApiKey): readonly string[] => [this.holderIdOf(key)].filter((id) => id !== undefined);
+    const keysOf = (key: ApiKey): readonly string[] => union([key.holderId, this.#addressIdOf(key)]);
     this.#store = new IndexedRecords(dependencies, jsonRecords('apiKey', isApiKey), keysOf, invitationLevel);
     this.#cache = new RecordCache(this.#store, dependencies.clock);
   }
@@ -109,6 +119,7 @@ export class ApiKeys {
     await requireLevel(dependencies, features.apiKeys, options);
     if (request.role === 'contributor') await requireLevel(dependencies, features.contributorKeys, options);
     if (request.role === 'auditor') await requireLevel(dependencies, features.auditorKeys, options);
+    if (request.isApplication === true) await requireLevel(dependencies, features.applicationKeys, options);
     const { idempotencyKey, actor } = options;
     const createdBy = actor?.name ?? '';
     const seed = idempotencyKey === undefined ? undefined : clientKey(idempotencyKey, createdBy);
@@ -151,15 +162,37 @@ export class ApiKeys {
     return (await this.#store.all(options)).map(({ value }) => value).filter((key) => key.userId === undefined);
   }
 
-  /** For an address key, returns the user ID of its address. See address-keys.ts. */
-  holderIdOf({ userId, creatorId }: ApiKey): string | undefined {
-    if (userId !== undefined || !emailAddress.test(creatorId)) return undefined;
-    return derivedUserId(this.#dependencies, normalAddress(creatorId));
+  /** Returns the user ID that an address key belongs to. A key from below level 9 has the first ID of its address. */
+  holderIdOf(key: ApiKey): string | undefined {
+    return key.isApplication === true ? undefined : (key.holderId ?? this.#addressIdOf(key));
   }
 
   /** Lists the address keys of these user IDs, whatever their status. */
   async listHeld(holderIds: readonly string[], options: WriteOptions): Promise<readonly ApiKey[]> {
-    return (await this.#store.find(holderIds, options)).map(({ value }) => value);
+    const wanted = new Set<string | undefined>(holderIds);
+    const records = await this.#store.find(holderIds, options);
+    return records.map(({ value }) => value).filter((key) => wanted.has(this.holderIdOf(key)));
+  }
+
+  /** Lists the address keys whose creator ID is one of these addresses in any spelling, whatever their status. */
+  async listAt(addresses: readonly string[], options: WriteOptions): Promise<readonly ApiKey[]> {
+    const wanted = new Set<string | undefined>(addresses);
+    const records = await this.#store.find(
+      addresses.map((address) => derivedUserId(this.#dependencies, address)),
+      options,
+    );
+    return records
+      .map(({ value }) => value)
+      .filter((key) => !key.isApplication && wanted.has(addressIn(key.creatorId)));
+  }
+
+  /** Applies a change of the person to whom a key belongs. */
+  async reassign(
+    id: string,
+    changes: Partial<Pick<ApiKey, 'role' | 'grants' | 'keepsRole' | 'creatorId' | 'holderId' | 'isApplication'>>,
+    options: WriteOptions,
+  ): Promise<ApiKey> {
+    return this.#modify(id, options, (key = notFound(id)) => ({ ...key, ...changes }));
   }
 
   /** Unlike `revoke`, keeps no record, so that users cannot accumulate records. */
@@ -182,17 +215,21 @@ export class ApiKeys {
   }
 
   async update(id: string, changes: ApiKeyChanges, options: WriteOptions): Promise<ApiKey> {
-    const { expiresAtMs: atMs, requestsPerMinute: rate } = changes;
-    if (atMs === undefined && rate === undefined && changes.role === undefined)
+    const { expiresAtMs: atMs, requestsPerMinute: rate, isApplication } = changes;
+    if (isApplication === true) await requireLevel(this.#dependencies, features.applicationKeys, options);
+    if (atMs === undefined && rate === undefined && changes.role === undefined && isApplication === undefined)
       throw new ServiceError('invalid', 'nothing to change; specify expiresAt or requestsPerMinute');
     const nowMs = this.#dependencies.clock.nowMs();
     if (typeof atMs === 'number' && atMs > nowMs) checkExpiry(atMs, nowMs);
     return this.#modify(id, options, (key = notFound(id)) => {
       if (key.revokedAtMs !== undefined)
         throw new ServiceError('preconditionFailed', `API key ${id} is revoked; create a new key`);
+      if (isApplication === true && key.userId !== undefined)
+        throw new ServiceError('preconditionFailed', `API key ${id} is a personal key; create a service key instead`);
       return {
         ...key,
         role: changes.role ?? key.role,
+        ...(isApplication === true && { isApplication }),
         ...(atMs !== undefined && { expiresAtMs: atMs === null ? undefined : Math.max(atMs, nowMs) }),
         ...(rate !== undefined && { requestsPerMinute: rate ?? undefined }),
       };
@@ -244,6 +281,11 @@ export class ApiKeys {
     return this.#cache.peek(id)?.value.hashes.includes(tokenHash) === true;
   }
 
+  #addressIdOf({ userId, creatorId }: ApiKey): string | undefined {
+    const address = userId === undefined ? addressIn(creatorId) : undefined;
+    return address && derivedUserId(this.#dependencies, address);
+  }
+
   async #modify(id: string, options: WriteOptions, change: (key: ApiKey | undefined) => ApiKey): Promise<ApiKey> {
     const { value, revision } = await this.#store.update(id, (record) => change(record?.value), {
       ...options,
@@ -252,6 +294,15 @@ export class ApiKeys {
     this.#cache.set(id, { id, value, revision, expiresAtMs: expiryOf(value) });
     return value;
   }
+}
+
+export function principalIdOf({ id }: Pick<ApiKey, 'id'>): string {
+  return `${apiKeyPrefix}${id}`;
+}
+
+/** An expired key counts, because it can be extended. */
+export function isUnrevoked({ revokedAtMs }: ApiKey): boolean {
+  return revokedAtMs === undefined;
 }
 
 function expiryOf({ revokedAtMs }: ApiKey): number | undefined {

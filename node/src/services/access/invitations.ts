@@ -15,11 +15,14 @@ import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
 import { requireLevel } from '../shared/require-level.ts';
-import { changeKeyRoles, findPerson, formerCreatorIdOf, inheritReports, keysOf } from './address-keys.ts';
-import { hashOf, newToken } from './secrets.ts';
+import { changeKeyRoles, inheritReports } from './address-keys.ts';
+import type { ApiKey } from './api-keys.ts';
+import { keyHolder, keysOf, matchesAt, nextIdAt, requirePerson } from './people.ts';
+import { hashOf, newId, newToken } from './secrets.ts';
 import type { NewSession } from './sessions.ts';
-import { requirePerson, storeIfPossible, storePerson } from './user-lifecycle.ts';
+import { deleteSessions, storeIfPossible, storePerson } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
+import { addressIn, noAccount, union } from './user-record.ts';
 import type { Invitation, Invited, StoredUser } from './user-record.ts';
 import { userNotFound } from './users.ts';
 import type { User } from './users.ts';
@@ -29,6 +32,8 @@ interface NewUser {
   readonly name?: string | undefined;
   readonly role: Role;
   readonly teams?: readonly string[] | undefined;
+  /** The spelling of the address that becomes the owner ID. By default, it is that of a revoked key; null adopts none. */
+  readonly adoptedId?: string | null | undefined;
 }
 
 interface Terms {
@@ -40,6 +45,10 @@ export interface IssuedInvitation {
   readonly userId: string;
   readonly token: string;
   readonly expiresAtMs: number;
+}
+
+export interface FirstInvitation extends IssuedInvitation, Pick<User, 'creatorId'> {
+  readonly duplicates: readonly User[];
 }
 
 interface Attempt {
@@ -69,19 +78,24 @@ export class Invitations {
   }
 
   async invite(
-    { email, name, role, teams = [] }: NewUser,
+    { email, name, role, teams = [], adoptedId }: NewUser,
     terms: Terms,
     options: WriteOptions,
-  ): Promise<IssuedInvitation> {
+  ): Promise<FirstInvitation> {
     const stores = this.#stores;
     await this.#requireAvailable(options);
     const expiresAtMs = this.#expiryOf(terms);
     const address = normalAddress(email);
-    const creatorId = await formerCreatorIdOf(stores, stores.users.idOfAddress(address), options);
-    const user = { ...stores.users.newInvited(address, name ?? address, role), creatorId };
+    const id = await nextIdAt(stores, address, options);
+    // Revoked keys count, because a lost key is revoked before an invitation.
+    const former = keyHolder(stores, id, await stores.apiKeys.listHeld([id], options));
+    const creatorId = adoptedId === null ? undefined : (adoptedId ?? former?.creatorId);
+    const user = { ...stores.users.newInvited(id, address, name ?? address, role), creatorId };
     await stores.teams.requireAll(teams, options);
     await this.#requireNoProviderUser(user, options);
-    const stored = (await findPerson(stores, user.id, options)) ?? (await storePerson(stores, user, options));
+    const { people } = await matchesAt(stores, [address], options);
+    const existing = people.find((one) => addressIn(one.email) === address && one.id !== stores.users.idOf(one));
+    const stored = existing ?? (await storePerson(stores, user, options));
     // The random epoch shows whether this request created the user.
     if (stored.invited?.sessionEpoch !== user.invited?.sessionEpoch)
       throw new ServiceError(
@@ -90,20 +104,25 @@ export class Invitations {
         { field: 'email' },
       );
     for (const team of teams) await stores.teams.setMember(team, creatorIdOf(user), true, options);
-    return this.#issue(user.id, { ...terms, expiresAtMs }, options);
+    return { ...(await this.#issue(user.id, { ...terms, expiresAtMs }, options)), creatorId, duplicates: people };
   }
 
-  async inviteAgain(id: string, terms: Terms, options: WriteOptions): Promise<IssuedInvitation> {
+  async inviteAgain(
+    { id, role }: { readonly id: string; readonly role: Role | undefined },
+    terms: Terms,
+    options: WriteOptions,
+  ): Promise<IssuedInvitation> {
     const stores = this.#stores;
     await this.#requireAvailable(options);
     const expiresAtMs = this.#expiryOf(terms);
     const user = await requirePerson(stores, id, options);
-    invitedPart(user);
+    const isReturning = stores.users.isProviderGone(user);
+    if (!isReturning) invitedPart(user);
     if (user.disabled || user.isDeactivated) throw noAccess(user);
     await this.#requireNoProviderUser(user, options);
-    await storePerson(stores, user, options);
-    await inheritReports(stores, id, await keysOf(stores, user, options), options);
-    return this.#issue(id, { ...terms, expiresAtMs }, options);
+    await (isReturning ? this.#leaveProvider(user, role, options) : storePerson(stores, user, options));
+    await inheritReports(stores, user.id, await keysOf(stores, user, options), options);
+    return this.#issue(user.id, { ...terms, expiresAtMs }, options);
   }
 
   async addDevice(
@@ -118,41 +137,40 @@ export class Invitations {
     );
   }
 
-  /** Changes what the provider would otherwise decide. The keys come first, so that a repetition finds the former role. */
+  /**
+   * Changes what the provider would otherwise decide, and returns the changed keys. The keys come first, so that a
+   * repetition finds the former role.
+   */
   async assign(
     user: User,
     { name, role }: { readonly name: string | undefined; readonly role: Role | undefined },
     options: WriteOptions,
-  ): Promise<void> {
+  ): Promise<readonly ApiKey[]> {
     const stores = this.#stores;
     invitedPart(user);
     await requireLevel(this.#dependencies, features.invitations, options);
     const isStored = await storeIfPossible(stores, user, options);
     if (!isStored && name !== undefined) throw usesProvider(user);
-    if (role !== undefined) await changeKeyRoles(stores, user, role, options);
-    if (!isStored) return;
+    const keys = role === undefined ? [] : await changeKeyRoles(stores, user, role, options);
+    if (!isStored) return keys;
     await stores.users.modify(user.id, options, (current = userNotFound(user.id)) => {
       const invited = invitedPart(current);
       return { ...current, name: name ?? current.name, invited: { ...invited, role: role ?? invited.role } };
     });
+    return keys;
   }
 
   /** Returns the user whom a token would sign in. It changes nothing. */
   async preview(attempt: Attempt, options: WriteOptions): Promise<User> {
-    const { users, sessions } = this.#stores;
+    const { users } = this.#stores;
     this.#requireEnabled();
     const { userId } = invitationIn(attempt.token) ?? invalidInvitation();
     const user = (await users.find(userId, linearizable(options))) ?? invalidInvitation();
-    const { issuerId, sessionId, acceptedBy } = this.#invitationFor(user, attempt);
+    const invitation = this.#invitationFor(user, attempt);
     if (user.isDeactivated) invalidInvitation();
     // A browser that renews its session has replaced the issuing one by the time that it retries.
-    if (acceptedBy !== undefined) return user;
-    // Otherwise, someone who is about to lose access could keep a URL for later.
-    const hasIssuer =
-      sessionId === undefined
-        ? await attempt.isAdmin(issuerId)
-        : (await sessions.list(issuerId, options)).some(({ id }) => id === sessionId);
-    return hasIssuer ? user : invalidInvitation();
+    if (invitation.acceptedBy !== undefined) return user;
+    return (await this.#hasIssuer(invitation, attempt.isAdmin, options)) ? user : invalidInvitation();
   }
 
   async accept(
@@ -186,10 +204,43 @@ export class Invitations {
     );
   }
 
-  /** Returns when the user's unused URL expires, if they have one. */
-  unusedUntilMs(user: StoredUser): number | undefined {
+  /** Describes the user's unused URL, if they have one. */
+  async unusedOf(
+    user: StoredUser,
+    isAdmin: Attempt['isAdmin'],
+    options: WriteOptions,
+  ): Promise<{ readonly expiresAtMs: number; readonly isValid: boolean } | undefined> {
     const invitation = this.#currentOf(user);
-    return invitation?.acceptedBy === undefined ? invitation?.expiresAtMs : undefined;
+    if (invitation === undefined || invitation.acceptedBy !== undefined) return undefined;
+    return { expiresAtMs: invitation.expiresAtMs, isValid: await this.#hasIssuer(invitation, isAdmin, options) };
+  }
+
+  /** Without this check, someone who is about to lose access could keep a URL for later. */
+  async #hasIssuer(
+    { issuerId, sessionId }: Invitation,
+    isAdmin: Attempt['isAdmin'],
+    options: WriteOptions,
+  ): Promise<boolean> {
+    if (sessionId === undefined) return isAdmin(issuerId);
+    return (await this.#stores.sessions.list(issuerId, options)).some(({ id }) => id === sessionId);
+  }
+
+  /** Makes the user an invited one. Their account stays listed, so it continues them if its provider returns. */
+  async #leaveProvider(user: User, role: Role | undefined, options: WriteOptions): Promise<void> {
+    const { users } = this.#stores;
+    await requireLevel(this.#dependencies, features.returningInvitations, options);
+    if (role === undefined) {
+      const message = `the role of ${user.name} came from a provider that is no longer configured; specify their role`;
+      throw new ServiceError('preconditionFailed', message, { field: 'role' });
+    }
+    await deleteSessions(this.#stores, user, options);
+    await users.modify(user.id, options, (current = userNotFound(user.id)) => ({
+      ...current,
+      ...noAccount,
+      email: addressIn(current.email),
+      accountIds: union(users.accountIdsOf(current)),
+      invited: current.invited ?? { role, sessionEpoch: newId(this.#dependencies), invitedBy: [] },
+    }));
   }
 
   async #issue(
@@ -237,7 +288,8 @@ export class Invitations {
   }
 
   async #requireNoProviderUser({ email }: User, options: WriteOptions): Promise<void> {
-    const other = await this.#stores.users.providerUserAt(defined(email, 'the address'), options);
+    if (email === undefined) return;
+    const other = await this.#stores.users.providerUserAt(normalAddress(email), options);
     if (other !== undefined) throw usesProvider(other);
   }
 

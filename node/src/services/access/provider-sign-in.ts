@@ -3,11 +3,15 @@
 import { userPrefix } from '@shortlink/common/user-ids.ts';
 import { SignInError } from '../../ports/identity-provider.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
-import { findPerson, inheritReports, invitedDuplicateOf, keysOf } from './address-keys.ts';
+import { inheritReports } from './address-keys.ts';
+import { duplicatesOf, isEnabled, keysOf, matchesAt, offboardedWith } from './people.ts';
 import type { NewSession } from './sessions.ts';
-import { deletePersonalKeys, storePerson } from './user-lifecycle.ts';
+import { deletePersonalKeys, deleteSessions, storePerson } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
 import type { Profile, SignInProfile } from './user-policy.ts';
+import { withOtherAddresses } from './user-record.ts';
+import type { StoredUser } from './user-record.ts';
+import { userNotFound } from './users.ts';
 import type { User } from './users.ts';
 
 const shownGroups = 20;
@@ -15,20 +19,20 @@ const shownGroups = 20;
 /** Records a sign-in, and returns the user with the token of a new session. @throws SignInError, ServiceError */
 export async function signIn(
   stores: UserStores,
-  { verifiedAddress, ...profile }: SignInProfile,
+  profile: SignInProfile,
   deadlineMs: number,
   userAgent?: string,
 ): Promise<NewSession & { readonly user: User }> {
   const { users, sessions } = stores;
   const role = users.roleOf(profile);
   const hasRole = role !== undefined;
-  const knownId = await users.knownIdOf(profile, { deadlineMs });
-  const invited =
-    hasRole && knownId === undefined ? await invitedAt(stores, verifiedAddress, { deadlineMs }) : undefined;
-  const id = knownId ?? invited?.id ?? users.idOf(profile);
+  const known = await users.withAccount(profile, { deadlineMs });
+  const invited = hasRole && known === undefined ? await invitedAt(stores, profile, { deadlineMs }) : undefined;
+  const person = known ?? invited;
+  const id = person?.id ?? users.idOf(profile);
   const name = `${userPrefix}${id}`;
   const options = { deadlineMs, actor: { name } };
-  const isKnown = (knownId ?? invited) !== undefined;
+  const isKnown = person !== undefined;
   if (invited?.isDeactivated === true || (await users.isDeactivated(profile, options)))
     throw new SignInError(
       'denied',
@@ -37,16 +41,23 @@ export async function signIn(
       isKnown ? name : undefined,
     );
   if (hasRole && !isKnown) await admitNewUser(stores, { ...profile, id }, options);
-  if (invited?.disabled === false) {
-    await storePerson(stores, invited, options);
-    await inheritReports(stores, id, await keysOf(stores, invited, options), options);
-    await sessions.deleteAll(name, options);
+  if (person?.invited !== undefined) {
+    if (!hasRole) throw noRole(profile, name);
+    await leaveInvitation(stores, person, options);
   }
+  if (known !== undefined && known.email !== profile.email) await rememberAddress(stores, known, options);
   // A known user is updated even without a role, so that their keys lose access too. Strangers leave no record.
-  const user = hasRole || isKnown ? await users.record(profile, options, id) : undefined;
+  const user = hasRole || isKnown ? await users.record(profile, options, person?.id) : undefined;
   if (user?.disabled === true) throw disabledAccount(name);
   if (user === undefined || !hasRole) throw noRole(profile, user && name);
   return { user, ...(await sessions.create({ id: name, token: '', role, method: 'oidc', userAgent }, options)) };
+}
+
+async function leaveInvitation(stores: UserStores, user: User, options: WriteOptions): Promise<void> {
+  if (!isEnabled(user)) throw disabledAccount(`${userPrefix}${user.id}`);
+  await storePerson(stores, user, options);
+  await inheritReports(stores, user.id, await keysOf(stores, user, options), options);
+  await deleteSessions(stores, user, options);
 }
 
 /** @throws SignInError if the person who was invited at the same address is disabled */
@@ -55,21 +66,31 @@ async function admitNewUser(
   user: Profile & Pick<User, 'id'>,
   options: WriteOptions,
 ): Promise<void> {
-  const duplicate = await invitedDuplicateOf(stores, user, options);
-  if (duplicate?.disabled === true) throw disabledAccount(undefined);
+  const { people } = await offboardedWith(stores, user, options);
+  if (people.some(({ disabled }) => disabled)) throw disabledAccount(undefined);
   // A session can create a key while its user is being deleted. Recording the user again would revive that key.
-  await deletePersonalKeys(stores.apiKeys, user.id, options);
+  await deletePersonalKeys(stores, user, options);
 }
 
 /** Returns the user who was invited at this address, unless an account of the provider has already become that user. */
-async function invitedAt(
-  stores: UserStores,
-  address: string | undefined,
-  options: WriteOptions,
-): Promise<User | undefined> {
-  if (address === undefined || !stores.users.storesInvited) return undefined;
-  const user = await findPerson(stores, stores.users.idOfAddress(address), options);
-  return user?.invited && user;
+async function invitedAt(stores: UserStores, profile: SignInProfile, options: WriteOptions): Promise<User | undefined> {
+  const { users } = stores;
+  if (!users.storesInvited) return undefined;
+  const { people } = await matchesAt(stores, [profile.verifiedAddress], options);
+  const user = people.find(({ invited, email }) => invited !== undefined && email === profile.verifiedAddress);
+  if (user?.invited?.externalId === undefined || user.isDeactivated) return user;
+  // SCIM has renamed that person, so their former address may have been given to someone else.
+  return user.invited.externalId === users.externalIdOf(profile) ? user : undefined;
+}
+
+/** Keeps a user's probable duplicates visible after the provider changes the address that they share. */
+async function rememberAddress(stores: UserStores, user: StoredUser, options: WriteOptions): Promise<void> {
+  if (!stores.users.storesIdentity) return;
+  const { people, keys } = await duplicatesOf(stores, user, options);
+  if (people.length + keys.length === 0) return;
+  await stores.users.modify(user.id, options, (current = userNotFound(user.id)) =>
+    withOtherAddresses(current, [user.email]),
+  );
 }
 
 function disabledAccount(user: string | undefined): SignInError {

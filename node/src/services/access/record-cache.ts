@@ -46,6 +46,11 @@ export class RecordCache<T> {
     await read;
   }
 
+  /** Reads the record even if the cached one is fresh. @throws ServiceError unavailable */
+  async reload(id: string): Promise<void> {
+    await this.#read(id);
+  }
+
   /** Stores the outcome of a read or a write. A slow read never replaces a newer record. */
   set(id: string, record: StoredRecord<T> | undefined, readAtMs = this.#clock.monotonicMs()): void {
     if (record !== undefined && record.revision < (this.peek(id)?.revision ?? 0)) return;

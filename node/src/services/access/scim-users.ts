@@ -7,7 +7,8 @@
 // access, and has no account of their own. A request changes the state before the account, because Pocket ID retries a
 // change only if the account's modification time is older.
 //
-// Invited users and address keys have no `externalId`, so a deactivation finds them by the account's addresses.
+// Invited users and address keys have no `externalId`, so a deactivation finds them by the account's addresses. If an
+// account loses an address, the people at that address are first given its `externalId`.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
 import { hasFields, isCount, isText } from '@shortlink/common/shape.ts';
@@ -20,8 +21,9 @@ import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { hashOf } from './secrets.ts';
-import { idsWithAccessAt, setDeactivated } from './user-lifecycle.ts';
+import { accessWithoutAccount, rememberAccount, setDeactivated } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
+import { addressesOf, addressIn } from './user-record.ts';
 import type { AddressHolder } from './users.ts';
 
 /** Further attributes are stored only to be returned to the provider. */
@@ -135,6 +137,11 @@ export class ScimUsers {
       const { active: requested, ...attributes } = change(old.attributes);
       const isMoved = attributes.externalId !== old.attributes.externalId;
       if (isMoved || attributes.userName !== old.attributes.userName) await this.#checkUnique(attributes, id, options);
+      const identity = identityOf(id, attributes);
+      const lost = identityOf(id, old.attributes).addresses.filter((one) => !identity.addresses.includes(one));
+      // A renamed leaver must not deactivate a successor who has been invited at the old address.
+      if (lost.length > 0 && requested !== false && !(await this.#isDeactivated(old, options)))
+        await rememberAccount(this.#stores, identity, lost, options);
       active = requested;
       if (requested !== undefined) {
         // Until this request, the account stood for the person with the old ID, so its deactivation covers them too.
@@ -194,15 +201,13 @@ export class ScimUsers {
   /** Returns the IDs of those deactivated accounts that leave no unmatched user, invited user or address key. */
   async #confirmedIds(deactivated: readonly AccountRecord[], options: CallOptions): Promise<ReadonlySet<string>> {
     const identities = deactivated.map(({ id, value }) => identityOf(id, value.attributes));
-    const { users } = this.#stores;
-    const open = new Set(
-      await idsWithAccessAt(
-        this.#stores,
-        identities.flatMap(({ addresses }) => addresses),
-        options,
-      ),
+    const { people, keys } = await accessWithoutAccount(
+      this.#stores,
+      identities.flatMap(({ addresses }) => addresses),
+      options,
     );
-    const closed = identities.filter(({ addresses }) => !addresses.some((one) => open.has(users.idOfAddress(one))));
+    const open = new Set([...people.flatMap(addressesOf), ...keys.map(({ creatorId }) => addressIn(creatorId))]);
+    const closed = identities.filter(({ addresses }) => !addresses.some((one) => open.has(one)));
     const confirmed = new Set(closed.map(({ id }) => id));
     for (const { accountId } of await this.#unmatchedUsers(identities, options)) confirmed.delete(accountId);
     return confirmed;

@@ -88,15 +88,28 @@ export class Teams {
 
   /** Adds or removes one listed member, and keeps concurrent changes to the others. */
   async setMember(name: string, creatorId: string, isListed: boolean, options: WriteOptions): Promise<void> {
-    const change = (team: Team = teamNotFound(name)): Team => {
-      if (team.members.includes(creatorId) === isListed) return team;
-      if (!isListed) return { ...team, members: team.members.filter((id) => id !== creatorId) };
-      if (team.members.length >= teamEntriesMax)
+    const change = (members: Team['members']): Team['members'] => {
+      if (members.includes(creatorId) === isListed) return members;
+      if (!isListed) return members.filter((id) => id !== creatorId);
+      if (members.length >= teamEntriesMax)
         throw new ServiceError('preconditionFailed', `team ${name} already has ${teamEntriesMax} listed members`);
-      return { ...team, members: [...team.members, creatorId] };
+      return [...members, creatorId];
+    };
+    await this.changeMembers(name, change, options);
+  }
+
+  async changeMembers(
+    name: string,
+    changed: (members: Team['members']) => Team['members'],
+    options: WriteOptions,
+  ): Promise<Team> {
+    const change = (team: Team = teamNotFound(name)): Team => {
+      const members = changed(team.members);
+      return members === team.members ? team : { ...team, members };
     };
     const { value, revision } = await this.#store.update(name, (record) => change(record?.value), options);
     this.#cache.set(name, { id: name, value, revision, expiresAtMs: undefined });
+    return value;
   }
 
   async requireAll(names: readonly string[], { deadlineMs }: WriteOptions): Promise<void> {

@@ -2,23 +2,29 @@
 // Changes that involve a user together with their sessions, keys and personal reports. All functions throw ServiceError.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { creatorIdOf, emailAddress, userPrefix } from '@shortlink/common/user-ids.ts';
+import { userPrefix } from '@shortlink/common/user-ids.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
-import {
-  findPerson,
-  invitedDuplicateOf,
-  isUnrevoked,
-  keysOf,
-  principalIdOf,
-  revokeAddressKeys,
-} from './address-keys.ts';
+import { revokeKeys } from './address-keys.ts';
 import type { KeyStores } from './address-keys.ts';
-import type { ApiKey, ApiKeys } from './api-keys.ts';
+import { principalIdOf } from './api-keys.ts';
+import type { ApiKey } from './api-keys.ts';
+import {
+  creatorIdsOf,
+  holds,
+  isEnabled,
+  keysOf,
+  matchesAt,
+  offboardedWith,
+  personalKeysOf,
+  withoutAccounts,
+} from './people.ts';
+import type { Matches, PeopleStores } from './people.ts';
 import type { Sessions } from './sessions.ts';
 import type { Teams } from './teams.ts';
+import { principalIdsOf, withOtherAddresses } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
-import { userNotFound } from './users.ts';
+import { distinct, userNotFound } from './users.ts';
 import type { User } from './users.ts';
 
 export interface UserStores extends KeyStores {
@@ -26,24 +32,33 @@ export interface UserStores extends KeyStores {
   readonly teams: Teams;
 }
 
-export async function requirePerson(stores: KeyStores, id: string, options: WriteOptions): Promise<User> {
-  await stores.users.requireLevel(options);
-  return (await findPerson(stores, id, options)) ?? userNotFound(id);
+interface Disabled {
+  readonly user: User;
+  readonly revokedKeys: readonly ApiKey[];
+  /** The entries that were offboarded together with the user. */
+  readonly others: readonly User[];
 }
 
-/** Stores a new or derived user, unless they are stored already. */
-export async function storePerson({ users, apiKeys }: KeyStores, user: User, options: WriteOptions): Promise<User> {
-  const stored = await users.find(user.id, linearizable(options));
+interface ScimAccount {
+  readonly externalId: string;
+  readonly addresses?: readonly string[];
+}
+
+/** Stores a new user or the holder of a key, unless they are stored already. */
+export async function storePerson(stores: PeopleStores, user: User, options: WriteOptions): Promise<User> {
+  const stored = await stores.users.find(user.id, linearizable(options));
   if (stored !== undefined) return stored;
-  // A deleted user with the same address may have created a key during the deletion.
-  await deletePersonalKeys(apiKeys, user.id, options);
-  return users.add(user, options);
+  // Below feature level 9, a deleted user with the same ID may have created a key during the deletion.
+  await deletePersonalKeys(stores, user, options);
+  return stores.users.add(user, options);
 }
 
-/** Returns whether the user is stored. A derived user is not stored if single sign-on has created one with their address. */
-export async function storeIfPossible(stores: KeyStores, user: User, options: WriteOptions): Promise<boolean> {
+/** Returns whether the user is stored. The holder of a key is not stored if an account of the provider has their address. */
+export async function storeIfPossible(stores: PeopleStores, user: User, options: WriteOptions): Promise<boolean> {
   const { users } = stores;
-  if (user.invited === undefined || (await users.find(user.id, linearizable(options)))) return true;
+  if (user.isKeysOnly !== true) return true;
+  // A key can be created while its holder is being deleted, and then names a tombstone.
+  if (await users.isTaken(user.id, options)) return (await users.find(user.id, linearizable(options))) !== undefined;
   if (!users.storesInvited || (await users.providerUserAt(defined(user.email, 'the address'), options))) return false;
   await storePerson(stores, user, options);
   return true;
@@ -53,17 +68,14 @@ export async function storeIfPossible(stores: KeyStores, user: User, options: Wr
  * The flag alone rejects every credential except address keys. The others are also deleted, so that enabling the user does
  * not revive them. Revoking the reports is left to the caller, because the flag suspends them.
  */
-export async function disableUser(
-  stores: UserStores,
-  person: User,
-  options: WriteOptions,
-): Promise<{ readonly user: User; readonly revokedKeys: readonly ApiKey[] }> {
+export async function disableUser(stores: UserStores, person: User, options: WriteOptions): Promise<Disabled> {
   const isStored = await storeIfPossible(stores, person, options);
   const user = isStored ? await stores.users.setDisabled(person.id, true, options) : { ...person, disabled: true };
-  const revokedKeys = await revokeCredentials(stores, user, options);
-  const duplicate = await invitedDuplicateOf(stores, user, options);
-  if (duplicate !== undefined) await disableUser(stores, duplicate, options);
-  return { user, revokedKeys };
+  const { people: others } = await offboardedWith(stores, user, options);
+  const revokedKeys = [...(await revokeCredentials(stores, user, options))];
+  for (const other of others.filter(({ isKeysOnly }) => isKeysOnly !== true))
+    revokedKeys.push(...(await disableUser(stores, other, options)).revokedKeys);
+  return { user, revokedKeys, others };
 }
 
 /** Repeats the revocations of `disableUser`, in case they were interrupted. */
@@ -84,7 +96,7 @@ export async function enableUser(stores: UserStores, user: User, options: WriteO
  */
 export async function setDeactivated(
   stores: UserStores,
-  { externalId, addresses = [] }: { readonly externalId: string; readonly addresses?: readonly string[] },
+  { externalId, addresses = [] }: ScimAccount,
   isDeactivated: boolean,
   options: WriteOptions,
 ): Promise<number> {
@@ -93,8 +105,7 @@ export async function setDeactivated(
   if (!isDeactivated && before === undefined) return 0;
   // This write comes first, because it ends the access even if the shards that the lookup needs are unavailable.
   if (before === undefined) await users.deactivations.set(externalId, true, options);
-  const openIds = isDeactivated ? await idsWithAccessAt(stores, addresses, options) : [];
-  for (const id of openIds) await deactivateInvited(stores, id, externalId, options);
+  if (isDeactivated) await deactivateInvited(stores, { externalId, addresses }, options);
   const matches = await users.withExternalId(externalId, options);
   if (before === undefined || before.isUnaudited === true) {
     users.recordDeactivation(matches, true, options);
@@ -107,62 +118,97 @@ export async function setDeactivated(
   return matches.length;
 }
 
-/**
- * Returns the user IDs of those addresses that give access through an invitation or an address key. An address whose
- * holder has moved to single sign-on follows that holder's own account.
- */
-export async function idsWithAccessAt(
-  { users, apiKeys }: KeyStores,
+/** Returns the invited people and address keys at these addresses that have access. */
+export async function accessWithoutAccount(
+  stores: PeopleStores,
   addresses: readonly string[],
   options: WriteOptions,
-): Promise<readonly string[]> {
-  const ids = addresses.filter((address) => emailAddress.test(address)).map((address) => users.idOfAddress(address));
-  const [keys, found] = await Promise.all([apiKeys.listHeld(ids, options), users.findAll(ids, options)]);
-  const holderIds = new Set(keys.filter(isUnrevoked).map((key) => apiKeys.holderIdOf(key)));
-  const enabled = new Map(found.filter((user) => !user.disabled && !user.isDeactivated).map((user) => [user.id, user]));
-  return ids.filter((id) => (enabled.has(id) ? enabled.get(id)?.invited !== undefined : holderIds.has(id)));
+): Promise<Matches> {
+  const { people, keys } = withoutAccounts(stores, await matchesAt(stores, addresses, options));
+  return { people: people.filter(isEnabled), keys };
+}
+
+/** Stores which invited people a SCIM account stands for, before it loses the addresses that suggest them. */
+export async function rememberAccount(
+  stores: PeopleStores,
+  account: ScimAccount,
+  lostAddresses: readonly string[],
+  options: WriteOptions,
+): Promise<void> {
+  if (!stores.users.storesInvited) return;
+  const { people } = withoutAccounts(stores, await matchesAt(stores, lostAddresses, options));
+  // Moving a deactivated person to another account would reactivate them.
+  for (const person of people.filter(({ isDeactivated }) => !isDeactivated)) {
+    await storePerson(stores, person, options);
+    await setAccount(stores, person.id, account, options);
+  }
 }
 
 async function deactivateInvited(
   stores: UserStores,
-  id: string,
-  externalId: string,
+  { externalId, addresses }: Required<ScimAccount>,
   options: WriteOptions,
 ): Promise<void> {
-  const person = await findPerson(stores, id, options);
-  if (person !== undefined && (await storeIfPossible(stores, person, options)))
-    await stores.users.modify(id, options, (user = userNotFound(id)) =>
-      user.invited ? { ...user, invited: { ...user.invited, externalId } } : user,
-    );
-  await revokeAddressKeys(stores, { id }, options);
+  const { people, keys } = await accessWithoutAccount(stores, addresses, options);
+  for (const person of people) {
+    if (await storeIfPossible(stores, person, options)) await setAccount(stores, person.id, { externalId }, options);
+    await revokeKeys(stores, person.id, await keysOf(stores, person, options), options);
+  }
+  const otherKeys = keys.filter((key) => !people.some((person) => holds(stores, person, key)));
+  await Promise.all(otherKeys.map(async ({ id }) => stores.apiKeys.revoke(id, options)));
 }
 
-export async function deleteUser(stores: UserStores, user: User, options: WriteOptions): Promise<void> {
-  const { users, teams, sharedReports } = stores;
-  await disableUser(stores, user, options);
-  await sharedReports.revokePersonal(`${userPrefix}${user.id}`, options);
-  // The next person who is invited at this address gets the same ID, and must not join these teams.
-  if (user.id !== users.idOf(user))
-    for (const { name, members } of await teams.list(linearizable(options)))
-      if (members.includes(creatorIdOf(user))) await teams.setMember(name, creatorIdOf(user), false, options);
-  await users.delete(user.id, options);
+async function setAccount(
+  { users }: PeopleStores,
+  id: string,
+  { externalId, addresses = [] }: ScimAccount,
+  options: WriteOptions,
+): Promise<void> {
+  await users.modify(id, options, (user = userNotFound(id)) => {
+    if (user.invited === undefined) return user;
+    const known = users.storesIdentity ? withOtherAddresses(user, addresses) : user;
+    return { ...known, invited: { ...user.invited, externalId } };
+  });
+}
+
+/** Deletes a user whom `disableUser` has just disabled. */
+export async function deleteUser(stores: UserStores, { user, others }: Disabled, options: WriteOptions): Promise<void> {
+  const { users, teams } = stores;
+  await revokeReports(stores, user, options);
+  const allTeams = await teams.list(linearizable(options));
+  for (const entry of [...others.filter(({ isKeysOnly }) => isKeysOnly), user]) {
+    // A successor can get an address as their creator ID. Only the same account can get the ID of an account.
+    const ids = (await creatorIdsOf(stores, entry, options)).filter((id) => id !== `${userPrefix}${users.idOf(entry)}`);
+    for (const { name, members } of allTeams)
+      for (const id of ids.filter((one) => members.includes(one))) await teams.setMember(name, id, false, options);
+    await users.delete(entry.id, options);
+  }
 }
 
 /** Revokes a user's unused URL and all sessions, including those that their keys opened. */
-export async function signOutEverywhere(stores: UserStores, id: string, options: WriteOptions): Promise<void> {
-  const { users, sessions, apiKeys } = stores;
-  const stored = await users.find(id, linearizable(options));
-  const user = stored ?? (await requirePerson(stores, id, options));
-  if (stored !== undefined) await users.signOut(id, options);
-  await sessions.deleteAll(`${userPrefix}${id}`, options);
-  const keys = await Promise.all([apiKeys.listPersonal(id, options), keysOf(stores, user, options)]);
-  await Promise.all(keys.flat().map(async (key) => sessions.deleteAll(principalIdOf(key), options)));
+export async function signOutEverywhere(stores: UserStores, user: User, options: WriteOptions): Promise<void> {
+  if (user.isKeysOnly !== true) await stores.users.signOut(user.id, options);
+  await deleteSessions(stores, user, options);
+  const keys = await Promise.all([personalKeysOf(stores, user, options), keysToRevoke(stores, user, options)]);
+  await Promise.all(keys.flat().map(async (key) => stores.sessions.deleteAll(principalIdOf(key), options)));
+}
+
+export async function deleteSessions({ sessions }: UserStores, user: StoredUser, options: WriteOptions): Promise<void> {
+  await Promise.all(principalIdsOf(user).map(async (id) => sessions.deleteAll(id, options)));
+}
+
+export async function revokeReports(
+  { sharedReports }: KeyStores,
+  user: StoredUser,
+  options: WriteOptions,
+): Promise<void> {
+  for (const name of principalIdsOf(user)) await sharedReports.revokePersonal(name, options);
 }
 
 async function revokeAll(stores: UserStores, user: StoredUser, options: WriteOptions): Promise<void> {
   if (user.invited !== undefined) await stores.users.signOut(user.id, options);
   await revokeCredentials(stores, user, options);
-  await stores.sharedReports.revokePersonal(`${userPrefix}${user.id}`, options);
+  await revokeReports(stores, user, options);
 }
 
 /** Returns the address keys that it revoked. */
@@ -171,15 +217,20 @@ async function revokeCredentials(
   user: StoredUser,
   options: WriteOptions,
 ): Promise<readonly ApiKey[]> {
-  const { sessions, apiKeys } = stores;
-  await Promise.all([
-    sessions.deleteAll(`${userPrefix}${user.id}`, options),
-    deletePersonalKeys(apiKeys, user.id, options),
-  ]);
-  return revokeAddressKeys(stores, user, options);
+  await Promise.all([deleteSessions(stores, user, options), deletePersonalKeys(stores, user, options)]);
+  return revokeKeys(stores, user.id, await keysToRevoke(stores, user, options), options);
 }
 
-export async function deletePersonalKeys(apiKeys: ApiKeys, userId: string, options: WriteOptions): Promise<void> {
-  const keys = await apiKeys.listPersonal(userId, options);
-  await Promise.all(keys.map(async (key) => apiKeys.delete(key.id, options)));
+async function keysToRevoke(stores: PeopleStores, user: StoredUser, options: WriteOptions): Promise<readonly ApiKey[]> {
+  const [own, { keys }] = await Promise.all([keysOf(stores, user, options), offboardedWith(stores, user, options)]);
+  return distinct([...own, ...keys]);
+}
+
+export async function deletePersonalKeys(
+  stores: PeopleStores,
+  user: Pick<User, 'id' | 'formerIds'>,
+  options: WriteOptions,
+): Promise<void> {
+  const keys = await personalKeysOf(stores, user, options);
+  await Promise.all(keys.map(async (key) => stores.apiKeys.delete(key.id, options)));
 }

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// The stored form of a user. `invited`, `creatorId` and `revokedKeyIds` are written from feature level 8.
+// The stored form of a user. `invited`, `creatorId` and `revokedKeyIds` are written from feature level 8, and the fields
+// after them from level 9.
 import { roles } from '@shortlink/common/roles.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { hasFields, isCount, isFlag, isListOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import { creatorIdOf, emailAddress, normalAddress, userPrefix } from '@shortlink/common/user-ids.ts';
 import type { Profile } from './user-policy.ts';
 
 /** A single-use URL. See invitations.ts. */
@@ -27,7 +29,7 @@ export interface Invited {
   readonly sessionEpoch: string;
   /** The names of the latest administrators who created an invitation. */
   readonly invitedBy: readonly string[];
-  /** The SCIM account that has deactivated the user's address. */
+  /** The SCIM account that has deactivated or changed the user's address. */
   readonly externalId?: string | undefined;
   readonly invitation?: Invitation | undefined;
 }
@@ -40,10 +42,25 @@ export interface StoredUser extends Profile {
   readonly lastSignInAtMs: number;
   /** Set until the first single sign-on. `issuer` and `subject` are empty until then. */
   readonly invited?: Invited | undefined;
-  /** The creator ID of the address keys with which the user began. */
+  /** The owner ID, if it is the address that the user's first key had or their invitation adopted. */
   readonly creatorId?: string | undefined;
   /** The address keys that offboarding has revoked. Their audit events outlast their records. */
   readonly revokedKeyIds?: readonly string[] | undefined;
+  /** Set if a verified sign-in or a merge has confirmed `email`. */
+  readonly isEmailConfirmed?: boolean | undefined;
+  /** Further addresses under which the person has been known. They only suggest a match. */
+  readonly otherAddresses?: readonly string[] | undefined;
+  /** The IDs of the users who were merged into this one. Their keys and sessions are this user's. */
+  readonly formerIds?: readonly string[] | undefined;
+  readonly formerCreatorIds?: readonly string[] | undefined;
+  /** The provider accounts that sign in as this user, besides that of the profile. See `Users.idOf`. */
+  readonly accountIds?: readonly string[] | undefined;
+  /** The source of a merge into this user, until everything has moved. */
+  readonly unfinishedMerge?: string | undefined;
+  /** Set by the first write of a merge, which reserves this user for that one. */
+  readonly mergedInto?: string | undefined;
+  /** Marks what remains of a deleted or merged user. It has no profile, and keeps the ID from being reused. */
+  readonly isTombstone?: boolean | undefined;
 }
 
 const isInvitation = hasFields<Invitation>({
@@ -78,4 +95,86 @@ export const isUser = hasFields<StoredUser>({
   invited: isOptional(isInvited),
   creatorId: isOptional(isText),
   revokedKeyIds: isOptional(isListOf(isText)),
+  isEmailConfirmed: isOptional(isFlag),
+  otherAddresses: isOptional(isListOf(isText)),
+  formerIds: isOptional(isListOf(isText)),
+  formerCreatorIds: isOptional(isListOf(isText)),
+  accountIds: isOptional(isListOf(isText)),
+  unfinishedMerge: isOptional(isText),
+  mergedInto: isOptional(isText),
+  isTombstone: isOptional(isFlag),
 });
+
+const otherAddressesMax = 20;
+/** Bounds the record, and the reads that follow a chain of tombstones. */
+export const formerIdsMax = 20;
+
+/** The profile fields of a user who has no account at a provider. */
+export const noAccount = { issuer: '', subject: '', objectId: undefined, isEmailUnverified: undefined, groups: [] };
+
+export function tombstone(id: string, mergedInto?: string): StoredUser {
+  return {
+    ...noAccount,
+    id,
+    name: '',
+    disabled: true,
+    createdAtMs: 0,
+    lastSignInAtMs: 0,
+    isTombstone: true,
+    mergedInto,
+  };
+}
+
+export function isMerged<T extends StoredUser>(user: T | undefined): user is T & { readonly mergedInto: string } {
+  return user?.isTombstone === true && user.mergedInto !== undefined;
+}
+
+/** Checks where the tombstones of an ID lead. A user who was deleted and has signed in again has no former IDs. */
+export function ifKnownAs<T extends StoredUser>(id: string, user: T | undefined): T | undefined {
+  return user !== undefined && user.isTombstone !== true && idsOf(user).includes(id) ? user : undefined;
+}
+
+export function idsOf({ id, formerIds = [] }: Pick<StoredUser, 'id' | 'formerIds'>): readonly string[] {
+  return [id, ...formerIds];
+}
+
+/** Returns `user:ID` for the current ID and each former one. */
+export function principalIdsOf(user: Pick<StoredUser, 'id' | 'formerIds'>): readonly string[] {
+  return idsOf(user).map((id) => `${userPrefix}${id}`);
+}
+
+/** Returns the current owner ID, followed by the former ones. */
+export function ownerIdsOf(user: StoredUser): readonly string[] {
+  return union([creatorIdOf(user)], user.formerCreatorIds);
+}
+
+/** Returns the normal form of a text that is an email address. */
+export function addressIn(text: string | undefined): string | undefined {
+  return text !== undefined && emailAddress.test(text) ? normalAddress(text) : undefined;
+}
+
+export function addressesOf(user: StoredUser): readonly string[] {
+  return union([user.email, ...ownerIdsOf(user)].map(addressIn), user.otherAddresses);
+}
+
+export function withOtherAddresses(user: StoredUser, addresses: readonly (string | undefined)[]): StoredUser {
+  return { ...user, otherAddresses: union(user.otherAddresses, addresses.map(addressIn)).slice(-otherAddressesMax) };
+}
+
+/** Both IDs are indexed, because `oidc.scimClaim` can change. */
+export function indexKeysOf(user: StoredUser): readonly string[] {
+  const { subject, objectId, email, invited, accountIds, isTombstone } = user;
+  if (isTombstone === true) return [];
+  const values = Object.entries({
+    subject: [invited ? invited.externalId : subject],
+    objectId: [objectId],
+    email: [email?.toLowerCase(), ...addressesOf(user)],
+    account: accountIds,
+  });
+  return values.flatMap(([name, list]) => union(list).map((value) => `${name}:${value}`));
+}
+
+/** Returns the distinct texts of these lists, in order. */
+export function union(...lists: readonly (readonly (string | undefined)[] | undefined)[]): readonly string[] {
+  return [...new Set(lists.flat())].filter((text) => text !== undefined);
+}

@@ -1,30 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores people. Each single sign-on replaces the user's profile, and their role follows from their groups and this
-// node's options. An invited user has a stored role instead. Their ID is derived from their address, so concurrent
-// invitations cannot create two users, and they keep that ID when they move to single sign-on.
+// node's options. An invited user has a stored role instead. A deleted or merged user leaves a tombstone, which only
+// this file sees: a lookup by ID follows it to the user who absorbed it, and lists omit it.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
+import { personLevel } from '@shortlink/common/levels.ts';
 import type { Role } from '@shortlink/common/roles.ts';
-import { userPrefix } from '@shortlink/common/user-ids.ts';
+import { bareIssuer } from '@shortlink/common/user-ids.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
-import { missingFrom } from '../events/event-details.ts';
 import type { EventService } from '../events/events.ts';
 import { IndexedRecords } from '../records/indexed-records.ts';
 import { jsonRecords } from '../records/json-records.ts';
 import type { StoredRecord } from '../records/records.ts';
+import { linearizable } from '../shared/dependencies.ts';
 import type { Caller, QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { Deactivations } from './deactivations.ts';
 import { RecordCache } from './record-cache.ts';
 import { derivedUserId, newId } from './secrets.ts';
+import { userEvent } from './user-event.ts';
 import { externalIdOf, keysValidUntilMs, roleOf } from './user-policy.ts';
-import type { Profile, UserPolicy } from './user-policy.ts';
-import { isUser } from './user-record.ts';
+import type { Profile, SignInProfile, UserPolicy } from './user-policy.ts';
+import {
+  addressesOf,
+  addressIn,
+  formerIdsMax,
+  idsOf,
+  ifKnownAs,
+  indexKeysOf,
+  isMerged,
+  isUser,
+  noAccount,
+  tombstone,
+} from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
 
 export interface User extends StoredUser {
   /** Set by the provider through SCIM, independently of `disabled`, which administrators set. */
   readonly isDeactivated: boolean;
+  /** Set for the holder of an address key who has no record yet. */
+  readonly isKeysOnly?: true;
 }
 
 export interface AddressHolder {
@@ -52,7 +67,7 @@ export class Users {
     this.#events = events;
     this.#dependencies = dependencies;
     this.#policy = policy;
-    this.#store = new IndexedRecords(dependencies, jsonRecords('user', isUser), keysOf);
+    this.#store = new IndexedRecords(dependencies, jsonRecords('user', isUser), indexKeysOf);
     this.deactivations = new Deactivations(dependencies, policy.issuer);
     this.#cache = new RecordCache({ get: async (id, options) => this.#get(id, options) }, dependencies.clock);
   }
@@ -66,27 +81,50 @@ export class Users {
     return levelOf(this.#dependencies.shards.map()) >= features.invitations.level;
   }
 
+  /** Whether the feature level allows tombstones, former IDs and the holders of keys. */
+  get storesIdentity(): boolean {
+    return levelOf(this.#dependencies.shards.map()) >= personLevel;
+  }
+
   async requireLevel(options: WriteOptions): Promise<void> {
     await requireLevel(this.#dependencies, features.users, options);
   }
 
+  /** Identifies an account of a provider. It is also the ID of a user who began with that account. */
   idOf({ issuer, subject }: Profile): string {
     return derivedUserId(this.#dependencies, subject, issuer);
   }
 
-  idOfAddress(address: string): string {
-    return derivedUserId(this.#dependencies, address);
+  /** The people who successively begin at an address get these IDs. Below feature level 9, all get generation 0. */
+  idOfAddress(address: string, generation = 0): string {
+    return derivedUserId(this.#dependencies, address, generation === 0 ? '' : String(generation));
+  }
+
+  /** Whether a user has or had this ID. */
+  async isTaken(id: string, options: WriteOptions): Promise<boolean> {
+    return (await this.#store.get(id, linearizable(options))) !== undefined;
+  }
+
+  /** Returns the user's address, if an administrator entered it or a provider verified it. */
+  confirmedAddressOf({ id, email, invited, isEmailConfirmed }: StoredUser): string | undefined {
+    const address = addressIn(email);
+    if (address === undefined) return undefined;
+    // Release 0.7 stored no flag, but kept an invited user's ID only after a verified sign-in.
+    return invited !== undefined || isEmailConfirmed === true || id === this.idOfAddress(address) ? address : undefined;
+  }
+
+  /** Whether the user's account is at a provider that is no longer configured. */
+  isProviderGone({ invited, issuer }: StoredUser): boolean {
+    return invited === undefined && bareIssuer(issuer) !== bareIssuer(this.#policy.issuer);
   }
 
   /** Returns an invited user who is not stored yet. */
-  newInvited(email: string, name: string, role: Role): User {
+  newInvited(id: string, email: string, name: string, role: Role): User {
     return {
-      id: this.idOfAddress(email),
-      issuer: '',
-      subject: '',
+      ...noAccount,
+      id,
       name,
       email,
-      groups: [],
       disabled: false,
       isDeactivated: false,
       createdAtMs: Math.floor(this.#dependencies.clock.nowMs()),
@@ -106,20 +144,36 @@ export class Users {
   }
 
   async isDeactivated(profile: Person, options: WriteOptions): Promise<boolean> {
-    return this.deactivations.has(this.#externalIdOf(profile), options);
+    return this.deactivations.has(this.externalIdOf(profile), options);
   }
 
   /** Returns the users with this SCIM `externalId`. Entra ID gives a person another subject for each client ID. */
   async withExternalId(externalId: string, options: WriteOptions): Promise<readonly StoredUser[]> {
     const records = await this.#store.find([`subject:${externalId}`, `objectId:${externalId}`], options);
-    return records.map(({ value }) => value).filter((user) => this.#externalIdOf(user) === externalId);
+    return records.map(({ value }) => value).filter((user) => this.externalIdOf(user) === externalId);
+  }
+
+  /** Returns the users who are known under one of these addresses, which are in normal form. */
+  async knownAs(addresses: readonly string[], options: WriteOptions): Promise<readonly User[]> {
+    const records = await this.#store.find(
+      addresses.map((address) => `email:${address}`),
+      options,
+    );
+    // Release 0.7 did not index the address with which a user began.
+    const ids = [...records.map(({ id }) => id), ...addresses.map((address) => this.idOfAddress(address))];
+    const wanted = new Set(addresses);
+    return (await this.findAll(ids, options)).filter((user) => addressesOf(user).some((one) => wanted.has(one)));
   }
 
   /** Returns a user of the current provider with this lower-case address, unless it is reported as unverified. */
   async providerUserAt(address: string, options: WriteOptions): Promise<StoredUser | undefined> {
     const users = (await this.#store.find([`email:${address}`], options)).map(({ value }) => value);
     return users.find(
-      (user) => !user.invited && user.isEmailUnverified !== true && this.#externalIdOf(user) !== undefined,
+      (user) =>
+        addressIn(user.email) === address &&
+        !user.invited &&
+        user.isEmailUnverified !== true &&
+        this.externalIdOf(user) !== undefined,
     );
   }
 
@@ -130,7 +184,7 @@ export class Users {
       options,
     );
     return records.flatMap(({ id, value }) => {
-      const externalId = value.invited ? undefined : this.#externalIdOf(value);
+      const externalId = value.invited ? undefined : this.externalIdOf(value);
       const address = value.email?.toLowerCase();
       return value.disabled || externalId === undefined || address === undefined ? [] : { id, externalId, address };
     });
@@ -142,30 +196,49 @@ export class Users {
       this.#recordChange({ ...user, isDeactivated: !isDeactivated }, { ...user, isDeactivated }, actor);
   }
 
-  /** Returns the ID of the user who has signed in with this account of the provider. */
-  async knownIdOf(profile: Profile, { deadlineMs }: WriteOptions): Promise<string | undefined> {
-    const own = await this.#store.get(this.idOf(profile), { deadlineMs, consistency: 'linearizable' });
-    if (own !== undefined || !this.storesInvited) return own?.id;
-    const records = await this.#store.find([`subject:${profile.subject}`], { deadlineMs });
-    return records.find(({ value }) => this.idOf(value) === this.idOf(profile))?.id;
+  /** Returns the user as whom this account of the provider signs in. */
+  async withAccount(profile: Profile, options: WriteOptions): Promise<User | undefined> {
+    const accountId = this.idOf(profile);
+    const own = await this.find(accountId, linearizable(options));
+    if (own !== undefined || !this.storesInvited) return own;
+    const records = await this.#store.find([`subject:${profile.subject}`, `account:${accountId}`], options);
+    const found = records.find(({ value }) => this.accountIdsOf(value).includes(accountId));
+    return found && this.find(found.id, linearizable(options));
   }
 
-  /** Creates or updates a user at single sign-on. A disabled user is returned unchanged. */
-  async record(profile: Profile, options: WriteOptions, id = this.idOf(profile)): Promise<User> {
+  accountIdsOf(user: StoredUser): readonly string[] {
+    return [...(user.accountIds ?? []), ...(user.invited ? [] : [this.idOf(user)])];
+  }
+
+  /** Creates a user at single sign-on, or updates the one with `knownId`. A disabled user is returned unchanged. */
+  async record({ verifiedAddress, ...profile }: SignInProfile, options: WriteOptions, knownId?: string): Promise<User> {
     if (profile.objectId !== undefined) await requireLevel(this.#dependencies, features.scimClaim, options);
     const nowMs = this.#dependencies.clock.nowMs();
+    const id = knownId ?? this.idOf(profile);
+    const address = addressIn(profile.email);
     return this.modify(id, options, (user) => {
       if (user?.disabled === true) return user;
-      if (user !== undefined && user.invited === undefined && this.idOf(user) !== this.idOf(profile))
+      if (user === undefined && knownId !== undefined)
+        throw new ServiceError('conflict', 'your user has just been merged or deleted; sign in again');
+      if (user !== undefined && user.invited === undefined && !this.accountIdsOf(user).includes(this.idOf(profile)))
         throw new ServiceError('conflict', 'another account has just signed in with the same address');
-      const { createdAtMs = nowMs, creatorId, revokedKeyIds } = user ?? {};
-      return { ...profile, id, disabled: false, createdAtMs, lastSignInAtMs: nowMs, creatorId, revokedKeyIds };
+      const isConfirmed =
+        address !== undefined && [verifiedAddress, user && this.confirmedAddressOf(user)].includes(address);
+      return {
+        ...(user ?? { id, disabled: false, createdAtMs: nowMs }),
+        ...noAccount,
+        ...profile,
+        email: profile.email,
+        isEmailConfirmed: (isConfirmed && this.storesIdentity) || undefined,
+        invited: undefined,
+        lastSignInAtMs: nowMs,
+      };
     });
   }
 
   /** Stores a user unless they exist, and returns the stored one. */
   async add(person: User, options: WriteOptions): Promise<User> {
-    const { isDeactivated: _, ...user } = person;
+    const { isDeactivated: _, isKeysOnly: __, ...user } = person;
     await requireLevel(this.#dependencies, features.invitations, options);
     return this.modify(user.id, options, (existing) => existing ?? user);
   }
@@ -181,48 +254,80 @@ export class Users {
     await this.modify(id, options, (user = userNotFound(id)) => this.#signedOut(user));
   }
 
-  async allInvited(options: WriteOptions): Promise<readonly StoredUser[]> {
-    return (await this.#store.all(options)).map(({ value }) => value).filter(({ invited }) => invited !== undefined);
+  /** Returns all users in ID order. */
+  async all(options: WriteOptions): Promise<readonly User[]> {
+    return this.#listed(await this.#store.all(options), options);
   }
 
-  async delete(id: string, { deadlineMs, actor }: WriteOptions): Promise<void> {
-    await this.#store.delete(id, { deadlineMs, actor });
-    this.#cache.set(id, undefined);
-  }
-
-  async find(id: string, options: QueryOptions): Promise<User | undefined> {
-    return (await this.#get(id, options))?.value;
-  }
-
-  /** Returns those of these users that exist. */
-  async findAll(ids: readonly string[], { deadlineMs }: WriteOptions): Promise<readonly User[]> {
-    const options = { deadlineMs, consistency: 'linearizable' } as const;
-    const stored =
-      ids.length > pointReadsMax ? new Set((await this.#store.all(options)).map(({ id }) => id)) : undefined;
-    const found = await Promise.all(
-      ids.filter((id) => stored?.has(id) ?? true).map(async (id) => this.find(id, options)),
+  /** Removes a user's profile, and returns it as it was last stored. */
+  async delete(id: string, { deadlineMs, actor }: WriteOptions, mergedInto?: string): Promise<StoredUser | undefined> {
+    if (!this.storesIdentity) {
+      await this.#store.delete(id, { deadlineMs, actor });
+      this.#cache.set(id, undefined);
+      return undefined;
+    }
+    const { previous, value, revision } = await this.#store.update(
+      id,
+      (record) => (record?.value.isTombstone === true ? record.value : tombstone(id, mergedInto)),
+      { deadlineMs, actor },
     );
-    return found.filter((user) => user !== undefined);
+    this.#cache.set(id, { id, value: { ...value, isDeactivated: false }, revision, expiresAtMs: undefined });
+    return previous === value ? undefined : previous;
+  }
+
+  /** Returns the user who has this ID, or has absorbed it. */
+  async find(id: string, options: QueryOptions): Promise<User | undefined> {
+    let user = (await this.#get(id, options))?.value;
+    for (let hops = 0; isMerged(user) && hops < formerIdsMax; hops++)
+      user = (await this.#get(user.mergedInto, options))?.value;
+    return ifKnownAs(id, user);
+  }
+
+  /** Returns each of these users that exists, once. */
+  async findAll(ids: readonly string[], options: WriteOptions): Promise<readonly User[]> {
+    const wanted = new Set(ids);
+    if (wanted.size > pointReadsMax)
+      return (await this.all(options)).filter((user) => idsOf(user).some((id) => wanted.has(id)));
+    const found = await Promise.all([...wanted].map(async (id) => this.find(id, linearizable(options))));
+    return distinct(found.filter((user) => user !== undefined));
   }
 
   /** Lists users in ID order. */
   async list(
-    query: { readonly after: string | undefined; readonly limit: number },
+    { after, limit }: { readonly after: string | undefined; readonly limit: number },
     options: QueryOptions,
   ): Promise<{ readonly users: readonly User[]; readonly next: string | undefined }> {
-    const { records, next } = await this.#store.list(query, options);
-    const has = await this.deactivations.loadAll(options);
-    const users = records.map(({ value }) => ({ ...value, isDeactivated: has(this.#externalIdOf(value)) }));
-    return { users, next };
+    const records: StoredRecord<StoredUser>[] = [];
+    let next = after;
+    do {
+      const page = await this.#store.list({ after: next, limit: limit - records.length }, options);
+      records.push(...page.records.filter(({ value }) => value.isTombstone !== true));
+      next = page.next;
+    } while (next !== undefined && records.length < limit);
+    return { users: await this.#listed(records, options), next };
   }
 
   /** Loads a user into the cache. Call it before `peek`. @throws ServiceError unavailable */
-  async load(id: string): Promise<void> {
-    await this.#cache.load(id);
+  async load(id: string, how: 'load' | 'reload' = 'load'): Promise<void> {
+    await this.#cache[how](id);
+    let user = this.#cache.peek(id)?.value;
+    for (let hops = 0; isMerged(user) && hops < formerIdsMax; hops++) {
+      await this.#cache[how](user.mergedInto);
+      user = this.#cache.peek(user.mergedInto)?.value;
+    }
   }
 
   peek(id: string): User | undefined {
-    return this.#cache.peek(id)?.value;
+    let user = this.#cache.peek(id)?.value;
+    for (let hops = 0; isMerged(user) && hops < formerIdsMax; hops++) user = this.#cache.peek(user.mergedInto)?.value;
+    return ifKnownAs(id, user);
+  }
+
+  async #listed(records: readonly StoredRecord<StoredUser>[], options: WriteOptions): Promise<readonly User[]> {
+    const has = await this.deactivations.loadAll(options);
+    return records
+      .filter(({ value }) => value.isTombstone !== true)
+      .map(({ value }) => ({ ...value, isDeactivated: has(this.externalIdOf(value)) }));
   }
 
   async #get(id: string, options: QueryOptions): Promise<StoredRecord<User> | undefined> {
@@ -240,7 +345,10 @@ export class Users {
     await this.requireLevel({ deadlineMs });
     let isDeactivated = false;
     const changeRecord = async (record: StoredRecord<StoredUser> | undefined): Promise<StoredUser> => {
-      const changed = change(record?.value);
+      const isTombstone = record?.value.isTombstone === true;
+      const changed = change(isTombstone ? undefined : record?.value);
+      // Only the account from which an ID is derived can get it back.
+      if (isTombstone && this.idOf(changed) !== id) userNotFound(id);
       // Read this before the write, so that a failure cannot lose the audit event.
       isDeactivated = await this.isDeactivated(changed, { deadlineMs });
       return changed;
@@ -249,11 +357,12 @@ export class Users {
     const user = { ...value, isDeactivated };
     if (value === previous) return user;
     this.#cache.set(id, { id, value: user, revision, expiresAtMs: undefined });
-    this.#recordChange(previous && { ...previous, isDeactivated }, user, actor);
+    this.#recordChange(previous && !previous.isTombstone ? { ...previous, isDeactivated } : undefined, user, actor);
     return user;
   }
 
-  #externalIdOf(person: Person): string | undefined {
+  /** Returns the ID under which SCIM deactivates the person. */
+  externalIdOf(person: Person): string | undefined {
     return person.invited ? person.invited.externalId : externalIdOf(this.#policy, person);
   }
 
@@ -262,35 +371,14 @@ export class Users {
     return { ...user, invited: { ...user.invited, sessionEpoch: newId(this.#dependencies), invitation: undefined } };
   }
 
-  /** Records a change to a user's access or identity in the audit log. */
   #recordChange(before: User | undefined, after: User, actor: Caller | undefined): void {
-    const [previousRole, role] = [before, after].map(
-      (user) => (user?.disabled === false && !user.isDeactivated && this.roleOf(user)) || 'none',
-    );
-    const addedGroups = missingFrom(before?.groups, after.groups);
-    const removedGroups = missingFrom(after.groups, before?.groups);
-    const isSame = (['name', 'email', 'issuer', 'disabled', 'isDeactivated'] as const).every(
-      (field) => before?.[field] === after[field],
-    );
-    if (isSame && previousRole === role && addedGroups.length + removedGroups.length === 0) return;
-    const { id, name, email } = after;
-    const subject = `${userPrefix}${id}`;
-    const previousName = before?.name === name ? undefined : before?.name;
-    const movedToSingleSignOn = before?.invited && !after.invited ? true : undefined;
-    const details = { role, previousRole, addedGroups, removedGroups, name, previousName, email, movedToSingleSignOn };
-    const by = { actor: actor?.name, credential: actor?.credential };
-    this.#events?.record({ type: 'user.changed', ...by, subject, target: subject, outcome: 'ok', details });
+    const event = userEvent(before, after, (user) => this.roleOf(user));
+    if (event !== undefined) this.#events?.record({ ...event, actor: actor?.name, credential: actor?.credential });
   }
 }
 
-/** Both IDs are indexed, because `oidc.scimClaim` can change. */
-function keysOf({ subject, objectId, email, invited }: StoredUser): readonly string[] {
-  const values = Object.entries({
-    subject: invited ? invited.externalId : subject,
-    objectId,
-    email: email?.toLowerCase(),
-  });
-  return values.flatMap(([name, value]) => (value === undefined ? [] : `${name}:${value}`));
+export function distinct<T extends { readonly id: string }>(items: readonly T[]): readonly T[] {
+  return [...new Map(items.map((item) => [item.id, item])).values()];
 }
 
 export function userNotFound(id: string): never {

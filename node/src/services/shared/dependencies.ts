@@ -22,6 +22,13 @@ export interface ServiceDependencies {
   readonly streamMaxBytes?: number | undefined;
 }
 
+/** Decides which people a client can name as an owner. */
+export interface Viewer {
+  /** Whether the caller may list people. Other callers can name only themselves by address. */
+  readonly seesPeople: boolean;
+  readonly userId?: string | undefined;
+}
+
 /** The client that requests a write. */
 export interface Caller {
   /** The name of the client's token, which is recorded in the log. */
@@ -46,6 +53,8 @@ export interface Caller {
   /** The creator ID of the person behind the credential, even if it is bound to a team. */
   readonly personCreatorId?: string | undefined;
   readonly isAdmin?: boolean | undefined;
+  /** Set if the client may read all links. The grants of other clients name exact creator IDs. */
+  readonly viewer?: Viewer | undefined;
   /** Set if the request waits for more replicas than a quorum. Each write adds its shard to this set. */
   readonly writtenShards?: Set<ShardId> | undefined;
   /** Set by `trackingWrites`. */

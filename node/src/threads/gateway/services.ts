@@ -56,6 +56,7 @@ import { retentionOf } from '../../services/links/fields/link-retention.ts';
 import { newLinksService } from '../../services/links/links.ts';
 import type { LinksService } from '../../services/links/links.ts';
 import { ExpiryJanitor } from '../../services/links/retention/expiry-janitor.ts';
+import { Owners } from '../../services/owners/owners.ts';
 import { Presets } from '../../services/presets/presets.ts';
 import { newIndexRouter } from '../../services/search/index-router.ts';
 import type { IndexLocations } from '../../services/search/index-router.ts';
@@ -113,6 +114,7 @@ export interface Services extends WebhookServices {
   readonly apiKeys: ApiKeys;
   readonly sessions: Sessions;
   readonly users: Users;
+  readonly owners: Owners;
   readonly invitations: Invitations;
   readonly scimUsers: ScimUsers;
   readonly scimGroups: ScimGroups;
@@ -215,13 +217,11 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     links,
     ...clicks,
     search,
-    ...accessServices(dependencies, config, events, clicks.sharedReports),
+    ...accessServices(dependencies, config, events, { ...clicks, links, search, policy }),
     kv: newKvService(dependencies),
     events,
     failedSignIns: new FailedSignIns(events, systemTimers, config.node.name),
     titles: titlesOf(config.links, policy),
-    domains: new DomainService({ ...dependencies, search }, policy.destinations, config.links.publicUrl),
-    bans: newBanService({ ...dependencies, policy }),
     importExport: newImportExportService({ ...dependencies, search }, policy),
     changes: newChangeService(dependencies, policy),
     counts,
@@ -261,7 +261,12 @@ function accessServices(
   dependencies: ServiceDependencies,
   config: Config,
   events: EventService,
-  sharedReports: SharedReports,
+  {
+    sharedReports,
+    links,
+    search,
+    policy,
+  }: Pick<Services, 'sharedReports' | 'links' | 'search'> & { readonly policy: LinkPolicy },
 ) {
   const stores = {
     apiKeys: new ApiKeys(dependencies),
@@ -270,8 +275,17 @@ function accessServices(
     teams: new Teams(dependencies),
     presets: new Presets(dependencies),
     scimGroups: new ScimGroups(dependencies),
+    domains: new DomainService({ ...dependencies, search }, policy.destinations, config.links.publicUrl),
+    bans: newBanService({ ...dependencies, policy }),
   };
   const managedKeys = new ManagedKeys(dependencies, stores.apiKeys);
   const invitations = new Invitations(dependencies, { ...stores, sharedReports });
-  return { ...stores, managedKeys, invitations, scimUsers: new ScimUsers(dependencies, { ...stores, sharedReports }) };
+  const owners = new Owners({ ...dependencies, ...stores, sharedReports, links });
+  return {
+    ...stores,
+    managedKeys,
+    owners,
+    invitations,
+    scimUsers: new ScimUsers(dependencies, { ...stores, sharedReports }),
+  };
 }

@@ -212,6 +212,6 @@ test.each([false, true])('deleting warns only if the node left an address key (%
   await run('api-key create Ann --role editor --creator-id Ann@example.com');
   const { id } = await signedIn(api, 'ann', ['members']);
   // Release 0.6 does not look for these keys.
-  if (isLeft) vi.spyOn(api.apiKeys, 'listHeld').mockResolvedValue([]);
+  if (isLeft) for (const list of ['listHeld', 'listAt'] as const) vi.spyOn(api.apiKeys, list).mockResolvedValue([]);
   expect((await run(`user delete ${id}`)).err).toMatch(isLeft ? /API keys of ann@example.com .* Ann/ : /^$/);
 });

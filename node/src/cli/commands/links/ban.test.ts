@@ -133,7 +133,7 @@ test.each(['user invite', 'api-key create Eve --role member --creator-id'])(
   'the ban of an account that only claims an address names the entry from "%s", without banning it',
   async (add) => {
     await run(`${add} eve@example.com`);
-    const other = add === 'user invite' ? `user:${api.users.idOfAddress('eve@example.com')}` : 'eve@example.com';
+    const other = add === 'user invite' ? `user:${api.users.idOfAddress('eve@example.com', 1)}` : 'eve@example.com';
     const { id } = await signedIn(api, 'eve', ['editors']);
     for (const flag of ['--dry-run', '--keep-links'])
       expect((await run(`ban add owner user:${id} ${flag}`)).err).toContain(`does not cover ${other},`);

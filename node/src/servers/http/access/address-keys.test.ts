@@ -29,7 +29,7 @@ test.each(['an invitation', 'single sign-on'])(
 );
 
 test('a new role applies to the keys, without promoting a lesser one', async () => {
-  const { api, admin, addPerson, using, id } = await startPeople();
+  const { api, admin, addPerson, using, earlierId: id } = await startPeople();
   api.shards.level = 7;
   const main = using(await addPerson('editor'));
   api.shards.level = 8;
@@ -38,7 +38,36 @@ test('a new role applies to the keys, without promoting a lesser one', async () 
   expect(await rolesOf(main, dashboard)).toEqual(['admin', 'viewer']);
   expect(await statusOf(main.deleteUser({ id }))).toBe(412);
   await admin.updateUser({ id, body: { role: 'member' } });
-  expect(await rolesOf(main, dashboard)).toEqual(['member', 'member']);
+  expect(await rolesOf(main, dashboard)).toEqual(['member', 'custom']);
+  expect(await statusOf(dashboard.createLink(link))).toBe(403);
+  expect(await statusOf(dashboard.listLinks({ creatorId: email }))).toBe(200);
+  expect(await statusOf(dashboard.listLinks({ creatorId: 'bob' }))).toBe(403);
+});
+
+test('a lesser key is not promoted after its holder has had its role, and every changed key is named', async () => {
+  const { admin, addPerson, using, id } = await startPeople();
+  const main = await addPerson('editor');
+  const dashboard = await addPerson('viewer');
+  for (const role of ['viewer', 'admin'] as const)
+    expect((await admin.updateUser({ id, body: { role } })).changedKeys).toMatchObject([{ id: main.id, role }]);
+  expect(await rolesOf(using(main), using(dashboard))).toEqual(['admin', 'viewer']);
+  expect((await admin.listEvents()).events.map(({ details }) => details)).toContainEqual({
+    role: 'admin',
+    changedKeys: [main.id],
+  });
+});
+
+test('the key of an application is not revoked with the person at its address', async () => {
+  const { admin, addPerson, using, id } = await startPeople();
+  const own = await addPerson();
+  const marked = await addPerson();
+  await admin.updateApiKey({ id: marked.id, body: { application: true } });
+  const created = await admin.createApiKey({
+    body: { name: 'news', role: 'member', creatorId: email, application: true },
+  });
+  const { integrations } = await admin.updateUser({ id, body: { disabled: true } });
+  expect(await rolesOf(using(own), using(marked), using(created))).toEqual([401, 'member', 'member']);
+  expect(integrations?.serviceKeys).toHaveLength(2);
 });
 
 test('pages list each stored or derived person once, and derived ones only on request', async () => {
@@ -76,7 +105,7 @@ test.each([
 );
 
 test.each([7, 8])('at level %i, neither disabling nor SCIM reports success while a key works', async (level) => {
-  const { api, admin, addPerson, using, id } = await startPeople();
+  const { api, admin, addPerson, using, earlierId: id } = await startPeople();
   api.shards.level = level;
   const key = using(await addPerson());
   const account = await api.scimUsers.create({ userName: 'ANN@example.com', externalId: 'ann' }, options);

@@ -7,6 +7,8 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { looksLikeUser } from '@shortlink/common/user-ids.ts';
 import { apiKeyPrefix } from '../../../services/access/api-keys.ts';
 import type { ApiKey, ApiKeys, NewApiKey } from '../../../services/access/api-keys.ts';
+import { holderIdFor } from '../../../services/access/people.ts';
+import type { PeopleStores } from '../../../services/access/people.ts';
 import { anonymousCreatorId } from '../../../services/links/fields/link-fields.ts';
 import type { Authenticator } from '../../auth/authenticator.ts';
 import { authenticationDisabled } from '../../auth/authorization.ts';
@@ -22,6 +24,8 @@ export function apiKeyJson(apiKeys: ApiKeys, key: ApiKey): Json<typeof apiKey> {
     grants: key.grants,
     creatorId: key.creatorId,
     userId: key.userId,
+    holderId: apiKeys.holderIdOf(key),
+    application: key.isApplication || undefined,
     status: apiKeys.statusOf(key),
     createdAt: formatTimestamp(key.createdAtMs),
     createdBy: key.createdBy,
@@ -33,14 +37,17 @@ export function apiKeyJson(apiKeys: ApiKeys, key: ApiKey): Json<typeof apiKey> {
   };
 }
 
-export function apiKeyHandlers(apiKeys: ApiKeys, authenticator: Authenticator): Handlers<typeof apiKeyOperations> {
+export function apiKeyHandlers(stores: PeopleStores, authenticator: Authenticator): Handlers<typeof apiKeyOperations> {
+  const { apiKeys } = stores;
   const toJson = (key: ApiKey): Json<typeof apiKey> => apiKeyJson(apiKeys, key);
   return {
     createApiKey: async ({ body }, { options, describeChange }) => {
       // Without this check, anyone could create an admin key while authentication is disabled, and the key would remain
       // valid after authentication is enabled.
       if (!authenticator.isConfigured) throw authenticationDisabled('API keys');
-      const { key, token } = await apiKeys.create(newKeyOf(body), options);
+      const request = newKeyOf(body);
+      const holderId = request.isApplication ? undefined : await holderIdFor(stores, request.creatorId, options);
+      const { key, token } = await apiKeys.create({ ...request, holderId }, options);
       describeKey(describeChange, key);
       return { ...toJson(key), token };
     },
@@ -49,9 +56,13 @@ export function apiKeyHandlers(apiKeys: ApiKeys, authenticator: Authenticator): 
       return { apiKeys: keys.map(toJson), nextCursor: next };
     },
     getApiKey: async ({ id }, { options }) => toJson(await apiKeys.get(id, options)),
-    updateApiKey: async ({ id, body: { expiresAt, requestsPerMinute } }, { options, describeChange }) => {
+    updateApiKey: async ({ id, body: { expiresAt, requestsPerMinute, application } }, { options, describeChange }) => {
       describeChange(`${apiKeyPrefix}${id}`);
-      const key = await apiKeys.update(id, { expiresAtMs: expiresAt, requestsPerMinute }, options);
+      const key = await apiKeys.update(
+        id,
+        { expiresAtMs: expiresAt, requestsPerMinute, isApplication: application },
+        options,
+      );
       describeKey(describeChange, key);
       return toJson(key);
     },
@@ -84,6 +95,7 @@ function newKeyOf(body: Json<typeof newApiKey>): NewApiKey {
     role: role ?? 'custom',
     grants,
     creatorId: creatorId ?? owner ?? name,
+    isApplication: body.application,
     expiresAtMs: expiresAt ?? undefined,
     requestsPerMinute,
   };

@@ -6,22 +6,40 @@ import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
 import type { Invitations } from '../../../services/access/invitations.ts';
+import { requirePerson } from '../../../services/access/people.ts';
 import { signOutEverywhere } from '../../../services/access/user-lifecycle.ts';
 import type { UserStores } from '../../../services/access/user-lifecycle.ts';
+import { principalIdsOf } from '../../../services/access/user-record.ts';
+import { remainingAccess, withdrawals } from '../../../services/offboarding/remaining-access.ts';
 import type { Context, Handlers } from '../request/handler.ts';
+import { setWarningHeader } from '../request/warning-header.ts';
 
 export function deviceHandlers(
   stores: UserStores & { readonly invitations: Invitations },
 ): Handlers<typeof deviceOperations> {
   const { sessions, invitations } = stores;
-  const signOut = async (id: string, { options, describeChange }: Context): Promise<void> => {
+  const signOut = async (id: string, context: Context): Promise<void> => {
+    const { options, describeChange } = context;
     describeChange(`${userPrefix}${id}`);
-    await signOutEverywhere(stores, id, options);
+    const user = await requirePerson(stores, id, options);
+    await signOutEverywhere(stores, user, options);
+    if (options.actor?.isAdmin !== true) return;
+    const remaining = await remainingAccess(stores, user, [withdrawals.sessions(user)], options);
+    setWarningHeader(
+      context,
+      remaining.map(({ message }) => message),
+    );
+  };
+  const sessionsOf = async (id: string, { options }: Context): ReturnType<typeof sessions.list> => {
+    const lists = principalIdsOf(stores.users.peek(id) ?? { id }).map(async (parentId) =>
+      sessions.list(parentId, options),
+    );
+    return (await Promise.all(lists)).flat();
   };
   return {
     listSessions: async (_input, context) => {
       const { userId, sessionId } = ownSession(context);
-      const records = await sessions.list(`${userPrefix}${userId}`, context.options);
+      const records = await sessionsOf(userId, context);
       // The classifier is large, and this thread rarely needs it.
       const { classifyUserAgent } = await import('../../../services/visitors/user-agent.ts');
       const listed = records.map(({ id, value: { userAgent = '', createdAtMs }, expiresAtMs }) => {
@@ -36,7 +54,7 @@ export function deviceHandlers(
       const { userId } = ownSession(context);
       const parentId = `${userPrefix}${userId}`;
       context.describeChange(parentId);
-      if (!(await sessions.list(parentId, context.options)).some((session) => session.id === id))
+      if (!(await sessionsOf(userId, context)).some((session) => session.id === id))
         throw new ServiceError('notFound', `you have no session ${id}`);
       await invitations.closeRetries(userId, context.options);
       await sessions.revoke(id, context.options);

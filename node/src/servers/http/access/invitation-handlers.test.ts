@@ -77,7 +77,9 @@ describe('an invitation', () => {
     expect(await statusOf(ann.updateUser({ id, body }))).toBe(412);
     await admin.updateUser({ id, body });
     expect(await statusOf(accept(kept))).toBe(404);
-    expect((await admin.getUserIntegrations({ id })).invitedUsers).toMatchObject([{ id: kept.userId }]);
+    expect((await admin.getUserIntegrations({ id })).invitedUsers).toMatchObject([{ id: kept.userId, pending: true }]);
+    const spare = await admin.getUser({ id: kept.userId });
+    expect([spare.invitationInvalid, spare.invitationExpiresAt]).toEqual([true, undefined]);
   });
 
   test('is rejected for wrong input, a taken address or a low feature level, without creating a user', async () => {
@@ -94,7 +96,7 @@ describe('an invitation', () => {
       await expect(admin.inviteUser({ body: { email, role: 'admin', ...change } })).rejects.toThrow(message);
     api.shards.level = 7;
     await expect(invite()).rejects.toThrow('invitations');
-    api.shards.level = 8;
+    api.shards.level = 9;
     expect(new Set(await Promise.all([statusOf(invite()), statusOf(invite('admin'))]))).toEqual(new Set([200, 409]));
   });
 

@@ -7,16 +7,22 @@ import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { invitationUrl } from '@shortlink/common/invitation-url.ts';
 import { userPrefix } from '@shortlink/common/user-ids.ts';
-import type { Invitations, IssuedInvitation } from '../../../services/access/invitations.ts';
+import type { FirstInvitation, Invitations, IssuedInvitation } from '../../../services/access/invitations.ts';
+import { describePerson } from '../../../services/access/people.ts';
+import type { PeopleStores } from '../../../services/access/people.ts';
 import type { Sessions } from '../../../services/access/sessions.ts';
 import type { FailedSignIns } from '../../../services/events/failed-sign-ins.ts';
+import type { Holdings } from '../../../services/owners/holdings.ts';
+import type { Owners } from '../../../services/owners/owners.ts';
 import type { Authenticator } from '../../auth/authenticator.ts';
 import { authenticationDisabled } from '../../auth/authorization.ts';
 import type { Context, Handlers } from '../request/handler.ts';
 import { ownSession } from './device-handlers.ts';
 import { requireSameOrigin, sessionCookie, sessionTokenOf } from './session-cookie.ts';
+import { adminTest, holdingsJson, unlessEmpty } from './user-json.ts';
 
-interface Services {
+interface Services extends PeopleStores {
+  readonly owners: Owners;
   readonly invitations: Invitations;
   readonly sessions: Sessions;
   readonly authenticator: Authenticator;
@@ -37,23 +43,36 @@ export function invitationHandlers(services: Services): Handlers<typeof invitati
     context.describeChange(`${userPrefix}${userId}`, { expiresAt });
     return { userId, token, url: apiUrl ? invitationUrl(apiUrl, token) : undefined, expiresAt };
   };
-  const isAdmin = async (id: string): Promise<boolean> =>
-    (await authenticator.issuersOf(id)).some(({ scope }) => scope === 'admin');
+  const isAdmin = adminTest(authenticator);
   const countFailure = (error: unknown): never => {
     if (error instanceof ServiceError && error.field === 'token') failedSignIns.add('invitation');
     throw error;
   };
   return {
-    inviteUser: async ({ body: { expiresAt, ...user } }, context) => {
+    inviteUser: async ({ body: { expiresAt, adopt, ...user } }, context) => {
       const terms = { issuerId: issuerIdOf(context), expiresAtMs: expiresAt };
-      const issued = await invitations.invite(user, terms, context.options);
-      context.describeChange(`${userPrefix}${issued.userId}`, { role: user.role, addedTeams: user.teams });
-      return respond(issued, context);
+      const adoptable = await services.owners.adoptableAt(user.email, context.options);
+      const adoptedId = adopt === true ? adoptable[0]?.creatorIds[0] : undefined;
+      const issued = await invitations.invite(
+        { ...user, adoptedId: adopt === false ? null : adoptedId },
+        terms,
+        context.options,
+      );
+      context.describeChange(`${userPrefix}${issued.userId}`, {
+        role: user.role,
+        addedTeams: user.teams,
+        creatorId: issued.creatorId,
+      });
+      return { ...respond(issued, context), ...adoptionJson(services, issued, adoptable) };
     },
-    createInvitation: async ({ id, body: { expiresAt } }, context) => {
+    getAdoptable: async ({ email }, { options }) => {
+      const [first] = await services.owners.adoptableAt(email, options);
+      return { adoptable: first && holdingsJson(services.apiKeys, first) };
+    },
+    createInvitation: async ({ id, body: { expiresAt, role } }, context) => {
       context.describeChange(`${userPrefix}${id}`);
       const terms = { issuerId: issuerIdOf(context), expiresAtMs: expiresAt };
-      return respond(await invitations.inviteAgain(id, terms, context.options), context);
+      return respond(await invitations.inviteAgain({ id, role }, terms, context.options), context);
     },
     addDevice: async (_input, context) => {
       const { userId, sessionId } = ownSession(context);
@@ -80,5 +99,26 @@ export function invitationHandlers(services: Services): Handlers<typeof invitati
         sessionCookie(session.token, session.ttlMs, message, headers.origin?.startsWith('https:')),
       );
     },
+  };
+}
+
+function adoptionJson(
+  { apiKeys }: Services,
+  { creatorId, duplicates }: FirstInvitation,
+  found: readonly Holdings[],
+): Pick<Json<typeof invitation>, 'adopted' | 'adoptable' | 'warnings'> {
+  const adopted = found.find(({ creatorIds }) => creatorIds[0] === creatorId);
+  const others = found.filter((one) => one !== adopted);
+  const warnings = [
+    ...others.map(
+      ({ creatorIds: [id] }) =>
+        `the links, teams and bans of the creator ID ${id} are not this person's; merge it into them if they should be`,
+    ),
+    ...duplicates.map((user) => `${describePerson(user)} has the same address; merge the two if they are one person`),
+  ];
+  return {
+    adopted: adopted && holdingsJson(apiKeys, adopted),
+    adoptable: others[0] && holdingsJson(apiKeys, others[0]),
+    warnings: unlessEmpty(warnings),
   };
 }

@@ -8,6 +8,7 @@ import { teamNameOf, teamPrefix } from '@shortlink/common/team-names.ts';
 import { userIdOf } from '@shortlink/common/user-ids.ts';
 import { apiKeyPrefix } from '../../../services/access/api-keys.ts';
 import type { ApiKey } from '../../../services/access/api-keys.ts';
+import { personalKeysOf } from '../../../services/access/people.ts';
 import { notMember } from '../../auth/authorization.ts';
 import type { StoredCredentials } from '../../auth/principal-resolver.ts';
 import type { Principal } from '../../auth/principals.ts';
@@ -15,13 +16,18 @@ import { describeKey } from '../../shared/describe-change.ts';
 import type { Context, Handlers } from '../request/handler.ts';
 import { apiKeyJson } from './api-key-handlers.ts';
 
-export function personalKeyHandlers({ apiKeys, teams }: StoredCredentials): Handlers<typeof personalKeyOperations> {
+export function personalKeyHandlers({
+  apiKeys,
+  teams,
+  users,
+}: StoredCredentials): Handlers<typeof personalKeyOperations> {
   const toJson = (key: ApiKey): Json<typeof personalKey> => {
     const { id, name, creatorId, status, createdAt, expiresAt, lastUsedAt } = apiKeyJson(apiKeys, key);
     return { id, name, creatorId, status, createdAt, expiresAt, lastUsedAt };
   };
   const visibleKeys = async ({ options, principal }: Context): Promise<readonly ApiKey[]> => {
-    const keys = await apiKeys.listPersonal(requireUser(principal), options);
+    const userId = requireUser(principal);
+    const keys = await personalKeysOf({ apiKeys, users }, users.peek(userId) ?? { id: userId }, options);
     // A key that is bound to a team is often shared with that team, so it must not reach its user's other keys.
     const isTeamBound = teamNameOf(principal?.memberId ?? principal?.creatorId ?? '') !== undefined;
     return isTeamBound ? keys.filter(({ id }) => `${apiKeyPrefix}${id}` === principal?.id) : keys;

@@ -11,9 +11,12 @@ import { creatorIdOf, userIdOf, userPrefix } from '@shortlink/common/user-ids.ts
 import type { ApiKeys } from '../../../services/access/api-keys.ts';
 import { isMember } from '../../../services/access/teams.ts';
 import type { Team, Teams } from '../../../services/access/teams.ts';
+import { union } from '../../../services/access/user-record.ts';
 import type { Users } from '../../../services/access/users.ts';
 import { missingFrom } from '../../../services/events/event-details.ts';
 import type { LinksService } from '../../../services/links/links.ts';
+import { remainingAccess, withdrawals } from '../../../services/offboarding/remaining-access.ts';
+import type { Owners } from '../../../services/owners/owners.ts';
 import type { Presets } from '../../../services/presets/presets.ts';
 import type { QueryOptions } from '../../../services/shared/dependencies.ts';
 import type { Authenticator } from '../../auth/authenticator.ts';
@@ -21,11 +24,13 @@ import { parseGrant } from '../../auth/grants.ts';
 import type { Principal } from '../../auth/principals.ts';
 import { memberOf } from '../../auth/team-principals.ts';
 import type { Context, Handlers } from '../request/handler.ts';
+import { unlessEmpty } from './user-json.ts';
 
 interface Services {
   readonly teams: Teams;
   readonly presets: Presets;
   readonly users: Users;
+  readonly owners: Owners;
   readonly links: LinksService;
   readonly apiKeys: ApiKeys;
   readonly authenticator: Authenticator;
@@ -55,9 +60,11 @@ export function teamHandlers(services: Services): Handlers<typeof teamOperations
         throw new ServiceError('conflict', message, { field: 'adopt' });
       };
       const ids = await Promise.all(members.map(async (text) => memberIdOf(services.users, text, options)));
-      await describeTeam(teams, { name, groups, members: ids }, { options, describeChange });
+      const removed = await describeTeam(teams, { name, groups, members: ids }, { options, describeChange });
+      // A repeated request removes nobody, so this must not be able to fail after the write.
+      const warnings = unlessEmpty(await stillMembers(services, { name, groups, members: ids }, removed, options));
       const team = await teams.put({ name, groups, members: ids }, { ...options, checkNew });
-      return teamJson(team, defined(principal, 'principal'));
+      return { ...teamJson(team, defined(principal, 'principal')), warnings };
     },
     deleteTeam: async ({ name }, context) => {
       await describeTeam(teams, { name, groups: [], members: [] }, context);
@@ -68,12 +75,12 @@ export function teamHandlers(services: Services): Handlers<typeof teamOperations
   };
 }
 
-/** Records who belongs to the team after the change, and who joins or leaves it. */
+/** Records who belongs to the team after the change, and who joins or leaves it. Returns those who leave. */
 async function describeTeam(
   teams: Teams,
   { name, groups, members }: Team,
   { options, describeChange }: Pick<Context, 'options' | 'describeChange'>,
-): Promise<void> {
+): Promise<readonly string[]> {
   const before = await teams.find(name, { deadlineMs: options.deadlineMs, consistency: 'linearizable' });
   describeChange(`${teamPrefix}${name}`, {
     addedMembers: missingFrom(before?.members, members),
@@ -83,11 +90,26 @@ async function describeTeam(
     members,
     groups,
   });
+  return missingFrom(members, before?.members);
 }
 
-/** Turns the ID of an existing user into their creator ID. Other text of that form can be a key's creator ID. */
+/** Describes how the people behind removed creator IDs still belong to the team. */
+async function stillMembers(
+  services: Services,
+  team: Team,
+  removed: readonly string[],
+  options: QueryOptions,
+): Promise<readonly string[]> {
+  const lists = removed.map(async (creatorId) => {
+    const person = await services.owners.personWith(creatorId, options);
+    return person === undefined ? [] : remainingAccess(services, person, [withdrawals.team(team)], options);
+  });
+  return union((await Promise.all(lists)).flat().map(({ message }) => message));
+}
+
+/** Turns the bare ID of an existing user into their creator ID. Other text of that form can be a key's creator ID. */
 async function memberIdOf(users: Users, text: string, options: QueryOptions): Promise<string> {
-  const id = userIdOf(text) ?? userIdOf(`${userPrefix}${text}`);
+  const id = userIdOf(`${userPrefix}${text}`);
   const user = id === undefined ? undefined : await users.find(id, options);
   return user === undefined ? text : creatorIdOf(user);
 }

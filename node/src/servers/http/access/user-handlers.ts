@@ -1,104 +1,144 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the operations on users.
-import type { Json } from '@shortlink/api/operation.ts';
-import type { user as userSchema, userIntegrations, userOperations } from '@shortlink/api/resources/people.ts';
+import type { InputOf, Json } from '@shortlink/api/operation.ts';
+import type { userIntegrations, userOperations } from '@shortlink/api/resources/people.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { creatorIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { shortened } from '../../../ports/deadline.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
-import { findPerson, holderIdsOf, keysAboveRole, listPeople } from '../../../services/access/address-keys.ts';
-import type { Invitations } from '../../../services/access/invitations.ts';
-import { deleteUser, disableUser, enableUser, requirePerson } from '../../../services/access/user-lifecycle.ts';
+import { keysAboveRole } from '../../../services/access/address-keys.ts';
+import {
+  creatorIdsOf,
+  describePerson,
+  duplicatesOf,
+  findPerson,
+  listPeople,
+  offboardedWith,
+  requirePerson,
+} from '../../../services/access/people.ts';
+import { deleteUser, disableUser, enableUser, revokeReports } from '../../../services/access/user-lifecycle.ts';
+import { addressesOf, addressIn, idsOf } from '../../../services/access/user-record.ts';
 import { userNotFound } from '../../../services/access/users.ts';
 import type { User } from '../../../services/access/users.ts';
 import { integrationsOf } from '../../../services/offboarding/integrations.ts';
 import type { IntegrationServices } from '../../../services/offboarding/integrations.ts';
-import type { Authenticator } from '../../auth/authenticator.ts';
+import { remainingAccess, withdrawals } from '../../../services/offboarding/remaining-access.ts';
 import { authenticationDisabled } from '../../auth/authorization.ts';
 import { apiKeyIdOf } from '../../auth/principal-resolver.ts';
 import type { StoredCredentials } from '../../auth/principal-resolver.ts';
-import type { Principal } from '../../auth/principals.ts';
 import { reportJson } from '../analytics/shared-report-handlers.ts';
 import { webhookJson } from '../events/webhook-handlers.ts';
 import type { Context, Handlers } from '../request/handler.ts';
+import { setWarningHeader } from '../request/warning-header.ts';
 import { apiKeyJson } from './api-key-handlers.ts';
+import { unlessEmpty, userJson } from './user-json.ts';
+import type { UserJson, UserServices } from './user-json.ts';
 
 /** The part of a request's time for revoking reports and listing integrations after a user has been disabled. */
 const listTimeShare = 0.25;
 
-type Services = StoredCredentials &
-  IntegrationServices & {
-    readonly clock: Clock;
-    readonly invitations: Invitations;
-    readonly authenticator: Authenticator;
-  };
-type UserJson = Json<typeof userSchema>;
+type Services = StoredCredentials & IntegrationServices & UserServices & { readonly clock: Clock };
 
 export function userHandlers(stores: Services): Handlers<typeof userOperations> {
-  const { users, teams, apiKeys } = stores;
-  const toJson = (user: User): UserJson => userJson(stores, user);
+  const { users, apiKeys } = stores;
   return {
     listUsers: async ({ limit, cursor, addressKeys }, { options }) => {
       if (!addressKeys) {
         const page = await users.list({ limit, after: cursor }, options);
-        return { users: page.users.map(toJson), nextCursor: page.next };
+        return {
+          users: await Promise.all(page.users.map(async (user) => userJson(stores, user, options))),
+          nextCursor: page.next,
+        };
       }
-      const { people, next } = await listPeople(stores, { limit, after: cursor }, options);
-      const listed = people.map(({ user, keys, isDerived }) => ({
-        ...toJson(user),
-        keysOnly: isDerived || undefined,
+      const people = (await listPeople(stores, options)).filter(({ user }) => cursor === undefined || user.id > cursor);
+      const listed = people.slice(0, limit).map(async ({ user, keys, duplicateIds }) => ({
+        ...(await userJson(stores, user, options)),
+        keysOnly: user.isKeysOnly,
         keyIdsAboveRole: keysAboveRole(stores, user, keys).map(({ id }) => id),
         addressKeys: keys.map((key) => apiKeyJson(apiKeys, key)),
+        duplicateIds: unlessEmpty(duplicateIds),
       }));
-      return { users: listed, nextCursor: next };
+      return { users: await Promise.all(listed), nextCursor: people[limit - 1]?.user.id };
     },
     getUserNames: async ({ id: ids }, { options, principal }) => {
       // Any visitor of a web page can read the page's signed token.
       if (principal?.signedId !== undefined)
         throw new ServiceError('forbidden', 'a signed token cannot read the names of users');
-      const found = await Promise.all([...new Set(ids)].map(async (id) => users.find(id, options)));
-      return {
-        users: found.filter((user) => user !== undefined).map(({ id, name, creatorId }) => ({ id, name, creatorId })),
-      };
-    },
-    getUser: async ({ id }, { options }) =>
-      toJson((await users.find(id, options)) ?? (await findPerson(stores, id, options)) ?? userNotFound(id)),
-    getUserIntegrations: async ({ id }, { options }) => integrationsJson(stores, id, options),
-    updateUser: async ({ id, body }, { options, principal, describeChange }) => {
-      const { disabled, name, role, addTeams = [], removeTeams = [] } = body;
-      describeChange(`${userPrefix}${id}`, {
-        disabled,
-        name,
-        role,
-        addedTeams: body.addTeams,
-        removedTeams: body.removeTeams,
+      const found = [...new Set(ids)].map(async (id) => {
+        const user = await users.find(id, options);
+        if (user === undefined) return [];
+        return [{ id, name: user.name, creatorId: user.id === id ? user.creatorId : creatorIdOf(user) }];
       });
-      if (Object.keys(body).length === 0)
-        throw new ServiceError('invalid', 'nothing to change; specify disabled, name, role, addTeams or removeTeams', {
-          field: 'disabled',
-        });
-      if (role !== undefined && !stores.authenticator.isConfigured) throw authenticationDisabled('roles');
-      let user = await requirePerson(stores, id, options);
-      if (disabled === true || (role !== undefined && role !== 'admin')) requireOtherUser(stores, user, principal);
-      await teams.requireAll([...addTeams, ...removeTeams], options);
-      if ((name ?? role) !== undefined) {
-        await stores.invitations.assign(user, { name, role }, options);
-        user = await requirePerson(stores, id, options);
-      }
-      for (const team of addTeams) await teams.setMember(team, creatorIdOf(user), true, options);
-      for (const team of removeTeams) await teams.setMember(team, creatorIdOf(user), false, options);
-      if (disabled === true) return disable(stores, user, { options, describeChange });
-      return toJson(disabled === false ? await enableUser(stores, user, options) : user);
+      return { users: (await Promise.all(found)).flat() };
     },
-    deleteUser: async ({ id }, { options, principal, describeChange }) => {
+    getUser: async ({ id }, { options }) => {
+      const user = (await findPerson(stores, id, options)) ?? userNotFound(id);
+      const { people } = await duplicatesOf(stores, user, options);
+      return { ...(await userJson(stores, user, options)), duplicateIds: unlessEmpty(people.map((one) => one.id)) };
+    },
+    getUserIntegrations: async ({ id }, { options }) => integrationsJson(stores, id, options),
+    updateUser: async (input, context) => updateUser(stores, input, context),
+    deleteUser: async ({ id }, context) => {
+      const { options, describeChange } = context;
       describeChange(`${userPrefix}${id}`);
       const user = await requirePerson(stores, id, options);
-      requireOtherUser(stores, user, principal);
-      await deleteUser(stores, user, options);
+      // Cleaning up a duplicate must not delete the person who has absorbed it.
+      if (user.id !== id) throw new ServiceError('notFound', `user ${id} has been merged into ${describePerson(user)}`);
+      await requireOtherUser(stores, user, context);
+      const disabled = await disableUser(stores, user, options);
+      const remaining = await remainingAccess(stores, disabled.user, [withdrawals.everything()], options);
+      // The record goes last, so that a failed request can be repeated.
+      await deleteUser(stores, disabled, options);
+      setWarningHeader(
+        context,
+        remaining.map(({ message }) => message),
+      );
     },
   };
+}
+
+async function updateUser(
+  stores: Services,
+  { id, body }: InputOf<typeof userOperations.updateUser>,
+  context: Context,
+): Promise<UserJson> {
+  const { teams, apiKeys } = stores;
+  const { options, describeChange } = context;
+  const { disabled, name, role, addTeams = [], removeTeams = [] } = body;
+  const target = `${userPrefix}${id}`;
+  describeChange(target, { disabled, name, role, addedTeams: body.addTeams, removedTeams: body.removeTeams });
+  if (Object.keys(body).length === 0)
+    throw new ServiceError('invalid', 'nothing to change; specify disabled, name, role, addTeams or removeTeams', {
+      field: 'disabled',
+    });
+  if (role !== undefined && !stores.authenticator.isConfigured) throw authenticationDisabled('roles');
+  let user = await requirePerson(stores, id, options);
+  if (disabled === true || (role !== undefined && role !== 'admin')) await requireOtherUser(stores, user, context);
+  await teams.requireAll([...addTeams, ...removeTeams], options);
+  let changedKeys: UserJson['changedKeys'];
+  if ((name ?? role) !== undefined) {
+    const keys = await stores.invitations.assign(user, { name, role }, options);
+    changedKeys = unlessEmpty(keys.map((key) => apiKeyJson(apiKeys, key)));
+    describeChange(target, { changedKeys: changedKeys?.map((key) => key.id) });
+    user = await requirePerson(stores, id, options);
+  }
+  for (const team of addTeams) await teams.setMember(team, creatorIdOf(user), true, options);
+  const withdrawn = role === undefined ? [] : [withdrawals.beyondRole(role)];
+  for (const team of removeTeams) {
+    const ids = await creatorIdsOf(stores, user, options);
+    const changed = await teams.changeMembers(
+      team,
+      (members) => (members.some((one) => ids.includes(one)) ? members.filter((one) => !ids.includes(one)) : members),
+      options,
+    );
+    withdrawn.push(withdrawals.team(changed));
+  }
+  if (disabled === true) return { ...(await disable(stores, user, context)), changedKeys };
+  if (disabled === false) user = await enableUser(stores, user, options);
+  const remaining = await remainingAccess(stores, user, withdrawn, options);
+  return { ...(await userJson(stores, user, options)), changedKeys, remainingAccess: unlessEmpty(remaining) };
 }
 
 async function disable(
@@ -107,37 +147,24 @@ async function disable(
   { options, describeChange }: Pick<Context, 'options' | 'describeChange'>,
 ): Promise<UserJson> {
   const name = `${userPrefix}${person.id}`;
-  const { user, revokedKeys: keys } = await disableUser(stores, person, options);
+  const { user, revokedKeys: keys, others } = await disableUser(stores, person, options);
   const revokedKeys = keys.map((key) => apiKeyJson(stores.apiKeys, key));
   if (keys.length > 0) describeChange(name, { revokedKeys: keys.map(({ id }) => id) });
+  const remaining = await remainingAccess(stores, user, [withdrawals.everything()], options);
   // The user is disabled now, which also suspends their reports, so a failure here must not fail the request.
   const optional = shortened(stores.clock, options, { share: listTimeShare });
-  const revoking = stores.sharedReports.revokePersonal(name, optional);
+  const revoking = Promise.all([user, ...others].map(async (one) => revokeReports(stores, one, optional)));
   const listing = revoking.then(async () => integrationsJson(stores, user.id, optional));
   const integrations = await listing.catch((error: unknown) => {
     if (error instanceof ServiceError) return undefined;
     throw error;
   });
-  return { ...userJson(stores, user), revokedKeys, integrations };
-}
-
-function userJson({ users, invitations }: Services, user: User): UserJson {
-  const untilMs = invitations.unusedUntilMs(user);
   return {
-    id: user.id,
-    creatorId: user.creatorId,
-    name: user.name,
-    email: user.email,
-    emailUnverified: user.isEmailUnverified,
-    groups: user.groups,
-    role: users.roleOf(user),
-    disabled: user.disabled || user.isDeactivated,
-    deactivated: user.isDeactivated || undefined,
-    createdAt: formatTimestamp(user.createdAtMs),
-    lastSignInAt: formatTimestamp(user.lastSignInAtMs || user.createdAtMs),
-    invited: user.invited && true,
-    pending: user.lastSignInAtMs === 0 || undefined,
-    invitationExpiresAt: untilMs === undefined ? undefined : formatTimestamp(untilMs),
+    ...(await userJson(stores, user, options)),
+    revokedKeys,
+    integrations,
+    alsoDisabledIds: unlessEmpty(others.map(({ id }) => id)),
+    remainingAccess: unlessEmpty(remaining),
   };
 }
 
@@ -149,8 +176,17 @@ async function integrationsJson(
   const { webhooks, serviceKeys, addressKeys, reports, invitedUsers } = await integrationsOf(stores, userId, {
     deadlineMs,
   });
-  const people = invitedUsers.flatMap(({ id, name, email, invited, createdAtMs }) =>
-    invited ? { id, name, email, role: invited.role, createdAt: formatTimestamp(createdAtMs) } : [],
+  const people = invitedUsers.flatMap(({ id, name, email, invited, createdAtMs, lastSignInAtMs }) =>
+    invited
+      ? {
+          id,
+          name,
+          email,
+          role: invited.role,
+          createdAt: formatTimestamp(createdAtMs),
+          pending: lastSignInAtMs === 0 || undefined,
+        }
+      : [],
   );
   return {
     webhooks: webhooks.map(webhookJson),
@@ -162,12 +198,18 @@ async function integrationsJson(
 }
 
 /** A cluster may have no static token with which its last administrator could undo the change. */
-function requireOtherUser({ users, apiKeys }: Services, user: User, principal: Principal | undefined): void {
+async function requireOtherUser(stores: Services, user: User, { principal, options }: Context): Promise<void> {
   const keyId = apiKeyIdOf(principal?.id);
-  const key = keyId === undefined ? undefined : apiKeys.peek(keyId);
-  const invitedId = principal?.user?.sessionEpoch === undefined ? undefined : principal.user.id;
-  const holderId = invitedId ?? (key && apiKeys.holderIdOf(key));
-  if (principal?.user?.id === user.id || (holderId !== undefined && holderIdsOf(users, user).includes(holderId)))
+  const key = keyId === undefined ? undefined : stores.apiKeys.peek(keyId);
+  const callerId = principal?.user?.id ?? (key && stores.apiKeys.holderIdOf(key));
+  if (callerId === undefined) return;
+  // Only a caller at the same address can be offboarded with the user. Others skip the lookup, which could be unavailable.
+  const caller = stores.users.peek(callerId);
+  const isAlike = [addressIn(key?.creatorId), ...(caller ? addressesOf(caller) : [])].some(
+    (one) => one !== undefined && one === addressIn(user.email),
+  );
+  const others = isAlike ? (await offboardedWith(stores, user, options)).people : [];
+  if ([user, ...others].flatMap(idsOf).includes(callerId))
     throw new ServiceError(
       'preconditionFailed',
       'you cannot demote, disable or delete yourself; ask another administrator',

@@ -111,6 +111,7 @@ export class Exchange {
       authentication: defined(this.#authentication, 'the authentication of the request'),
       newDeadline: () => shortened(this.services.clock, { deadlineMs: this.#served.deadlineMs }, limit),
       acks: this.services.acks,
+      owners: this.services.owners,
       routingHint: undefined,
       served: this.#served,
       receive: async () => body && jsonBodyOf(body),

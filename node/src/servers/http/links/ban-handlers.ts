@@ -1,35 +1,68 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the operations on bans.
 import type { banOperations } from '@shortlink/api/resources/bans.ts';
-import { userIdOf } from '@shortlink/common/user-ids.ts';
-import { findPerson } from '../../../services/access/address-keys.ts';
-import type { KeyStores } from '../../../services/access/address-keys.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import { shortened } from '../../../ports/deadline.ts';
+import { creatorIdsOf, matchesAt } from '../../../services/access/people.ts';
+import type { PeopleStores } from '../../../services/access/people.ts';
+import { union } from '../../../services/access/user-record.ts';
 import { checkBan } from '../../../services/bans/bans.ts';
 import type { BanService } from '../../../services/bans/bans.ts';
+import { bannedValues } from '../../../services/links/write/brand-rules.ts';
+import { keptBy, remainingAccess, withdrawals } from '../../../services/offboarding/remaining-access.ts';
+import type { RemainingAccess } from '../../../services/offboarding/remaining-access.ts';
+import { personPrefix } from '../../../services/owners/owners.ts';
+import type { Owners } from '../../../services/owners/owners.ts';
+import { unlessEmpty } from '../access/user-json.ts';
 import type { Handlers, RequestOptions } from '../request/handler.ts';
 
 type Ban = Parameters<typeof checkBan>[0];
 
-export function banHandlers(stores: KeyStores & { readonly bans: BanService }): Handlers<typeof banOperations> {
+interface Services extends PeopleStores {
+  readonly bans: BanService;
+  readonly owners: Owners;
+  readonly clock: Clock;
+}
+
+/** Only administrators change bans. */
+const viewer = { seesPeople: true };
+
+export function banHandlers(stores: Services): Handlers<typeof banOperations> {
   const { bans } = stores;
   return {
     listBans: async (_input, { options }) => ({ bans: await bans.list(options) }),
     putBan: async (given, { options, describeChange }) => {
-      const ban = await resolveOwner(stores, given, options);
-      describeChange(targetOf(ban), { banned: true });
-      return bans.add(ban, options);
+      const { ban, others, warning } = await resolveBan(stores, given, options);
+      describeChange(targetOf(ban), { banned: true, alsoBanned: unlessEmpty(others) });
+      const added = await bans.add(ban, options);
+      if (ban.kind === 'host') return added;
+      for (const value of others) await bans.add({ kind: 'owner', value }, options);
+      const { remaining, warnings } = await unbanned(stores, added.value, options);
+      return {
+        ...added,
+        alsoBanned: unlessEmpty(others),
+        remainingAccess: unlessEmpty(remaining),
+        warnings: unlessEmpty(union([warning], warnings)),
+      };
     },
     deleteBan: async (given, { options, describeChange }) => {
-      // A ban can predate the person's key, and then has their user ID.
-      const isListed = (await bans.list(options)).some(
-        ({ kind, value }) => kind === given.kind && value === given.value,
-      );
-      const ban = isListed ? given : await resolveOwner(stores, given, options);
-      describeChange(targetOf(ban), { banned: false });
-      await bans.remove(ban, options);
+      const listed = bannedValues(await bans.list(options), given.kind);
+      // A ban can predate the person's key or a merge, and then has a former ID.
+      const { ban, others } = listed.includes(given.value)
+        ? { ban: given, others: [] }
+        : await resolveBan(stores, given, options);
+      const values = [ban.value, ...others].filter((value) => listed.includes(value));
+      describeChange(targetOf(ban), {
+        banned: false,
+        alsoLifted: unlessEmpty(values.filter((value) => value !== ban.value)),
+      });
+      for (const value of unlessEmpty(values) ?? [ban.value]) await bans.remove({ kind: ban.kind, value }, options);
     },
     blockMatchingLinks: async ({ body: { blocked = true, dryRun = false, ...given } }, { options, describeChange }) => {
-      const scan = { ...given, ...(await resolveOwner(stores, given, options)) };
+      // Blocked links keep a former ID after a merge.
+      const { ban } = await resolveBan(stores, given, { ...options, isFilter: !blocked });
+      const scan = { ...given, ...ban };
       describeChange(targetOf(scan), {
         blocked,
         dryRun,
@@ -44,11 +77,44 @@ export function banHandlers(stores: KeyStores & { readonly bans: BanService }): 
   };
 }
 
-/** Someone who first had an address key writes under its creator ID, which a ban of `user:ID` would miss. */
-async function resolveOwner(stores: KeyStores, { kind, value }: Ban, options: RequestOptions): Promise<Ban> {
-  const id = kind === 'owner' ? userIdOf(value.trim()) : undefined;
-  const person = id === undefined ? undefined : await findPerson(stores, id, options);
-  return { kind, value: person?.creatorId ?? value };
+/** For `person:`, `others` has that person's further creator IDs. */
+async function resolveBan(
+  stores: Services,
+  { kind, value }: Ban,
+  options: RequestOptions & { readonly isFilter?: boolean },
+): Promise<{ readonly ban: Ban; readonly others: readonly string[]; readonly warning?: string | undefined }> {
+  if (kind === 'host') return { ban: { kind, value }, others: [] };
+  const text = value.trim();
+  const { creatorId, person, warning } = await stores.owners.resolve(text, { ...options, viewer });
+  const ids = person && text.startsWith(personPrefix) ? await creatorIdsOf(stores, person, options) : [];
+  return { ban: { kind, value: creatorId }, others: ids.slice(1), warning };
+}
+
+/** Finds who can still write. The ban is already stored, so a failure is only a warning. */
+async function unbanned(
+  stores: Services,
+  creatorId: string,
+  request: RequestOptions,
+): Promise<{ readonly remaining: readonly RemainingAccess[]; readonly warnings: readonly string[] }> {
+  const options = shortened(stores.clock, request, { share: 0.5 });
+  try {
+    const withdrawal = withdrawals.writes(bannedValues(await stores.bans.list(options), 'owner'));
+    const person = await stores.owners.personWith(creatorId, options);
+    const remaining = person
+      ? await remainingAccess(stores, person, [withdrawal], options)
+      : keptBy(stores, await matchesAt(stores, [creatorId.replace(personPrefix, '')], options), withdrawal);
+    const isMissed = remaining.some(({ kind }) => kind === 'user');
+    return {
+      remaining,
+      warnings: isMissed ? await stores.owners.addressWarnings([creatorId], { ...options, viewer }) : [],
+    };
+  } catch (error) {
+    if (!(error instanceof ServiceError)) throw error;
+    return {
+      remaining: [],
+      warnings: [`could not check whether ${creatorId} has other creator IDs; repeat the request`],
+    };
+  }
 }
 
 /** Names the canonical host or the creator ID. @throws ServiceError invalid */

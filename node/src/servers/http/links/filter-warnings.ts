@@ -2,6 +2,7 @@
 // Returns the reasons why the filters of a query can match nothing, together with its result.
 import { JsonText, StreamedText } from '../request/handler.ts';
 import type { Context } from '../request/handler.ts';
+import { setWarningHeader } from '../request/warning-header.ts';
 
 const warningsMax = 10;
 /** Proxies limit the size of response headers. */
@@ -20,7 +21,7 @@ export function withFilterWarnings<Input, Output extends object>(
     const [first] = warnings;
     if (first === undefined) return output;
     if (!(output instanceof JsonText || output instanceof StreamedText)) return { ...output, warnings: [...warnings] };
-    context.setHeader('x-shortlink-warning', first.replaceAll('’', "'").replaceAll(/[^ -~]/gu, '?'));
+    setWarningHeader(context, [first]);
     return output;
   };
 }

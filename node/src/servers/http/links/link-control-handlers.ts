@@ -3,9 +3,7 @@
 import type { linkControlOperations } from '@shortlink/api/resources/link-control.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { teamNameOf } from '@shortlink/common/team-names.ts';
-import { userIdOf } from '@shortlink/common/user-ids.ts';
 import type { Teams } from '../../../services/access/teams.ts';
-import type { Users } from '../../../services/access/users.ts';
 import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import type { LinksService } from '../../../services/links/links.ts';
 import { asServiceError, foreignLink, notFound } from '../../../services/shared/result-errors.ts';
@@ -15,12 +13,11 @@ import type { Handlers, RequestOptions } from '../request/handler.ts';
 import { linkJson } from './link-json.ts';
 
 export function linkControlHandlers(
-  { links, teams, users }: { readonly links: LinksService; readonly teams: Teams; readonly users: Users },
+  { links, teams }: { readonly links: LinksService; readonly teams: Teams },
   shortUrls: ShortUrls,
 ): Handlers<typeof linkControlOperations> {
   return {
-    transferLink: async ({ body: { code, creatorId: receiver, ifCreatorId } }, { options, principal }) => {
-      const creatorId = await creatorIdFor(users, receiver);
+    transferLink: async ({ body: { code, creatorId, ifCreatorId } }, { options, principal }) => {
       if (principal?.writeOwner === undefined)
         return linkJson(await links.transfer(code, creatorId, { ...options, ifCreator: ifCreatorId }), shortUrls);
       if (!(await mayActAs(teams, principal, creatorId)))
@@ -40,14 +37,6 @@ export function linkControlHandlers(
       return { blocked: false, warnings: warnings.length === 0 ? undefined : warnings };
     },
   };
-}
-
-/** Someone who first had an address key owns links under its creator ID, and would not see those of `user:ID`. */
-async function creatorIdFor(users: Users, receiver: string): Promise<string> {
-  const id = userIdOf(receiver);
-  if (id === undefined || !users.storesInvited) return receiver;
-  await users.load(id);
-  return users.peek(id)?.creatorId ?? receiver;
 }
 
 /** Whether a creator ID is the principal's own, or that of one of its teams. */

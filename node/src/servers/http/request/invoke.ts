@@ -8,19 +8,30 @@ import { compiled, dropAfterFirstError, validate, validateParameter } from '@sho
 import { ackHeader } from '@shortlink/common/ack-level.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Acks } from '../../../services/acks/acks.ts';
+import type { Owners } from '../../../services/owners/owners.ts';
 import type { Caller } from '../../../services/shared/dependencies.ts';
 import { trackingWrites } from '../../../services/shared/request-writes.ts';
-import { callerOf, hasScope, missingScope, notMember, requirePermissions } from '../../auth/authorization.ts';
+import {
+  callerOf,
+  hasScope,
+  missingPermission,
+  missingScope,
+  notMember,
+  requirePermissions,
+  viewerOf,
+} from '../../auth/authorization.ts';
 import type { Principal } from '../../auth/principals.ts';
 import { ageHeader, problemOfError } from '../../shared/error-body.ts';
 import { ReadAge } from '../../shared/read-age.ts';
 import type { JsonBody } from './body.ts';
 import { JsonText, RawResponse, StreamedText } from './handler.ts';
 import type { Context, DescribeChange, RequestMessage } from './handler.ts';
+import { ownerFieldsOf, resolveOwnerFields, withWarnings } from './owner-fields.ts';
 import type { RequestAuthentication } from './request-authentication.ts';
 import { headerOptionsOf, isNotModified, nearHeader } from './request-headers.ts';
 import { checkQueryEncoding } from './router.ts';
 import type { RouteMatch } from './router.ts';
+import { setWarningHeader } from './warning-header.ts';
 
 /** Up to this many values, the issues of a body in which every value is invalid need only a few megabytes. */
 const manyValues = 10_000;
@@ -31,6 +42,7 @@ export interface ApiRequest extends RouteMatch {
   readonly authentication: RequestAuthentication;
   readonly newDeadline: Context['newDeadline'];
   readonly acks: Acks;
+  readonly owners: Owners;
   readonly routingHint: string | undefined;
   /** Its deadline is final once the body has arrived. */
   readonly served: { readonly deadlineMs: number };
@@ -67,6 +79,8 @@ export async function invoke(
   if (body !== undefined && !isPublic) await authentication.load();
   const { principal, limited } = body === undefined ? admitted : admit(request);
   const input = inputOf(request, body);
+  const resolving = principal && resolveOwners(request, input, principal);
+  const warnings = resolving === undefined ? [] : await resolving;
   if (limited !== undefined) requirePermissions(limited, operation.permissions?.(input as InputOf<Operation>) ?? []);
 
   const requested = headerOptionsOf(operation, message.headers);
@@ -78,6 +92,7 @@ export async function invoke(
   const caller = principal && callerOf(principal);
   const ifCreator = operation.method === 'GET' ? principal?.owner : principal?.writeOwner;
   const setHeader = (name: string, value: string): void => void (headers[name] = value);
+  setWarningHeader({ setHeader }, warnings);
   const age = new ReadAge();
   const run = (actor: Caller | undefined): Promise<unknown> => {
     const options = { deadlineMs, consistency, onAge: age.onAge, idempotencyKey, ifRevision, near, actor, ifCreator };
@@ -98,10 +113,28 @@ export async function invoke(
       : trackingWrites(caller, (actor) => request.acks.run(ack, { actor, deadlineMs }, run)));
     if (ack !== undefined) setHeader(ackHeader, String(ack));
     if (age.ms !== undefined) Object.assign(headers, ageHeader(age.ms));
-    return responseOf(request, value, headers);
+    return responseOf(request, withWarnings(operation, value, warnings), headers);
   } catch (error) {
     throw age.attachTo(error);
   }
+}
+
+/** Resolves the owners in `input`, and returns warnings. Returns undefined if nothing needs a lookup. */
+function resolveOwners(
+  { id, operation, owners, served }: ApiRequest,
+  input: Record<string, unknown>,
+  principal: Principal,
+): Promise<readonly string[]> | undefined {
+  const fields = ownerFieldsOf(id, input);
+  // Any visitor of a web page can read the page's signed token, so it must not reveal people.
+  if (fields.length === 0 || principal.signedId !== undefined) return undefined;
+  const options = { deadlineMs: served.deadlineMs, actor: callerOf(principal), viewer: viewerOf(principal) };
+  return resolveOwnerFields(owners, fields, options).then((warnings) => {
+    // A grant names an exact creator ID, so it keeps applying to the text that the request has.
+    if (missingPermission(principal, operation.permissions?.(input as InputOf<Operation>) ?? []) !== undefined)
+      for (const { text, set } of fields) set(text);
+    return warnings;
+  });
 }
 
 /** @throws ServiceError invalid or malformed */

@@ -92,14 +92,17 @@ export function storedExpiry(expiresAtMs: number, nowMs: number, { allowsPastExp
 }
 
 export function checkCreatorId(creatorId: string): void {
-  const fits = creatorId.length > 0 && fitsUtf8(creatorId, limits.creatorIdMaxBytes);
-  if (fits && creatorId.isWellFormed() && !/\p{Cc}/u.test(creatorId)) return;
+  if (isCreatorId(creatorId)) return;
   const [control] = /\p{Cc}/u.exec(creatorId) ?? [];
   const message =
     control === undefined
       ? `the creator ID must be 1 to ${limits.creatorIdMaxBytes} bytes of valid Unicode`
       : `the creator ID must not contain a control character, but contains ${describeCharacter(control)}`;
   throw new ServiceError('invalid', message, { field: 'creatorId' });
+}
+
+export function isCreatorId(text: string): boolean {
+  return text.length > 0 && fitsUtf8(text, limits.creatorIdMaxBytes) && text.isWellFormed() && !/\p{Cc}/u.test(text);
 }
 
 export function checkLimit(limit: number): void {

@@ -16,6 +16,8 @@ import { checkTransfer } from './write-rules.ts';
 
 export interface TransferOptions extends MutationOptions, OwnerRestriction {
   readonly ifRevision?: Revision | undefined;
+  /** Set by a merge. The link stays with the same person, so a ban of that person does not prevent it. */
+  readonly isSamePerson?: true;
 }
 
 /** @throws ServiceError */
@@ -28,7 +30,7 @@ export async function transferLink(
   const { ifRevision, ifCreator } = options;
   checkCreatorId(creatorId);
   checkRevision(ifRevision);
-  checkTransfer(dependencies, { code, creatorId, ifCreator }, options.actor);
+  if (options.isSamePerson !== true) checkTransfer(dependencies, { code, creatorId, ifCreator }, options.actor);
   await requireLevel(dependencies, features.transfers, options);
   // The fingerprint omits `ifCreator`, which a retry may derive from the link that the first attempt transferred.
   const canonical = writeOptionalNumber(new ByteWriter().text('transferLink').text(code).text(creatorId), ifRevision);

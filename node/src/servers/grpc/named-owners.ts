@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// Replaces the people whom a gRPC request names with their owner IDs. Permissions have been checked against the request's
+// own text by then, so this applies only to clients that may read all links.
+import { defined } from '@shortlink/common/assert.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import type { NewLink } from '../../services/links/fields/link-fields.ts';
+import type { LinksService } from '../../services/links/links.ts';
+import { namesPerson } from '../../services/owners/owners.ts';
+import type { Owners } from '../../services/owners/owners.ts';
+import type { WriteOptions } from '../../services/shared/dependencies.ts';
+import { asServiceError } from '../../services/shared/result-errors.ts';
+
+/** @throws ServiceError */
+export async function ownerIdFor(
+  owners: Owners,
+  text: string,
+  options: WriteOptions & { readonly isFilter?: true },
+): Promise<string> {
+  const viewer = options.actor?.viewer;
+  return viewer === undefined ? text : (await owners.resolveIfAvailable(text, { ...options, viewer })).creatorId;
+}
+
+/** @throws ServiceError */
+export async function withOwnerId<T extends NewLink>(owners: Owners, link: T, options: WriteOptions): Promise<T> {
+  return link.creatorId === undefined
+    ? link
+    : { ...link, creatorId: await ownerIdFor(owners, link.creatorId, options) };
+}
+
+/** Returns a service whose creates resolve owners. Requests that name no person take the same path as without it. */
+export function resolvingCreates(links: LinksService, owners: Owners): LinksService {
+  const needsLookup = ({ creatorId }: NewLink): boolean => creatorId !== undefined && namesPerson(creatorId);
+  return {
+    ...links,
+    create: async (link, options) =>
+      links.create(needsLookup(link) ? await withOwnerId(owners, link, options) : link, options),
+    createBatch: async (rows, options) => {
+      const resolve = async (link: NewLink): Promise<NewLink> => withOwnerId(owners, link, options);
+      const isResolved = rows.length <= limits.batchMaxLinks && rows.some(needsLookup);
+      return links.createBatch(isResolved ? await Promise.all(rows.map(resolve)) : rows, options);
+    },
+    createMany: async (requests, options, settle) => {
+      if (!requests.some(({ link }) => needsLookup(link))) return links.createMany(requests, options, settle);
+      const lookups = requests.map(async (request, index) => {
+        try {
+          return [
+            { ...request, index, link: await withOwnerId(owners, request.link, { ...options, actor: request.actor }) },
+          ];
+        } catch (error) {
+          settle(index, { ok: false, error: asServiceError(error) });
+          return [];
+        }
+      });
+      const resolved = (await Promise.all(lookups)).flat();
+      return links.createMany(resolved, options, (i, outcome) =>
+        settle(defined(resolved[i], 'a request').index, outcome),
+      );
+    },
+  };
+}

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
+import type { Methods } from '@shortlink/client/api.gen.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { expect, test, vi } from 'vitest';
+import { email, rolesOf, startPeople, statusOf } from '../../testing/people-fixture.ts';
+
+const url = 'https://example.com/';
+const options = { deadlineMs: Infinity };
+
+/** Ann is invited, and then signs in through a provider that does not report verification. Both entries own things. */
+async function startDuplicates() {
+  const people = await startPeople();
+  const { admin, accept, invite, singleSignOn, using } = people;
+  const equip = async (session: Methods, name: string) => {
+    const { userId: id = '' } = await session.getSession();
+    await admin.setTeam({ name, body: { members: [id] } });
+    await session.createLink({ body: { url, code: name } });
+    const report = await session.createSharedReport({ body: { code: name } });
+    return { id, session, report, key: using(await session.createPersonalKey({ body: { name } })) };
+  };
+  const invited = await equip(await accept(await invite('editor')), 'invited');
+  const account = await equip(await singleSignOn({ email_verified: undefined }), 'account');
+  const expectOnePerson = async (id: string): Promise<void> => {
+    const { users } = await admin.listUsers({ addressKeys: true });
+    expect(users.map((user) => [user.id, user.duplicateIds, user.unfinishedMerge])).toEqual([
+      [id, undefined, undefined],
+    ]);
+    for (const client of [
+      invited.key,
+      account.key,
+      account.session,
+      await singleSignOn({ email_verified: undefined }),
+    ]) {
+      expect(await client.getSession()).toMatchObject({ userId: id, role: 'member' });
+      expect((await client.listLinks({ creatorId: `user:${id}` })).links).toHaveLength(2);
+      expect((await client.listTeams()).teams).toHaveLength(2);
+    }
+    expect([await people.read(invited.report), await people.read(account.report)]).toEqual([200, 200]);
+    expect(await rolesOf(invited.session)).toEqual([401]);
+  };
+  return { ...people, invited, account, expectOnePerson };
+}
+
+test.each([
+  ['invited', 'account'],
+  ['account', 'invited'],
+] as const)('the %s entry absorbs the %s entry, and is then offboarded as a whole', async (kept, merged) => {
+  const people = await startDuplicates();
+  const { admin, invited, account, using, read } = people;
+  const { id } = people[kept];
+  const from = people[merged].id;
+  const addressKey = using(await people.addPerson());
+  await admin.putDomain({ domain: 'go.example', body: { creators: [`user:${from}`] } });
+  const preview = await admin.mergeUser({ id, body: { from, dryRun: true } });
+  expect(preview.holdings).toMatchObject({ links: 1, teams: [merged], domains: ['go.example'], reports: 1 });
+  expect(preview.warnings?.join()).toContain('changes from editor to member');
+  expect(await admin.getUser({ id })).toMatchObject({ duplicateIds: [from] });
+
+  expect(await admin.mergeUser({ id, body: { from } })).toMatchObject({ movedLinks: 1, user: { formerIds: [from] } });
+  await people.expectOnePerson(id);
+  expect(await addressKey.createLink({ body: { url, domain: 'go.example' } })).toMatchObject({
+    creatorId: `user:${id}`,
+  });
+  expect((await account.session.listPersonalKeys()).personalKeys).toHaveLength(2);
+  expect((await account.session.listSessions()).sessions).toHaveLength(2);
+  expect((await admin.listEvents({ user: id, type: ['link.created'] })).events).toHaveLength(3);
+  expect(await statusOf(admin.deleteUser({ id: from }))).toBe(404);
+
+  for (const disabled of [true, false]) {
+    expect((await admin.updateUser({ id: from, body: { disabled } })).remainingAccess).toBeUndefined();
+    expect(await rolesOf(invited.key, account.key, account.session, addressKey)).toEqual([401, 401, 401, 401]);
+    expect([await read(invited.report), await read(account.report)]).toEqual([404, 404]);
+  }
+});
+
+test(
+  'a merge that fails at any write leaves the account working, and can be repeated',
+  { timeout: 120_000 },
+  async () => {
+    let writes = 0;
+    for (let isComplete = false; !isComplete; writes++) {
+      const { api, admin, invited, account, expectOnePerson } = await startDuplicates();
+      const write = api.shards.write.bind(api.shards);
+      let left = writes;
+      const failing = vi.spyOn(api.shards, 'write').mockImplementation(async (...call) => {
+        if (left-- <= 0) throw new ServiceError('unavailable', 'no quorum');
+        return write(...call);
+      });
+      const request = { id: invited.id, body: { from: account.id } };
+      isComplete = (await statusOf(admin.mergeUser(request))) === 200;
+      failing.mockRestore();
+      expect(await rolesOf(account.session, invited.key)).not.toContain(401);
+      const { duplicateIds, unfinishedMerge } = await admin.getUser({ id: invited.id });
+      expect((duplicateIds ?? unfinishedMerge) === undefined).toBe(isComplete);
+      await admin.mergeUser(request);
+      await expectOnePerson(invited.id);
+    }
+    expect(writes).toBeGreaterThan(8);
+  },
+);
+
+test('concurrent merges in opposite directions lose nobody', async () => {
+  const { api, admin, invited, account, expectOnePerson } = await startDuplicates();
+  const merge = async (id: string, from: string) => api.owners.merge({ id, from, callerId: undefined }, options);
+  await Promise.allSettled([merge(invited.id, account.id), merge(account.id, invited.id)]);
+  const { id } = await admin.getUser({ id: invited.id });
+  await merge(id, id === invited.id ? account.id : invited.id);
+  await expectOnePerson(id);
+});
+
+test('a ban follows, links move in pages, and a blocked link moves once it is unblocked', async () => {
+  const { api, admin, invited, account } = await startDuplicates();
+  const expiresAt = new Date(api.shards.nowMs + 1000).toISOString();
+  await account.key.createLinks({
+    body: { links: [...Array.from({ length: 450 }, () => ({ url })), { url, expiresAt }] },
+  });
+  api.shards.nowMs += 2000;
+  await admin.blockLink({ body: { code: 'account' } });
+  await admin.putBan({ kind: 'owner', value: `user:${account.id}` });
+  const merge = async () => {
+    const total = { moved: 0, skipped: 0 };
+    let cursor: string | undefined;
+    do {
+      const page = await admin.mergeUser({ id: invited.id, body: { from: account.id, cursor } });
+      total.moved += page.movedLinks;
+      total.skipped += page.skippedLinks;
+      cursor = page.nextCursor;
+    } while (cursor !== undefined);
+    return total;
+  };
+  expect(await merge()).toEqual({ moved: 451, skipped: 1 });
+  await expect(account.key.createLink({ body: { url } })).rejects.toThrow('banned');
+  await admin.deleteBan({ kind: 'owner', value: `person:${email}` });
+  await admin.unblockLink({ body: { code: 'account' } });
+  expect(await merge()).toEqual({ moved: 1, skipped: 0 });
+  expect(await statusOf(account.key.createLink({ body: { url } }))).toBe(200);
+});
+
+test('a merge is rejected if it could restore withdrawn access or lock out its caller', async () => {
+  const { api, admin, invited, account, singleSignOn, id } = await startDuplicates();
+  const request = { id, body: { from: account.id } };
+  const { userId: bob = '' } = await (await singleSignOn({ email: 'bob@example.com' }, 'bob')).getSession();
+  await expect(admin.mergeUser({ ...request, id: bob })).rejects.toThrow('different accounts');
+  await expect(admin.mergeUser({ id, body: { from: id } })).rejects.toThrow('themselves');
+  await expect(admin.mergeUser({ id, body: { from: 'team:sales' } })).rejects.toThrow('must be a user ID');
+  await expect(admin.mergeUser({ id, body: { from: bob, cursor: 'x' } })).rejects.toThrow('nextCursor');
+  await admin.updateUser({ id, body: { role: 'admin' } });
+  await expect(invited.session.mergeUser(request)).rejects.toThrow('your own admin role');
+  await admin.updateUser({ id, body: { disabled: true } });
+  await expect(admin.mergeUser(request)).rejects.toThrow('disable both');
+  api.shards.level = 8;
+  await expect(admin.mergeUser(request)).rejects.toThrow('feature level 9');
+});
+
+test('repeating a merge takes nothing from a successor at the merged address', async () => {
+  const { admin, addPerson, using, id: from } = await startPeople();
+  await addPerson();
+  const { userId: id } = await admin.inviteUser({ body: { email: 'married@example.com', role: 'member' } });
+  await admin.mergeUser({ id, body: { from } });
+  const successor = using(await addPerson());
+  const { code } = await successor.createLink({ body: { url } });
+  await admin.mergeUser({ id, body: { from } });
+  expect(await successor.getLink({ code })).toMatchObject({ creatorId: email });
+});

@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Operations } from '@shortlink/api/operation.ts';
+import { operations } from '@shortlink/api/resources/all.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { describe, expect, test, vi } from 'vitest';
+import { z } from 'zod';
+import { adminToken } from '../../testing/api-fixture.ts';
+import { email, rolesOf, startPeople, statusOf } from '../../testing/people-fixture.ts';
+import { bodyOwners } from '../request/owner-fields.ts';
+
+const url = 'https://example.com/';
+const options = { deadlineMs: Infinity };
+
+describe.each([8, 9])('at level %i', (level) => {
+  test('each withdrawal names the duplicate that keeps the access', async () => {
+    const { api, admin, invite, singleSignOn } = await startPeople();
+    api.shards.level = level;
+    const { userId: id } = await invite();
+    const { userId: other = '' } = await (await singleSignOn({ email_verified: undefined })).getSession();
+    const named = [{ kind: 'user', id: other }];
+    await admin.setTeam({ name: 'sales', body: { members: [id, other] } });
+    expect((await admin.setTeam({ name: 'sales', body: { members: [other] } })).warnings?.join()).toContain(other);
+    expect((await admin.putBan({ kind: 'owner', value: `user:${id}` })).remainingAccess).toMatchObject(named);
+    for (const body of [{ removeTeams: ['sales'] }, { role: 'viewer' as const }, { disabled: true }])
+      expect((await admin.updateUser({ id, body })).remainingAccess).toMatchObject(named);
+    for (const path of [`${id}/sessions`, id]) {
+      const { headers } = await api.request('DELETE', `/api/v1/users/${path}`, { token: adminToken });
+      expect(headers.get('x-shortlink-warning')).toContain(other);
+    }
+  });
+
+  test('disabling an account lists what the invited entry at its address set up', async () => {
+    const { api, admin, invite, accept, singleSignOn } = await startPeople();
+    api.shards.level = level;
+    const invitation = await invite('admin');
+    const key = await (await accept(invitation)).createApiKey({ body: { name: 'spare', role: 'admin' } });
+    const { userId: id = '' } = await (await singleSignOn({ email_verified: undefined })).getSession();
+    expect(await admin.updateUser({ id, body: { disabled: true } })).toMatchObject({
+      alsoDisabledIds: [invitation.userId],
+      integrations: { serviceKeys: [{ id: key.id }] },
+    });
+  });
+
+  test('an invited person stays with their SCIM account when it is renamed', async () => {
+    const { api, invite, accept, singleSignOn } = await startPeople();
+    api.shards.level = level;
+    const ann = await accept(await invite());
+    const { id } = await api.scimUsers.create({ userName: email, externalId: 'ann' }, options);
+    await api.scimUsers.update(id, (old) => ({ ...old, userName: 'married@example.com' }), options);
+    const successor = await singleSignOn({}, 'successor');
+    expect(await rolesOf(ann)).toEqual(['member']);
+    await api.scimUsers.update(id, (old) => ({ ...old, active: false }), options);
+    expect(await rolesOf(ann, successor)).toEqual([401, 'member']);
+  });
+});
+
+test('below level 9, no record has a field that release 0.7 would drop', async () => {
+  const { api, admin, addPerson, singleSignOn, earlierId: id } = await startPeople();
+  api.shards.level = 8;
+  await addPerson('editor');
+  await addPerson('viewer');
+  await admin.updateUser({ id, body: { role: 'admin' } });
+  await (await singleSignOn()).createLink({ body: { url } });
+  const stored = JSON.stringify([
+    await api.users.all(options),
+    await api.apiKeys.listService(options),
+    await admin.listEvents(),
+  ]);
+  expect(stored).not.toMatch(/holderId|keepsRole|isEmailConfirmed|isKeysOnly|otherAddresses|signInMethod/);
+  await admin.deleteUser({ id });
+  expect(await api.users.isTaken(id, options)).toBe(false);
+});
+
+test.each([8, 9])('the successor of someone who was deleted at level %i gets nothing of theirs', async (level) => {
+  const { api, admin, invite, accept } = await startPeople();
+  api.shards.level = level;
+  const leaver = await invite();
+  const { code } = await (await accept(leaver)).createLink({ body: { url } });
+  await admin.deleteUser({ id: leaver.userId });
+  api.shards.level = 9;
+  const successor = await invite();
+  expect(await statusOf((await accept(successor)).getLink({ code }))).toBe(404);
+  expect(await admin.getUserNames({ id: [leaver.userId] })).toEqual({ users: [] });
+  expect((await admin.listUsers({ limit: 1 })).users).toMatchObject([{ id: successor.userId }]);
+});
+
+test('the audit log keeps how a person signed in at the time', async () => {
+  const { admin, invite, accept, singleSignOn } = await startPeople();
+  await (await accept(await invite())).createLink({ body: { url, code: 'invitation' } });
+  await (await singleSignOn()).createLink({ body: { url, code: 'oidc' } });
+  const { events } = await admin.listEvents({ type: ['link.created'] });
+  expect(Object.fromEntries(events.map((one) => [one.subject, one.signInMethod]))).toEqual({
+    invitation: 'invitation',
+    oidc: 'oidc',
+  });
+  expect(events[0]?.credential).toMatch(/^user:\w+\/session:\w+$/);
+});
+
+test.each([true, undefined])('an invitation with adopt %j reports what its address owns', async (adopt) => {
+  const { admin, accept, id } = await startPeople();
+  const { code } = await admin.createLink({ body: { url, creatorId: email } });
+  await admin.setTeam({ name: 'sales', body: { members: [email] } });
+  const holdings = { links: 1, teams: ['sales'] };
+  expect(await admin.getAdoptable({ email })).toMatchObject({ adoptable: holdings });
+  const invitation = await admin.inviteUser({ body: { email, role: 'member', adopt } });
+  expect(invitation).toMatchObject(adopt ? { adopted: holdings } : { adoptable: holdings });
+  const ann = await accept(invitation);
+  expect(await statusOf(ann.getLink({ code }))).toBe(adopt ? 200 : 404);
+  if (!adopt) await admin.mergeUser({ id, body: { from: email } });
+  expect((await ann.listLinks({ creatorId: `user:${id}` })).links).toMatchObject([{ code }]);
+  expect((await ann.listTeams()).teams).toHaveLength(1);
+  expect(await admin.getAdoptable({ email })).toEqual({});
+});
+
+describe('an owner', () => {
+  test('is resolved in every request body that has one', { tags: ['integration'] }, () => {
+    const withOwner = Object.entries(operations as Operations).filter(
+      ([, { body }]) =>
+        body &&
+        /"(?:creatorId|creators)":/.test(JSON.stringify(z.toJSONSchema(body, { io: 'input', unrepresentable: 'any' }))),
+    );
+    expect(Object.keys(bodyOwners)).toEqual(expect.arrayContaining(withOwner.map(([id]) => id)));
+  });
+
+  test('is a person with person:, and literal with a warning without it', async () => {
+    const { admin, invite, id } = await startPeople();
+    await invite();
+    const { code } = await admin.createLink({ body: { url } });
+    const use = async (creatorId: string) => [
+      await admin.createLink({ body: { url, creatorId } }),
+      await admin.transferLink({ body: { code, creatorId } }),
+      await admin.listLinks({ creatorId }),
+      await admin.setTeam({ name: 'sales', body: { members: [creatorId] } }),
+      await admin.createApiKey({ body: { name: 'app', role: 'member', creatorId } }),
+      await admin.putBan({ kind: 'owner', value: creatorId }),
+    ];
+    for (const { warnings } of await use(email)) expect(warnings?.join()).toContain(`use person:${id}`);
+    for (const result of await use('person:Ann@Example.com')) {
+      expect(JSON.stringify(result)).toContain(`"user:${id}"`);
+      expect(result.warnings?.join() ?? '').not.toContain('creator ID');
+    }
+  });
+
+  test('that a program already uses stays literal, even while people cannot be read', async () => {
+    const { api, admin, invite } = await startPeople();
+    const body = { url, creatorId: `person:${email}` };
+    expect((await admin.createLink({ body })).warnings?.join()).toContain('matches no person');
+    await invite();
+    expect(await admin.createLink({ body })).toMatchObject(body);
+    vi.spyOn(api.users, 'find').mockRejectedValue(new ServiceError('unavailable', 'no quorum'));
+    for (const creatorId of [email, `user:${'a'.repeat(24)}`])
+      expect(await admin.createLink({ body: { url, creatorId } })).toMatchObject({ creatorId });
+  });
+
+  test('gives an editor the same responses whether or not a person has the address', async () => {
+    const { admin, using, invite } = await startPeople();
+    await invite();
+    const editor = using(await admin.createApiKey({ body: { name: 'editor', role: 'editor' } }));
+    const responses = async (address: string): Promise<string> => {
+      const name = [address, `person:${address}`];
+      const seen: unknown[] = [await editor.resolveOwners({ name })];
+      for (const creatorId of name) {
+        const { code, warnings } = await editor.createLink({ body: { url, creatorId } });
+        const moved = await editor.transferLink({ body: { code, creatorId } });
+        expect(moved.warnings).toHaveLength(1);
+        seen.push(warnings, moved.warnings, moved.creatorId);
+      }
+      return JSON.stringify(seen).replaceAll(address, '');
+    };
+    expect(await responses(email)).toBe(await responses('nobody@example.com'));
+  });
+
+  test('in a grant does not extend to the owner ID of that person', async () => {
+    const { admin, using, addPerson, singleSignOn, id } = await startPeople();
+    await addPerson();
+    await (await singleSignOn()).createLink({ body: { url } });
+    const creatorId = `user:${id}`;
+    const page = using(await admin.createApiKey({ body: { name: 'page', grants: [`read creatorId=${creatorId}`] } }));
+    expect((await admin.listLinks({ creatorId })).links).toHaveLength(1);
+    expect((await page.listLinks({ creatorId })).links).toEqual([]);
+  });
+});

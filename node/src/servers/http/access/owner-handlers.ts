@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+// Implements the operations that resolve owners and merge people.
+import { read } from '@shortlink/api/permissions.ts';
+import type { ownerOperations } from '@shortlink/api/resources/owners.ts';
+import { defined } from '@shortlink/common/assert.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { teamPrefix } from '@shortlink/common/team-names.ts';
+import { userPrefix } from '@shortlink/common/user-ids.ts';
+import { listPeople } from '../../../services/access/people.ts';
+import { isMember } from '../../../services/access/teams.ts';
+import { idsOf } from '../../../services/access/user-record.ts';
+import { keyEntry, matchOwners, personEntry, teamEntry } from '../../../services/owners/owner-directory.ts';
+import type { Entry } from '../../../services/owners/owner-directory.ts';
+import type { Owners } from '../../../services/owners/owners.ts';
+import { authenticationDisabled, missingPermission, viewerOf } from '../../auth/authorization.ts';
+import type { StoredCredentials } from '../../auth/principal-resolver.ts';
+import type { Principal } from '../../auth/principals.ts';
+import { roleOf } from '../../auth/roles.ts';
+import { memberOf } from '../../auth/team-principals.ts';
+import type { Handlers, RequestOptions } from '../request/handler.ts';
+import { holdingsJson, unlessEmpty, userJson } from './user-json.ts';
+import type { UserServices } from './user-json.ts';
+
+type Services = StoredCredentials & UserServices & { readonly owners: Owners };
+
+export function ownerHandlers(services: Services): Handlers<typeof ownerOperations> {
+  const { owners, apiKeys, authenticator } = services;
+  return {
+    resolveOwners: async ({ name: names, matching, kind }, { options, ...context }) => {
+      const principal = defined(context.principal, 'the caller');
+      if (principal.signedId !== undefined) throw new ServiceError('forbidden', 'a signed token cannot resolve owners');
+      const kinds = unlessEmpty(kind) ?? (['person', 'team', 'apiKey'] as const);
+      const entries = (await visibleOwners(services, principal, options)).filter(({ owner }) =>
+        kinds.includes(owner.kind),
+      );
+      const matches = await matchOwners(owners, entries, names, {
+        ...options,
+        kinds,
+        viewer: viewerOf(principal),
+        // A credential with individual grants belongs to a program, whose grants name exact creator IDs.
+        matching: roleOf(principal) === 'custom' ? 'none' : matching,
+        mayListLinks: (creatorId) => missingPermission(principal, [read('creatorId', creatorId)]) === undefined,
+      });
+      return { owners: matches };
+    },
+    mergeUser: async ({ id, body }, { options, principal, describeChange }) => {
+      // Otherwise, anyone could join their account to an administrator's entry before authentication is enabled.
+      if (!authenticator.isConfigured) throw authenticationDisabled('merges of people');
+      const target = `${userPrefix}${id}`;
+      describeChange(target, { dryRun: body.dryRun });
+      const { user, holdings, warnings, ...page } = await owners.merge(
+        { ...body, id, callerId: principal?.user?.id },
+        options,
+      );
+      const moved = holdings && holdingsJson(apiKeys, holdings);
+      const details = { from: body.from, addedTeams: moved?.teams, changedKeys: moved?.keys.map((key) => key.id) };
+      // Each link has an event of its own.
+      describeChange(target, details, { isRepeat: body.dryRun === true || moved === undefined });
+      return {
+        ...page,
+        user: await userJson(services, user, options),
+        holdings: moved,
+        warnings: unlessEmpty(warnings),
+      };
+    },
+  };
+}
+
+/** Returns the caller, and the owners whom the operations that list people, teams and keys would show to them. */
+async function visibleOwners(
+  services: Services,
+  principal: Principal,
+  options: RequestOptions,
+): Promise<readonly Entry[]> {
+  const { users, teams, apiKeys } = services;
+  const { seesPeople, userId } = viewerOf(principal);
+  const member = memberOf(principal);
+  const [allTeams, people, keys] = await Promise.all([
+    teams.list(options),
+    seesPeople ? listPeople(services, options) : [],
+    seesPeople ? apiKeys.listService(options) : [],
+  ]);
+  const visibleTeams = allTeams.filter(
+    (team) =>
+      principal.may(read('links', 'all')) ||
+      (member !== undefined && (member.creatorId === `${teamPrefix}${team.name}` || isMember(team, member))),
+  );
+  const keysByHolder = Map.groupBy(keys, (key) => apiKeys.holderIdOf(key));
+  const entries = [
+    ...people.map(({ user }) =>
+      personEntry(
+        user,
+        idsOf(user).flatMap((id) => keysByHolder.get(id) ?? []),
+      ),
+    ),
+    ...visibleTeams.map(teamEntry),
+    ...keys.map((key) => keyEntry(key, apiKeys.statusOf(key) === 'active')),
+  ];
+  const user = userId === undefined ? undefined : users.peek(userId);
+  const { name } = principal;
+  const own: Entry = user
+    ? personEntry(user)
+    : { owner: { kind: 'apiKey', creatorId: member?.creatorId ?? name, label: `${name} (you)` }, names: [name] };
+  return entries.some(({ owner }) => owner.creatorId === own.owner.creatorId) ? entries : [...entries, own];
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+// The JSON forms of a user, and of what a creator ID owns.
+import type { Json } from '@shortlink/api/operation.ts';
+import type { holdings as holdingsSchema } from '@shortlink/api/resources/owners.ts';
+import type { user as userSchema } from '@shortlink/api/resources/people.ts';
+import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import type { CallOptions } from '../../../ports/shards.ts';
+import type { ApiKeys } from '../../../services/access/api-keys.ts';
+import type { Invitations } from '../../../services/access/invitations.ts';
+import type { User, Users } from '../../../services/access/users.ts';
+import { countedLinksMax } from '../../../services/owners/holdings.ts';
+import type { Holdings } from '../../../services/owners/holdings.ts';
+import type { Authenticator } from '../../auth/authenticator.ts';
+import { apiKeyJson } from './api-key-handlers.ts';
+
+export interface UserServices {
+  readonly users: Users;
+  readonly invitations: Invitations;
+  readonly authenticator: Authenticator;
+}
+
+export type UserJson = Json<typeof userSchema>;
+
+export function unlessEmpty<T>(list: readonly T[] | undefined): readonly T[] | undefined {
+  return list?.length === 0 ? undefined : list;
+}
+
+/** Returns a test of whether the principal with an ID is an administrator. */
+export function adminTest(authenticator: Authenticator): (id: string) => Promise<boolean> {
+  return async (id) => (await authenticator.issuersOf(id)).some(({ scope }) => scope === 'admin');
+}
+
+export async function userJson(
+  { users, invitations, authenticator }: UserServices,
+  user: User,
+  options: CallOptions,
+): Promise<UserJson> {
+  const unused = await invitations.unusedOf(user, adminTest(authenticator), options);
+  return {
+    id: user.id,
+    creatorId: user.creatorId,
+    name: user.name,
+    email: user.email,
+    emailUnverified: user.isEmailUnverified,
+    groups: user.groups,
+    role: users.roleOf(user),
+    disabled: user.disabled || user.isDeactivated,
+    deactivated: user.isDeactivated || undefined,
+    createdAt: formatTimestamp(user.createdAtMs),
+    lastSignInAt: formatTimestamp(user.lastSignInAtMs || user.createdAtMs),
+    invited: user.invited && true,
+    pending: user.lastSignInAtMs === 0 || undefined,
+    invitationExpiresAt: unused?.isValid === true ? formatTimestamp(unused.expiresAtMs) : undefined,
+    invitationInvalid: unused?.isValid === false || undefined,
+    formerIds: unlessEmpty(user.formerIds),
+    formerCreatorIds: unlessEmpty(user.formerCreatorIds),
+    unfinishedMerge: user.unfinishedMerge,
+    providerGone: users.isProviderGone(user) || undefined,
+  };
+}
+
+export function holdingsJson(
+  apiKeys: ApiKeys,
+  { creatorIds, links, teams, domains, keys, reports, isBanned }: Holdings,
+): Json<typeof holdingsSchema> {
+  return {
+    creatorIds,
+    links: Math.min(links, countedLinksMax),
+    moreLinks: links > countedLinksMax || undefined,
+    teams: teams.map(({ name }) => name),
+    domains: domains.map(({ name }) => name),
+    keys: keys.map((key) => apiKeyJson(apiKeys, key)),
+    reports: reports.length,
+    banned: isBanned,
+  };
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+// Replaces the people whom a request names with their owner IDs, before its permissions are checked and its handler runs.
+import type { InputOf, Operation } from '@shortlink/api/operation.ts';
+import type { operations } from '@shortlink/api/resources/all.ts';
+import { z } from 'zod';
+import { addressIn, union } from '../../../services/access/user-record.ts';
+import { namesPerson, personPrefix } from '../../../services/owners/owners.ts';
+import type { Owners, ResolvedOwner, ResolveOptions } from '../../../services/owners/owners.ts';
+import { JsonText, RawResponse, StreamedText } from './handler.ts';
+
+/**
+ * - `filter` selects links, and `link` is the owner of a new one.
+ * - `grant` receives existing links or a permission, so it fails if the person cannot be looked up.
+ * - `exact` is compared with other creator IDs, so only `person:` is resolved.
+ */
+type Use = 'filter' | 'link' | 'grant' | 'exact';
+
+interface OwnerField {
+  readonly text: string;
+  readonly use: Use;
+  readonly set: (creatorId: string) => void;
+}
+
+type Table = typeof operations;
+
+const warningsMax = 10;
+
+function field<T extends object>(parent: T, key: keyof T, use: Use): readonly OwnerField[] {
+  const text = parent[key];
+  if (typeof text !== 'string' || !(namesPerson(text) || addressIn(text) !== undefined)) return [];
+  return [{ text, use, set: (creatorId) => void Reflect.set(parent, key, creatorId) }];
+}
+
+function items(list: readonly string[] = []): readonly OwnerField[] {
+  return list.flatMap((_, i) => field(list, i, 'grant'));
+}
+
+/** The owner fields of request bodies. A `creatorId` parameter is always a filter, and bans resolve their own value. */
+export const bodyOwners: {
+  readonly [Id in keyof Table]?: (body: InputOf<Table[Id]>['body']) => readonly OwnerField[];
+} = {
+  createLink: (body) => field(body, 'creatorId', 'link'),
+  createLinks: ({ links }) => links.flatMap((link) => field(link, 'creatorId', 'link')),
+  change: (parts) =>
+    parts.flatMap(({ type, fields }) => (type === 'createLink' ? field(fields, 'creatorId', 'link') : [])),
+  // A repeated import derives its codes from the owner, so it must keep an ID under which it has created links.
+  importLinks: (body) => [
+    ...field(body, 'defaultCreatorId', 'filter'),
+    ...body.links.flatMap((link) => field(link, 'creatorId', 'filter')),
+  ],
+  transferLink: (body) => [...field(body, 'creatorId', 'grant'), ...field(body, 'ifCreatorId', 'exact')],
+  createSharedReport: (body) => field(body, 'creatorId', 'filter'),
+  createApiKey: (body) => field(body, 'creatorId', 'exact'),
+  putDomain: ({ creators }) => items(creators),
+  setTeam: ({ members }) => items(members),
+};
+
+/** Returns the fields of a validated input that name a person or an address. */
+export function ownerFieldsOf(id: string, input: Record<string, unknown>): readonly OwnerField[] {
+  return bodyOwners[id as keyof Table]?.(input['body'] as never) ?? field(input, 'creatorId', 'filter');
+}
+
+/** Changes the fields in place, and returns warnings. @throws ServiceError */
+export async function resolveOwnerFields(
+  owners: Owners,
+  fields: readonly OwnerField[],
+  options: ResolveOptions,
+): Promise<readonly string[]> {
+  const resolve = async ({ text, use }: OwnerField): Promise<ResolvedOwner> => {
+    if (use === 'exact' && !text.startsWith(personPrefix)) return { creatorId: text };
+    if (use === 'exact' || use === 'grant') return owners.resolve(text, options);
+    return owners.resolveIfAvailable(text, { ...options, isFilter: use === 'filter' });
+  };
+  const results = new Map<string, Promise<ResolvedOwner>>();
+  const replacing = fields.map(async (one) => {
+    const key = `${one.use} ${one.text}`;
+    const result = results.get(key) ?? resolve(one);
+    results.set(key, result);
+    const { creatorId, warning } = await result;
+    one.set(creatorId);
+    return warning;
+  });
+  const literal = fields.filter(({ text }) => !namesPerson(text) && text !== options.actor?.creatorId);
+  const addresses = union(literal.map(({ text }) => text));
+  const isBulk = literal.every(({ use }) => use === 'link' || use === 'filter');
+  const checking = isBulk ? owners.sampledWarnings(addresses, options) : owners.addressWarnings(addresses, options);
+  const found = await Promise.all([Promise.all(replacing), checking]);
+  // This warning is the same for every address, so it reveals nobody.
+  const general = literal
+    .filter(({ use }) => use === 'grant' && !options.viewer.seesPeople)
+    .map(
+      ({ text }) =>
+        `"${text}" is a literal creator ID, which may not be that of the person at this address; for a person, use user:ID`,
+    );
+  return union(...found, general).slice(0, warningsMax);
+}
+
+/** Adds warnings to a response body, if its schema has a field for them. */
+export function withWarnings(
+  { response: { schema } }: Operation,
+  value: unknown,
+  warnings: readonly string[],
+): unknown {
+  if (warnings.length === 0 || !(schema instanceof z.ZodObject && 'warnings' in schema.shape)) return value;
+  if (value instanceof JsonText || value instanceof StreamedText || value instanceof RawResponse) return value;
+  const body = value as { readonly warnings?: readonly string[] };
+  return { ...body, warnings: union(warnings, body.warnings) };
+}

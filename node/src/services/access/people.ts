@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides who is who (ADR 0078). A person is one user record. Their sessions and keys name one of the record's IDs, so
+// everything that belongs to a person is found by ID. Only `matchesAt` looks at addresses, and its result is a
+// suggestion: a verified sign-in or a merge confirms it.
+//
+// An address key is an API key whose creator ID is an email address. If its holder has no record, the record is computed
+// from their keys, and stored at its first change. The functions throw ServiceError.
+import { roles } from '@shortlink/common/roles.ts';
+import { normalAddress, userPrefix } from '@shortlink/common/user-ids.ts';
+import { linearizable } from '../shared/dependencies.ts';
+import type { WriteOptions } from '../shared/dependencies.ts';
+import { isUnrevoked } from './api-keys.ts';
+import type { ApiKey, ApiKeys } from './api-keys.ts';
+import { addressesOf, addressIn, idsOf, ownerIdsOf, union } from './user-record.ts';
+import type { StoredUser } from './user-record.ts';
+import { distinct, userNotFound } from './users.ts';
+import type { User, Users } from './users.ts';
+
+export interface PeopleStores {
+  readonly users: Users;
+  readonly apiKeys: ApiKeys;
+}
+
+export interface Matches {
+  readonly people: readonly User[];
+  /** Unrevoked address keys. A key with individual grants alone does not make its holder one of `people`. */
+  readonly keys: readonly ApiKey[];
+}
+
+export interface ListedPerson {
+  readonly user: User;
+  readonly keys: readonly ApiKey[];
+  readonly duplicateIds: readonly string[];
+}
+
+export function isEnabled({ disabled, isDeactivated }: User): boolean {
+  return !disabled && !isDeactivated;
+}
+
+/** Names a person in a message. */
+export function describePerson({ id, name }: StoredUser): string {
+  return `${name} (${userPrefix}${id})`;
+}
+
+export async function findPerson(stores: PeopleStores, id: string, options: WriteOptions): Promise<User | undefined> {
+  const stored = await stores.users.find(id, linearizable(options));
+  return stored ?? keyHolder(stores, id, await keysOf(stores, { id }, options));
+}
+
+export async function requirePerson(stores: PeopleStores, id: string, options: WriteOptions): Promise<User> {
+  await stores.users.requireLevel(options);
+  return (await findPerson(stores, id, options)) ?? userNotFound(id);
+}
+
+/** Returns a person's unrevoked address keys. */
+export async function keysOf(
+  { apiKeys }: PeopleStores,
+  user: Pick<User, 'id' | 'formerIds'>,
+  options: WriteOptions,
+): Promise<readonly ApiKey[]> {
+  return (await apiKeys.listHeld(idsOf(user), options)).filter(isUnrevoked);
+}
+
+export async function personalKeysOf(
+  { apiKeys }: PeopleStores,
+  user: Pick<User, 'id' | 'formerIds'>,
+  options: WriteOptions,
+): Promise<readonly ApiKey[]> {
+  return (await Promise.all(idsOf(user).map(async (id) => apiKeys.listPersonal(id, options)))).flat();
+}
+
+/** Returns every creator ID under which a person writes or wrote, starting with their owner ID. */
+export async function creatorIdsOf(
+  stores: PeopleStores,
+  user: StoredUser,
+  options: WriteOptions,
+): Promise<readonly string[]> {
+  return creatorIdsWith(user, await stores.apiKeys.listHeld(idsOf(user), options));
+}
+
+export function creatorIdsWith(user: StoredUser, keys: readonly ApiKey[]): readonly string[] {
+  return union(
+    ownerIdsOf(user),
+    keys.map(({ creatorId }) => creatorId),
+  );
+}
+
+/** Computes a user from their keys. The highest role counts, and an expired key only if none is active. */
+export function keyHolder({ users, apiKeys }: PeopleStores, id: string, keys: readonly ApiKey[]): User | undefined {
+  const ranked = roles.flatMap((role) => keys.filter((key) => key.role === role).map((key) => ({ ...key, role })));
+  const main = ranked.findLast((key) => apiKeys.statusOf(key) === 'active') ?? ranked.at(-1);
+  if (main === undefined) return undefined;
+  const { creatorId, name, role, createdAtMs, lastUsedAtMs = 0 } = main;
+  const user = users.newInvited(id, normalAddress(creatorId), name, role);
+  return { ...user, creatorId, createdAtMs, lastSignInAtMs: lastUsedAtMs, isKeysOnly: true };
+}
+
+/** Adds the holders of these keys who are not among the stored users. */
+function withKeyHolders(stores: PeopleStores, stored: readonly User[], keys: readonly ApiKey[]): readonly User[] {
+  const storedIds = new Set(stored.flatMap(idsOf));
+  const holders = [...Map.groupBy(keys, (key) => stores.apiKeys.holderIdOf(key))].flatMap(([id, own]) =>
+    id === undefined || storedIds.has(id) ? [] : (keyHolder(stores, id, own) ?? []),
+  );
+  return [...stored, ...holders];
+}
+
+export function holds({ apiKeys }: PeopleStores, user: StoredUser, key: ApiKey): boolean {
+  return idsOf(user).some((id) => id === apiKeys.holderIdOf(key));
+}
+
+/** Returns the people and keys that these addresses suggest. Text that is no address matches nothing. */
+export async function matchesAt(
+  stores: PeopleStores,
+  texts: readonly (string | undefined)[],
+  options: WriteOptions,
+): Promise<Matches> {
+  const { users, apiKeys } = stores;
+  const addresses = union(texts.map(addressIn));
+  const [known, allKeys] = await Promise.all([users.knownAs(addresses, options), apiKeys.listAt(addresses, options)]);
+  const keys = allKeys.filter(isUnrevoked);
+  const holders = await users.findAll(union(keys.map((key) => apiKeys.holderIdOf(key))), options);
+  return { people: withKeyHolders(stores, distinct([...known, ...holders]), keys), keys };
+}
+
+/** Returns the other entries and their keys that are probably the same person. */
+export async function duplicatesOf(stores: PeopleStores, user: StoredUser, options: WriteOptions): Promise<Matches> {
+  const { people, keys } = await matchesAt(stores, addressesOf(user), options);
+  return { people: people.filter(({ id }) => id !== user.id), keys: keys.filter((key) => !holds(stores, user, key)) };
+}
+
+/** Narrows matches to the access that no account of a provider controls. */
+export function withoutAccounts(stores: PeopleStores, { people, keys }: Matches): Matches {
+  const accountIds = new Set<string | undefined>(
+    people.filter((user) => !user.invited && isEnabled(user)).flatMap(idsOf),
+  );
+  return {
+    people: people.filter(({ invited }) => invited !== undefined),
+    keys: keys.filter((key) => !accountIds.has(stores.apiKeys.holderIdOf(key))),
+  };
+}
+
+/**
+ * Returns the invited people and keys that are offboarded together with an account at their address. This grants nothing,
+ * so it also accepts the address of a provider that never reports verification.
+ */
+export async function offboardedWith(
+  stores: PeopleStores,
+  { email, invited, isEmailUnverified }: Pick<StoredUser, 'email' | 'invited' | 'isEmailUnverified'>,
+  options: WriteOptions,
+): Promise<Matches> {
+  const addresses = invited !== undefined || isEmailUnverified === true ? [] : [email];
+  return withoutAccounts(stores, await matchesAt(stores, addresses, options));
+}
+
+/** Returns the ID of the next person who begins at an address. It is derived, so concurrent requests create one person. */
+export async function nextIdAt(
+  { users, apiKeys }: PeopleStores,
+  address: string,
+  options: WriteOptions,
+): Promise<string> {
+  const firstId = users.idOfAddress(address);
+  if (!users.storesIdentity) return firstId;
+  // Release 0.7 deleted users without a tombstone, so the first ID is used only if a key of that time still has it.
+  const start = (await apiKeys.listHeld([firstId], options)).length > 0 ? 0 : 1;
+  for (let generation = start; ; generation++) {
+    const id = users.idOfAddress(address, generation);
+    if (!(await users.isTaken(id, options))) return id;
+  }
+}
+
+/** Returns the holder of a new key: the person whose owner ID or confirmed address is its creator ID, or else a new one. */
+export async function holderIdFor(
+  stores: PeopleStores,
+  creatorId: string,
+  options: WriteOptions,
+): Promise<string | undefined> {
+  const address = addressIn(creatorId);
+  if (address === undefined || !stores.users.storesIdentity) return undefined;
+  const nextId = await nextIdAt(stores, address, options);
+  const { people } = await matchesAt(stores, [address], options);
+  const confirmed = people.filter((user) => stores.users.confirmedAddressOf(user) === address);
+  const holder =
+    people.find((user) => addressIn(user.creatorId) === address) ??
+    confirmed.find(({ invited }) => invited !== undefined) ??
+    (confirmed.length === 1 ? confirmed[0] : undefined);
+  return holder?.id ?? nextId;
+}
+
+/** Returns everyone in ID order. It reads all users and keys. */
+export async function listPeople(stores: PeopleStores, options: WriteOptions): Promise<readonly ListedPerson[]> {
+  const { users, apiKeys } = stores;
+  const [stored, serviceKeys] = await Promise.all([users.all(options), apiKeys.listService(options)]);
+  const keys = serviceKeys.filter((key) => isUnrevoked(key) && apiKeys.holderIdOf(key) !== undefined);
+  const people = withKeyHolders(stores, stored, keys).toSorted((a, b) => (a.id < b.id ? -1 : 1));
+  const keysByHolder = Map.groupBy(keys, (key) => apiKeys.holderIdOf(key));
+  const keysByAddress = Map.groupBy(withoutAccounts(stores, { people, keys }).keys, (key) => addressIn(key.creatorId));
+  const entries = people.flatMap((user) => addressesOf(user).map((address) => ({ address, id: user.id })));
+  const entriesByAddress = Map.groupBy(entries, ({ address }) => address);
+  return people.map((user) => {
+    const own = idsOf(user).flatMap((id) => keysByHolder.get(id) ?? []);
+    // Release 0.6 offboarded people without revoking the keys of their address.
+    const leftAt = isEnabled(user) || user.isEmailUnverified === true ? undefined : addressIn(user.email);
+    const left = leftAt === undefined ? [] : (keysByAddress.get(leftAt) ?? []);
+    const ids = addressesOf(user)
+      .flatMap((address) => entriesByAddress.get(address) ?? [])
+      .map(({ id }) => id);
+    return { user, keys: distinct([...own, ...left]), duplicateIds: union(ids).filter((id) => id !== user.id) };
+  });
+}

@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds what creator IDs own or are named in, and moves it to another creator ID. Every step can be repeated. The functions
+// throw ServiceError.
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { creatorIdOf, normalAddress } from '@shortlink/common/user-ids.ts';
+import type { Domain } from '../../core/cluster/cluster-map.ts';
+import { isUnrevoked } from '../access/api-keys.ts';
+import type { ApiKey } from '../access/api-keys.ts';
+import { creatorIdsOf, matchesAt } from '../access/people.ts';
+import type { Team } from '../access/teams.ts';
+import type { UserStores } from '../access/user-lifecycle.ts';
+import { addressIn, union } from '../access/user-record.ts';
+import type { User } from '../access/users.ts';
+import type { BanService } from '../bans/bans.ts';
+import type { DomainService } from '../domains/domains.ts';
+import { isCreatorId } from '../links/fields/link-fields.ts';
+import type { LinksService } from '../links/links.ts';
+import { bannedValues } from '../links/write/brand-rules.ts';
+import { findReports, reportStore } from '../shared-reports/storage/report-records.ts';
+import type { StoredReport } from '../shared-reports/storage/report-records.ts';
+import { linearizable } from '../shared/dependencies.ts';
+import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
+
+export interface OwnerServices extends UserStores, ServiceDependencies {
+  readonly links: LinksService;
+  readonly bans: BanService;
+  readonly domains: DomainService;
+}
+
+export interface Holdings {
+  readonly creatorIds: readonly string[];
+  /** Counting stops above `countedLinksMax`. */
+  readonly links: number;
+  readonly teams: readonly Team[];
+  readonly domains: readonly Domain[];
+  readonly keys: readonly ApiKey[];
+  readonly reports: readonly StoredReport[];
+  readonly isBanned: boolean;
+}
+
+export const countedLinksMax = 1000;
+
+/** Counts a creator's links, and stops once it has found `max`. */
+export async function countLinks(
+  { links }: Pick<OwnerServices, 'links'>,
+  creatorId: string,
+  max: number,
+  options: WriteOptions,
+): Promise<number> {
+  if (!isCreatorId(creatorId)) return 0;
+  let count = 0;
+  let cursor: string | undefined;
+  do {
+    const page = await links.list(
+      { creatorId, limit: Math.min(max - count, limits.listMaxLinks), cursor },
+      linearizable(options),
+    );
+    count += page.links.length;
+    cursor = page.cursor;
+  } while (cursor !== undefined && count < max);
+  return count;
+}
+
+export async function holdingsOf(
+  services: OwnerServices,
+  creatorIds: readonly string[],
+  options: WriteOptions,
+): Promise<Holdings> {
+  const isOwn = (id: string | undefined): boolean => id !== undefined && creatorIds.includes(id);
+  const [counts, teams, { domains }, keys, reports, bans] = await Promise.all([
+    Promise.all(creatorIds.map(async (id) => countLinks(services, id, countedLinksMax + 1, options))),
+    services.teams.list(linearizable(options)),
+    services.domains.list(options),
+    services.apiKeys.listService(options),
+    reportsOf(services, isOwn, options),
+    services.bans.list(options),
+  ]);
+  return {
+    creatorIds,
+    links: counts.reduce((sum, count) => sum + count, 0),
+    teams: teams.filter(({ members }) => members.some(isOwn)),
+    domains: domains.filter(({ creators = [] }) => creators.some(isOwn)),
+    keys: keys.filter((key) => isUnrevoked(key) && isOwn(key.creatorId)),
+    reports,
+    isBanned: bannedValues(bans, 'owner').some(isOwn),
+  };
+}
+
+async function reportsOf(
+  services: OwnerServices,
+  isOwn: (creatorId: string | undefined) => boolean,
+  options: WriteOptions,
+): Promise<readonly StoredReport[]> {
+  const reports: StoredReport[] = [];
+  for await (const report of findReports(services, {}, options))
+    if (isOwn(report.value.creatorId)) reports.push(report);
+  return reports;
+}
+
+/** Returns the person who writes or wrote under an address, as it is spelled. */
+export async function personWritingAs(
+  services: OwnerServices,
+  creatorId: string,
+  options: WriteOptions,
+): Promise<User | undefined> {
+  const { people } = await matchesAt(services, [creatorId], options);
+  const owner = people.find((user) => user.creatorId === creatorId);
+  if (owner !== undefined) return owner;
+  for (const user of people) if ((await creatorIdsOf(services, user, options)).includes(creatorId)) return user;
+  return undefined;
+}
+
+/** Returns what each spelling of an address owns without belonging to a person, starting with the most links. */
+export async function adoptableAt(
+  services: OwnerServices,
+  email: string,
+  options: WriteOptions,
+): Promise<readonly Holdings[]> {
+  const address = normalAddress(email);
+  const [teams, keys] = await Promise.all([
+    services.teams.list(linearizable(options)),
+    services.apiKeys.listAt([address], options),
+  ]);
+  const spellings = union(
+    [address, email],
+    teams.flatMap(({ members }) => members),
+    keys.map(({ creatorId }) => creatorId),
+  );
+  const found: Holdings[] = [];
+  for (const id of spellings.filter((one) => addressIn(one) === address))
+    if ((await personWritingAs(services, id, options)) === undefined)
+      found.push(await holdingsOf(services, [id], options));
+  return found
+    .filter((one) => one.links + one.teams.length + one.domains.length > 0 || one.isBanned)
+    .toSorted((a, b) => b.links - a.links);
+}
+
+/** Moves everything but the links and bans. */
+export async function moveHoldings(
+  services: OwnerServices,
+  holdings: Holdings,
+  user: User,
+  options: WriteOptions,
+): Promise<void> {
+  const { teams, domains, apiKeys } = services;
+  const creatorId = creatorIdOf(user);
+  const isFormer = (id: string | undefined): boolean => id !== undefined && holdings.creatorIds.includes(id);
+  const replaced = (ids: readonly string[] = []): readonly string[] =>
+    union(ids.map((id) => (isFormer(id) ? creatorId : id)));
+  for (const { name } of holdings.teams) await teams.changeMembers(name, replaced, options);
+  for (const domain of holdings.domains.filter(({ managed }) => managed !== true))
+    await domains.put({ ...domain, creators: replaced(domain.creators) }, options);
+  for (const key of holdings.keys) {
+    const grants = key.grants?.map((grant) => {
+      const [, start, value = ''] = /^(\w+\s+(?:owner|creatorId)=)(.*)$/.exec(grant.trim()) ?? [];
+      return isFormer(decodeURIComponent(value)) ? `${start}${encodeURIComponent(creatorId)}` : grant;
+    });
+    const belongs = apiKeys.holderIdOf(key) === undefined ? { isApplication: true } : { holderId: user.id };
+    await apiKeys.reassign(key.id, { creatorId, grants, ...belongs }, options);
+  }
+  for (const { id, expiresAtMs } of holdings.reports)
+    await reportStore(services).update(
+      id,
+      (report) => (report && isFormer(report.value.creatorId) ? { ...report.value, creatorId } : undefined),
+      { ...options, expiryOf: () => expiresAtMs },
+    );
+}
+
+/** Returns whether the link moved. A blocked or deleted link cannot change, and another request may have moved it. */
+export async function moveLink(
+  { links }: OwnerServices,
+  { code, creatorId }: { readonly code: string; readonly creatorId: string },
+  user: User,
+  { deadlineMs, actor }: WriteOptions,
+): Promise<boolean> {
+  try {
+    await links.transfer(code, creatorIdOf(user), { deadlineMs, actor, ifCreator: creatorId, isSamePerson: true });
+    return true;
+  } catch (error) {
+    if (error instanceof ServiceError && ['linkBlocked', 'notFound', 'gone'].includes(error.kind)) return false;
+    throw error;
+  }
+}

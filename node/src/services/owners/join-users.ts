@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+// Joins two user records, which are in different shards, with three writes:
+//
+// 1. The source is reserved for the target. A reserved user absorbs nobody, so concurrent merges cannot form a cycle.
+// 2. The target absorbs the source's IDs and its way to sign in.
+// 3. The source becomes a tombstone, through which its sessions and keys reach the target.
+//
+// Until the third write, the source is an ordinary user, so an interruption locks nobody out. The functions throw
+// ServiceError.
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { rememberedKeysMax } from '../access/address-keys.ts';
+import { describePerson, isEnabled } from '../access/people.ts';
+import { deleteSessions, disableUser, storePerson } from '../access/user-lifecycle.ts';
+import type { UserStores } from '../access/user-lifecycle.ts';
+import { addressesOf, addressIn, idsOf, ownerIdsOf, union, withOtherAddresses } from '../access/user-record.ts';
+import type { StoredUser } from '../access/user-record.ts';
+import { userNotFound } from '../access/users.ts';
+import type { User, Users } from '../access/users.ts';
+import { linearizable } from '../shared/dependencies.ts';
+import type { WriteOptions } from '../shared/dependencies.ts';
+
+/** Returns the user whose way to sign in remains: the provider's latest account, or else an invitation. */
+export function leadOf<T extends StoredUser>(users: Users, target: T, source: T): T {
+  const rank = (user: T): number => {
+    if (user.invited !== undefined) return 0;
+    return users.isProviderGone(user) ? -1 : user.lastSignInAtMs;
+  };
+  return rank(source) > rank(target) ? source : target;
+}
+
+export function checkJoin(users: Users, target: User, source: User): void {
+  const both = `${describePerson(source)} and ${describePerson(target)}`;
+  if (isEnabled(target) !== isEnabled(source))
+    throw new ServiceError('preconditionFailed', `only one of ${both} has access; disable both or enable both first`);
+  // A record has one `externalId`, so SCIM could no longer deactivate the other account.
+  const accounts = [target, source].filter((user) => !user.invited && !users.isProviderGone(user));
+  if (accounts.length === 2 && users.externalIdOf(target) !== users.externalIdOf(source))
+    throw new ServiceError(
+      'preconditionFailed',
+      `${both} are different accounts of the provider; transfer the links instead`,
+    );
+}
+
+/** Returns the target as it is after absorbing the source. */
+export function joined(users: Users, target: StoredUser, source: StoredUser): StoredUser {
+  const both = [target, source];
+  const { issuer, subject, objectId, name, email, isEmailUnverified, groups, invited, lastSignInAtMs } = leadOf(
+    users,
+    target,
+    source,
+  );
+  return {
+    ...withOtherAddresses(
+      target,
+      both.flatMap(addressesOf).filter((address) => address !== addressIn(email)),
+    ),
+    issuer,
+    subject,
+    objectId,
+    name,
+    email,
+    isEmailUnverified,
+    groups,
+    lastSignInAtMs,
+    invited: invited && {
+      ...invited,
+      externalId: invited.externalId ?? source.invited?.externalId,
+      invitedBy: union(target.invited?.invitedBy, source.invited?.invitedBy),
+    },
+    isEmailConfirmed: both.some((user) => users.confirmedAddressOf(user) === addressIn(email)) || undefined,
+    disabled: target.disabled || source.disabled,
+    formerIds: union(target.formerIds, idsOf(source)),
+    formerCreatorIds: union(ownerIdsOf(target), ownerIdsOf(source)).slice(1),
+    accountIds: union(...both.map((user) => users.accountIdsOf(user))),
+    revokedKeyIds: union(target.revokedKeyIds, source.revokedKeyIds).slice(-rememberedKeysMax),
+  };
+}
+
+export async function joinUsers(stores: UserStores, target: User, source: User, options: WriteOptions): Promise<void> {
+  const { users } = stores;
+  for (const user of [target, source]) await storePerson(stores, user, options);
+  // A reservation ends when the user for whom it was made is deleted or merged.
+  const holders = await users.findAll(union([target.mergedInto, source.mergedInto]), options);
+  const isObsolete = (id: string): boolean =>
+    [target.mergedInto, source.mergedInto].includes(id) && !holders.some((user) => user.id === id);
+  const checkFree = (user: StoredUser): void => {
+    const { mergedInto: id } = user;
+    if (id === undefined || id === target.id || isObsolete(id)) return;
+    throw new ServiceError(
+      'conflict',
+      `${describePerson(user)} is being merged into user ${id}; repeat that merge first`,
+    );
+  };
+  const reserved = await users.modify(source.id, options, (user = userNotFound(source.id)) => {
+    checkFree(user);
+    return { ...user, mergedInto: target.id };
+  });
+  try {
+    await users.modify(target.id, options, (user = userNotFound(target.id)) => {
+      checkFree(user);
+      return { ...joined(users, user, reserved), mergedInto: undefined, unfinishedMerge: source.id };
+    });
+  } catch (error) {
+    if (error instanceof ServiceError && error.kind === 'conflict')
+      await users.modify(source.id, options, (user = userNotFound(source.id)) => ({ ...user, mergedInto: undefined }));
+    throw error;
+  }
+  // The sessions of an account stay valid, unless its provider is gone.
+  const other = leadOf(users, target, source) === target ? source : target;
+  if (other.invited !== undefined || users.isProviderGone(other)) await deleteSessions(stores, other, options);
+  const last = await users.delete(source.id, options, target.id);
+  // The source may have been disabled since it was read.
+  const merged = last?.disabled === true ? await users.find(target.id, linearizable(options)) : undefined;
+  if (merged !== undefined) await disableUser(stores, merged, options);
+}

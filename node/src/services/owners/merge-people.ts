@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+// Merges a user, or an address that is only a creator ID, into a person. The records are joined first, so that the person's
+// record lists every former creator ID. Whatever those IDs still have is then moved, one page of links per request. A
+// merge has no other state, so repeating it continues it. The functions throw ServiceError.
+import { defined } from '@shortlink/common/assert.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { features } from '@shortlink/common/features.ts';
+import { creatorIdOf, userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
+import { inheritReports, keysAboveRole } from '../access/address-keys.ts';
+import {
+  creatorIdsOf,
+  describePerson,
+  findPerson,
+  holds,
+  matchesAt,
+  keysOf,
+  personalKeysOf,
+  requirePerson,
+} from '../access/people.ts';
+import { storePerson } from '../access/user-lifecycle.ts';
+import { addressIn, formerIdsMax, idsOf, ownerIdsOf, principalIdsOf, union } from '../access/user-record.ts';
+import { userNotFound } from '../access/users.ts';
+import type { User } from '../access/users.ts';
+import { isCreatorId } from '../links/fields/link-fields.ts';
+import { linearizable } from '../shared/dependencies.ts';
+import type { WriteOptions } from '../shared/dependencies.ts';
+import { requireLevel } from '../shared/require-level.ts';
+import { holdingsOf, moveHoldings, moveLink, personWritingAs } from './holdings.ts';
+import type { Holdings, OwnerServices } from './holdings.ts';
+import { checkJoin, joined, joinUsers, leadOf } from './join-users.ts';
+
+export interface MergeRequest {
+  readonly id: string;
+  readonly from: string;
+  readonly dryRun?: boolean | undefined;
+  readonly cursor?: string | undefined;
+  /** The user whose role authorizes the request. */
+  readonly callerId: string | undefined;
+}
+
+export interface MergePage {
+  readonly user: User;
+  readonly holdings?: Holdings;
+  readonly warnings?: readonly string[];
+  readonly movedLinks: number;
+  readonly skippedLinks: number;
+  readonly nextCursor?: string | undefined;
+}
+
+const linksPerPage = 200;
+
+export async function mergePeople(
+  services: OwnerServices,
+  request: MergeRequest,
+  options: WriteOptions,
+): Promise<MergePage> {
+  await requireLevel(services, features.userMerges, options);
+  const { from, dryRun = false, cursor } = request;
+  const target = await requirePerson(services, request.id, options);
+  if (cursor !== undefined && !dryRun) return moveLinks(services, target, cursor, options);
+  const source = await sourceOf(services, target, from, options);
+  const result = source === undefined ? target : preview(services, target, source, request.callerId);
+  const adopted = addressIn(from) === undefined ? [] : [from];
+  const formerIds = await formerIdsOf(services, result, adopted, options);
+  if (formerIds.length > formerIdsMax)
+    throw new ServiceError('preconditionFailed', `a person can have at most ${formerIdsMax} former creator IDs`);
+  const holdings = await holdingsOf(services, formerIds, options);
+  const keys = await keysOf(services, result, options);
+  const personalKeys = source === undefined ? [] : await personalKeysOf(services, source, options);
+  const summary = {
+    holdings: { ...holdings, keys: [...holdings.keys, ...personalKeys] },
+    warnings: [
+      ...(source === undefined ? [] : signInWarnings(services, target, source)),
+      ...keysAboveRole(services, result, keys).map(
+        ({ name, id, role }) => `the API key ${name} (${id}) keeps the role ${role}`,
+      ),
+      ...holdingWarnings(holdings, result),
+    ],
+  };
+  if (dryRun) return { ...summary, user: result, movedLinks: 0, skippedLinks: 0 };
+  // A ban must apply before the source's credentials act under another creator ID.
+  if (holdings.isBanned) await services.bans.add({ kind: 'owner', value: creatorIdOf(target) }, options);
+  await (source === undefined ? storePerson(services, target, options) : joinUsers(services, target, source, options));
+  const user = await services.users.modify(target.id, options, (current = userNotFound(target.id)) => ({
+    ...current,
+    // A concurrent merge may have added others.
+    formerCreatorIds: union(
+      current.formerCreatorIds?.filter((id) => !ownerIdsOf(result).includes(id)),
+      formerIds,
+    ),
+    unfinishedMerge: from,
+  }));
+  await inheritReports(services, user.id, keys, options);
+  await moveHoldings(services, holdings, user, options);
+  return { ...summary, ...(await moveLinks(services, user, '0.', options)) };
+}
+
+/** Omits an address under which someone else writes, because its links may be theirs. */
+async function formerIdsOf(
+  services: OwnerServices,
+  user: User,
+  adopted: readonly string[],
+  options: WriteOptions,
+): Promise<readonly string[]> {
+  const ids = union(await creatorIdsOf(services, user, options), principalIdsOf(user), adopted).slice(1);
+  const { people, keys } = await matchesAt(services, ids, options);
+  const others = people.filter(({ id }) => !idsOf(user).includes(id));
+  const theirKeys = keys.filter((key) => others.some((other) => holds(services, other, key)));
+  return ids.filter((id) => ![...others, ...theirKeys].some(({ creatorId }) => creatorId === id));
+}
+
+/** Returns undefined if there is no record to join, because `from` is only a creator ID or is already joined. */
+async function sourceOf(
+  services: OwnerServices,
+  target: User,
+  from: string,
+  options: WriteOptions,
+): Promise<User | undefined> {
+  const id = userIdOf(from) ?? userIdOf(`${userPrefix}${from}`);
+  if (from === creatorIdOf(target) || from === target.id)
+    throw new ServiceError('invalid', 'a person cannot be merged into themselves', { field: 'from' });
+  if (id !== undefined) {
+    const source =
+      (await findPerson(services, id, options)) ?? (idsOf(target).includes(id) ? target : userNotFound(id));
+    if (source.id === target.id) return undefined;
+    if (source.id === id) return source;
+    throw new ServiceError('conflict', `user ${id} has already been merged into ${describePerson(source)}`);
+  }
+  if (addressIn(from) === undefined || !isCreatorId(from))
+    throw new ServiceError('invalid', 'from must be a user ID, or a creator ID that is an email address', {
+      field: 'from',
+    });
+  const owner = await personWritingAs(services, from, options);
+  if (owner === undefined || owner.id === target.id) return undefined;
+  throw new ServiceError('conflict', `${from} is a creator ID of ${describePerson(owner)}; merge that user instead`, {
+    field: 'from',
+  });
+}
+
+function preview({ users }: OwnerServices, target: User, source: User, callerId: string | undefined): User {
+  checkJoin(users, target, source);
+  const result = { ...joined(users, target, source), isDeactivated: leadOf(users, target, source).isDeactivated };
+  if (idsOf(result).some((id) => id === callerId) && users.roleOf(result) !== 'admin')
+    throw new ServiceError(
+      'preconditionFailed',
+      'this merge would remove your own admin role; ask another administrator',
+    );
+  // The cluster may have no other administrator who could create a new invitation.
+  if (callerId === source.id && source.invited && target.invited)
+    throw new ServiceError(
+      'preconditionFailed',
+      'this merge would sign you out; merge the other entry into yours instead',
+    );
+  return result;
+}
+
+function signInWarnings({ users }: OwnerServices, target: User, source: User): readonly string[] {
+  const lead = leadOf(users, target, source);
+  const other = lead === target ? source : target;
+  const role = users.roleOf(lead);
+  const warnings: string[] = [];
+  if (other.invited !== undefined && other.isKeysOnly !== true) {
+    const next = lead.invited ? 'they need a new invitation' : 'they must use single sign-on';
+    warnings.push(`the browsers of ${describePerson(other)} are signed out, and ${next}`);
+  }
+  if (users.roleOf(other) !== role)
+    warnings.push(
+      `the role of ${describePerson(other)} changes from ${users.roleOf(other) ?? 'none'} to ${role ?? 'none'}`,
+    );
+  if (lead.isEmailUnverified === true)
+    warnings.push(
+      `the provider reports the address of ${describePerson(lead)} as unverified; check who uses that account`,
+    );
+  return warnings;
+}
+
+function holdingWarnings({ domains, keys, reports }: Holdings, user: User): readonly string[] {
+  const ownerId = creatorIdOf(user);
+  return [
+    ...domains
+      .filter(({ managed }) => managed)
+      .map(({ name }) => `the operator manages the domain ${name}; add ${ownerId} to its creators there`),
+    ...keys.map(
+      ({ name, id, creatorId }) =>
+        `the creator ID of the API key ${name} (${id}) changes from ${creatorId} to ${ownerId}`,
+    ),
+    ...(reports.some(({ value }) => value.code === undefined)
+      ? ['shared reports of a tag, a campaign or all links cover the matching links of both entries']
+      : []),
+  ];
+}
+
+/** Each former ID has two steps: its listed links, and its expired and deleted ones. A cursor is `STEP.LIST_CURSOR`. */
+async function moveLinks(
+  services: OwnerServices,
+  user: User,
+  start: string,
+  options: WriteOptions,
+): Promise<MergePage> {
+  const [, digits, rest] = /^(\d{1,3})\.(.*)$/.exec(start) ?? [];
+  if (digits === undefined)
+    throw new ServiceError('invalid', 'cursor must be the nextCursor of the previous response', { field: 'cursor' });
+  const formerIds = ownerIdsOf(user).slice(1);
+  const counts = { movedLinks: 0, skippedLinks: 0 };
+  let cursor = rest || undefined;
+  for (let step = Number(digits); step < 2 * formerIds.length; step++) {
+    if (counts.movedLinks >= linksPerPage) return { ...counts, user, nextCursor: `${step}.` };
+    const query = { creatorId: defined(formerIds[Math.floor(step / 2)], 'a former ID'), limit: linksPerPage, cursor };
+    const page = await (step % 2 === 0
+      ? services.links.list(query, linearizable(options))
+      : services.links.trash({ ...query, includeRetained: true }, linearizable(options)));
+    const links = 'links' in page ? page.links : page.removals.map(({ link }) => link);
+    for (const isMoved of await Promise.all(links.map(async (link) => moveLink(services, link, user, options))))
+      counts[isMoved ? 'movedLinks' : 'skippedLinks']++;
+    cursor = page.cursor;
+    if (cursor !== undefined) return { ...counts, user, nextCursor: `${step}.${cursor}` };
+  }
+  const finished = await services.users.modify(user.id, options, (current = userNotFound(user.id)) => ({
+    ...current,
+    unfinishedMerge: undefined,
+  }));
+  return { ...counts, user: finished };
+}

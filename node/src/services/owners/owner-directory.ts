@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+// Matches text that a person has typed to the people, teams and API keys that they can see. Any text is a valid creator ID,
+// and programs rely on that, so a name that matches nobody yields a description of the problem, not an error. A creator ID
+// that already owns links is never replaced.
+import { teamPrefix } from '@shortlink/common/team-names.ts';
+import { creatorIdOf } from '@shortlink/common/user-ids.ts';
+import type { ApiKey } from '../access/api-keys.ts';
+import { creatorIdsWith } from '../access/people.ts';
+import type { Team } from '../access/teams.ts';
+import { idsOf, principalIdsOf } from '../access/user-record.ts';
+import type { User } from '../access/users.ts';
+import { personPrefix } from './owners.ts';
+import type { Owners, ResolveOptions } from './owners.ts';
+
+interface Candidate {
+  readonly kind: 'person' | 'team' | 'apiKey';
+  readonly creatorId: string;
+  /** Describes the owner in a sentence, as in "the team marketing". */
+  readonly label: string;
+  readonly userId?: string | undefined;
+  readonly email?: string | undefined;
+  readonly creatorIds?: readonly string[];
+  readonly keyName?: string;
+  readonly keysOnly?: boolean | undefined;
+  readonly emailUnverified?: boolean | undefined;
+}
+
+export interface Entry {
+  readonly owner: Candidate;
+  /** The names that an administrator or the identity provider vouches for. */
+  readonly names: readonly string[];
+  /** The names that people can choose for themselves. */
+  readonly claimedNames?: readonly string[];
+  /** The names that never replace a creator ID. */
+  readonly hints?: readonly string[];
+}
+
+interface Decision {
+  readonly creatorId: string;
+  readonly label?: string;
+  readonly problem?: string | undefined;
+}
+
+interface OwnerMatch extends Decision {
+  readonly name: string;
+  readonly known: boolean;
+  readonly candidates: readonly Candidate[];
+}
+
+interface MatchOptions extends ResolveOptions {
+  readonly matching: 'none' | 'verified' | 'all';
+  readonly kinds: readonly Candidate['kind'][];
+  readonly mayListLinks: (creatorId: string) => boolean;
+}
+
+const suggestionsMax = 3;
+
+export function personEntry(user: User, keys: readonly ApiKey[] = []): Entry {
+  const { id, name, email, isKeysOnly } = user;
+  const emailUnverified = (user.isEmailUnverified === true && user.isEmailConfirmed !== true) || undefined;
+  const label = email === undefined ? name : `${name} (${email}${emailUnverified ? ', unverified' : ''})`;
+  const creatorIds = creatorIdsWith(user, keys);
+  const addresses = email === undefined ? [] : [email];
+  return {
+    owner: {
+      kind: 'person',
+      creatorId: creatorIdOf(user),
+      label,
+      userId: id,
+      email,
+      creatorIds,
+      keysOnly: isKeysOnly,
+      emailUnverified,
+    },
+    names: [...idsOf(user), ...(emailUnverified ? [] : addresses)],
+    claimedNames: [name],
+    hints: [
+      ...principalIdsOf(user),
+      ...addresses,
+      ...[...idsOf(user), ...addresses].map((text) => `${personPrefix}${text}`),
+    ],
+  };
+}
+
+export function teamEntry({ name }: Team): Entry {
+  const creatorId = `${teamPrefix}${name}`;
+  return {
+    owner: { kind: 'team', creatorId, label: `the team ${name}` },
+    names: [name, creatorId, `team ${name}`, `${name} team`],
+  };
+}
+
+export function keyEntry({ name, creatorId }: ApiKey, isActive: boolean): Entry {
+  return {
+    owner: { kind: 'apiKey', creatorId, label: `the API key ${name}`, keyName: name },
+    names: isActive ? [name, creatorId] : [],
+  };
+}
+
+/** @throws ServiceError */
+export async function matchOwners(
+  owners: Owners,
+  entries: readonly Entry[],
+  texts: readonly string[],
+  options: MatchOptions,
+): Promise<readonly OwnerMatch[]> {
+  const indexed = entries.map((entry) => {
+    const { names, claimedNames = [], hints = [] } = entry;
+    return { ...entry, foldedNames: [...names, ...claimedNames, ...hints].map(folded) };
+  });
+  const matches = texts.map(async (name) => {
+    const wanted = folded(name);
+    const found = indexed.filter(({ owner, foldedNames }) => owner.creatorId === name || foldedNames.includes(wanted));
+    const candidates = found.map(({ owner }) => owner);
+    return { name, known: found.length > 0, candidates, ...(await decide(owners, name, found, options)) };
+  });
+  return Promise.all(matches);
+}
+
+async function decide(owners: Owners, text: string, found: readonly Entry[], options: MatchOptions): Promise<Decision> {
+  const { matching, viewer } = options;
+  if (found.some(({ owner }) => owner.creatorId === text)) return { creatorId: text };
+  const { creatorId, person, warning } = await owners.resolve(text, options);
+  if (warning !== undefined) return { creatorId, problem: warning };
+  if (person !== undefined)
+    return creatorId === text ? { creatorId } : { creatorId, label: found[0]?.owner.label ?? person.name };
+  const ownsLinks = options.mayListLinks(text) && (await owners.ownsLinks(text, options));
+  const quoted = JSON.stringify(text.slice(0, 128));
+  const has = (names: readonly string[] = []): boolean => names.map(folded).includes(folded(text));
+  const named = found.filter(({ names, claimedNames }) => has(names) || has(claimedNames));
+  const choices = [...Map.groupBy(named, ({ owner }) => owner.creatorId).values()].flatMap((same) => same.slice(0, 1));
+  const [first] = choices;
+  if (first === undefined) {
+    const kinds = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(
+      options.kinds.map((kind) => (kind === 'apiKey' ? 'API key' : kind)),
+    );
+    return {
+      creatorId,
+      problem: ownsLinks ? undefined : `${quoted} matches no ${kinds}${viewer.seesPeople ? '' : ' that you can see'}`,
+    };
+  }
+  const isAllowed = matching === 'all' || (matching === 'verified' && named.some(({ names }) => has(names)));
+  if (choices.length === 1 && isAllowed && !ownsLinks)
+    return { creatorId: first.owner.creatorId, label: first.owner.label };
+  const advice = choices.slice(0, suggestionsMax).map(({ owner }) => `for ${owner.label}, use ${owner.creatorId}`);
+  return { creatorId, problem: `${quoted} is a separate creator ID; ${advice.join('; ')}` };
+}
+
+/** Team names have hyphens where people write spaces. */
+function folded(name: string): string {
+  return name.normalize().trim().toLowerCase().replaceAll(/\s+/g, '-');
+}

@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+// Resolves the text that names an owner, for every operation and API. `user:ID`, `person:ID` and `person:ADDRESS` name a
+// person, and become that person's current owner ID. Any other text is a creator ID, and needs no read.
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { RateLimiter } from '@shortlink/common/rate-limiter.ts';
+import { creatorIdOf, userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
+import { shortened } from '../../ports/deadline.ts';
+import { describePerson, findPerson, matchesAt } from '../access/people.ts';
+import { addressesOf, addressIn } from '../access/user-record.ts';
+import type { User } from '../access/users.ts';
+import { linearizable } from '../shared/dependencies.ts';
+import type { Viewer, WriteOptions } from '../shared/dependencies.ts';
+import { adoptableAt, countLinks, personWritingAs } from './holdings.ts';
+import type { Holdings, OwnerServices } from './holdings.ts';
+import { mergePeople } from './merge-people.ts';
+import type { MergePage, MergeRequest } from './merge-people.ts';
+
+export const personPrefix = 'person:';
+
+export interface ResolveOptions extends WriteOptions {
+  readonly viewer: Viewer;
+  /** Set if the text selects existing links, in which case a former ID that still has links stays literal. */
+  readonly isFilter?: boolean;
+}
+
+export interface ResolvedOwner {
+  readonly creatorId: string;
+  readonly person?: User | undefined;
+  readonly warning?: string | undefined;
+}
+
+/** A lookup that only yields a warning must not delay a request much. */
+const warningLimit = { share: 0.25, maxMs: 1000 };
+const sampleRate = { perSecond: 20, burst: 200 };
+const sampledAddressesMax = 20;
+
+export function namesPerson(text: string): boolean {
+  return userIdOf(text) !== undefined || personIn(text) !== undefined;
+}
+
+function personIn(text: string): { readonly id: string } | { readonly address: string } | undefined {
+  if (!text.startsWith(personPrefix)) return undefined;
+  const name = text.slice(personPrefix.length).trim();
+  if (userIdOf(`${userPrefix}${name}`) !== undefined) return { id: name };
+  const address = addressIn(name);
+  return address === undefined ? undefined : { address };
+}
+
+/** All methods throw ServiceError. */
+export class Owners {
+  readonly #services: OwnerServices;
+  readonly #samples = new RateLimiter(1);
+
+  constructor(services: OwnerServices) {
+    this.#services = services;
+  }
+
+  async resolve(text: string, options: ResolveOptions): Promise<ResolvedOwner> {
+    if (!namesPerson(text)) return { creatorId: text };
+    const isExplicit = text.startsWith(personPrefix);
+    const people = await this.#named(text, options);
+    const [person] = people;
+    if (person === undefined || people.length > 1) {
+      const nobody = options.viewer.seesPeople ? 'no person' : 'no person that you can see';
+      const whom =
+        person === undefined ? nobody : `several people (${people.map(({ id }) => `${personPrefix}${id}`).join(', ')})`;
+      return {
+        creatorId: text,
+        warning: isExplicit ? `"${text}" matches ${whom}, so it is a literal creator ID` : undefined,
+      };
+    }
+    const creatorId = creatorIdOf(person);
+    // Any text is a valid creator ID, so a program may already use this one.
+    if (creatorId !== text && (isExplicit || options.isFilter === true) && (await this.ownsLinks(text, options)))
+      return {
+        creatorId: text,
+        warning: `"${text}" has links of its own, so it is a literal creator ID; for ${person.name}, use ${creatorId}`,
+      };
+    return { creatorId, person };
+  }
+
+  /**
+   * Like `resolve`, for requests that create or read links. Programs also use `user:ID` for their own customers, so it stays
+   * literal while the shard of that user's record is unavailable.
+   */
+  async resolveIfAvailable(text: string, options: ResolveOptions): Promise<ResolvedOwner> {
+    if (text === options.actor?.creatorId) return { creatorId: text };
+    if (userIdOf(text) === undefined) return this.resolve(text, options);
+    return this.resolve(text, shortened(this.#services.clock, options, { share: 0.5 })).catch((error: unknown) => {
+      if (!(error instanceof ServiceError)) throw error;
+      return { creatorId: text, warning: `"${text}" could not be looked up, so it is a literal creator ID` };
+    });
+  }
+
+  /** Warns of each literal creator ID that is the address of a person who has another owner ID. */
+  async addressWarnings(texts: readonly string[], options: ResolveOptions): Promise<readonly string[]> {
+    const people = await this.#visibleAt(texts, shortened(this.#services.clock, options, warningLimit)).catch(
+      (error: unknown) => {
+        if (error instanceof ServiceError) return [];
+        throw error;
+      },
+    );
+    return texts.flatMap((text) =>
+      people
+        .filter(
+          (user) => addressesOf(user).some((address) => address === addressIn(text)) && creatorIdOf(user) !== text,
+        )
+        .map(
+          (user) => `"${text}" is a separate creator ID; for ${describePerson(user)}, use ${personPrefix}${user.id}`,
+        ),
+    );
+  }
+
+  /** Like `addressWarnings`, within a budget, because a program may create links for its customers' addresses at full speed. */
+  async sampledWarnings(texts: readonly string[], options: ResolveOptions): Promise<readonly string[]> {
+    const needsReads = options.viewer.seesPeople && texts.length > 0;
+    if (needsReads && this.#samples.take('', sampleRate, this.#services.clock.monotonicMs()) > 0) return [];
+    return this.addressWarnings(texts.slice(0, sampledAddressesMax), options);
+  }
+
+  /** Returns the person who writes or wrote under a creator ID. */
+  async personWith(creatorId: string, options: WriteOptions): Promise<User | undefined> {
+    const id = userIdOf(creatorId);
+    return id === undefined
+      ? personWritingAs(this.#services, creatorId, options)
+      : findPerson(this.#services, id, options);
+  }
+
+  async ownsLinks(creatorId: string, options: WriteOptions): Promise<boolean> {
+    return (await countLinks(this.#services, creatorId, 1, options)) > 0;
+  }
+
+  async adoptableAt(email: string, options: WriteOptions): Promise<readonly Holdings[]> {
+    return adoptableAt(this.#services, email, options);
+  }
+
+  async merge(request: MergeRequest, options: WriteOptions): Promise<MergePage> {
+    return mergePeople(this.#services, request, options);
+  }
+
+  async #named(text: string, options: ResolveOptions): Promise<readonly User[]> {
+    const { users } = this.#services;
+    const name = personIn(text) ?? { id: text.slice(userPrefix.length) };
+    if ('address' in name) {
+      const people = await this.#visibleAt([name.address], options);
+      // Some providers let an account claim any address.
+      return people.filter(
+        (user) =>
+          (user.isEmailUnverified === true ? users.confirmedAddressOf(user) : addressIn(user.email)) === name.address,
+      );
+    }
+    const person = await (options.viewer.seesPeople
+      ? findPerson(this.#services, name.id, options)
+      : users.find(name.id, linearizable(options)));
+    return person === undefined ? [] : [person];
+  }
+
+  async #visibleAt(addresses: readonly string[], options: ResolveOptions): Promise<readonly User[]> {
+    const { seesPeople, userId } = options.viewer;
+    if (seesPeople) return (await matchesAt(this.#services, addresses, options)).people;
+    const own = userId === undefined ? undefined : this.#services.users.peek(userId);
+    return own === undefined ? [] : [own];
+  }
+}
