@@ -16,6 +16,7 @@ jobs:
         stage:
           [
             mutants,
+            lives,
             sim,
             kind,
             processes,

@@ -83,6 +83,7 @@ export function integrationStages(): Stage[] {
     ...Object.keys(storageServers).map((server) => stage(`build-${server}`, [node, 'tools/ci/s3-servers.ts', server])),
     onKind(stage('build-kind', ['kind', 'version'])),
     { ...simulator('sim-more', '--seeds=2..3', '--seconds=30'), isBackground: true },
+    { ...lives('lives', '--seeds=1..3'), isBackground: true },
     vitest('s3', ['object-store']),
     vitest('charts', ['charts']),
     tooling(),
@@ -205,6 +206,9 @@ function simulations(): Stage[] {
   const seeds = (offset: number, count: number): string => `--seeds=${first + offset}..${first + offset + count - 1}`;
   return [
     stage('mutants', [node, 'node/sim/main.ts', 'mutants'], 'mutants'),
+    lives('lives-more', seeds(3, 100)),
+    lives('lives-century', seeds(0, 2), '--century'),
+    stage('lives-mutants', [node, 'node/sim/lives/main.ts', '--mutants'], 'mutants'),
     simulator('sim-dense', seeds(0, 270), '--seconds=10'),
     // This stage runs until every marked branch has been executed. About one seed in 30 executes the rarest branch.
     simulator('sim-production', seeds(300, 200), '--production', '--marks'),
@@ -236,6 +240,10 @@ function vitest(name: string, projects: readonly string[], ...args: readonly str
 
 function simulator(name: string, ...args: readonly string[]): Stage {
   return stage(name, [node, 'node/sim/main.ts', ...args], 'seeds');
+}
+
+function lives(name: string, ...args: readonly string[]): Stage {
+  return stage(name, [node, 'node/sim/lives/main.ts', ...args], 'seeds');
 }
 
 function onKind(inner: Stage, level = process.env['LEVEL'] ?? 'full'): Stage {

@@ -64,6 +64,8 @@ export const allowed: Readonly<
     values: ['adapters', 'servers', 'services', 'engine', 'core', 'ports', 'telemetry', 'config', 'common', 'proto'],
   },
   sim: { values: ['core', 'engine', 'services', 'ports', 'config', 'checkers', 'common'] },
+  // Simulated lives also run the settings, store checks and health probes of the threads.
+  lives: { values: ['sim', 'threads', 'core', 'engine', 'services', 'ports', 'telemetry', 'config', 'common'] },
   // The operator's layers are named `operator/<directory in operator/src>`, and `operator` stands for the files
   // directly in operator/src.
   'operator/ports': { values: ['common'] },
@@ -211,7 +213,7 @@ export function layerOf(path: string): string | undefined {
     return parts[1] === 'src' && parts.length > 3 ? `operator/${parts[2] ?? ''}` : 'operator';
   if (path.startsWith('e2e/checkers/')) return 'checkers';
   if (parts[0] !== 'node') return parts.length > 1 ? parts[0] : undefined;
-  if (parts[1] === 'sim') return 'sim';
+  if (parts[1] === 'sim') return parts[2] === 'lives' ? 'lives' : 'sim';
   return parts[1] === 'src' && parts.length > 3 ? parts[2] : 'main';
 }
 

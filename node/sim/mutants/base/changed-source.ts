@@ -10,16 +10,20 @@ interface Simulator {
 }
 
 const project = new URL('../../../../', import.meta.url).href;
-const simulation = new URL('../../run/simulation.ts', import.meta.url).href;
+const simulation = new URL('../../run/simulation.ts', import.meta.url);
 const parameter = 'mutant';
 
 let graphs = 0;
 
+export async function simulatorWith(changes: readonly SourceChange[]): Promise<Simulator> {
+  return (await importChanged(simulation, changes)) as Simulator;
+}
+
 /**
- * Loads a second copy of the simulator and the production code, with a bug injected. A loader hook patches the source
+ * Loads a second copy of a module and the production code, with a bug injected. A loader hook patches the source
  * in memory, so the files stay unchanged and production code needs no test switch.
  */
-export async function simulatorWith(changes: readonly SourceChange[]): Promise<Simulator> {
+export async function importChanged(entry: URL, changes: readonly SourceChange[]): Promise<unknown> {
   // A different query string creates a separate module instance. The hook propagates the query string to all imports.
   const query = `?${parameter}=${++graphs}`;
   const sources = new Map<string, string>();
@@ -40,7 +44,7 @@ export async function simulatorWith(changes: readonly SourceChange[]): Promise<S
     },
   });
   try {
-    return (await import(simulation + query)) as Simulator;
+    return (await import(entry.href + query)) as unknown;
   } finally {
     hooks.deregister();
   }

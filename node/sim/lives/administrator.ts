@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+// Plays an administrator who does not know which fault occurred, and only runs the commands that the health report names.
+import { healthStates } from '@shortlink/common/health-states.ts';
+import type { HealthProblem } from '@shortlink/common/health-states.ts';
+import { newAdminService } from '../../src/services/admin/nodes.ts';
+import { asServiceError } from '../../src/services/shared/result-errors.ts';
+import type { Installation } from './installation.ts';
+import type { NodeProcess } from './node-process.ts';
+import { hourMs, minuteMs, sleep } from './time.ts';
+
+const commands: Readonly<Record<string, (node: NodeProcess, argument: string | undefined) => Promise<unknown>>> = {
+  'shortlink clock correct': async ({ tools, call }) => newAdminService(tools).correctClock(call),
+  'shortlink clock confirm': async ({ tools, call }) => newAdminService(tools).confirmClock(call),
+  'shortlink backup delete': async ({ chunks, call }, backup) =>
+    chunks.backups.submit({ kind: 'delete', backup }, call),
+  'shortlink chunk scrub --repair': async ({ chunks }) => chunks.maintenance.start({ kind: 'scrub', repair: true }),
+  'shortlink backup create': async ({ chunks, call }) =>
+    chunks.backups.submit({ kind: 'create', backup: undefined }, call),
+  'shortlink backup verify': async ({ chunks, call }) =>
+    chunks.backups.submit({ kind: 'verify', backup: undefined }, call),
+  'shortlink cluster keep-history': async ({ chunks, call }) =>
+    chunks.backups.keepHistory({ skipDamaged: false }, call),
+};
+
+/** The time for the job that a command starts. */
+const commandMs = 10_000;
+/** The waits between two looks at the health report. */
+const waitsMs = [minuteMs, minuteMs, 5 * minuteMs, 5 * minuteMs, 10 * minuteMs, minuteMs, hourMs, minuteMs, minuteMs];
+
+/** Waits until the cluster is healthy. @throws Error if neither time nor the named commands achieve that */
+export async function awaitHealth(cluster: Installation, mode?: 'unattended'): Promise<void> {
+  let problems: readonly HealthProblem[] = [];
+  for (const waitMs of waitsMs) {
+    const earlier = problems;
+    await cluster.pass(waitMs);
+    problems = await cluster.problems();
+    if (problems.length === 0) return;
+    cluster.options.world.note('log', `health: ${describe(problems)}`);
+    if (mode === 'unattended') continue;
+    await followAdvice(
+      cluster,
+      problems.filter(({ reason }) => earlier.some((one) => one.reason === reason)),
+    );
+  }
+  throw new Error(`the cluster stays unhealthy: ${describe(problems)}`);
+}
+
+export async function followAdvice(cluster: Installation, problems: readonly HealthProblem[]): Promise<void> {
+  const { world } = cluster.options;
+  const advice = problems.map(({ reason, message }) => `${message} ${healthStates[reason].todo}`).join('\n');
+  for (const [command, run] of Object.entries(commands)) {
+    if (!advice.includes(command)) continue;
+    world.note('step', `the administrator runs ${command}`);
+    const argument = new RegExp(String.raw`${command} ([\w-]+)`).exec(advice)?.[1];
+    await run(cluster.anyNode(), argument).catch((error: unknown) => world.note('step', asServiceError(error).message));
+    await sleep(world, commandMs);
+  }
+}
+
+function describe(problems: readonly HealthProblem[]): string {
+  return problems.map(({ reason, message }) => `${reason} (${message})`).join(', ');
+}

@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
+import type { HealthProblem } from '@shortlink/common/health-states.ts';
+import { metaShardId } from '@shortlink/common/ids.ts';
+import { formatProblem } from '@shortlink/common/options.ts';
+import { loadConfig } from '../../src/config/load.ts';
+import type { Config, FlatConfig } from '../../src/config/options.ts';
+import { rebuildCluster } from '../../src/engine/recovery/restore/rebuild-cluster.ts';
+import type { RebuildOptions } from '../../src/engine/recovery/restore/rebuild-cluster.ts';
+import type { RebuildContext } from '../../src/engine/recovery/restore/rebuild-context.ts';
+import { newRecentProblems } from '../../src/services/admin/cluster-health.ts';
+import { engineConfig } from '../../src/threads/engine/engine-settings.ts';
+import { FakeDisk, FakePlatter } from '../disk/disk.ts';
+import { MemoryChunkFiles } from '../disk/memory-chunk-files.ts';
+import { Network } from '../network/network.ts';
+import { simCodec } from '../process/sim-codec.ts';
+import { SimClock, SimTimers } from '../world/sim-clock.ts';
+import type { SimRandom } from '../world/sim-random.ts';
+import type { World } from '../world/world.ts';
+import type { Stores } from './chunk-threads.ts';
+import { NodeProcess } from './node-process.ts';
+import type { Machine } from './node-process.ts';
+import { Store } from './store.ts';
+import { dayMs, sleep } from './time.ts';
+
+export interface InstallationOptions {
+  readonly world: World;
+  readonly name: string;
+  readonly nodes: number;
+  readonly shards: number;
+  /** Whether the stores are directories, as with Docker Compose, instead of buckets. */
+  readonly hasDirectories: boolean;
+  readonly onDefect: (error: unknown) => void;
+}
+
+/** How long the nodes run after each stretch of skipped time. */
+const awakeMs = 5000;
+const jobMaxMs = 15_000;
+const startMaxMs = 60_000;
+const pollMs = 500;
+
+/** A cluster with its machines and stores, and the operations that their administrator has. */
+export class Installation {
+  readonly options: InstallationOptions;
+  readonly machines: readonly Machine[];
+  /** A change takes effect on each node when it next starts. */
+  stores: Stores;
+  readonly #world: World;
+  readonly #network: Network;
+  readonly #random: SimRandom;
+  readonly #processes = new Map<Machine, NodeProcess>();
+  #storeCount = 0;
+
+  constructor(options: InstallationOptions) {
+    const { world, name, nodes } = options;
+    this.options = options;
+    this.#world = world;
+    this.#random = world.random(`${name} ${world.nowUs}`);
+    this.#network = new Network(world, { delayUs: { least: 100, most: 900 }, lateFrames: false, snapshotCutChance: 0 });
+    this.machines = Array.from({ length: nodes }, (_, i) => ({
+      name: `${name}${i}`,
+      clock: new SimClock(world, 0),
+      platter: new FakePlatter(),
+      files: new MemoryChunkFiles(),
+    }));
+    this.stores = { objects: this.newStore(), backups: this.newStore() };
+  }
+
+  get nodes(): readonly NodeProcess[] {
+    return [...this.#processes.values()];
+  }
+
+  anyNode(): NodeProcess {
+    return this.#random.pick(this.nodes);
+  }
+
+  newStore(): Store {
+    const { name, hasDirectories } = this.options;
+    return new Store(`${name}-${++this.#storeCount}`, hasDirectories ? undefined : new SimClock(this.#world, 0));
+  }
+
+  /** Starts the nodes that are down, and waits until all are ready. */
+  async start(): Promise<void> {
+    const shared = { network: this.#network, stores: this.stores, onDefect: this.options.onDefect };
+    for (const machine of this.machines.filter((one) => !this.#processes.has(one))) {
+      const random = this.#random.split(`${machine.name} ${this.#world.nowUs}`);
+      this.#processes.set(machine, new NodeProcess({ ...shared, machine, random, config: this.#configOf(machine) }));
+    }
+    for (let waitedMs = 0; waitedMs < startMaxMs; waitedMs += pollMs) {
+      await sleep(this.#world, pollMs);
+      const hasMetaLeader = this.nodes.some(({ engine }) => engine.replicas.leads(metaShardId));
+      if (hasMetaLeader && this.nodes.every(({ engine }) => engine.health().ready)) return;
+    }
+    throw new Error(`a node is not ready: ${JSON.stringify(this.nodes.map(({ engine }) => engine.health()))}`);
+  }
+
+  async crash(machines: readonly Machine[] = this.machines): Promise<void> {
+    await sleep(this.#world, this.#random.int(pollMs));
+    for (const machine of machines) {
+      this.#processes.get(machine)?.crash();
+      this.#processes.delete(machine);
+    }
+  }
+
+  async restart(machines: readonly Machine[] = this.machines): Promise<void> {
+    await this.crash(machines);
+    await this.start();
+  }
+
+  async wipe(machines: readonly Machine[] = this.machines): Promise<void> {
+    await this.crash(machines);
+    for (const machine of machines) {
+      machine.platter = new FakePlatter();
+      machine.files = new MemoryChunkFiles();
+    }
+  }
+
+  /**
+   * Lets running time pass. Simulating every tick of a day would take minutes, so all nodes are paused while both of
+   * their clocks advance by one stride. They then run for a few seconds, and do the work that has become due.
+   */
+  async pass(durationMs: number, strideMs: number = dayMs): Promise<void> {
+    for (let leftMs = durationMs; leftMs > 0; leftMs -= strideMs) {
+      await this.#awaitBackupJobs();
+      const skippedMs = Math.min(leftMs, strideMs);
+      for (const node of this.nodes) node.pausedUntilUs = this.#world.nowUs + skippedMs * 1000;
+      await sleep(this.#world, skippedMs + awakeMs);
+    }
+    await this.#awaitBackupJobs();
+  }
+
+  /** Returns the problems that `shortlink info` would show. */
+  async problems(): Promise<readonly HealthProblem[]> {
+    return newRecentProblems(this.anyNode().tools)();
+  }
+
+  /** Runs `shortlink cluster rebuild` on the empty machines, and starts them. */
+  async restore(from: Store, source: Pick<RebuildOptions, 'backup' | 'copy'>): Promise<void> {
+    const world = this.#world;
+    const { clock } = defined(this.machines[0], 'the first machine');
+    const user = { clock, timers: new SimTimers(world, undefined), random: this.#random };
+    const to = this.stores.objects;
+    const context: RebuildContext = {
+      ...user,
+      from: { objects: from.connect(user), codec: simCodec },
+      to: { objects: to.connect(user), codec: simCodec },
+      toUrl: to === from ? undefined : to.url,
+      sleep: async (durationMs) => sleep(world, durationMs),
+      yieldThread: async () => {},
+      onProgress: () => {},
+    };
+    const disks = this.machines.map(({ platter }) => new FakeDisk(platter));
+    const report = await rebuildCluster(context, {
+      ...source,
+      cluster: undefined,
+      adopt: false,
+      again: false,
+      resumes: false,
+      skipDamaged: false,
+      policy: {},
+      nodes: this.machines.map((machine) => {
+        const { name, weight, addresses } = engineConfig(this.#configOf(machine));
+        return { name, zone: '', weight, addresses };
+      }),
+      openVolumes: async () => disks,
+    });
+    world.note('log', `restored ${report.backup ?? 'the checkpoints'} as cluster ${report.clusterId}`);
+    for (const disk of disks) await disk.close();
+    await this.start();
+  }
+
+  /** Keeps skipped time from making a job time out, unless it is stuck anyway. */
+  async #awaitBackupJobs(): Promise<void> {
+    for (
+      let waitedMs = 0;
+      waitedMs < jobMaxMs && this.nodes.some(({ chunks }) => chunks.hasBackupJobs());
+      waitedMs += pollMs
+    )
+      await sleep(this.#world, pollMs);
+  }
+
+  /** All schedules and retention periods have their defaults. */
+  #configOf({ name }: Machine): Config {
+    const options: Partial<Record<keyof FlatConfig, string | number>> = {
+      'node.name': name,
+      'data.dir': '/data',
+      'peer.advertise': `${name}:8083`,
+      'cluster.initialNodes': this.machines.map((machine) => `${machine.name}=${machine.name}:8083`).join(','),
+      'shards.initial': this.options.shards,
+      'objectStore.url': this.stores.objects.url,
+      'backup.url': this.stores.backups.url,
+      'raft.tickMs': 200,
+      'raft.compactEntries': 200,
+    };
+    const argv = Object.entries(options).map(([option, value]) => `--${option}=${value}`);
+    const loaded = loadConfig({ argv, env: {}, file: undefined });
+    if ('problems' in loaded) throw new Error(loaded.problems.map(formatProblem).join('\n'));
+    return loaded.config;
+  }
+}

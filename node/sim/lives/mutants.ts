@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// Faults that releases have had, as changes to the current source. Some life must fail with each of them.
+import type { SourceChange } from '../run/mutant.ts';
+import type { Guarantee } from './violation.ts';
+
+export interface LifeMutant {
+  readonly name: string;
+  readonly breaks: Guarantee;
+  /** The seed to try first. */
+  readonly likelySeed: number;
+  readonly source: readonly SourceChange[];
+}
+
+export const lifeMutants: readonly LifeMutant[] = [
+  {
+    name: 'a backup with a future date postpones the next one',
+    breaks: 'current backups restore',
+    likelySeed: 11,
+    source: [{ file: 'core/backup/backup-policy.ts', from: '|| isFuture(atMs, nowMs) ? Infinity', to: '? Infinity' }],
+  },
+  {
+    name: 'a fast clock expires the backups in a directory',
+    breaks: 'clusters recover',
+    likelySeed: 9,
+    source: [
+      {
+        file: 'engine/recovery/backup/jobs/prune-backups.ts',
+        from: 'return !isRetentionHeld(context.shards.map(), context.clock.nowMs());',
+        to: 'return true;',
+      },
+    ],
+  },
+  {
+    name: 'the restore of an old backup makes click positions overflow',
+    breaks: 'restored clusters work',
+    likelySeed: 27,
+    source: [
+      {
+        file: 'engine/recovery/restore/open-source.ts',
+        from: 'const skippedRevisionsMax = ',
+        to: 'const skippedRevisionsMax = Infinity * ',
+      },
+      { file: 'core/statemachine/rows/click-position.ts', from: 'Number.isSafeInteger(position)', to: 'true' },
+    ],
+  },
+  {
+    name: 'a backup counts as current although the configured store lacks it',
+    breaks: 'current backups restore',
+    likelySeed: 243,
+    source: [
+      {
+        file: 'engine/recovery/backup/jobs/inspect-backup.ts',
+        from: "{ result: 'missing',",
+        to: "{ result: 'present',",
+      },
+    ],
+  },
+  {
+    name: 'an archived backup counts as current although its verification fails',
+    breaks: 'current backups restore',
+    likelySeed: 3,
+    source: [
+      { file: 'engine/recovery/backup/jobs/inspect-backup.ts', from: 'if (oldest === undefined) return', to: 'return' },
+      { file: 'core/backup/backup-policy.ts', from: 'if (verify?.message !== undefined)', to: 'if (false)' },
+      { file: 'core/backup/backup-evidence.ts', from: "=== 'failed') return true;", to: "=== 'failed') return false;" },
+    ],
+  },
+];
