@@ -115,7 +115,13 @@ export async function runImport(
   const planned = new Map<string, PlannedLink>();
   const domains = await domainsOf(api, options);
   const aliases = new Aliases(domains);
-  const sources = new RowSources({ ...options.readOptions, onConflict, reuse, domain });
+  const sources = new RowSources({
+    ...options.readOptions,
+    onConflict,
+    reuse,
+    domain,
+    retiredHosts: domains.retiredHosts,
+  });
   const settings = settingsOf(options);
   const send = async (batch: readonly LinkRow[], mayHold: boolean): Promise<void> => {
     const sent = await sendWithFallback(

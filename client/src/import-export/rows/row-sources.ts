@@ -3,6 +3,7 @@
 // so it cannot know about earlier rows, ignored columns or empty cells.
 import type { ImportedLink, RowSource } from '../../api.gen.ts';
 import { settableOptionNames } from '../../boolean-options.gen.ts';
+import { hostNameOf } from '../../codes.ts';
 import { isHttpStatus } from '../model/cells.ts';
 import { ImportError } from '../model/source.ts';
 import type { RawRow, ReadOptions } from '../model/source.ts';
@@ -15,6 +16,7 @@ interface SourceOptions extends Pick<ReadOptions, 'columns' | 'forwardQuery'> {
   readonly reuse?: boolean | undefined;
   /** Set if the user chose the domain for hosts that are not configured. */
   readonly domain?: string | undefined;
+  readonly retiredHosts?: ReadonlySet<string>;
 }
 
 const options = [...settableOptionNames.filter((name) => name !== 'password'), 'expiresAt'] as const;
@@ -45,18 +47,20 @@ export class RowSources {
       ...(this.#isRepeat(link, key) && { isRepeat: true }),
       ...(formerCreatorIds && { formerCreatorIds }),
       ...(emptyFields.length > 0 && { emptyFields }),
-      ...(isUpdate && this.#exportFields(row)),
+      ...(isUpdate && this.#identity(row)),
     };
     return Object.keys(source).length === 0 && !isUpdate ? row : { ...row, link: { ...link, source } };
   }
 
-  #exportFields({ isOwnExport = false, hasExactOwner = false, host }: Row): RowSource {
-    const { columns, domain } = this.#options;
-    if (!isOwnExport && !hasExactOwner) return {};
+  #identity({ isOwnExport = false, hasExactOwner = false, host }: Row): RowSource {
+    const { columns, domain, retiredHosts } = this.#options;
+    const isExport = isOwnExport || hasExactOwner;
+    // The unknown host of another shortener is meant to use the default domain.
+    const isMissing = host !== undefined && (isExport || retiredHosts?.has(hostNameOf(host)) === true);
     return {
-      isExport: true,
+      ...(isExport && { isExport }),
       ...(isOwnExport && !columns?.clicks && { keepsCounts: true }),
-      ...(domain === undefined && host !== undefined && { missingDomain: host }),
+      ...(isMissing && domain === undefined && { missingDomain: host }),
     };
   }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The steps around an import into a running cluster: it resolves the owner, previews an update, and adds domains.
 import type { Methods } from '@shortlink/client/api.gen.ts';
+import { hostsOf } from '@shortlink/client/codes.ts';
 import type { ImportSummary } from '@shortlink/client/import-export/run-import.ts';
 import { OwnerDirectory } from '@shortlink/client/owner-directory.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
@@ -58,7 +59,7 @@ async function ownerOf({ api, owners }: Cluster, text: string | undefined): Prom
 /** Adding a domain again would reset its settings. @throws CliError */
 async function missingDomains({ api, hosts }: Cluster): Promise<readonly string[]> {
   if (hosts.length === 0) return [];
-  const known = (await api.listDomains()).domains.flatMap(({ name, aliases }) => [name, ...aliases]);
+  const known = (await api.listDomains()).domains.flatMap((domain) => [domain.name, ...hostsOf(domain)]);
   try {
     return [...new Set(hosts.map((host) => checkHost(host, 'domain')))].filter((name) => !known.includes(name));
   } catch (error) {

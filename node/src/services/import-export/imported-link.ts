@@ -19,7 +19,7 @@ import type { DeadReason, Link } from '../../core/statemachine/rows/link.ts';
 import { checkLinkUrl, checkUrl } from '../links/fields/allowed-urls.ts';
 import { checkAttributes } from '../links/fields/check-attributes.ts';
 import { checkNewCode } from '../links/fields/link-codes.ts';
-import { checkHost } from '../links/fields/link-domains.ts';
+import { domainNameOf } from '../links/fields/link-domains.ts';
 import { anonymousCreatorId, checkCreatorId, checkExpiry } from '../links/fields/link-fields.ts';
 import type { OwnerRestriction } from '../links/fields/link-fields.ts';
 import type { CreateContext } from '../links/write/new-links.ts';
@@ -91,7 +91,7 @@ export function candidateOf(context: CreateContext, row: ImportedLink, caller: C
   const isExpired = row.removalReason === undefined && (row.expiresAtMs ?? Infinity) <= nowMs;
   if (isExpired && (row.expiredUrl === undefined || row.code === undefined)) return undefined;
   if (Math.min(row.createdAtMs ?? 0, row.removedAtMs ?? 0) < 0) throw invalid('a time must not be before 1970');
-  const { code, domain } = nameOf(row);
+  const { code, domain } = nameOf(context, row);
   const creatorId = row.creatorId ?? caller.defaultCreatorId ?? caller.actor?.creatorId ?? anonymousCreatorId;
   checkCreatorId(creatorId);
   const warnings: string[] = [];
@@ -148,8 +148,8 @@ function withExpiredLink(
   return { ...candidate, link, versions, warnings: [...candidate.warnings, ...(isLocked ? [lostPassword] : [])] };
 }
 
-function nameOf(row: ImportedLink): Pick<Candidate, 'code' | 'domain'> {
-  const named = row.domain === undefined ? defaultDomain : checkHost(row.domain, 'domain');
+function nameOf({ shards }: CreateContext, row: ImportedLink): Pick<Candidate, 'code' | 'domain'> {
+  const named = row.domain === undefined ? defaultDomain : domainNameOf(shards, row.domain);
   const code = row.code && checkNewCode(row.code.endsWith(`@${named}`) ? row.code : joinCode(row.code, named));
   if (code === '') throw invalid('the code must not be empty');
   return { code, domain: splitCode(code ?? joinCode('', named)).domain };

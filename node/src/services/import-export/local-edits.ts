@@ -4,8 +4,8 @@
 //
 // A row of an export identifies its link by the creation time, and its version by the modification time. For any other
 // row, the link's import mark shows whether it has been edited since its last import.
+import { importMarks, isUneditedImport, wasImported } from '@shortlink/common/import-mark.ts';
 import { originalCreationMs, originalUpdateMs } from '@shortlink/common/link-origin.ts';
-import { importMarks, isUneditedImport, wasImported } from '../../core/statemachine/rows/import-mark.ts';
 import type { DeadReason, Link } from '../../core/statemachine/rows/link.ts';
 import type { LiveRow } from './import-plan.ts';
 import type { ImportedLink } from './imported-link.ts';

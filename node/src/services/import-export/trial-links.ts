@@ -2,7 +2,7 @@
 // Finds the links that a corrected import leaves behind. A trial import puts the links of an unknown host on the default
 // domain. Once that host is a domain, the same rows create new links, and the earlier ones keep redirecting.
 import { splitCode } from '@shortlink/common/domains.ts';
-import { wasImported } from '../../core/statemachine/rows/import-mark.ts';
+import { wasImported } from '@shortlink/common/import-mark.ts';
 import { readHolders } from '../links/write/code-holders.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { isForeign } from './compare-row.ts';

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sends the commands of an import to their shards, combined into a few proposals.
+import { asEdited, importMarks } from '@shortlink/common/import-mark.ts';
 import { importMarkLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { actorsOf } from '../../core/statemachine/commands/base/actors.ts';
 import type { ImportLink } from '../../core/statemachine/commands/links/import-link.ts';
 import type { ReplaceLink } from '../../core/statemachine/commands/links/replace-link.ts';
-import { asEdited, importMarks } from '../../core/statemachine/rows/import-mark.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import { responseBytes } from '../links/response-size.ts';
 import type { CreateContext } from '../links/write/new-links.ts';

@@ -73,6 +73,17 @@ test("the export of a missing domain does not change the default domain's link, 
   expect(await report(file, update, '--domain=default')).toMatchObject({ updated: 1 });
 });
 
+test("a row follows its renamed domain, and does not change the default domain's link after a removal", async () => {
+  const { run, report, get } = await startWith('jobs');
+  await run('domain add old.example');
+  await run('domain rename old.example new.example');
+  const file = `short url,url\nnew.example/jobs,${url}`;
+  await report(file, '--add-domain=new.example');
+  expect((await get('jobs@old.example')).status).toBe(200);
+  await run('domain remove old.example');
+  expect(await report(file, update)).toMatchObject({ updated: 0, conflict: 1 });
+});
+
 test('a corrected import names the trial links that it leaves on the default domain', async () => {
   const { report } = await startWith('own');
   const file = `short url,url\nbrand.example/a,${url}\nbrand.example/own,${url}`;

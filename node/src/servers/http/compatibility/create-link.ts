@@ -5,8 +5,8 @@
 // Only `reuse` decides whether the candidate is the same link, and whether the caller may have it.
 import { defaultDomain, joinCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { importMarks } from '@shortlink/common/import-mark.ts';
 import { normalizeTag } from '@shortlink/common/link-attributes.ts';
-import { importMarks } from '../../../core/statemachine/rows/import-mark.ts';
 import { anonymousCreatorId } from '../../../services/links/fields/link-fields.ts';
 import { hasWantedTags } from '../../../services/links/reuse/link-identity.ts';
 import type { Exchange, Output } from './exchange.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Restores a link to a version from its history. A deleted or expired link is revived with its original identity.
 import type { Revision } from '@shortlink/common/ids.ts';
+import { asEdited } from '@shortlink/common/import-mark.ts';
 import type { CommandResult } from '../../results/command-result.ts';
-import { asEdited } from '../../rows/import-mark.ts';
 import { withBlock } from '../../rows/link-block.ts';
 import { versionToRestore } from '../../rows/link-history.ts';
 import { isBlocked, isExpired } from '../../rows/link-row.ts';

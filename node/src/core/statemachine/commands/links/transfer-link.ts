@@ -2,9 +2,9 @@
 // Assigns a live or expired link to another creator. The link keeps its create revision, and with it its clicks, visit
 // count and history. Earlier versions still name the former creator, which `restoreLink` ignores.
 import type { Revision } from '@shortlink/common/ids.ts';
+import { asEdited } from '@shortlink/common/import-mark.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { CommandResult } from '../../results/command-result.ts';
-import { asEdited } from '../../rows/import-mark.ts';
 import { readOptionalNumber, writeOptionalNumber } from '../../rows/wire-fields.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import { readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Changes a link's URL, expiry, attributes or disabled flag. Only a new expiry revives an expired link.
 import type { Revision } from '@shortlink/common/ids.ts';
+import { asEdited } from '@shortlink/common/import-mark.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { hasQueryStatus, statusConflictOf } from '@shortlink/common/link-attributes.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { withAttributeChanges } from '../../rows/attribute-block.ts';
-import { asEdited } from '../../rows/import-mark.ts';
 import {
   readFlag,
   readOptional,
