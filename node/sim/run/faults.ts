@@ -350,8 +350,9 @@ export class Faults {
 
   #jumpAllClocks(): boolean {
     const { nodes } = this.#cluster;
-    if (nodes.some(({ clock }) => clock.offsetMs !== 0)) return false;
-    for (const { clock } of nodes) clock.offsetMs = 365 * 86_400_000;
+    const yearMs = 365 * 86_400_000;
+    if (nodes.some(({ clock }) => clock.offsetMs === yearMs)) return false;
+    for (const { clock } of nodes) clock.offsetMs = yearMs;
     this.#repairLater(this.#random.between(second, 4 * second), () => {
       for (const { clock } of nodes) clock.offsetMs = 0;
     });

@@ -72,7 +72,7 @@ function applyContent(
   // reads do not appear fresh.
   if (servingStateOf(state) === 'open') {
     state.timeMs = Math.max(state.timeMs, content.timeMs);
-    rotateEpochs(state, content.idempotencyWindowMs, tx);
+    rotateEpochs(state, content, tx);
   }
   tx.prefetch(keysOf(state, content.commands, tx));
   const times = { entryTimeMs: content.timeMs, retentionMs: Math.min(state.timeMs, content.heldAtMs ?? Infinity) };

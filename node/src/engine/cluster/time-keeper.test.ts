@@ -195,12 +195,16 @@ it('cursors miss no event across corrections, splits and restores (T-I2)', async
   expect(reasons(copy)).toEqual([]);
 });
 
-it('idempotency keys survive a correction, and then expire as usual', async () => {
+it('idempotency keys survive jumps and corrections, and then expire as usual', async () => {
   const cluster = await ReshardingCluster.start(hot);
   await misdate(cluster, 'a');
   const command = createLink('b');
   const first = await cluster.write(command);
   await cluster.admin({ type: 'correctClock' });
+  for (const code of ['x', 'y']) {
+    await misdate(cluster, code);
+    await cluster.admin({ type: 'correctClock' });
+  }
   expect(await cluster.write(command)).toEqual(first);
   for (const code of ['c', 'd']) {
     await cluster.chunks.cluster.pass(60_000);

@@ -4,7 +4,6 @@ import { hash } from 'node:crypto';
 import { teamNameOf } from '@shortlink/common/team-names.ts';
 import { revocationLimits } from '@shortlink/common/token-id.ts';
 import { userIdOf } from '@shortlink/common/user-ids.ts';
-import { largeJumpMs } from '../../core/cluster/retention-hold.ts';
 import { apiKeyPrefix } from '../../services/access/api-keys.ts';
 import type { ApiKey, ApiKeys } from '../../services/access/api-keys.ts';
 import { idOfToken } from '../../services/access/secrets.ts';
@@ -165,7 +164,7 @@ export class PrincipalResolver {
     const nowMs = signed.clock.nowMs();
     if (signed.keys.isRevoked(id) || expiresAtMs + rememberedMs <= nowMs) return undefined;
     // A token that was issued under a clock far ahead would outlast the limit, and could not be revoked.
-    if (expiresAtMs - nowMs > revocationLimits.tokenLifeMs + largeJumpMs) return undefined;
+    if (expiresAtMs - nowMs > 2 * revocationLimits.tokenLifeMs) return undefined;
     const issuers = this.#issuersOf(issuerId);
     if (issuers.length === 0) return undefined;
     const own = limitedPrincipal({ name, id: issuerId }, grants);

@@ -57,7 +57,7 @@ export interface ShardState extends ReshardingState {
    * current records.
    */
   lifecycleVersion: number;
-  /** The start times of the live idempotency epochs, newest first. There are at most two. */
+  /** The start times of the live idempotency epochs, newest first. Only a clock jump makes them exceed two. */
   idempotencyEpochs: number[];
   /** 16 hexadecimal digits, see state-hash.ts. */
   stateHash: string;

@@ -45,7 +45,10 @@ export class ClusterManifests {
     const writtenAtMs = this.#context.clock.nowMs();
     await putDocument(this.#context, clusterManifestName(clusterId, epoch), { ...manifest, writtenAtMs });
     this.#published = epoch;
-    this.#thinning ??= new ManifestThinning(this.#context, clusterManifestPrefix(clusterId), keptDays);
+    this.#thinning ??= new ManifestThinning(this.#context, clusterManifestPrefix(clusterId), {
+      keptDays,
+      sequence: epoch,
+    });
     // Any node may delete old maps, because no document references an old map and the newest maps are always kept.
     await this.#thinning.published(async () => {
       await this.#context.history.assertOwn(clusterId, this.#timeline);

@@ -16,9 +16,11 @@ export class ManifestThinning {
   readonly #context: ChunkContext;
   readonly #prefix: string;
   readonly #keptDays: number;
-  #sinceThinned = 0;
+  #sinceThinned: number;
 
-  constructor(context: ChunkContext, prefix: string, keptDays = Infinity) {
+  /** `sequence` numbers the first manifest, so that processes which each publish only a few still take turns. */
+  constructor(context: ChunkContext, prefix: string, { keptDays = Infinity, sequence = 0 } = {}) {
+    this.#sinceThinned = sequence % thinEveryManifests;
     this.#keptDays = keptDays;
     this.#context = context;
     this.#prefix = prefix;

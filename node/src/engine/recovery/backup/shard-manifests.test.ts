@@ -57,9 +57,10 @@ it('if a damaged manifest cannot be replaced, it does not count as published', a
   expect(driver.backups.publishedVersion(1)).toBe(-1);
   // After the restart, the node is not the leader, so it asks the object store which manifest is published.
   const { collector } = chunks.restarted(0).driver;
-  const garbage = [{ name: 'unlinked', sizeBytes: 1, unlinkedVersion: 1, unlinkedAtMs: 0 }];
+  const garbage = [{ name: 'unlinked', sizeBytes: 1, unlinkedVersion: 1, unlinkedAtMs: -Infinity }];
   await chunks.atRest(collector.learnPublished(defined(name.split('/')[0], 'cluster'), 1, 1));
-  const findings = () => collector.findings(1, { timeMs: Infinity }, { generations: [], chunks: [], garbage });
+  const findings = () =>
+    collector.findings(1, { timeMs: chunks.cluster.nowMs }, { generations: [], chunks: [], garbage });
   expect(findings()).toMatchObject([{ wait: 'age' }]);
   chunks.cluster.nowMs += 3_600_000;
   expect(findings()).toMatchObject([{ wait: 'manifest' }]);
