@@ -95,7 +95,9 @@ function compared(row: LiveRow, { code, link, removal }: KnownLink, options: Imp
   const isStrict = options.strict === true || options.onConflict === 'update' || removal === 'expired';
   if (visible.some((name) => isStrict || name === 'url' || lacksRestriction(link, name)))
     return { status: 'conflict', code, message: unchanged(all), differences: visible };
-  return { status: 'exists', code, message: all.length > 0 ? unchanged(all) : undefined };
+  // A restriction that was added here needs no attention.
+  const noted = all.filter((name) => !lacksRestriction(row.link, name));
+  return { status: 'exists', code, message: noted.length > 0 ? unchanged(noted) : undefined };
 }
 
 function lacksRestriction(link: Link, name: string): boolean {

@@ -81,7 +81,7 @@ describe('a row whose code is in use', () => {
         { onConflict: 'fail' },
       ),
     ).toMatchObject([
-      result('exists', 'expiresAt'),
+      { status: 'exists', message: undefined },
       result('exists', 'expiresAt'),
       result('exists', 'forwardQuery'),
       result('conflict', 'maxVisits'),
