@@ -27,6 +27,7 @@ test.each([
   ['example.com', 'https://example.com:8443/'],
   ['example.com', 'https://other.example/?next=https://example.com/'],
   ['example.com', 'mailto:ann@example.com'],
+  ['example.com', 'alias-of:example.com'],
   ['http://example.com', 'https://example.com/'],
   ['example.com/docs', 'https://example.com/docs-old'],
   ['example.com/docs', 'https://example.com/Docs'],

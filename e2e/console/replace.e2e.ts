@@ -27,6 +27,19 @@ async function createLinks(name: string): Promise<void> {
   await eventually('the index', async () => (await count(`${name}.example`)) === 3000);
 }
 
+test('the preview and a selection with every action fit a phone, and are accessible', async () => {
+  const rules = [{ devices: ['ios'], url: 'https://cafe.example/app' }];
+  await site.api.createLink({ body: { code: 'lunch', url: 'https://cafe.example/lunch' } });
+  await site.api.createLink({ body: { code: 'menu', url: 'https://cafe.example/menu?utm_source=table', rules } });
+  await site.api.updateLink({ code: 'lunch', body: { disabled: true } });
+  const page = await site.open('/?q=cafe.example');
+  await expectText(page, '1–2 of 2');
+  await field(page, 'Select all').check();
+  await press(page, 'Replace');
+  await field(page, 'New address').fill('bistro.example');
+  await capture(page, 'replace', 'https://bistro.example/app');
+});
+
 test('the console replaces a host and undoes that, but keeps the edits of colleagues', { timeout }, async () => {
   await createLinks('shop');
   const page = await site.open('/?q=shop.example');
@@ -38,7 +51,7 @@ test('the console replaces a host and undoes that, but keeps the edits of collea
   await field(page, 'New address').fill('/en');
   await expectText(page, 'is not a host');
   await field(page, 'New address').fill('store.example/en');
-  await capture(page, 'replace', 'https://store.example/en/over');
+  await expectText(page, 'https://store.example/en/over');
   await site.api.updateLink({ code: 'shop1', body: { url: 'https://colleague.example/' } });
   await press(page, 'Change 3,000 links');
   await expectText(page, /Changed [\d,]+ of 3,000 links/);

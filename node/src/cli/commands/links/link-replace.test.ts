@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { existsSync, writeFileSync } from 'node:fs';
 import type { NewLink } from '@shortlink/client/api.gen.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
