@@ -144,7 +144,11 @@ describe.each(rows)('on a running cluster, if $operation $mode', (row) => {
       const { backups, context } = defined(chunks.nodes[0], 'node');
       const queued = during(chunks, backups.submit({ kind, backup }, callWithin(context.clock, 5000)));
       const outcome = await queued
-        .then(async ({ id }) => ended(id))
+        .then(async ({ id }) => {
+          // A request for a document times out after a minute, which is longer than `ended` waits.
+          if (row.mode === 'hangs') await runFor(chunks, 60_000);
+          return ended(id);
+        })
         .then(({ state, message }) => `${state} ${message}`, String);
       expect(outcome).toMatch(new RegExp(`^done|${cause.source}`));
     }
