@@ -129,9 +129,14 @@ function clickServices(dependencies: ClickDependencies & { readonly links: Links
   return { clicks, sharedReports: new SharedReports({ ...dependencies, clicks }) };
 }
 
-export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMaintenance, eventsKeepMs = 0) {
+export function servicesOver(
+  dependencies: ServiceDependencies,
+  jobs?: ChunkMaintenance,
+  eventsKeepMs = 0,
+  keys = testKeys(),
+) {
   const { shards } = dependencies;
-  const signed = { keys: testKeys(), clock: systemClock };
+  const signed = { keys, clock: systemClock };
   const followed = { ...dependencies, clock: systemClock, timers: systemTimers };
   const feeds = new ShardFeeds(followed);
   const streams = newStreamService(dependencies);
