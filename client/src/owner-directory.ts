@@ -2,6 +2,8 @@
 // Matches text that a person has typed to the people, teams and API keys that the caller can see. Any text is a valid
 // creator ID, and programs rely on that, so a name that matches nobody yields a description of the problem, not an
 // error. A creator ID that already owns links is never replaced.
+//
+// From release 0.8, nodes do this themselves. Use owners.ts, which needs this class only for older ones.
 import type { Methods, Session, User } from './api.gen.ts';
 import { ownerIdOf } from './people.ts';
 import { userIdOf } from './user-ids.gen.ts';
@@ -133,7 +135,7 @@ function folded(name: string): string {
 }
 
 /** Returns undefined if the caller lacks the permission, the node lacks the feature, or the ID is invalid. */
-async function ifPermitted<T>(request: Promise<T>): Promise<T | undefined> {
+export async function ifPermitted<T>(request: Promise<T>): Promise<T | undefined> {
   return request.catch((error: unknown) => {
     // The client's errors have a status, and those of the CLI have it in their cause.
     const { status, cause } = error as { readonly status?: number; readonly cause?: { readonly status?: number } };

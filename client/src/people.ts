@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Methods, User } from './api.gen.ts';
+import type { Holdings, MergeResult, Methods, User } from './api.gen.ts';
 import { isUnknownField } from './errors.ts';
 
 export { creatorIdOf as ownerIdOf } from './user-ids.gen.ts';
@@ -18,4 +18,37 @@ export async function allPeople(api: Methods, options?: { signal: AbortSignal })
     cursor = page.nextCursor;
   } while (cursor !== undefined);
   return users.toSorted((a, b) => a.name.localeCompare(b.name));
+}
+
+/** Merges another user or an address into the user `id`, and moves all of its links. Repeat it after a failure. */
+export async function mergePeople(
+  api: Methods,
+  { id, from }: { readonly id: string; readonly from: string },
+  onProgress?: (movedLinks: number) => void,
+): Promise<MergeResult> {
+  const { nextCursor, ...result } = await api.mergeUser({ id, body: { from } });
+  let cursor = nextCursor;
+  while (cursor !== undefined) {
+    onProgress?.(result.movedLinks);
+    const page = await api.mergeUser({ id, body: { from, cursor } });
+    result.user = page.user;
+    result.movedLinks += page.movedLinks;
+    result.skippedLinks += page.skippedLinks;
+    cursor = page.nextCursor;
+  }
+  return result;
+}
+
+/** Lists what a merge or an adoption passes on, as in "2 links and a ban". */
+export function describeHoldings({ links, moreLinks, teams, domains, keys, reports, banned }: Holdings): string {
+  const counted = (count: number, noun: string): string =>
+    `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+  return new Intl.ListFormat('en-GB').format([
+    `${moreLinks ? 'more than ' : ''}${counted(links, 'link')}`,
+    ...teams.map((name) => `membership of the team ${name}`),
+    ...domains.map((name) => `access to the domain ${name}`),
+    ...keys.map(({ name }) => `the key ${name}`),
+    ...(reports > 0 ? [counted(reports, 'shared report')] : []),
+    ...(banned ? ['a ban'] : []),
+  ]);
 }

@@ -46,7 +46,10 @@ export async function checkKeysRevoked(api: Methods, { email, emailUnverified }:
   if (keys === undefined) return `could not check that the API keys of ${email} were revoked`;
   const isOwn = addressMatcher([email]);
   const names = keys
-    .filter(({ userId, status, creatorId }) => userId === undefined && status !== 'revoked' && isOwn(creatorId))
+    .filter(
+      ({ userId, application, status, creatorId }) =>
+        (userId ?? application) === undefined && status !== 'revoked' && isOwn(creatorId),
+    )
     .map(({ id, name }) => `${name} (${id})`);
   return names.length === 0 ? undefined : `these API keys of ${email} still have to be revoked: ${names.join(', ')}`;
 }

@@ -1,41 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
 // Replaces the owners that a file names by the creator IDs of people, teams and API keys, and reports the others.
 import type { Methods } from '../api.gen.ts';
-import { OwnerDirectory } from '../owner-directory.ts';
-import type { NameMatching, OwnerMatch } from '../owner-directory.ts';
+import type { NameMatching } from '../owner-directory.ts';
+import { OwnerResolver } from '../owners.ts';
+import type { ResolvedOwner } from '../owners.ts';
 import { excerpt } from './model/source.ts';
 import type { LinkRow } from './rows/link-rows.ts';
 
-/** Checking an unknown owner takes a request, and a file can have a different owner in every row. */
+/** A file can have a different owner in every row. */
 const unknownMax = 20;
+/** How many owners are looked up only to warn about them. */
+const checkedMax = 200;
 
 export class ImportOwners {
-  readonly #api: Methods;
+  readonly #resolver: OwnerResolver;
   readonly #matching: NameMatching;
   readonly #idMatching: NameMatching;
-  readonly #matches = new Map<string, OwnerMatch>();
-  #directory: OwnerDirectory | undefined;
+  readonly #matches = new Map<string, ResolvedOwner>();
+  readonly #checked = new Set<string>();
   #unknown = 0;
 
   /** `idMatching` applies to a column whose heading says that it holds creator IDs. */
   constructor(api: Methods, matching: NameMatching, idMatching: NameMatching = 'none') {
-    this.#api = api;
+    this.#resolver = new OwnerResolver(api);
     this.#matching = matching;
     this.#idMatching = idMatching;
   }
 
   async *resolve(batches: AsyncIterable<readonly LinkRow[]>): AsyncGenerator<readonly LinkRow[]> {
     for await (const rows of batches) {
-      for (const row of rows) {
-        if (row.link === undefined) continue;
-        const text = row.link.creatorId;
-        if (text === undefined || this.#matches.has(text)) continue;
-        this.#directory ??= await OwnerDirectory.load(this.#api);
-        // An export has many creator IDs that are new to this cluster, and none of them is a typing error.
-        if (!this.#directory.has(text) && (row.hasExactOwner === true || ++this.#unknown > unknownMax)) continue;
-        const matching = row.hasOwnerId === true ? this.#idMatching : this.#matching;
-        this.#matches.set(text, await this.#directory.match(text, row.hasExactOwner === true ? 'none' : matching));
-      }
+      for (const matching of new Set(['none', this.#matching, this.#idMatching] as const))
+        await this.#lookUp(
+          rows.filter((row) => this.#matchingOf(row) === matching),
+          matching,
+        );
       yield rows.map((row) => this.#withOwner(row));
     }
   }
@@ -49,14 +47,36 @@ export class ImportOwners {
     return notices;
   }
 
+  #matchingOf(row: LinkRow): NameMatching {
+    if (row.link === undefined || row.hasExactOwner === true) return 'none';
+    return row.hasOwnerId === true ? this.#idMatching : this.#matching;
+  }
+
+  async #lookUp(rows: readonly LinkRow[], matching: NameMatching): Promise<void> {
+    const isExact = new Map<string, boolean>();
+    for (const row of rows) {
+      if (row.link === undefined) continue;
+      if (row.link.creatorId === undefined || this.#checked.has(row.link.creatorId)) continue;
+      const affectsRow = matching !== 'none' || row.link.code === undefined;
+      if (!affectsRow && this.#checked.size >= checkedMax) continue;
+      this.#checked.add(row.link.creatorId);
+      isExact.set(row.link.creatorId, row.hasExactOwner === true);
+    }
+    for (const owner of await this.#resolver.resolve([...isExact.keys()], matching)) {
+      // An export has many creator IDs that are new to this cluster, and none of them is a typing error.
+      if (owner.known || (!isExact.get(owner.name) && ++this.#unknown <= unknownMax))
+        this.#matches.set(owner.name, owner);
+    }
+  }
+
   #withOwner(row: LinkRow): LinkRow {
     if (row.link === undefined) return row;
     const { creatorId } = row.link;
     if (creatorId === undefined) return row;
     const match = this.#matches.get(creatorId);
-    const id = match?.label === undefined ? creatorId : match.id;
+    const id = match?.creatorId ?? creatorId;
     // Release 0.5 derived codes from the owner as written, and release 0.6 from the one that it matched.
-    const named = this.#directory?.idsNamed(creatorId).slice(0, 1) ?? [];
+    const named = match?.candidates.slice(0, 1).map((candidate) => candidate.creatorId) ?? [];
     const formerCreatorIds = [creatorId, ...named].filter((one) => one !== id);
     return formerCreatorIds.length === 0 ? row : { ...row, formerCreatorIds, link: { ...row.link, creatorId: id } };
   }

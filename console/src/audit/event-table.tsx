@@ -10,7 +10,12 @@ import { Dialog } from '../ui/dialog.tsx';
 import { Table } from '../ui/layout.tsx';
 import { EventText } from './event-text.tsx';
 
-const credentialLabels: Readonly<Record<string, string>> = { user: 'Single sign-on', key: 'API key' };
+const credentialLabels: Readonly<Record<string, string>> = {
+  oidc: 'Single sign-on',
+  invitation: 'Invitation',
+  user: 'Browser session',
+  key: 'API key',
+};
 
 export function EventTable({ events }: { readonly events: readonly Api.AuditEvent[] }): VNode {
   const [opened, setOpened] = useState<Api.AuditEvent>();
@@ -39,9 +44,11 @@ export function EventTable({ events }: { readonly events: readonly Api.AuditEven
 }
 
 /** The kind of credential distinguishes a person from a key or token with the same name. */
-function Actor({ actor, credential }: Api.AuditEvent): VNode {
+function Actor({ actor, credential, signInMethod }: Api.AuditEvent): VNode {
   if (actor === undefined) return <span class="muted">System</span>;
-  const kind = credential?.includes('/signed:') ? 'Signed token' : credentialLabels[credential?.split(':')[0] ?? ''];
+  const kind = credential?.includes('/signed:')
+    ? 'Signed token'
+    : credentialLabels[signInMethod ?? credential?.split(':')[0] ?? ''];
   return (
     <div>
       <button

@@ -2,7 +2,7 @@
 import type { Api } from '@shortlink/client';
 import type { BlockAll } from '@shortlink/client/block-links.ts';
 import { addBan, blockLinksOfBans, namesPage } from '@shortlink/client/block-links.ts';
-import { banScopeOf } from '@shortlink/client/shared-addresses.ts';
+import { findBanScope, remainingAfterBans } from '@shortlink/client/owners.ts';
 import type { BanScope } from '@shortlink/client/shared-addresses.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
@@ -42,7 +42,7 @@ export function AddBanDialog({ onClose }: { readonly onClose: () => void }): VNo
     const firstPage =
       ban.kind === 'host' ? await api.blockMatchingLinks({ body: { ...ban, dryRun: true } }) : undefined;
     const [value = text] = firstPage === undefined ? await idsOf([text]) : [firstPage.value];
-    const related = ban.kind === 'owner' ? await banScopeOf(api, [value]) : undefined;
+    const related = ban.kind === 'owner' ? await findBanScope(api, [value]) : undefined;
     setReviewed({ ban: { ...ban, value }, firstPage, related });
   };
   if (reviewed !== undefined)
@@ -86,9 +86,10 @@ function ReviewDialog({ ban, firstPage, related, blocks, isFromPage, onClose }: 
   const preview = usePreview(async (signal) => blockLinksOfBans(api, bans, { dryRun: true, firstPage, signal }));
   const count = preview.data?.codes.length ?? 0;
   const run = async (): Promise<void> => {
-    await Promise.all(bans.map(async (one) => addBan(api, one)));
+    const remaining = remainingAfterBans(await Promise.all(bans.map(async (one) => addBan(api, one))));
     const { codes = [] } = blocks ? await blockLinksOfBans(api, bans, { onProgress: setDone }) : {};
-    showToast({ text: `Added the ban${codes.length > 0 ? `, and blocked ${plural(codes.length, 'link')}` : ''}` });
+    const text = `Added the ban${codes.length > 0 ? `, and blocked ${plural(codes.length, 'link')}` : ''}`;
+    showToast(remaining.length === 0 ? { text } : { text: `${text}, but ${remaining.join('; ')}`, isError: true });
   };
   const label = blocks && count > 0 ? `Ban and block ${plural(count, 'link')}` : 'Ban';
   const action = { label, isDangerous: true, isDisabled: blocks && preview.data === undefined, run };

@@ -2,7 +2,7 @@
 // Lifts a ban, and optionally reverts its blocks. A block with an unknown cause is reverted only if it is selected.
 import type { Api } from '@shortlink/client';
 import { blockLinksOfBans } from '@shortlink/client/block-links.ts';
-import { addressMatcher } from '@shortlink/client/shared-addresses.ts';
+import { findBanScope } from '@shortlink/client/owners.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { LinkExample, LinkExamples, Previewed, usePreview } from '../jobs/preview.tsx';
@@ -29,12 +29,12 @@ interface LiftProps {
 export function LiftBanDialog({ ban, allBans, name, onClose }: LiftProps): VNode {
   const [unblocks, setUnblocks] = useState(false);
   const [confirmed, setConfirmed] = useState<ReadonlySet<string>>(new Set());
-  const isSameAddress = addressMatcher([ban.value]);
-  const spellings = allBans.filter(({ value }) => value !== ban.value && isSameAddress(value));
-  const bans = [ban, ...spellings];
   const scan = { blocked: false, includeUnconfirmed: false };
+  const scope = usePreview(async () => bansWith(ban, allBans));
+  const [, ...spellings] = scope.data ?? [];
+  const bans = [ban, ...spellings];
   const preview = usePreview(async (signal) =>
-    blockLinksOfBans(api, bans, { ...scan, dryRun: true, asIfLifted: true, signal }),
+    blockLinksOfBans(api, await bansWith(ban, allBans), { ...scan, dryRun: true, asIfLifted: true, signal }),
   );
   const run = async (): Promise<void> => {
     for (const { kind, value } of bans) {
@@ -52,7 +52,11 @@ export function LiftBanDialog({ ban, allBans, name, onClose }: LiftProps): VNode
   };
   const count = unblocks ? (preview.data?.codes.length ?? 0) + confirmed.size : 0;
   const label = count > 0 ? `Lift and unblock ${plural(count, 'link')}` : 'Lift ban';
-  const action = { label, isDisabled: unblocks && preview.data === undefined, run };
+  const action = {
+    label,
+    isDisabled: (scope.data ?? scope.error) === undefined || (unblocks && preview.data === undefined),
+    run,
+  };
   return (
     <Dialog title={`Lift the ban of ${name}?`} action={action} onClose={onClose}>
       {spellings.length > 0 && <p>This also lifts the ban of {spellings.map(({ value }) => value).join(' and ')}.</p>}
@@ -79,6 +83,13 @@ export function LiftBanDialog({ ban, allBans, name, onClose }: LiftProps): VNode
       </Previewed>
     </Dialog>
   );
+}
+
+/** Returns a ban, followed by those of the same person or address. */
+async function bansWith(ban: Api.Ban, allBans: readonly Api.Ban[]): Promise<readonly Api.Ban[]> {
+  if (ban.kind === 'host') return [ban];
+  const { spellings } = await findBanScope(api, [ban.value]);
+  return [ban, ...allBans.filter(({ kind, value }) => kind === 'owner' && spellings.includes(value))];
 }
 
 interface UnconfirmedProps {

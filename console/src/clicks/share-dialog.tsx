@@ -133,15 +133,17 @@ function Report({
         )}
         <ErrorNotice error={error ?? takeOver.error} />
       </div>
-      {canChange && status === 'issuerUnauthorized' && (
-        <Button isBusy={takeOver.isBusy} onClick={() => takeOver.submit(new Event('submit'))}>
-          Take over
-        </Button>
-      )}
       {canChange && (
-        <Button variant="danger" isBusy={isBusy} onClick={() => submit(new Event('submit'))}>
-          Revoke
-        </Button>
+        <div class="stack">
+          {status === 'issuerUnauthorized' && (
+            <Button isBusy={takeOver.isBusy} onClick={() => takeOver.submit(new Event('submit'))}>
+              Take over
+            </Button>
+          )}
+          <Button variant="danger" isBusy={isBusy} onClick={() => submit(new Event('submit'))}>
+            Revoke
+          </Button>
+        </div>
       )}
     </li>
   );

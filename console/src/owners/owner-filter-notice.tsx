@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { OwnerDirectory } from '@shortlink/client/owner-directory.ts';
+import { OwnerResolver } from '@shortlink/client/owners.ts';
 import type { VNode } from 'preact';
 import { usePreview } from '../jobs/preview.tsx';
 import { api } from '../state/api.ts';
@@ -9,11 +9,11 @@ import { Notice } from '../ui/states.tsx';
 
 /** Explains an owner filter that names nobody, or offers the owner that was meant. Its `key` must be the text. */
 export function OwnerFilterNotice({ text }: { readonly text: string }): VNode | null {
-  const { data } = usePreview(async () => (await OwnerDirectory.load(api)).match(text, 'all'));
+  const { data } = usePreview(async () => (await new OwnerResolver(api).resolve([text], 'all'))[0]);
   if (data?.problem !== undefined) return <Notice tone="warn">The owner {data.problem}.</Notice>;
   if (data?.label === undefined) return null;
   return (
-    <Notice tone="warn" action={<Button onClick={() => setParam('creator', data.id)}>Use this owner</Button>}>
+    <Notice tone="warn" action={<Button onClick={() => setParam('creator', data.creatorId)}>Use this owner</Button>}>
       Did you mean {data.label}?
     </Notice>
   );

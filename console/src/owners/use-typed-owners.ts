@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { OwnerDirectory } from '@shortlink/client/owner-directory.ts';
 import type { OwnerKind } from '@shortlink/client/owner-directory.ts';
+import { OwnerResolver } from '@shortlink/client/owners.ts';
 import { useRef } from 'preact/hooks';
 import { api } from '../state/api.ts';
 
@@ -15,17 +15,16 @@ export function useTypedOwners(
 ): (texts: readonly string[]) => Promise<readonly string[]> {
   const accepted = useRef(new Set(stored)).current;
   return async (texts) => {
-    if (texts.every((text) => accepted.has(text))) return texts;
-    const directory = await OwnerDirectory.load(api, kinds);
-    const ids = new Set<string>();
-    const problems = new Map<string, string>();
-    for (const text of texts) {
-      const match = accepted.has(text) ? undefined : await directory.match(text, 'verified');
-      ids.add(match?.id ?? text);
-      if (match?.problem !== undefined) problems.set(text, match.problem);
-    }
-    if (problems.size === 0) return [...ids];
-    for (const text of problems.keys()) accepted.add(text);
-    throw new Error(`${[...problems.values()].join('. ')}. Correct this, or submit again to keep what you typed`);
+    const owners = await new OwnerResolver(api, kinds).resolve(
+      texts.filter((text) => !accepted.has(text)),
+      'verified',
+    );
+    const doubtful = owners.filter(({ problem }) => problem !== undefined);
+    if (doubtful.length === 0)
+      return [...new Set(texts.map((text) => owners.find(({ name }) => name === text)?.creatorId ?? text))];
+    for (const { name } of doubtful) accepted.add(name);
+    throw new Error(
+      `${doubtful.map(({ problem }) => problem).join('. ')}. Correct this, or submit again to keep what you typed`,
+    );
   };
 }

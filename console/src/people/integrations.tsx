@@ -61,9 +61,14 @@ export function Integrations({ userId, kept }: { readonly userId: string; readon
                   <small>Their own. Disabling or deleting this person revokes it.</small>
                 </li>
               ))}
-              {invitedUsers.map(({ id, email, role }) => (
+              {invitedUsers.map(({ id, email, role, pending }) => (
                 <li key={id}>
-                  Invited {email} ({role})<small>This person keeps their access.</small>
+                  Invited {email} ({role})
+                  <small>
+                    {pending
+                      ? 'Not accepted yet. An invitation works only while its issuer is an administrator.'
+                      : 'This person keeps their access.'}
+                  </small>
                 </li>
               ))}
               {sharedReports.map((report) => (

@@ -7,6 +7,7 @@ import { formatTime } from '../text/format.ts';
 import { CopyButton } from '../ui/copy-button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Notice } from '../ui/states.tsx';
+import { Warnings } from './warnings.tsx';
 
 export interface ShownInvitation extends Api.Invitation {
   /** Undefined if the URL is for the user's own device. */
@@ -34,6 +35,7 @@ export function InvitationDialog({
           This address works only on this computer. Set <code>api.publicUrl</code> to one that others can reach.
         </Notice>
       )}
+      <Warnings warnings={invitation.warnings} />
     </Dialog>
   );
 }

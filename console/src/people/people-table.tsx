@@ -16,22 +16,32 @@ import { Notice } from '../ui/states.tsx';
 import { Time } from '../ui/time.tsx';
 import { showToast } from '../ui/toasts.ts';
 import { InvitationDialog } from './invitation-dialog.tsx';
-import { DeleteDialog, DisableDialog, EditDialog, IntegrationsDialog, SignOutDialog } from './person-dialogs.tsx';
+import type { ShownInvitation } from './invitation-dialog.tsx';
+import { MergeChoiceDialog, MergeNotices, signInText } from './merge-dialog.tsx';
+import {
+  DeleteDialog,
+  DisableDialog,
+  EditDialog,
+  IntegrationsDialog,
+  InviteAgainDialog,
+  SignOutDialog,
+} from './person-dialogs.tsx';
 
 const shownPeople = 100;
 const shownBadges = 3;
 
 interface Context {
+  readonly people: readonly Api.User[];
   readonly teams: readonly Api.Team[];
   readonly setDialog: (dialog: VNode | undefined) => void;
 }
 
 interface TableProps extends Context {
-  readonly people: readonly Api.User[];
   readonly ownId: string | undefined;
 }
 
-export function PeopleTable({ people, ownId, ...context }: TableProps): VNode {
+export function PeopleTable({ ownId, ...context }: TableProps): VNode {
+  const { people } = context;
   const [search, setSearch] = useState('');
   const wanted = search.trim().toLowerCase();
   const found = people.filter(
@@ -42,6 +52,7 @@ export function PeopleTable({ people, ownId, ...context }: TableProps): VNode {
     context.teams.filter((team) => membersOf(team, [person]).includes(ownerIdOf(person))).map(({ name }) => name);
   return (
     <div class="card stack access">
+      <MergeNotices {...context} />
       <RemainingKeysNotice people={people} />
       <KeyRoleNotice people={people} />
       <Field label="Search people" placeholder="Name, email address or group" value={search} onChange={setSearch} />
@@ -49,15 +60,7 @@ export function PeopleTable({ people, ownId, ...context }: TableProps): VNode {
         <Table
           rows={found.slice(0, shownPeople)}
           columns={{
-            Name: ({ name, email, addressKeys = [] }) => (
-              <>
-                <strong>{name}</strong>
-                <small>
-                  {email}
-                  {addressKeys.length > 0 && ` · ${plural(addressKeys.length, 'API key')}`}
-                </small>
-              </>
-            ),
+            Name: (person) => <Name {...person} />,
             Role: ({ role, disabled, deactivated }) =>
               disabled ? (
                 <span class="badge bad">{deactivated === true ? 'Deactivated' : 'Disabled'}</span>
@@ -79,6 +82,20 @@ export function PeopleTable({ people, ownId, ...context }: TableProps): VNode {
         Showing {Math.min(found.length, shownPeople)} of {plural(people.length, 'account')}
       </small>
     </div>
+  );
+}
+
+function Name(person: Api.User): VNode {
+  const { name, email, addressKeys = [], duplicateIds = [] } = person;
+  return (
+    <>
+      <strong>{name}</strong>
+      <small>
+        {email}
+        {addressKeys.length > 0 && ` · ${plural(addressKeys.length, 'API key')}`}
+      </small>
+      {duplicateIds.length > 0 && <small class="caution">Probable duplicate · {signInText(person)}</small>}
+    </>
   );
 }
 
@@ -108,14 +125,18 @@ function KeyRoleNotice({ people }: Pick<TableProps, 'people'>): VNode | null {
   );
 }
 
-function Actions({ person, teams, setDialog }: Context & { readonly person: Api.User }): VNode {
+function Actions({ person, people, teams, setDialog }: Context & { readonly person: Api.User }): VNode {
   const onClose = (): void => setDialog(undefined);
   const props = { person, onClose };
   const hasAccess = !person.disabled || person.addressKeys?.[0] !== undefined;
-  const mayInvite = person.invited === true && !person.disabled && session.value.methods?.invitations !== undefined;
+  const mayInvite =
+    (person.invited ?? person.providerGone) === true &&
+    !person.disabled &&
+    session.value.methods?.invitations !== undefined;
+  const show = (invitation: ShownInvitation): void => setDialog(<InvitationDialog {...invitation} onClose={onClose} />);
   const invite = async (): Promise<void> => {
-    const invitation = await api.createInvitation({ id: person.id, body: {} });
-    setDialog(<InvitationDialog {...invitation} recipient={person.name} onClose={onClose} />);
+    if (person.providerGone) setDialog(<InviteAgainDialog {...props} onInvited={show} />);
+    else show({ ...(await api.createInvitation({ id: person.id, body: {} })), recipient: person.name });
   };
   return (
     <Menu
@@ -138,16 +159,22 @@ function Actions({ person, teams, setDialog }: Context & { readonly person: Api.
           icon: 'redirect',
           onSelect: () => setDialog(<TransferAllDialog from={ownerIdOf(person)} onClose={onClose} />),
         },
+        people.length > 1 && {
+          label: 'Merge',
+          icon: 'team',
+          onSelect: () => setDialog(<MergeChoiceDialog {...props} people={people} />),
+        },
         { label: 'Delete', icon: 'trash', isDangerous: true, onSelect: () => setDialog(<DeleteDialog {...props} />) },
       ]}
     />
   );
 }
 
-function LastSignIn({ pending, lastSignInAt, invitationExpiresAt }: Api.User): VNode {
+function LastSignIn({ pending, lastSignInAt, invitationExpiresAt, invitationInvalid }: Api.User): VNode {
   return (
     <>
       {pending ? 'Never' : <Time value={lastSignInAt} />}
+      {invitationInvalid && <small class="caution">Invitation invalid: its issuer lost access</small>}
       {invitationExpiresAt && (
         <small>
           Invitation expires <Time value={invitationExpiresAt} />

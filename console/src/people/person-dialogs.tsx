@@ -1,20 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 // The dialogs that invite, change and offboard a person.
 import type { Api } from '@shortlink/client';
-import { ownerIdOf } from '@shortlink/client/people.ts';
+import { describeHoldings, ownerIdOf } from '@shortlink/client/people.ts';
 import { checkKeysRevoked } from '@shortlink/client/shared-addresses.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { RoleField } from '../api-keys/role-field.tsx';
 import type { Role } from '../api-keys/role-field.tsx';
-import { api } from '../state/api.ts';
+import { api, hasStatus } from '../state/api.ts';
 import { capitalize } from '../text/format.ts';
+import { Checkbox } from '../ui/checkbox.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
 import { Icon } from '../ui/icon.tsx';
+import { Notice } from '../ui/states.tsx';
 import { showToast } from '../ui/toasts.ts';
 import { Integrations, useKeptReports } from './integrations.tsx';
 import type { ShownInvitation } from './invitation-dialog.tsx';
+import { Warnings } from './warnings.tsx';
 
 interface InviteProps {
   readonly teams: readonly Api.Team[];
@@ -27,8 +30,33 @@ export function InviteDialog({ teams, onInvited, onClose }: InviteProps): VNode 
   const [email, setEmail] = useState('');
   const [role, setRole] = useState<Role>('member');
   const [chosen, setChosen] = useState<readonly string[]>([]);
-  const run = async (): Promise<void> =>
-    onInvited({ ...(await api.inviteUser({ body: { name, email, role, teams: chosen } })), recipient: name });
+  const [offer, setOffer] = useState<Api.Holdings>();
+  const [adopt, setAdopt] = useState(true);
+  const run = async (): Promise<void> => {
+    const adoptable = offer === undefined ? await adoptableAt(email) : undefined;
+    if (adoptable !== undefined) return setOffer(adoptable);
+    const body = { name, email, role, teams: chosen, adopt: offer && adopt };
+    onInvited({ ...(await api.inviteUser({ body })), recipient: name });
+  };
+  if (offer !== undefined)
+    return (
+      <Dialog
+        key="offer"
+        title={`Invite ${name}?`}
+        action={{ label: 'Invite', hasNextStep: true, run }}
+        onClose={onClose}
+      >
+        <p>
+          The address {email} already has {describeHoldings(offer)}.
+        </p>
+        <Checkbox
+          label={`Give this to ${name}`}
+          hint="Clear this if the address was someone else’s."
+          checked={adopt}
+          onChange={setAdopt}
+        />
+      </Dialog>
+    );
   return (
     <Dialog title="Invite a person" action={{ label: 'Invite', hasNextStep: true, run }} onClose={onClose}>
       <Field label="Name" required value={name} onChange={setName} />
@@ -45,9 +73,74 @@ export function InviteDialog({ teams, onInvited, onClose }: InviteProps): VNode 
   );
 }
 
+async function adoptableAt(email: string): Promise<Api.Holdings | undefined> {
+  try {
+    return (await api.getAdoptable({ email })).adoptable;
+  } catch (error) {
+    // A node of release 0.7 lacks the operation.
+    if (hasStatus(error, 404)) return undefined;
+    throw error;
+  }
+}
+
 interface PersonProps {
   readonly person: Api.User;
   readonly onClose: () => void;
+}
+
+/** Invites someone whose provider is no longer configured, and who therefore has no role. */
+export function InviteAgainDialog({
+  person: { id, name },
+  onInvited,
+  onClose,
+}: PersonProps & Pick<InviteProps, 'onInvited'>): VNode {
+  const [role, setRole] = useState<Role>('member');
+  const run = async (): Promise<void> =>
+    onInvited({ ...(await api.createInvitation({ id, body: { role } })), recipient: name });
+  return (
+    <Dialog title={`Invite ${name}`} action={{ label: 'Invite', hasNextStep: true, run }} onClose={onClose}>
+      <p class="muted">Their provider is no longer configured. They keep their links, keys and reports.</p>
+      <RoleField role={role} onChange={setRole} />
+    </Dialog>
+  );
+}
+
+/** Returns a function that closes the dialog after a change, unless the response has more to report in `outcome`. */
+function useOutcome(onClose: () => void): {
+  readonly outcome: VNode | undefined;
+  readonly finish: (user: Api.User) => void;
+} {
+  const [person, setPerson] = useState<Api.User>();
+  return {
+    outcome: person && <OutcomeDialog person={person} onClose={onClose} />,
+    finish: (user) =>
+      (user.remainingAccess ?? user.changedKeys ?? user.alsoDisabledIds) ? setPerson(user) : onClose(),
+  };
+}
+
+function OutcomeDialog({ person, onClose }: PersonProps): VNode {
+  const { name, remainingAccess, changedKeys = [], alsoDisabledIds } = person;
+  return (
+    <Dialog title={remainingAccess ? 'Saved, but some access remains' : `Saved ${name}`} onClose={onClose}>
+      <Warnings warnings={remainingAccess?.map(({ message }) => message)} />
+      {alsoDisabledIds && <p>The entry that has the same address without single sign-on is disabled too.</p>}
+      {changedKeys.map((key) => (
+        <p key={key.id}>
+          The API key <code>{key.name}</code> now has{' '}
+          {key.role === 'custom' ? `only the grant ${key.grants?.join(', ')}` : `the role ${key.role}`}.
+        </p>
+      ))}
+    </Dialog>
+  );
+}
+
+function DuplicateNotice({ person: { duplicateIds = [] } }: Pick<PersonProps, 'person'>): VNode | null {
+  if (duplicateIds.length === 0) return null;
+  return (
+    <Notice tone="warn">
+      Another entry has the same address, and may keep its access. If it is the same person, merge the two first.
+    </Notice>
+  );
 }
 
 /** Sends only the changes, which keeps those that someone else has made meanwhile. */
@@ -62,9 +155,11 @@ export function EditDialog({ person, teams, onClose }: PersonProps & Pick<Invite
     addTeams: chosen.filter((team) => !saved.includes(team)),
     removeTeams: saved.filter((team) => !chosen.includes(team)),
   };
-  const run = async (): Promise<unknown> => api.updateUser({ id: person.id, body });
+  const { outcome, finish } = useOutcome(onClose);
+  const run = async (): Promise<void> => finish(await api.updateUser({ id: person.id, body }));
+  if (outcome) return outcome;
   return (
-    <Dialog title={`Edit ${person.name}`} action={{ label: 'Save', run }} onClose={onClose}>
+    <Dialog title={`Edit ${person.name}`} action={{ label: 'Save', hasNextStep: true, run }} onClose={onClose}>
       {person.invited ? (
         <Field label="Name" required value={name} onChange={setName} />
       ) : (
@@ -76,7 +171,8 @@ export function EditDialog({ person, teams, onClose }: PersonProps & Pick<Invite
   );
 }
 
-export function SignOutDialog({ person: { id, name, invited }, onClose }: PersonProps): VNode {
+export function SignOutDialog({ person, onClose }: PersonProps): VNode {
+  const { id, name, invited } = person;
   const run = async (): Promise<void> => api.revokeUserSessions({ id });
   return (
     <Dialog title={`Sign out ${name}?`} action={{ label: 'Sign out all', isDangerous: true, run }} onClose={onClose}>
@@ -84,6 +180,7 @@ export function SignOutDialog({ person: { id, name, invited }, onClose }: Person
         They are signed out on all devices. Their keys stay valid.
         {invited && ' An unused invitation stops working, so send them a new one.'}
       </p>
+      <DuplicateNotice person={person} />
     </Dialog>
   );
 }
@@ -96,19 +193,28 @@ export function IntegrationsDialog({ person: { id, name }, onClose }: PersonProp
   );
 }
 
-export function DisableDialog({ person: { id, name }, onClose }: PersonProps): VNode {
+export function DisableDialog({ person, onClose }: PersonProps): VNode {
+  const { id, name } = person;
+  const { outcome, finish } = useOutcome(onClose);
   const kept = useKeptReports();
   const run = async (): Promise<void> => {
     await kept.takeOver();
     const user = await api.updateUser({ id, body: { disabled: true } });
     if (user.revokedKeys === undefined) await warnOfKeys(user);
+    finish(user);
   };
+  if (outcome) return outcome;
   return (
-    <Dialog title={`Disable ${name}?`} action={{ label: 'Disable', isDangerous: true, run }} onClose={onClose}>
+    <Dialog
+      title={`Disable ${name}?`}
+      action={{ label: 'Disable', isDangerous: true, hasNextStep: true, run }}
+      onClose={onClose}
+    >
       <p class="muted">
         They are signed out, cannot sign in, and lose their personal keys and the API keys of their address. Their links
         keep working.
       </p>
+      <DuplicateNotice person={person} />
       <Integrations userId={id} kept={kept} />
     </Dialog>
   );
@@ -129,6 +235,7 @@ export function DeleteDialog({ person, onClose }: PersonProps): VNode {
         links keep working, but no longer show their name.
         {!invited && ' They can sign in again if the provider allows it; to prevent that, disable them instead.'}
       </p>
+      <DuplicateNotice person={person} />
       <Integrations userId={id} kept={kept} />
     </Dialog>
   );

@@ -11,6 +11,7 @@ import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
 import { Icon } from '../ui/icon.tsx';
 import { Select } from '../ui/select.tsx';
+import { showToast } from '../ui/toasts.ts';
 
 const linesOf = (text: string): string[] =>
   text
@@ -43,13 +44,16 @@ export function TeamDialog({
       adopt,
     };
     const text = name.trim().toLowerCase().replaceAll(/\s+/g, '-');
-    await api.setTeam({ name: teamNameOf(text) ?? text, body, ifRevision }).catch((error: unknown) => {
-      if (hasStatus(error, 412) && (error as { field?: string }).field === 'ifRevision')
-        throw new Error(team ? 'someone else has changed this team; open it again' : 'this team already exists');
-      if (!hasStatus(error, 409)) throw error;
-      setUsedName(name);
-      throw new Error((error as Error).message.replace(/; confirm.*/, '; confirm, or choose another name'));
-    });
+    const { warnings } = await api
+      .setTeam({ name: teamNameOf(text) ?? text, body, ifRevision })
+      .catch((error: unknown) => {
+        if (hasStatus(error, 412) && (error as { field?: string }).field === 'ifRevision')
+          throw new Error(team ? 'someone else has changed this team; open it again' : 'this team already exists');
+        if (!hasStatus(error, 409)) throw error;
+        setUsedName(name);
+        throw new Error((error as Error).message.replace(/; confirm.*/, '; confirm, or choose another name'));
+      });
+    if (warnings !== undefined) showToast({ text: `Saved the team, but ${warnings.join('; ')}`, isError: true });
   };
   const label = team ? 'Save' : adopt ? 'Create and adopt them' : 'Create team';
   return (

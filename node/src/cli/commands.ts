@@ -5,6 +5,7 @@ import type { Program } from '@shortlink/common/cli/program-description.ts';
 import { savedLoginFlags } from './client/saved-login.ts';
 import {
   apiKeyCreate,
+  apiKeyDetach,
   apiKeyExpire,
   apiKeyLimit,
   apiKeyList,
@@ -13,16 +14,9 @@ import {
 } from './commands/access/api-key.ts';
 import { loginCommand, logoutCommand } from './commands/access/login.ts';
 import { teamDelete, teamList, teamSet } from './commands/access/team.ts';
-import {
-  userDelete,
-  userDisable,
-  userEnable,
-  userIntegrations,
-  userInvite,
-  userList,
-  userSignOut,
-  userUpdate,
-} from './commands/access/user.ts';
+import { userMerge } from './commands/access/user-merge.ts';
+import { userDelete, userDisable, userEnable, userIntegrations } from './commands/access/user-offboarding.ts';
+import { userInvite, userList, userSignOut, userUpdate } from './commands/access/user.ts';
 import { linkExportClicks } from './commands/analytics/link-export-clicks.ts';
 import { linkStats } from './commands/analytics/link-stats.ts';
 import { reportList, reportRevoke, reportShare, reportUpdate } from './commands/analytics/report.ts';
@@ -172,11 +166,13 @@ export const shortlink: Program = {
     apiKeyCreate,
     apiKeyList,
     apiKeyExpire,
+    apiKeyDetach,
     apiKeyLimit,
     apiKeyRevoke,
     userList,
     userInvite,
     userUpdate,
+    userMerge,
     userSignOut,
     userDisable,
     userEnable,

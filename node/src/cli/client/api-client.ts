@@ -45,6 +45,8 @@ export interface Api {
   readonly onAge?: (ageMs: number) => void;
   /** Called with the short URL of a created link, if the node reports one. */
   readonly onShortUrl?: (url: string) => void;
+  /** Called with the warning header of a response. */
+  readonly onWarning?: (warning: string) => void;
 }
 
 /**
@@ -70,6 +72,16 @@ export function queryClientOf(api: Api, io: Io): Methods {
     for (const warning of all) printed.add(warning);
     return body;
   });
+}
+
+/** Like `clientOf`, but prints each warning header once. Responses without a body have their warnings there. */
+export function warningClientOf(api: Api, io: Io): Methods {
+  const printed = new Set<string>();
+  const onWarning = (warning: string): void => {
+    if (!printed.has(warning)) printWarnings(io, { warnings: [warning] });
+    printed.add(warning);
+  };
+  return clientOf({ ...api, onWarning });
 }
 
 /** Returns the bytes of an operation that responds with an image. @throws CliError */
@@ -220,11 +232,13 @@ function responseError(status: number, body: JsonRecord | undefined): ShortlinkE
   return new ShortlinkError(detail, { status, kind, field, reason, isRetryable: body?.['retryable'] === true });
 }
 
-function reportHeaders({ onAge, onShortUrl }: Api, headers: Headers): void {
+function reportHeaders({ onAge, onShortUrl, onWarning }: Api, headers: Headers): void {
   const age = headers.get('age');
   if (age !== null) onAge?.(Number(age) * 1000);
   const shortUrl = /<([^>]+)>; rel="shortlink"/.exec(headers.get('link') ?? '')?.[1];
   if (shortUrl !== undefined) onShortUrl?.(shortUrl);
+  const warning = headers.get('x-shortlink-warning');
+  if (warning !== null) onWarning?.(warning);
 }
 
 function hasType(problem: JsonRecord | undefined, name: string): boolean {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Warns about owners that match nobody. The CLI never replaces such a name, because scripts use free-form creator IDs.
-import { OwnerDirectory } from '@shortlink/client/owner-directory.ts';
 import type { OwnerKind } from '@shortlink/client/owner-directory.ts';
+import { OwnerResolver } from '@shortlink/client/owners.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { printWarnings } from '../output/print-warnings.ts';
@@ -14,6 +14,8 @@ interface OwnerCheck {
   readonly mayBeNew?: boolean;
   /** Events identify an API key by its name, not by its creator ID. */
   readonly isActor?: boolean;
+  /** The command prints the warnings of its response, in which the node reports a person's address. */
+  readonly printsWarnings?: boolean;
 }
 
 /** A check must not hold up a command that works without a quorum, such as a stale read. */
@@ -23,17 +25,19 @@ export async function checkOwners(
   api: Api,
   io: Io,
   owners: readonly (string | undefined)[],
-  { kinds, mayBeNew = false, isActor = false }: OwnerCheck = {},
+  { kinds, mayBeNew = false, isActor = false, printsWarnings = false }: OwnerCheck = {},
 ): Promise<void> {
   const texts = new Set(owners.flatMap((text) => text || []));
   if (texts.size === 0) return;
   try {
     const client = clientOf({ ...api, timeoutMs: Math.min(api.timeoutMs, timeoutMaxMs) });
-    const directory = await OwnerDirectory.load(client, kinds);
-    for (const text of texts) {
-      if (mayBeNew && !directory.has(text) && !/^(?:team|user):/.test(text)) continue;
-      if (isActor && directory.hasKeyNamed(text)) continue;
-      const { problem } = await directory.match(text, 'none');
+    for (const { name, known, candidates, problem } of await new OwnerResolver(client, kinds).resolve(
+      [...texts],
+      'none',
+    )) {
+      if (mayBeNew && !known && !/^(?:team|user|person):/.test(name)) continue;
+      if (isActor && candidates.some(({ keyName }) => keyName === name)) continue;
+      if (printsWarnings && candidates.some(({ email }) => email?.toLowerCase() === name.toLowerCase())) continue;
       if (problem !== undefined) printWarnings(io, { warnings: [problem] });
     }
   } catch (error) {

@@ -3,7 +3,7 @@
 import type { Methods } from '@shortlink/client/api.gen.ts';
 import { hostsOf } from '@shortlink/client/codes.ts';
 import type { ImportSummary } from '@shortlink/client/import-export/run-import.ts';
-import { OwnerDirectory } from '@shortlink/client/owner-directory.ts';
+import { OwnerResolver } from '@shortlink/client/owners.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { visibleText } from '@shortlink/common/cli/visible-text.ts';
@@ -51,9 +51,9 @@ export async function importIntoCluster(io: Io, cluster: Cluster, given: ImportR
 /** A mistyped owner would hide all links from their team. @throws CliError */
 async function ownerOf({ api, owners }: Cluster, text: string | undefined): Promise<string | undefined> {
   if (text === undefined || owners === undefined) return text;
-  const { id, problem } = await (await OwnerDirectory.load(api)).match(text.trim(), 'verified');
-  if (problem === undefined) return id;
-  throw new CliError('usage', `the owner ${problem}; pass --exact-owners to use it as a creator ID`);
+  const [owner] = await new OwnerResolver(api).resolve([text.trim()], 'verified');
+  if (owner?.problem === undefined) return owner?.creatorId;
+  throw new CliError('usage', `the owner ${owner.problem}; pass --exact-owners to use it as a creator ID`);
 }
 
 /** Adding a domain again would reset its settings. @throws CliError */

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Methods, User } from '@shortlink/client/api.gen.ts';
-import { allPeople } from '@shortlink/client/people.ts';
+import type { Methods } from '@shortlink/client/api.gen.ts';
+import { findPeople, OwnerResolver } from '@shortlink/client/owners.ts';
+import type { FoundPerson } from '@shortlink/client/owners.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { creatorIdOf, normalAddress, userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
+import { creatorIdOf, userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
 import { isForbidden } from './api-client.ts';
 
 /**
@@ -12,27 +13,30 @@ import { isForbidden } from './api-client.ts';
  * @throws CliError unless the address identifies one user
  */
 export async function findOwner(client: Methods, text: string, among?: readonly string[]): Promise<string> {
+  if (text.startsWith('person:'))
+    return (await new OwnerResolver(client).resolve([text], 'none'))[0]?.creatorId ?? text;
   const user = await findUser(client, text, among);
   // The keys of one address can spell their creator IDs differently.
-  if (
-    user === undefined ||
-    user.addressKeys?.some(({ creatorId }) => creatorId === text && user.creatorId !== undefined)
-  )
-    return text;
-  return creatorIdOf(user);
+  const isOfKey =
+    user?.creatorId !== undefined && user.creatorIds?.includes(text) && !user.formerCreatorIds?.includes(text);
+  return user === undefined || isOfKey ? text : creatorIdOf(user);
 }
 
 /** Like `findOwner`, but returns the user, if the caller may list users. @throws CliError */
-export async function findUser(client: Methods, text: string, among?: readonly string[]): Promise<User | undefined> {
+export async function findUser(
+  client: Methods,
+  text: string,
+  among?: readonly string[],
+): Promise<FoundPerson | undefined> {
   const id = idIn(text);
   if (id === undefined && !text.includes('@')) return undefined;
-  const all = await allPeople(client).catch((error: unknown) => {
+  const all = await peopleNamed(client, text).catch((error: unknown) => {
     if (isForbidden(error)) return [];
     throw error;
   });
   const people = all.filter((user) => among?.includes(creatorIdOf(user)) !== false);
-  if (id !== undefined) return people.find((user) => user.id === id);
-  const matches = usersAt(people, text);
+  if (id !== undefined) return people[0];
+  const matches = withoutCoveredKeys(people);
   const ids = matches.map((user) => `${userPrefix}${user.id}`);
   if (ids.length > 1)
     throw new CliError('usage', `several users have the address ${text}; specify one of: ${ids.join(', ')}`);
@@ -42,14 +46,34 @@ export async function findUser(client: Methods, text: string, among?: readonly s
   return matches[0];
 }
 
-/** Returns the user ID in `ID` or `user:ID`. */
+/** @throws CliError unless the text is a user ID, or the email address of exactly one user */
+export async function requireUserId(client: Methods, given: string): Promise<string> {
+  const text = given.trim().toLowerCase();
+  const id = idIn(text);
+  if (id !== undefined) return id;
+  const ids = withoutCoveredKeys(await peopleNamed(client, text)).map((user) => user.id);
+  if (ids.length > 1)
+    throw new CliError(
+      'usage',
+      `several users have the address ${text}; specify one of ${ids.join(', ')}, or merge them with shortlink user merge`,
+    );
+  if (ids[0] !== undefined) return ids[0];
+  // A caller who may not see people finds nobody, and must get that error instead.
+  await client.listUsers({ limit: 1 });
+  throw new CliError('notFound', `no user has the ID or email address ${text}; see shortlink user list`);
+}
+
+export async function peopleNamed(client: Methods, text: string): Promise<readonly FoundPerson[]> {
+  return findPeople(client, idIn(text) ?? text.trim().replace(/^person:/, ''));
+}
+
+/** Returns the user ID in `ID`, `user:ID` or `person:ID`. */
 export function idIn(text: string): string | undefined {
-  return userIdOf(text) ?? userIdOf(`${userPrefix}${text}`);
+  return userIdOf(userPrefix + text.replace(/^(?:user|person):/, ''));
 }
 
 /** A single sign-on user also stands for the keys of their address, because offboarding that user revokes them. */
-export function usersAt(people: readonly User[], address: string): readonly User[] {
-  const matches = people.filter(({ email }) => email !== undefined && normalAddress(email) === normalAddress(address));
+export function withoutCoveredKeys(matches: readonly FoundPerson[]): readonly FoundPerson[] {
   const coversKeys = matches.some(({ invited, emailUnverified }) => !invited && !emailUnverified);
   return coversKeys ? matches.filter(({ keysOnly }) => !keysOnly) : matches;
 }

@@ -17,6 +17,7 @@ import { expiryFlags, expiryOf } from '../../client/expiry-flags.ts';
 import { cells } from '../../output/cells.ts';
 import { ownerNames } from '../../output/owner-names.ts';
 import { printResult } from '../../output/print-result.ts';
+import { printWarnings } from '../../output/print-warnings.ts';
 
 const idArgument = { name: 'id', help: 'key ID, as shown by api-key list' } as const;
 
@@ -31,6 +32,12 @@ const personalFlag = {
   kind: 'bool',
   default: false,
   help: 'Your own personal keys, which need no admin role.',
+} as const;
+
+const applicationFlag = {
+  kind: 'bool',
+  default: false,
+  help: 'The key permanently belongs to no person, even if its creator ID is an email address.',
 } as const;
 
 export const apiKeyCreate = command({
@@ -57,11 +64,13 @@ export const apiKeyCreate = command({
       help: 'Creator of the links made with this key. Defaults to NAME.',
     },
     'requests-per-minute': { ...rateFlag, default: 0 },
+    application: applicationFlag,
     ...expiryFlags,
     ...clientFlags,
   },
   run: async ({ flags, args, io }) => {
     if (flags.personal) {
+      if (flags.application) throw new CliError('usage', 'specify either --personal or --application');
       if ((flags.role ?? flags['creator-id'] ?? flags.grants[0]) !== undefined || flags['requests-per-minute'] > 0)
         throw new CliError(
           'usage',
@@ -82,9 +91,12 @@ export const apiKeyCreate = command({
     if (role !== flags.role || (role === undefined) === (grants === undefined))
       throw new CliError('usage', `specify either --role (${roles.join(', ')}) or --grants`);
     const body = { name: args.name, role, grants, creatorId: flags['creator-id'], expiresAt: expiryOf(flags) };
-    await checkOwners(apiOf(flags), io, [body.creatorId], { mayBeNew: true });
+    await checkOwners(apiOf(flags), io, [body.creatorId], { mayBeNew: true, printsWarnings: true });
     const requestsPerMinute = flags['requests-per-minute'] || undefined;
-    const key = await clientOf(apiOf(flags)).createApiKey({ body: { ...body, requestsPerMinute } });
+    const key = await clientOf(apiOf(flags)).createApiKey({
+      body: { ...body, requestsPerMinute, application: flags.application || undefined },
+    });
+    printWarnings(io, key);
     printResult(io, flags.output, key, () => `${keyText(key)}\n\nCopy the token now. It cannot be shown again.`);
   },
 });
@@ -145,6 +157,18 @@ export const apiKeyLimit = command({
     const key = await clientOf(apiOf(flags)).updateApiKey({ id: idOf(args), body });
     warnIfManaged(io, key, 'undo this change; edit the ShortLinkAPIKey instead');
     printResult(io, flags.output, key, () => keyText(key));
+  },
+});
+
+export const apiKeyDetach = command({
+  path: ['api-key', 'detach'],
+  summary: 'Permanently make a person’s address key the key of an application',
+  details: ['The key keeps its creator ID. Offboarding the person, or changing their role, no longer affects it.'],
+  args: [idArgument],
+  flags: clientFlags,
+  run: async ({ flags, args, io }) => {
+    const key = await clientOf(apiOf(flags)).updateApiKey({ id: idOf(args), body: { application: true } });
+    printResult(io, flags.output, key, () => `the key ${key.name} (${key.id}) now belongs to an application`);
   },
 });
 

@@ -13,6 +13,7 @@ import { findOwner } from '../../client/find-owner.ts';
 import { cells } from '../../output/cells.ts';
 import { ownerNames } from '../../output/owner-names.ts';
 import { printResult } from '../../output/print-result.ts';
+import { printWarnings } from '../../output/print-warnings.ts';
 
 const nameArgument = { name: 'name', help: 'the name of the team, such as marketing' } as const;
 const listFlag = { kind: 'list', default: [], oneItemPerFlag: true, verbatim: true, maxItems: 500 } as const;
@@ -58,6 +59,7 @@ export const teamSet = command({
     });
     const table = await teamTable(client, [team]);
     printResult(io, flags.output, team, () => table);
+    printWarnings(io, team);
   },
 });
 

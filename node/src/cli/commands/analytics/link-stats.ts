@@ -64,7 +64,7 @@ export const linkStats = command({
     const selection = flags['omit-selection'] ? undefined : query;
     if (output === 'csv') io.out(clickCsv(stats, selection).replaceAll('\r', '').trimEnd());
     else printResult(io, output, stats, () => statsText(stats));
-    if (stats.period.clicks === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);
+    if (stats.period.clicks === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']], { printsWarnings: true });
     if (!stats.counting) io.err('warning: this node does not count clicks; set clicks.enabled to true');
     if (stats.clicksHeld !== undefined) io.err(`warning: recent clicks are held in memory: ${stats.clicksHeld}`);
     else if (stats.partial) io.err('warning: the shard has no quorum, so recent clicks may be missing');

@@ -110,7 +110,7 @@ async function actorOf(client: Methods, io: Io, text: string | undefined): Promi
   if (!text || userIdOf(text) !== undefined) return { actor: text };
   const user = await findUser(client, text);
   // A node that lists no address keys also lacks the filter by user.
-  if (user !== undefined) return user.addressKeys ? { user: user.id } : { actor: `${userPrefix}${user.id}` };
+  if (user !== undefined) return user.creatorIds ? { user: user.id } : { actor: `${userPrefix}${user.id}` };
   if (text.includes('@')) io.err(`shortlink: warning: no user has the address ${text}, so it is used as a token name`);
   return { actor: text };
 }

@@ -4,13 +4,14 @@ import type { Ban, Methods } from '@shortlink/client/api.gen.ts';
 import { addBan, blockLinksOfBans, domainsOfBan, namesPage } from '@shortlink/client/block-links.ts';
 import type { BansResult, BlockAll } from '@shortlink/client/block-links.ts';
 import { isUnknownField } from '@shortlink/client/errors.ts';
-import { banScopeOf } from '@shortlink/client/shared-addresses.ts';
+import { findBanScope, remainingAfterBans } from '@shortlink/client/owners.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { counted } from '@shortlink/common/plural.ts';
+import { emailAddress } from '@shortlink/common/user-ids.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
@@ -72,20 +73,21 @@ export const banAdd = command({
       });
       if (namesPage(wanted[0])) await confirm(io);
     }
-    const added = dryRun ? wanted : await addAll(client, wanted);
+    const stored = dryRun ? wanted : await addAll(client, wanted);
+    const added = stored.map((ban) => ({ kind: ban.kind, value: ban.value }));
     const { bans, codes } = flags['keep-links']
       ? unscanned(added)
       : await scan(client, io, added, { blocked: true, dryRun });
-    const domains = await domainsOfBan(client, added[0]);
+    const domains = await domainsOfBan(client, stored[0]);
     const summary = dryRun
       ? `would ban the ${namesOf(bans)}, and block ${counted(codes.length, 'link')}`
       : `banned the ${namesOf(bans)}, and blocked ${counted(codes.length, 'link')}`;
     printResult(io, flags.output, { ...jsonOf(bans), codes, domains }, () => [...codes, summary].join('\n'));
-    const { kind, value } = added[0];
+    const { kind, value } = stored[0];
     const warnings = domains.map(
       (name) => `while this host is banned, the domain ${name} ignores its rootUrl or notFoundUrl there`,
     );
-    warnings.push(...gaps);
+    warnings.push(...(gaps.length > 0 ? gaps : remainingAfterBans(stored)));
     if (kind === 'owner' && codes.length === 0 && !flags['keep-links'])
       warnings.push(`${value} owns no unblocked link; an owner is user:ID, team:NAME or a creator ID`);
     printWarnings(io, { warnings });
@@ -215,12 +217,14 @@ async function bansOf(
 ): Promise<{ readonly bans: Bans; readonly gaps: readonly string[] }> {
   if (ban.kind === 'host') return { bans: [ban], gaps: [] };
   const owner = { ...ban, value: await findOwner(client, ban.value, among) };
-  const typed = owner.value !== ban.value && ban.value.includes('@') ? [ban.value] : [];
-  const { spellings, uncovered, isPerson } = await banScopeOf(client, [owner.value, ...typed]);
+  const typed = owner.value !== ban.value && emailAddress.test(ban.value) ? [ban.value] : [];
+  const { spellings, uncovered, isPerson } = await findBanScope(client, [owner.value, ...typed]);
   const gaps = uncovered.map(
     (id) => `the ban does not cover ${id}, which has the same email address; if that is the same person, ban it too`,
   );
-  if (!isPerson && uncovered.length === 0 && owner.value.includes('@'))
+  if (!isPerson && owner.value.startsWith('person:') && owner.value.includes('@'))
+    gaps.push(`${owner.value} does not identify one person, so it is only a creator ID; see shortlink user list`);
+  else if (!isPerson && uncovered.length === 0 && owner.value.includes('@'))
     gaps.push(`no user has the address ${owner.value}, so the ban does not cover a person who signs in with it later`);
   return { bans: [owner, ...[...typed, ...spellings].map((value) => ({ kind: ban.kind, value }))], gaps };
 }

@@ -5,7 +5,7 @@ import { previewTransfer, transferLinks } from '@shortlink/client/transfer-links
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { counted } from '@shortlink/common/plural.ts';
-import { clientOf } from '../../client/api-client.ts';
+import { clientOf, warningClientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { ackFlags, apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { findOwner } from '../../client/find-owner.ts';
@@ -42,7 +42,7 @@ export const linkTransfer = command({
     if ((code === undefined) === (flags.from === undefined))
       throw new CliError('usage', 'specify either a code or --from');
     if (flags['dry-run'] && code !== undefined) throw new CliError('usage', '--dry-run requires --from');
-    const client = clientOf(apiOf(flags));
+    const client = warningClientOf(apiOf(flags), io);
     const to = await findOwner(client, flags.to);
     const toName = (await ownerNames(client, [to]))(to);
     await checkOwners(apiOf(flags), io, [to]);
@@ -54,7 +54,7 @@ export const linkTransfer = command({
     const given = flags.from ?? '';
     // Keys are often named after an email address, so a person's earlier links can have it as their creator ID.
     const owner = await findOwner(client, given);
-    const sources = [...new Set([given, owner])].filter((from) => from !== to);
+    const sources = [...new Set(given.startsWith('person:') ? [owner] : [given, owner])].filter((from) => from !== to);
     if (sources.length === 0) throw new CliError('usage', '--from and --to name the same owner');
     await checkOwners(apiOf(flags), io, [owner]);
     if (flags['dry-run']) {

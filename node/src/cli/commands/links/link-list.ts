@@ -5,7 +5,7 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { clientOf } from '../../client/api-client.ts';
+import { queryClientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, readFlags, teamFlags } from '../../client/client-flags.ts';
 import { linkListText } from '../../output/link-text.ts';
@@ -33,7 +33,7 @@ export const linkList = command({
     if (creatorId === undefined && given.has('consistency'))
       throw new CliError('usage', '--consistency requires --creator-id');
     const age = new StalenessWarning();
-    const client = clientOf({ ...apiOf(flags), onAge: age.add });
+    const client = queryClientOf({ ...apiOf(flags), onAge: age.add }, io);
     const links: Link[] = [];
     let { cursor } = flags;
     let isComplete = true;
@@ -52,7 +52,7 @@ export const linkList = command({
     } while (flags.all && cursor !== undefined);
     clearProgress(io);
     printResult(io, flags.output, { links, cursor }, () => linkListText(links, cursor));
-    if (links.length === 0) await checkOwners(apiOf(flags), io, [creatorId]);
+    if (links.length === 0) await checkOwners(apiOf(flags), io, [creatorId], { printsWarnings: true });
     if (!isComplete) io.err(incompleteWarning);
     age.print(io);
   },

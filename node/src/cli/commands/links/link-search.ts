@@ -82,7 +82,7 @@ export const linkSearch = command({
     printResult(io, flags.output, { links, nextCursor: cursor, complete, truncated, truncatedAt }, () =>
       resultText(links, cursor, sort === 'clicks'),
     );
-    if (links.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);
+    if (links.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']], { printsWarnings: true });
     if (!complete) io.err(truncated === true ? truncatedWarning(truncatedAt) : incompleteWarning);
   },
 });

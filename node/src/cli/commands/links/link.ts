@@ -80,7 +80,8 @@ export const linkCreate = command({
       ...(await optionsOfFlags(flags)),
     };
     // Scripts create links for free-form creators, and further requests would count towards their rate limit.
-    if (io.ask !== undefined) await checkOwners(apiOf(flags), io, [body.creatorId], { mayBeNew: true });
+    if (io.ask !== undefined)
+      await checkOwners(apiOf(flags), io, [body.creatorId], { mayBeNew: true, printsWarnings: true });
     const known: { shortUrl?: string } = {};
     const onShortUrl = (url: string): void => void (known.shortUrl = url);
     const link = await clientOf({ ...apiOf(flags), onShortUrl }).createLink({
