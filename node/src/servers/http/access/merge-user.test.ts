@@ -163,3 +163,11 @@ test('repeating a merge takes nothing from a successor at the merged address', a
   await admin.mergeUser({ id, body: { from } });
   expect(await successor.getLink({ code })).toMatchObject({ creatorId: email });
 });
+
+test('repeating an import that names a merged entry creates no second link', async () => {
+  const { admin, account, id } = await startDuplicates();
+  const body = { links: [{ url: `${url}imported`, creatorId: `user:${account.id}` }] };
+  await admin.importLinks({ body });
+  await admin.mergeUser({ id, body: { from: account.id } });
+  expect((await admin.importLinks({ body })).results).toMatchObject([{ status: 'exists' }]);
+});

@@ -35,6 +35,20 @@ function items(list: readonly string[] = []): readonly OwnerField[] {
   return list.flatMap((_, i) => field(list, i, 'grant'));
 }
 
+/** The row keeps the text as a former owner, with which an import before a merge has derived its code. */
+function importedOwner(row: InputOf<Table['importLinks']>['body']['links'][number]): readonly OwnerField[] {
+  const { source } = row;
+  return field(row, 'creatorId', 'filter').map(({ text, use }) => ({
+    text,
+    use,
+    set: (creatorId) => {
+      row.creatorId = creatorId;
+      row.source =
+        creatorId === text ? source : { ...source, formerCreatorIds: [text, ...(source?.formerCreatorIds ?? [])] };
+    },
+  }));
+}
+
 /** The owner fields of request bodies. A `creatorId` parameter is always a filter, and bans resolve their own value. */
 export const bodyOwners: {
   readonly [Id in keyof Table]?: (body: InputOf<Table[Id]>['body']) => readonly OwnerField[];
@@ -44,10 +58,7 @@ export const bodyOwners: {
   change: (parts) =>
     parts.flatMap(({ type, fields }) => (type === 'createLink' ? field(fields, 'creatorId', 'link') : [])),
   // A repeated import derives its codes from the owner, so it must keep an ID under which it has created links.
-  importLinks: (body) => [
-    ...field(body, 'defaultCreatorId', 'filter'),
-    ...body.links.flatMap((link) => field(link, 'creatorId', 'filter')),
-  ],
+  importLinks: (body) => [...field(body, 'defaultCreatorId', 'filter'), ...body.links.flatMap(importedOwner)],
   transferLink: (body) => [...field(body, 'creatorId', 'grant'), ...field(body, 'ifCreatorId', 'exact')],
   createSharedReport: (body) => field(body, 'creatorId', 'filter'),
   createApiKey: (body) => field(body, 'creatorId', 'exact'),
