@@ -82,6 +82,13 @@ export const healthStates = {
     meaning: 'The object store is unreachable, rejects requests, or contains none of this cluster’s objects.',
     todo: 'See [object store outages](../operations/tiered-storage.md#object-store-outages).',
   },
+  ChunkObjectDamaged: {
+    severity: 'warning',
+    affects: ['uploads'],
+    alert: 'ShortLinkWorkStopped',
+    meaning: 'A chunk is missing or corrupt in the object store. Nodes serve their copies, but a restore would fail.',
+    todo: 'Run `shortlink chunk scrub --repair`, and find out what modified the store.',
+  },
   ChunkTaskFailing: {
     severity: 'warning',
     affects: ['uploads', 'checkpoints', 'retention'],

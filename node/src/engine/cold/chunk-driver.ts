@@ -12,11 +12,11 @@ import type { ChunkContext } from './base/chunk-context.ts';
 import { RoleReader } from './base/node-role.ts';
 import { ShardWatch } from './base/shard-watch.ts';
 import { CopyDriver } from './copies/copy-driver.ts';
+import { UnreadableChunks } from './copies/unreadable-chunks.ts';
 import { CollectionSchedule } from './maintenance/collection-schedule.ts';
 import { GarbageCollector } from './maintenance/garbage-collector.ts';
 import type { GarbageSettings } from './maintenance/garbage-collector.ts';
 import { RetiredObjects } from './maintenance/retired-objects.ts';
-import { UnreadableChunks } from './maintenance/unreadable-chunks.ts';
 import { ErasureSchedule } from './merge/erasure-schedule.ts';
 import type { ErasureSettings } from './merge/erasure-schedule.ts';
 import { MergeDriver } from './merge/merge-driver.ts';
@@ -89,9 +89,9 @@ export class ChunkDriver {
     this.#slices = new MergeDriver(urgent, this.watch, this.#erasures, { ...merges, format: policy.format });
     this.collector = new GarbageCollector(context, this.backups, collector);
     const orphansEveryMs = Math.min(orphansEveryMaxMs, collector.orphanMinAgeMs);
-    this.#garbage = new CollectionSchedule(context, this.collector, orphansEveryMs);
-    this.#retired = new RetiredObjects(context, collector.minAgeMs);
     this.unreadable = new UnreadableChunks(context);
+    this.#garbage = new CollectionSchedule(context, this.collector, this.unreadable, orphansEveryMs);
+    this.#retired = new RetiredObjects(context, collector.minAgeMs);
     this.#copies = new CopyDriver(context, this.unreadable);
     this.#backupJobs = backupPorts && new BackupJobs(context, backupPorts);
   }

@@ -11,9 +11,9 @@ import { RoleReader } from '../base/node-role.ts';
 import type { NodeRole } from '../base/node-role.ts';
 import { ShardWatch } from '../base/shard-watch.ts';
 import type { WatchedShard } from '../base/shard-watch.ts';
-import { UnreadableChunks } from '../maintenance/unreadable-chunks.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
 import { CopyDriver } from './copy-driver.ts';
+import { UnreadableChunks } from './unreadable-chunks.ts';
 
 const chunk = { firstGeneration: 1, lastGeneration: 1, level: 0, addedVersion: 1, holders: [] };
 const chunks = ['a', 'b', 'c'].map((name) => ({ ...chunk, object: chunkObject(name) }));

@@ -9,9 +9,9 @@ import type { ChunkContext } from '../base/chunk-context.ts';
 import type { NodeRole } from '../base/node-role.ts';
 import { propose } from '../base/propose.ts';
 import type { WatchedShard } from '../base/shard-watch.ts';
-import type { UnreadableChunks } from '../maintenance/unreadable-chunks.ts';
 import { isDamage } from '../object-store/object-source.ts';
 import { fetchChunk } from './fetch-copy.ts';
+import type { UnreadableChunks } from './unreadable-chunks.ts';
 
 /** Downloads the chunk copies that the ring assigns to this node, and deletes the copies that are no longer needed. */
 export class CopyDriver {
@@ -57,7 +57,7 @@ export class CopyDriver {
     try {
       const outcome = await fetchChunk(this.#context, held);
       if (outcome === 'damaged') this.#unreadable.suspect(name);
-      if (outcome === 'copied') this.#unreadable.clear(name);
+      if (outcome === 'copied') this.#unreadable.recheck(name);
     } catch (error) {
       if (isDamage(error)) this.#unreadable.suspect(name);
       throw error;

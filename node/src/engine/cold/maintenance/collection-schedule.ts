@@ -4,6 +4,7 @@ import { BackgroundWork } from '../base/background-work.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import type { NodeRole } from '../base/node-role.ts';
 import type { WatchedShard } from '../base/shard-watch.ts';
+import type { UnreadableChunks } from '../copies/unreadable-chunks.ts';
 import type { GarbageCollector } from './garbage-collector.ts';
 
 /** How long to skip a shard after a failure. */
@@ -16,15 +17,22 @@ const retryAfterMs = 60_000;
 export class CollectionSchedule {
   readonly #context: ChunkContext;
   readonly #collector: GarbageCollector;
+  readonly #unreadable: UnreadableChunks;
   readonly #orphansEveryMs: number;
   readonly #work: BackgroundWork;
   /** The time until which each shard is skipped after a failure, on the monotonic clock. */
   readonly #pausedUntilMs = new Map<ShardId, number>();
   readonly #orphansDueMs = new Map<ShardId, number>();
 
-  constructor(context: ChunkContext, collector: GarbageCollector, orphansEveryMs: number) {
+  constructor(
+    context: ChunkContext,
+    collector: GarbageCollector,
+    unreadable: UnreadableChunks,
+    orphansEveryMs: number,
+  ) {
     this.#context = context;
     this.#collector = collector;
+    this.#unreadable = unreadable;
     this.#orphansEveryMs = orphansEveryMs;
     this.#work = new BackgroundWork(context.observer);
   }
@@ -46,7 +54,9 @@ export class CollectionSchedule {
       this.#start(shard, 'orphans', async () => {
         if (findings.length > 0) await this.#collector.learnAges(clusterId, shard);
         await this.#collector.abortUploads(clusterId, shard);
-        await this.#collector.deleteOrphans(clusterId, await this.#collector.findOrphans(clusterId, shard));
+        const found = await this.#collector.findOrphans(clusterId, shard);
+        for (const name of found.unlisted) this.#unreadable.suspect(name);
+        await this.#collector.deleteOrphans(clusterId, found);
       });
     }
     this.#context.observer.garbageOverdue(Math.max(0, ...shards.map(({ shard }) => this.#collector.overdueMs(shard))));

@@ -159,13 +159,24 @@ export class GarbageCollector {
     return confirmed;
   }
 
-  /** Lists all objects under a shard's prefix, and finds those without a record. */
-  async findOrphans(clusterId: ClusterId, shard: ShardId): Promise<OrphanFindings> {
-    const listed = await this.#list(chunkPrefix(clusterId, shard));
+  /**
+   * Lists all objects under a shard's prefix, and finds those without a record. `unlisted` names the chunks that the
+   * listing lacks or shows with another size, which may also have been uploaded since.
+   */
+  async findOrphans(
+    clusterId: ClusterId,
+    shard: ShardId,
+  ): Promise<OrphanFindings & { readonly unlisted: readonly string[] }> {
+    const prefix = chunkPrefix(clusterId, shard);
+    const listed = await this.#list(prefix);
     // Read the lifecycle after listing the objects, so that the lifecycle reflects the log entry that caused each
     // listed object to be uploaded.
     const view = await readLifecycleNow(this.#context, shard);
-    return this.#classify({ clusterId, shard }, listed, view);
+    const sizes = new Map(listed.map(({ name, size }) => [name, size]));
+    const unlisted = view.records.chunks
+      .filter(({ object }) => object.name.startsWith(prefix) && sizes.get(object.name) !== object.sizeBytes)
+      .map(({ object }) => object.name);
+    return { ...(await this.#classify({ clusterId, shard }, listed, view)), unlisted };
   }
 
   async deleteOrphans(clusterId: ClusterId, { due }: OrphanFindings): Promise<void> {

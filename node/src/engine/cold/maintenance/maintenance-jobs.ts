@@ -12,12 +12,12 @@ import type {
 } from '../../../ports/chunk-maintenance.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
+import type { UnreadableChunks } from '../copies/unreadable-chunks.ts';
 import { isPauseError } from '../object-store/history-guard.ts';
 import { collectShard } from './collect-shard.ts';
 import type { GarbageCollector } from './garbage-collector.ts';
 import { PublishedManifests } from './published-manifests.ts';
 import { scrubShard } from './scrub-shard.ts';
-import type { UnreadableChunks } from './unreadable-chunks.ts';
 
 const uncheckedStore = 'this node will not modify the object store until its startup checks pass; see the node’s log';
 

@@ -40,16 +40,26 @@ it.each([
   expect((await keysOf(chunks))[0]).toBe('x'.repeat(5000));
 });
 
-it('reports nothing while a node has a copy, and keeps a damaged object if its backup is damaged too', async () => {
+it('reports a lost object within an hour although a node has a copy, until it is repaired', async () => {
+  const { chunks, name, problems, scrub } = await start(1);
+  chunks.bucket.delete(name);
+  chunks.cluster.nowMs += 3_600_000;
+  await chunks.until('the problem is reported', () => problems()[0]?.reason === 'ChunkObjectDamaged');
+  expect(await scrub(true)).toMatchObject([{ findings: [{ name, repair: 'repaired' }] }]);
+  expect(problems()).toEqual([]);
+});
+
+it('reports the loss of the last copy, and keeps a damaged object if its backup is damaged too', async () => {
   const { chunks, bucket, name, problems, scrub, dropCopies } = await start(1);
   chunks.bucket.corrupt(name, 20);
   bucket.corrupt(name, 21);
   const damaged = chunks.bucket.get(name);
   await scrub(false);
   for (let round = 0; round < 10; round++) await chunks.round();
-  expect(problems()).toEqual([]);
+  expect(problems()).toMatchObject([{ reason: 'ChunkObjectDamaged' }]);
   await dropCopies();
+  chunks.cluster.nowMs += 60_000;
   expect(await scrub(true)).toMatchObject([{ findings: [{ repair: 'lost' }] }]);
-  await chunks.until('the problem is reported', () => problems().length > 0);
+  await chunks.until('the problem is reported', () => problems()[0]?.reason === 'ChunkUnreadable');
   expect(chunks.bucket.get(name)).toEqual(damaged);
 });
