@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { freeBasePort } from '../../e2e/harness/ports.ts';
-import type { TestCluster } from '../../e2e/harness/test-cluster.ts';
+import type { ExistingCluster, TestCluster } from '../../e2e/harness/test-cluster.ts';
 import { clockEnv, openVolumes } from './open-volumes.ts';
 
 /** The directory of the backup store, next to the recorded volumes. */
@@ -29,12 +29,21 @@ function storeUrl(data: string): string {
  * Restores the backup in the directory `recorded` onto one new node, and starts that node. The backup is not modified.
  */
 export async function restoreBackup(recorded: string, clockMs: number, program: string): Promise<TestCluster> {
+  return openVolumes({ ...(await restore(backupSource(recorded), clockMs, program)), program }, clockMs);
+}
+
+/** Returns the flags that select the backup in the directory `recorded`. */
+export function backupSource(recorded: string): string[] {
+  return ['--from', storeUrl(recorded), '--backup', backupName];
+}
+
+/** Restores a copy of `source` onto the volume of one new node. */
+export async function restore(source: readonly string[], clockMs: number, program: string): Promise<ExistingCluster> {
   const data = mkdtempSync(join(tmpdir(), 'shortlink-restored-'));
   const basePort = await freeBasePort(1);
-  const source = ['--from', storeUrl(recorded), '--backup', backupName, '--copy'];
   const target = ['--data', data, '--nodes', '1', '--base-port', String(basePort)];
   const store = ['--set', `objectStore.url=${pathToFileURL(join(data, 'objects')).href}`];
   const env = { ...process.env, ...clockEnv(clockMs) };
-  await promisify(execFile)(program, ['cluster', 'rebuild', ...source, ...target, ...store], { env });
-  return openVolumes({ data, nodes: 1, basePort, program }, clockMs);
+  await promisify(execFile)(program, ['cluster', 'rebuild', ...source, '--copy', ...target, ...store], { env });
+  return { data, nodes: 1, basePort };
 }

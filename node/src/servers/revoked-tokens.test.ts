@@ -104,3 +104,16 @@ it('revoking a token disconnects the idle HTTP consumer that uses it, and does n
   expect(await staying.text()).toContain('two');
   expect(grpc.errors).toEqual([]);
 });
+
+it('a token that was issued under a clock far ahead is rejected, because it could not be revoked', () => {
+  const { signed } = fakeServices();
+  const authenticator = newAuthenticator(() => testTokens, false, signed);
+  const app = scopedPrincipal({ name: forApp.name, id: forApp.issuerId }, 'admin');
+  const resultAt = (aheadMs: number) => {
+    const clock = { ...signed.clock, nowMs: () => signed.clock.nowMs() + aheadMs };
+    const { token } = issueToken({ ...signed, clock }, app, { grants: ['read stream=a'], ttlSeconds: 900 });
+    return authenticator.authorize({ authorization: `Bearer ${token}`, hasClientCertificate: false }, []);
+  };
+  expect(resultAt(0)).toMatchObject({ kind: 'granted' });
+  expect(resultAt(365 * 86_400_000)).toMatchObject({ kind: 'unauthenticated' });
+});

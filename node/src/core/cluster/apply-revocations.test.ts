@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { signedTokenLevel } from '@shortlink/common/levels.ts';
+import { clockLevel, signedTokenLevel } from '@shortlink/common/levels.ts';
 import { revocationLimits, formatTokenId } from '@shortlink/common/token-id.ts';
 import { expect, it } from 'vitest';
 import { applyMetaCommand } from './apply-meta.ts';
@@ -39,6 +39,11 @@ it('a revocation is dropped only when the token has expired, with a margin, on b
   expect(revoke(state, [], overMs - 1, overMs).lists).toHaveLength(1);
   expect(revoke(state, [], overMs, overMs - 1).lists).toHaveLength(1);
   expect(revoke(state, [], overMs).lists).toEqual([]);
+});
+
+it('a revocation survives a jump of all clocks', () => {
+  const { state } = revoke(run(old, { type: 'raiseLevel', to: clockLevel, members: ['n0'] }), idsOf(1, 1));
+  expect(revoke(state, [], 365 * 86_400_000).lists).toHaveLength(1);
 });
 
 it("when an issuer's revocation list is full, a cutoff time replaces the list's oldest IDs", () => {

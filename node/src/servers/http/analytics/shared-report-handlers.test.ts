@@ -68,6 +68,15 @@ test('a report keeps its URL, owner, sender and expiry when its tag changes', as
   expect(events.at(-1)?.details).toMatchObject({ tag: 'fall', previousTag: 'autumn' });
 });
 
+test('a report expires on time even if its shard still returns it, as during a retention hold', async () => {
+  const { api, admin, totalOf } = await start();
+  const report = await share(admin, { tag: 'a', expiresAt: new Date(api.shards.nowMs + dayMs).toISOString() });
+  api.shards.nowMs += dayMs;
+  api.shards.readerAheadMs = -dayMs;
+  expect((await admin.listSharedReports({})).reports).toHaveLength(1);
+  expect(await statusOf(totalOf(report))).toBe(404);
+});
+
 test('a report that is taken over depends only on its new sender', async () => {
   const { admin, invite, accept, using, read } = await start();
   const invitation = await invite('editor');

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
 import { allPartitions, partitionOf, partitionOfSegment } from '../../../core/statemachine/rows/click-records.ts';
@@ -7,6 +8,7 @@ import { linkSeries } from '../../shared/link-series.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { clickCluster, link, nowMs, options, person, recordVisits } from '../testing/click-cluster.ts';
 import { foldPartitions } from './fold-partitions.ts';
+import { sweepOldClicks } from './sweep-old-clicks.ts';
 
 function visitsTo(count: number) {
   return Array.from({ length: count }, (_, i) => ({ link: { ...link, code: `a${i}` }, visitor: person, atMs: nowMs }));
@@ -41,6 +43,19 @@ test('clicks are folded once at the revisions that release 0.7 gave a backup aft
     expect(await clicks()).toBe(expected);
     await click();
   }
+});
+
+test('neither a fold nor a sweep drops clicks that are old only by a clock that has jumped', async () => {
+  const { shards, tools, click, clicks, fold } = clickCluster();
+  const map = defined(shards.map(), 'map');
+  vi.spyOn(shards, 'map').mockReturnValue({ ...map, clock: { recordedMs: nowMs } });
+  const ahead = { ...tools, keepDays: 30, clock: { ...tools.clock, nowMs: () => nowMs + 365 * dayMs } };
+  await click();
+  await fold(ahead);
+  await sweepOldClicks(ahead, 1, tools.pace);
+  await click();
+  await fold();
+  expect(await clicks()).toBe(2);
 });
 
 test('a large partition is folded alone', { tags: ['integration'] }, async () => {
