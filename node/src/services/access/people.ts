@@ -27,7 +27,7 @@ export interface Matches {
   readonly keys: readonly ApiKey[];
 }
 
-export interface ListedPerson {
+interface ListedPerson {
   readonly user: User;
   readonly keys: readonly ApiKey[];
   readonly duplicateIds: readonly string[];

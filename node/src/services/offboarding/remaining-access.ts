@@ -25,7 +25,7 @@ interface Access extends Pick<ApiKey, 'creatorId' | 'role' | 'grants'> {
   readonly userId?: string;
 }
 
-export interface Withdrawal {
+interface Withdrawal {
   readonly isKeptBy: (access: Access) => boolean;
   /** Completes a sentence about the user or key that keeps the access. */
   readonly phrase: string;
