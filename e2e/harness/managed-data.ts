@@ -12,6 +12,7 @@ import type { TestNode } from './test-node.ts';
 const { method } = ManagedService;
 const domain = {
   name: 'apps.example',
+  primaryHost: 'new-apps.example',
   aliases: ['www.apps.example'],
   creators: ['k8s-key:web/*'],
   caseInsensitive: true,
