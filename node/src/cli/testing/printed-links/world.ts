@@ -68,7 +68,7 @@ export async function checkPromise(world: World): Promise<void> {
   for (const { code, url, shortUrl, disabled } of world.links) {
     if (!identities.has(code)) {
       identities.set(code, identityOf(url));
-      if (disabled === true) stopped.add(code);
+      if (disabled) stopped.add(code);
     }
     print(world, code, shortUrl);
   }
