@@ -106,7 +106,7 @@ test(
 
     await navigate(admin, 'Audit log');
     const rowOf = (code: string) => admin.getByRole('row').filter({ hasText: code }).last();
-    expect(await rowOf(first).innerText()).toMatch(/Ann Lee[^]*Invitation/);
-    expect(await rowOf(second).innerText()).toMatch(/Ann Lee[^]*Single sign-on/);
+    await expect.poll(async () => rowOf(first).innerText()).toMatch(/Ann Lee[^]*Invitation/);
+    await expect.poll(async () => rowOf(second).innerText()).toMatch(/Ann Lee[^]*Single sign-on/);
   },
 );
