@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Plays an administrator who does not know which fault occurred, and only runs the commands that the health report names.
+import { defined } from '@shortlink/common/assert.ts';
 import { healthStates } from '@shortlink/common/health-states.ts';
 import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import { newAdminService } from '../../src/services/admin/nodes.ts';
@@ -46,15 +47,19 @@ export async function awaitHealth(cluster: Installation, mode?: 'unattended'): P
 }
 
 export async function followAdvice(cluster: Installation, problems: readonly HealthProblem[]): Promise<void> {
-  const { world } = cluster.options;
   const advice = problems.map(({ reason, message }) => `${message} ${healthStates[reason].todo}`).join('\n');
-  for (const [command, run] of Object.entries(commands)) {
-    if (!advice.includes(command)) continue;
-    world.note('step', `the administrator runs ${command}`);
-    const argument = new RegExp(String.raw`${command} ([\w-]+)`).exec(advice)?.[1];
-    await run(cluster.anyNode(), argument).catch((error: unknown) => world.note('step', asServiceError(error).message));
-    await sleep(world, commandMs);
+  for (const command of Object.keys(commands)) {
+    const match = new RegExp(String.raw`${command}(?: ([\w-]+))?`).exec(advice);
+    if (match !== null) await runCommand(cluster, command, match[1]);
   }
+}
+
+export async function runCommand(cluster: Installation, command: string, argument?: string): Promise<void> {
+  const { world } = cluster.options;
+  const run = defined(commands[command], command);
+  world.note('step', `the administrator runs ${command}`);
+  await run(cluster.anyNode(), argument).catch((error: unknown) => world.note('step', asServiceError(error).message));
+  await sleep(world, commandMs);
 }
 
 function describe(problems: readonly HealthProblem[]): string {

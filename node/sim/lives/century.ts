@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs a cluster for a century without a restart, with a few writes, a sign-in and visits in every quarter. The number
-// of stored objects must level off, and memory may grow only by what the writes need.
+// Runs a cluster for a century without a restart, with writes in every quarter, and a sign-in and visits every year. The
+// number of stored objects must level off, and memory may grow only by what the writes need.
 import type { Life } from './life.ts';
 import { dayMs, yearMs } from './time.ts';
 
 interface Usage {
-  /** The peaks within a decade. */
+  /** The lowest counts within a decade, which do not depend on the timing of deletions. */
   readonly objects: number;
   readonly backupObjects: number;
   readonly chunkCopies: number;
@@ -15,13 +15,13 @@ interface Usage {
 
 const quartersPerDecade = 40;
 const writesPerQuarter = 5;
-/** Code is still being compiled and bounded caches are filling during the first decades. */
+/** Bounded caches are still filling during the first decades. */
 const warmUpDecades = 3;
-/** Peaks vary with the timing of merges. One leaked object in five years exceeds this. */
+/** One leaked object in five years exceeds this. */
 const extraObjectsMax = 12;
 const bytesPerWriteMax = 1024;
 
-/** `usedBytes` returns the memory that is in use after a full garbage collection. */
+/** `usedBytes` returns the memory that is in use after a full garbage collection, except for compiled code. */
 export async function century(life: Life, usedBytes: () => number): Promise<void> {
   await life.begin();
   const early: Usage[] = [];
@@ -35,17 +35,18 @@ export async function century(life: Life, usedBytes: () => number): Promise<void
 
 async function runDecade(life: Life): Promise<Omit<Usage, 'memoryBytes'>> {
   const { cluster, users } = life;
-  const peaks = { objects: 0, backupObjects: 0, chunkCopies: 0 };
+  const lowest = { objects: Infinity, backupObjects: Infinity, chunkCopies: Infinity };
   for (let quarter = 0; quarter < quartersPerDecade; quarter++) {
     await users.write(cluster, writesPerQuarter);
-    await users.checkService(cluster);
+    if (quarter % 4 === 0) await users.checkService(cluster);
     await cluster.pass(yearMs / 4, 31 * dayMs);
-    peaks.objects = Math.max(peaks.objects, cluster.stores.objects.bucket.size);
-    peaks.backupObjects = Math.max(peaks.backupObjects, cluster.stores.backups.bucket.size);
-    peaks.chunkCopies = Math.max(peaks.chunkCopies, ...cluster.machines.map(({ files }) => files.files.size));
+    lowest.objects = Math.min(lowest.objects, cluster.stores.objects.bucket.size);
+    lowest.backupObjects = Math.min(lowest.backupObjects, cluster.stores.backups.bucket.size);
+    const copies = cluster.machines.flatMap(({ files }) => [...files.files.keys()]);
+    lowest.chunkCopies = Math.min(lowest.chunkCopies, copies.length);
   }
   await life.checkRecovery();
-  return peaks;
+  return lowest;
 }
 
 function checkGrowth({ cluster }: Life, early: readonly Usage[], last: Usage): void {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Generates a life as a sequence of episodes. Each begins with a healthy cluster, and must end with one.
 import { defined } from '@shortlink/common/assert.ts';
-import { awaitHealth } from './administrator.ts';
-import { faults, namesOf, setWrongClock, someMachines } from './faults.ts';
+import { awaitHealth, runCommand } from './administrator.ts';
+import { faults, namesOf, outages, setWrongClock, someMachines } from './faults.ts';
 import type { ActiveFault, Fault } from './faults.ts';
 import type { Life } from './life.ts';
 import { dayMs, daysText, minuteMs, sleep, trueTimeMs, yearMs } from './time.ts';
@@ -38,7 +38,7 @@ async function storeFaults(life: Life): Promise<void> {
 }
 
 async function wrongClock(life: Life): Promise<void> {
-  await endure(life, [setWrongClock]);
+  await endure(life, life.random.chance(0.3) ? [setWrongClock, life.random.pick(outages)] : [setWrongClock]);
 }
 
 /** Injects faults, checks the backups once the faults must have been detected, and then ends them. */
@@ -106,6 +106,9 @@ async function damageChunk(life: Life): Promise<void> {
   // Damage is found when it is read, so these visitors may get errors.
   await life.users.checkLinks(cluster).catch(() => {});
   await life.checkRecovery();
+  // Only the weekly scrub that the manual prescribes finds damage that no request has read.
+  await runCommand(cluster, 'shortlink chunk scrub --repair');
+  await awaitHealth(cluster);
 }
 
 /** A node with a damaged database does not start. It rejoins empty or, without peers, is restored from its checkpoints. */

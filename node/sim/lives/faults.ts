@@ -19,15 +19,10 @@ export type Fault = (life: Life) => Promise<ActiveFault> | ActiveFault;
 
 const storeNames = { objects: 'the object store', backups: 'the backup store' } as const;
 
+/** The faults that destroy no object. */
+export const outages: readonly Fault[] = [hang, rejectRequests];
 /** Any two of these may overlap. */
-export const faults: readonly Fault[] = [
-  changeStore,
-  loseObjects,
-  corruptBackups,
-  archiveBackups,
-  hang,
-  rejectRequests,
-];
+export const faults: readonly Fault[] = [changeStore, loseObjects, corruptBackups, archiveBackups, ...outages];
 
 /** Returns either all machines or one. */
 export function someMachines({ cluster, random }: Life): readonly Machine[] {

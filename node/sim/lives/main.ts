@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs simulated lives from the command line (`npm run -s sim:lives`).
 import { inspect, parseArgs } from 'node:util';
-import { setFlagsFromString } from 'node:v8';
+import { getHeapCodeStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { importChanged } from '../mutants/base/changed-source.ts';
 import { century } from './century.ts';
@@ -43,7 +43,8 @@ function usedBytes(): number {
   // The second collection waits until the first has released its array buffers.
   runInNewContext('gc(); gc()');
   const { heapUsed, arrayBuffers } = process.memoryUsage();
-  return heapUsed + arrayBuffers;
+  const code = getHeapCodeStatistics();
+  return heapUsed + arrayBuffers - code.code_and_metadata_size - code.bytecode_and_metadata_size;
 }
 
 async function runSeeds({ seeds, verbose, century: isCentury }: Arguments): Promise<boolean> {

@@ -21,7 +21,7 @@ export const lifeMutants: readonly LifeMutant[] = [
   {
     name: 'a fast clock expires the backups in a directory',
     breaks: 'clusters recover',
-    likelySeed: 9,
+    likelySeed: 11,
     source: [
       {
         file: 'engine/recovery/backup/jobs/prune-backups.ts',
@@ -58,7 +58,7 @@ export const lifeMutants: readonly LifeMutant[] = [
   {
     name: 'an archived backup counts as current although its verification fails',
     breaks: 'current backups restore',
-    likelySeed: 3,
+    likelySeed: 625,
     source: [
       { file: 'engine/recovery/backup/jobs/inspect-backup.ts', from: 'if (oldest === undefined) return', to: 'return' },
       { file: 'core/backup/backup-policy.ts', from: 'if (verify?.message !== undefined)', to: 'if (false)' },
