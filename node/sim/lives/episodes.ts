@@ -72,6 +72,7 @@ async function endure(life: Life, chosen: readonly Fault[]): Promise<void> {
   }
   await users.checkSignIn(cluster);
   await life.checkRecovery();
+  await life.checkCheckpoints();
 }
 
 async function switchOff(life: Life): Promise<void> {
