@@ -56,6 +56,7 @@ const files: readonly Generated[] = [
     'ab-tests',
     'control-characters',
     'csv-cell',
+    'domains',
     'link-aliases',
     'older-nodes',
     'url-template',
