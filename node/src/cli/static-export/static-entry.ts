@@ -4,7 +4,6 @@
 import type { ExportedLink } from '@shortlink/client/api.gen.ts';
 import { hasBooleanRestriction } from '@shortlink/client/boolean-options.gen.ts';
 import { splitCode } from '@shortlink/common/domains.ts';
-import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { isLinkCode } from '../../core/statemachine/codes/link-code.ts';
 
 export type StaticEntry =
@@ -31,7 +30,6 @@ export function staticEntry(link: ExportedLink, nowMs: number): StaticEntry {
 function restrictionOf(link: ExportedLink, nowMs: number): string | undefined {
   if (link.blocked === true) return 'it is blocked';
   if (link.disabled === true) return 'it is disabled';
-  if (isAliasUrl(link.url)) return 'it is an alias';
   if (link.hasPassword === true) return 'it has a password';
   if (link.maxVisits !== undefined) return 'it has a visit limit';
   if (hasBooleanRestriction(link)) return 'visits must be confirmed';

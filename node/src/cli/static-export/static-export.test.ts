@@ -208,3 +208,21 @@ test('rejects invalid input before changing any file', async () => {
   expect(await toSite()).toMatchObject(failure(2, 'is not an earlier export, and contains photos'));
   expect(readdirSync(site)).toEqual(['photos']);
 });
+
+test('an alias is exported like its target, unless either is restricted', async () => {
+  const { links, site, create, toSite, toNginx } = await start();
+  await create('menu');
+  await create('locked', { url: secret, maxVisits: 1 });
+  await create('deleted', { url: secret });
+  for (const [code, target] of Object.entries({ a: 'menu', z: 'menu', b: 'locked', c: 'deleted' }))
+    await create(code, { url: `alias-of:${target}` });
+  await create('limited', { url: 'alias-of:menu', maxVisits: 1 });
+  await links.delete('deleted', call);
+
+  expect((await toSite()).err).toContain('omitted b, because it is an alias of locked, which is not exported');
+  expect(codesIn(site)).toEqual(['a', 'menu', 'z']);
+  const config = await toNginx();
+  expect(config).toContain(`"/z" { return 302 "${url}"; }`);
+  expect(config).toContain('"/c" { return 410; }');
+  expect(config).not.toContain(secret);
+});

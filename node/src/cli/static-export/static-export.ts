@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Streams the links of one domain into a static site or an nginx configuration, and reports those that it omits.
-import type { Domain, Methods } from '@shortlink/client/api.gen.ts';
+import type { Domain, ExportedLink, Methods } from '@shortlink/client/api.gen.ts';
 import { hostNameOf } from '@shortlink/client/codes.ts';
 import { exportPages } from '@shortlink/client/import-export/export-links.ts';
 import type { ExportFilter } from '@shortlink/client/import-export/export-links.ts';
@@ -15,7 +15,8 @@ import { longProgress } from '../output/long-progress.ts';
 import { codeProgress } from './code-progress.ts';
 import { nginxHeader, nginxLocation } from './nginx-config.ts';
 import { SiteDirectory } from './site-directory.ts';
-import { staticEntry } from './static-entry.ts';
+import { StaticEntries } from './static-entries.ts';
+import type { EntriesByCode } from './static-entries.ts';
 
 export const staticFormats = ['site', 'nginx'] as const;
 
@@ -26,6 +27,8 @@ type Add = (path: string, url: string | undefined) => string | undefined;
 export class StaticExport {
   /** The number of redirects written so far. */
   count = 0;
+  #omitted = 0;
+  #simplified = 0;
   readonly #api: Api;
   readonly #domain: Domain;
   readonly #filter: ExportFilter;
@@ -89,37 +92,40 @@ export class StaticExport {
     const io = this.#io;
     const progress = longProgress(io);
     const percentAt = codeProgress();
-    let [omitted, simplified, elsewhere] = [0, 0, 0];
+    const entries = new StaticEntries();
+    const isInDomain = ({ domain = defaultDomain }: ExportedLink): boolean => domain === this.#domain.name;
+    let elsewhere = 0;
     for await (const { links } of exportPages(this.#api, this.#filter)) {
-      clearProgress(io);
-      for (const link of links) {
-        if ((link.domain ?? defaultDomain) !== this.#domain.name) {
-          if (link.url !== undefined) elsewhere++;
-          continue;
-        }
-        const entry = staticEntry(link, Date.now());
-        const url = entry.kind === 'redirect' ? entry.url : undefined;
-        const problem = entry.kind === 'omitted' ? entry.reason : add(entry.path, url);
-        if (problem !== undefined) {
-          omitted++;
-          io.err(`shortlink: omitted ${link.code}, because ${problem}`);
-        } else if (entry.kind === 'redirect') {
-          this.count++;
-          if (entry.isSimplified) simplified++;
-        }
-      }
+      elsewhere += links.filter((link) => !isInDomain(link) && link.url !== undefined).length;
+      this.#addAll(entries.ofPage(links.filter(isInDomain)), add);
       yield;
       const percent = percentAt(links.map(({ code }) => code));
       if (percent === undefined) progress(`${this.count} links`, 0, 0);
       else progress(`${this.count} links, estimated percentage`, percent, 100);
     }
-    clearProgress(io);
+    this.#addAll(await entries.ofAliases(exportPages(this.#api, this.#filter)), add);
+    yield;
     const notes = [
-      [omitted, 'omitted'],
-      [simplified, 'exported without rules, templates or forwarding'],
+      [this.#omitted, 'omitted'],
+      [this.#simplified, 'exported without rules, templates or forwarding'],
       [elsewhere, 'in other domains, which --domain selects'],
     ] as const;
     for (const [count, note] of notes) if (count > 0) io.err(`shortlink: ${counted(count, 'link')} ${note}`);
+  }
+
+  #addAll(entries: EntriesByCode, add: Add): void {
+    clearProgress(this.#io);
+    for (const [code, entry] of entries) {
+      const url = entry.kind === 'redirect' ? entry.url : undefined;
+      const problem = entry.kind === 'omitted' ? entry.reason : add(entry.path, url);
+      if (problem !== undefined) {
+        this.#omitted++;
+        this.#io.err(`shortlink: omitted ${code}, because ${problem}`);
+      } else if (entry.kind === 'redirect') {
+        this.count++;
+        if (entry.isSimplified) this.#simplified++;
+      }
+    }
   }
 }
 
