@@ -59,9 +59,8 @@ function isConversion(original: string, cell: string): boolean {
   const after = numbersOf(cell);
   if (before.length > 0 && after.length > 0)
     return before.some((a) => after.some((b) => Math.abs(a - b) <= Math.abs(a) * roundingOf(cell)));
-  const parts = datePartsOf(original);
   // A date or time without a format is a number of days.
-  return parts.length > 1 && (/^(?:\d{5}|0[.,]\d+)$/.test(cell) || isDateOf(parts, cell));
+  return datePartsOf(original).length > 1 && (/^(?:\d{5}|0[.,]\d+)$/.test(cell) || isDateOf(original, cell));
 }
 
 /** Returns the values of a number with a decimal point and with a decimal comma. */
@@ -80,7 +79,8 @@ function roundingOf(cell: string): number {
 }
 
 /** A spreadsheet reorders the parts of a date, adds the missing ones, and names the month in its own language. */
-function isDateOf(parts: readonly number[], cell: string): boolean {
+function isDateOf(original: string, cell: string): boolean {
+  const parts = datePartsOf(original);
   // A workbook stores a time of day as a time on the day zero of its calendar.
   const remaining = [...datePartsOf(cell.replace(/^1899-12-3[01]/, ''))];
   const words = wordsOf(cell).filter((word) => !monthName.test(word) && !/^(?:t|z|[ap]m)$/i.test(word));
@@ -90,8 +90,11 @@ function isDateOf(parts: readonly number[], cell: string): boolean {
     if (index !== -1) remaining.splice(index, 1);
     return index === -1;
   });
-  // Only the first day of a month, a year and zeros are ever added.
-  if (remaining.some((part) => part > 1 && part < 20)) return false;
+  // Only zeros, and a missing day or year, are ever added.
+  const hasYear = /\d{4}/.test(original);
+  const isImplied = (part: number): boolean =>
+    part === 0 || (parts.length < 3 && part === 1) || (!hasYear && part >= 20);
+  if (!remaining.every(isImplied)) return false;
   return missing.length === words.length && missing.every((part) => part <= months.length);
 }
 

@@ -88,7 +88,7 @@ export class Aliases {
   async *resolved(find: (code: string) => Promise<Target | string>): AsyncGenerator<readonly LinkRow[]> {
     for (const [row, named] of this.#waiting) {
       if (named !== undefined && isAliasUrl(row.link.url)) {
-        yield [await this.#unlessContested(row, named, find)];
+        yield [await this.#checkAlias(row, named, find)];
         continue;
       }
       const target = await this.#follow(row, find, 0);
@@ -113,12 +113,22 @@ export class Aliases {
   }
 
   /** A new alias must not lead to an unrelated link that has the code of its target. */
-  async #unlessContested(row: Row, target: string, find: (code: string) => Promise<Target | string>): Promise<LinkRow> {
-    if (!this.#contested.has(target)) return row;
+  async #checkAlias(row: Row, target: string, find: (code: string) => Promise<Target | string>): Promise<LinkRow> {
+    const isContested = this.#contested.has(target);
+    // An exported row has a creation time, and names a link of its source. A handwritten one names a link here.
+    const lacksTarget =
+      row.link.createdAt !== undefined && this.#imported.size < waitingMax && !this.#imported.has(target);
+    if (!isContested && !lacksTarget) return row;
     const existing = await find(codeOf(row.link) ?? '');
-    if (typeof existing !== 'string' && existing.url === row.link.url) return row;
-    const message = `the row is an alias of ${excerpt(target)}, which was not imported with that code`;
-    return { line: row.line, status: 'invalid', message };
+    if (typeof existing !== 'string' && (!isContested || existing.url === row.link.url)) return row;
+    const problem = isContested
+      ? 'was not imported with that code'
+      : 'has no valid row in the file; to use an existing link with that code, clear the creation time';
+    return {
+      line: row.line,
+      status: 'invalid',
+      message: `the row is an alias of ${excerpt(target)}, which ${problem}`,
+    };
   }
 
   /** Returns where a row leads in the end, or why it cannot be imported. */
