@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The subrequests on links that both compatible APIs need.
-import { defaultDomain, splitCode } from '@shortlink/common/domains.ts';
+import { defaultDomain, joinCode, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ErrorKind } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { aliasedPath, isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { publicAttributes } from '@shortlink/common/link-attributes.ts';
 import { shorten } from '@shortlink/common/shorten.ts';
 import { copiesOfResponse } from '../../memory/request-memory.ts';
@@ -29,6 +30,11 @@ export function hasKind(error: unknown, ...kinds: readonly ErrorKind[]): boolean
 
 export function shortUrl({ services, message }: Exchange, code: string): string {
   return services.domains.shortUrls(services.shortUrlBase, services.nodeUrlBase).forClient(code, message.headers.host);
+}
+
+/** Clients open a long URL, so that of an alias is the short URL of its target. */
+export function longUrlOf(exchange: Exchange, { code, url }: Pick<CountedLink, 'code' | 'url'>): string {
+  return isAliasUrl(url) ? shortUrl(exchange, joinCode(aliasedPath(url), splitCode(code).domain)) : url;
 }
 
 /** Clients send the title of a page, which their user cannot correct. */

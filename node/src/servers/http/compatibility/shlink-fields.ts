@@ -7,7 +7,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { normalizeHost } from '../../../services/links/fields/link-codes.ts';
 import type { NewFields } from './create-link.ts';
 import type { Exchange } from './exchange.ts';
-import { fitTitle, shortUrl, storedCode } from './link-calls.ts';
+import { fitTitle, longUrlOf, shortUrl, storedCode } from './link-calls.ts';
 import type { CountedLink } from './link-calls.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -116,7 +116,7 @@ export function shortUrlJson(exchange: Exchange, link: CountedLink): object {
   return {
     shortCode: path,
     shortUrl: url,
-    longUrl: link.url,
+    longUrl: longUrlOf(exchange, link),
     dateCreated: dateOf(link.createdAt),
     ...visitsJson(link.clicks),
     tags: link.tags ?? [],

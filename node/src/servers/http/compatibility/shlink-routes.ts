@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The routes of Shlink's REST API, below /rest/v1 to /rest/v3.
 import { defined } from '@shortlink/common/assert.ts';
-import { defaultDomain, joinCode } from '@shortlink/common/domains.ts';
+import { defaultDomain, joinCode, splitCode } from '@shortlink/common/domains.ts';
 import type { ApiResponse } from '../request/invoke.ts';
 import type { Route } from '../request/router.ts';
 import { createLink } from './create-link.ts';
 import type { Exchange } from './exchange.ts';
-import { clicksOf, countedLink, hasKind, shortUrl, storedCode, totalClicks } from './link-calls.ts';
+import { clicksOf, countedLink, hasKind, longUrlOf, shortUrl, storedCode, totalClicks } from './link-calls.ts';
 import type { CountedLink } from './link-calls.ts';
 import { fieldsOfForm } from './shlink-body.ts';
 import { changesOf, defaultHost, domainOf, isPast, newLinkOf, shortUrlJson, visitsJson } from './shlink-fields.ts';
@@ -139,6 +139,19 @@ async function expiryOfEdit(exchange: Exchange, code: string, given: unknown): P
   return given;
 }
 
+/** A form resends the long URL of an alias, which must leave it an alias. */
+async function urlOfEdit(exchange: Exchange, code: string, given: unknown): Promise<unknown> {
+  const base = shortUrl(exchange, joinCode('', splitCode(code).domain));
+  if (typeof given !== 'string' || !given.startsWith(base)) return given;
+  try {
+    const link = await readLink(exchange, code);
+    return longUrlOf(exchange, link) === given ? link.url : given;
+  } catch (error) {
+    if (hasKind(error, 'forbidden', 'gone')) return given;
+    throw error;
+  }
+}
+
 async function edit(request: ShlinkRequest): Promise<ApiResponse> {
   const { exchange, body } = request;
   const given = changesOf(body);
@@ -148,7 +161,11 @@ async function edit(request: ShlinkRequest): Promise<ApiResponse> {
     if (hasKind(error, 'forbidden', 'notFound', 'gone')) return 0;
     throw error;
   });
-  const changes = { ...given, expiresAt: await expiryOfEdit(exchange, code, given['expiresAt']) };
+  const changes = {
+    ...given,
+    url: await urlOfEdit(exchange, code, given['url']),
+    expiresAt: await expiryOfEdit(exchange, code, given['expiresAt']),
+  };
   if (Object.values(changes).every((value) => value === undefined)) return get(request);
   const { value } = await exchange.call('updateLink', { code }, changes, { write: { allowsPastExpiry: true } });
   return json(shortUrlJson(exchange, { ...value, clicks }));

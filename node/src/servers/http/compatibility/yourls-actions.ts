@@ -7,7 +7,7 @@ import { withCodes } from '../../../services/search/short-urls.ts';
 import { createLink } from './create-link.ts';
 import type { Creation } from './create-link.ts';
 import type { Exchange } from './exchange.ts';
-import { countedLink, fitTitle, listLinks, shortUrl, storedCode, totalClicks } from './link-calls.ts';
+import { countedLink, fitTitle, listLinks, longUrlOf, shortUrl, storedCode, totalClicks } from './link-calls.ts';
 import type { CountedLink, Listing } from './link-calls.ts';
 
 /** The parameters of the query and the form, without empty ones. */
@@ -30,7 +30,8 @@ export const yourlsActions: ReadonlyMap<string, Action> = new Map(
     shorturl: shortenUrl,
     expand: async (exchange, fields) => {
       const { value } = await exchange.call('getLink', { code: await codeOf(exchange, fields) });
-      const { code, url, title = url } = value;
+      const url = longUrlOf(exchange, value);
+      const { code, title = url } = value;
       return success({ keyword: code, shorturl: shortUrl(exchange, code), longurl: url, title }, url);
     },
     'url-stats': async (exchange, fields) =>
@@ -116,7 +117,9 @@ function shuffled(links: readonly CountedLink[]): readonly CountedLink[] {
 }
 
 /** The creator's address is not stored, but clients require the field. */
-function linkStats(exchange: Exchange, { code, url, title = url, createdAt, clicks }: CountedLink) {
+function linkStats(exchange: Exchange, link: CountedLink) {
+  const url = longUrlOf(exchange, link);
+  const { code, title = url, createdAt, clicks } = link;
   const timestamp = createdAt.slice(0, 19).replace('T', ' ');
   return { shorturl: shortUrl(exchange, code), url, title, timestamp, ip: '', clicks };
 }
