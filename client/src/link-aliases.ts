@@ -9,7 +9,9 @@ type Target = Pick<Link, 'code' | 'creatorId'>;
 /** Creates an alias at `path` on the domain of the target, and for its owner. */
 export async function addAlias(api: Methods, { code, creatorId }: Target, path: string): Promise<Link> {
   const target = splitCode(code);
-  return api.createLink({ body: { url: aliasUrl(target.path), code: path, domain: target.domain, creatorId } });
+  // A ShortLink resource manages only its own link.
+  const owner = creatorId.startsWith('k8s:') ? undefined : creatorId;
+  return api.createLink({ body: { url: aliasUrl(target.path), code: path, domain: target.domain, creatorId: owner } });
 }
 
 /** `complete` is false if the search index may lack some aliases, or if there are more than 100. */

@@ -8,6 +8,7 @@ import { Fragment } from 'preact';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { shortUrl, withoutScheme } from '../addresses/short-url.ts';
+import { OwnerName } from '../owners/owner-name.tsx';
 import { api } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
 import { linkName } from '../text/link-name.ts';
@@ -29,7 +30,7 @@ function PageLink({ code }: { readonly code: string }): VNode {
 }
 
 /** Continues the line of details in the header. */
-export function AliasList({ link: { code } }: Props): VNode | null {
+export function AliasList({ link: { code, creatorId } }: Props): VNode | null {
   const { data, isLoading } = useQuery(code, async (options) => listAliases(api, code, options));
   if (isLoading || data === undefined) return null;
   return (
@@ -38,6 +39,12 @@ export function AliasList({ link: { code } }: Props): VNode | null {
         <Fragment key={alias.code}>
           {i === 0 ? ' · Aliases: ' : ', '}
           <PageLink code={alias.code} />
+          {alias.creatorId !== creatorId && (
+            <>
+              {' '}
+              (owned by <OwnerName id={alias.creatorId} />)
+            </>
+          )}
         </Fragment>
       ))}
     </>

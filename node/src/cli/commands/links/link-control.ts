@@ -15,6 +15,7 @@ import { ownerNames } from '../../output/owner-names.ts';
 import { exampleLines, showPreview } from '../../output/preview.ts';
 import { printResult } from '../../output/print-result.ts';
 import { printWarnings } from '../../output/print-warnings.ts';
+import { foreignAliasWarnings } from './link-alias.ts';
 import { mutationFlags } from './link.ts';
 
 const ownerFlag = { kind: 'string', verbatim: true, unit: 'ID' } as const;
@@ -49,6 +50,7 @@ export const linkTransfer = command({
     if (code !== undefined) {
       const link = await client.transferLink({ body: { code, creatorId: to } });
       printResult(io, flags.output, link, () => `transferred ${link.code} to ${toName}`);
+      printWarnings(io, { warnings: await foreignAliasWarnings(client, link) });
       return;
     }
     const given = flags.from ?? '';
