@@ -1861,7 +1861,7 @@ export interface Domain {
   readonly previewPage?: boolean;
   /** True if a ShortLinkCluster declares the domain. Its operator reverts other changes. */
   readonly managed?: boolean;
-  /** Side effects of the write that returned the domain. */
+  /** Side effects of the write that returned the domain. Ignored in requests. */
   readonly warnings?: ReadonlyArray<string>;
 }
 
@@ -1904,6 +1904,8 @@ export interface DomainSettings {
   readonly caseInsensitive?: boolean;
   /** Whether `/CODE+` shows the destination of an unrestricted link. */
   readonly previewPage?: boolean;
+  /** Side effects of the write that returned the domain. Ignored in requests. */
+  readonly warnings?: ReadonlyArray<string>;
 }
 
 export interface DomainUsage {

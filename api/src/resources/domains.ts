@@ -20,7 +20,9 @@ const links = z
   .int()
   .optional()
   .describe('The number of live links in the domain. Absent if they could not be counted.');
-const warnings = z.array(z.string()).optional().describe('Side effects of the write that returned the domain.');
+const warnings = boundedArray(z.string(), 10)
+  .optional()
+  .describe('Side effects of the write that returned the domain. Ignored in requests.');
 const destinations = {
   rootUrl: url.optional().describe('The destination of the path /.'),
   notFoundUrl: url
@@ -99,7 +101,7 @@ export const domainOperations = {
     description:
       'Links of the default domain no longer resolve on the hosts of another domain. If `primaryHost`, `creators`, `reservedCodes`, `caseInsensitive` or `previewPage` is omitted, it keeps its value.',
     body: z
-      .strictObject({ aliases: aliases.optional(), ...hosts, ...destinations, ...restrictions, ...switches })
+      .strictObject({ aliases: aliases.optional(), ...hosts, ...destinations, ...restrictions, ...switches, warnings })
       .meta({ id: 'DomainSettings' }),
     response: { status: 200, description: 'The domain.', schema: domain },
     errors: ['conflict', 'preconditionFailed'],

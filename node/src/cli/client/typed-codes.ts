@@ -5,7 +5,7 @@ import type { DomainList } from '@shortlink/client/api.gen.ts';
 import { hostNameOf, percentDecoded } from '@shortlink/client/codes.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { hostsOf, joinCode } from '@shortlink/common/domains.ts';
+import { findDomain, joinCode } from '@shortlink/common/domains.ts';
 import { clientOf } from './api-client.ts';
 import type { Api } from './api-client.ts';
 
@@ -29,11 +29,12 @@ export async function codeOf<Text extends string | undefined>(api: Api, text: Te
 }
 
 function codeOfUrl(text: string, list: DomainList, { endpoints }: Api): string {
-  const { domains, defaultHost, defaultPath = '' } = list;
+  const { domains, retiredHosts = [], defaultHost, defaultPath = '' } = list;
   const host = hostNameOf(text);
   const pathname = URL.parse(text)?.pathname ?? '';
   const isPublic = host === defaultHost && pathname.startsWith(`${defaultPath}/`);
-  const domain = isPublic && defaultPath !== '' ? undefined : domains.find((one) => hostsOf(one).includes(host));
+  const owner = findDomain(domains, host)?.name ?? retiredHosts.find((one) => one.host === host)?.domain;
+  const domain = isPublic && defaultPath !== '' ? undefined : owner;
   // A node also serves the default domain under its own address.
   const isDirect = host !== defaultHost && endpoints.map(hostNameOf).includes(host);
   if (!isPublic && domain === undefined && !isDirect)
@@ -44,5 +45,5 @@ function codeOfUrl(text: string, list: DomainList, { endpoints }: Api): string {
   // A trailing plus sign selects the preview page.
   const path = percentDecoded(pathname.slice(isPublic ? defaultPath.length : 0)).replaceAll(/^\/+|\+?\/?$/g, '');
   if (path === '' || path.includes('@')) throw new CliError('notFound', `the path of ${text} is not a code`);
-  return joinCode(path, domain?.name);
+  return joinCode(path, domain);
 }

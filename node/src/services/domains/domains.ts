@@ -85,8 +85,11 @@ export class DomainService {
     const stored = isStorable ? domain : { ...domain, creators: undefined, reservedCodes: undefined };
     const before = findDomain((await this.list(options)).domains, domain.name);
     await this.#write(stored, options);
-    const after = findDomain((await this.list(options)).domains, domain.name) ?? stored;
-    const warnings = [...placeholderWarnings(given), ...(await this.#aliasWarnings(before, after, options))];
+    const map = await this.list(options);
+    const after = findDomain(map.domains, domain.name) ?? stored;
+    const lostHosts =
+      before === undefined ? retirementWarnings(map, after) : await this.#aliasWarnings(before, after, options);
+    const warnings = [...placeholderWarnings(given), ...lostHosts];
     return warnings.length === 0 ? after : { ...after, warnings };
   }
 
@@ -171,8 +174,8 @@ export class DomainService {
     return isPublic && captorOf(this.#publicUrl, currentMap(this.#shards)) === undefined ? name : host;
   }
 
-  async #aliasWarnings(before: Domain | undefined, after: Domain, options: CallOptions): Promise<readonly string[]> {
-    const dropped = before?.aliases.filter((host) => !hostsOf(after).includes(host)) ?? [];
+  async #aliasWarnings(before: Domain, after: Domain, options: CallOptions): Promise<readonly string[]> {
+    const dropped = before.aliases.filter((host) => !hostsOf(after).includes(host));
     if (dropped.length === 0 || after.name === defaultDomain) return [];
     const { links } = await usageOf(this.#dependencies, after.name, options);
     if (links === 0) return [];
@@ -191,6 +194,13 @@ export class DomainService {
     await requireLevel(this.#dependencies, features.domains, options);
     await changeMap(this.#shards, { type: 'changeDomains', command }, options);
   }
+}
+
+/** A domain that is added again regains its primary and former hosts, but only the aliases that the request lists. */
+function retirementWarnings({ retiredHosts = [] }: DomainMap, { name }: Domain): readonly string[] {
+  const hosts = retiredHosts.filter(({ domain }) => domain === name).map(({ host }) => host);
+  if (hosts.length === 0) return [];
+  return [`these hosts remain retired, and return 404 until you add them as aliases again: ${hosts.join(', ')}`];
 }
 
 /** Below their feature level the switches are off, so a request may turn them off, but the command must omit them. */

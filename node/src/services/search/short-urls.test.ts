@@ -25,3 +25,8 @@ it.each(['https://example.com/shop', 'example.com/s/', 'https://s.example/', 'go
     expect(withCodes(text, bases, domains)).toBe(text);
   },
 );
+
+it('removes the path of a public URL whose host is also a former host', () => {
+  const moved = [{ name: 'default', aliases: [], formerHosts: ['example.com'] }];
+  expect(withCodes('example.com/s/lunch example.com/menu', bases, moved)).toBe('lunch menu');
+});

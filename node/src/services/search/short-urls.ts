@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lets a search for a short URL find the corresponding link. The index contains the link's code, but not the host of
 // the short URL.
-import { hostsOf, joinCode } from '@shortlink/common/domains.ts';
+import { defaultDomain, hostsOf, joinCode } from '@shortlink/common/domains.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
 
 /** Where the default domain is served. */
@@ -22,9 +22,9 @@ function codeOf(word: string, { publicUrl, ownHosts }: ShortUrlBases, domains: r
   if (url === null || url.pathname === '/') return undefined;
   const { host, hostname, pathname } = url;
   const domain = domains.find((one) => hostsOf(one).includes(hostname));
-  if (domain !== undefined) return joinCode(pathname.slice(1), domain.name);
+  if (domain !== undefined && domain.name !== defaultDomain) return joinCode(pathname.slice(1), domain.name);
   const base = URL.parse(publicUrl.replace(/\/*$/, '/'));
   if (base?.host === host && pathname.startsWith(base.pathname))
     return pathname.slice(base.pathname.length) || undefined;
-  return ownHosts.has(host) || ownHosts.has(hostname) ? pathname.slice(1) : undefined;
+  return domain !== undefined || ownHosts.has(host) || ownHosts.has(hostname) ? pathname.slice(1) : undefined;
 }

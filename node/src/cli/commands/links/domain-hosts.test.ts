@@ -91,3 +91,25 @@ test('below feature level 9, the cluster map has only what release 0.7 stores', 
   expect((await run('domain remove a.example')).err).toMatch(/1 link .* now serve the default domain/);
   expect(shards.map()?.retiredHosts).toBeUndefined();
 });
+
+test('a short URL on a retired host selects the link of the removed domain', async () => {
+  const { run } = await start();
+  await run('domain remove a.example');
+  expect((await run('link get https://www.a.example/menu')).out).toContain(brand);
+});
+
+test('adding a domain again names the aliases that remain retired', async () => {
+  const { run, menus } = await start();
+  await run('domain remove a.example');
+  expect((await run('domain add a.example')).err).toMatch(/remain retired.*www\.a\.example/);
+  expect((await run('domain update a.example --alias www.a.example')).err).toBe('');
+  expect(await menus('www.a')).toEqual([brand]);
+});
+
+test('the settings in a response with warnings can be sent back', async () => {
+  const { request } = await start();
+  const put = async (body: object) => request('PUT', '/api/v1/domains/a.example', { token: adminToken, body });
+  const { name: _name, ...settings } = (await put({ aliases: [] })).body as Record<string, unknown>;
+  expect(settings).toHaveProperty('warnings');
+  expect((await put(settings)).status).toBe(200);
+});

@@ -3,7 +3,6 @@
 import type { Domain, Methods } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { defaultDomain, domainLimits, restrictionsMax } from '@shortlink/common/domains.ts';
 import { counted } from '@shortlink/common/plural.ts';
@@ -14,6 +13,7 @@ import { apiOf, clientFlags } from '../../client/client-flags.ts';
 import { findOwner } from '../../client/find-owner.ts';
 import { cells } from '../../output/cells.ts';
 import { printResult } from '../../output/print-result.ts';
+import { printWarnings } from '../../output/print-warnings.ts';
 import { switchOf } from './switch-flags.ts';
 
 const hostArgument = { name: 'host', help: 'the host name, such as go.example.com' } as const;
@@ -205,10 +205,6 @@ function linksText(count: number | undefined): string {
 
 function retiredNotice(host: string, domain: string): string {
   return `${host} is retired from the domain ${domain}, and returns 404; to let it serve other links, run: shortlink domain release ${host}`;
-}
-
-function printWarnings(io: Io, { warnings = [] }: Domain): void {
-  for (const warning of warnings) io.err(`shortlink: warning: ${warning}`);
 }
 
 /** Omits the prefixes. */
