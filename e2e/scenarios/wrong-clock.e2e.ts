@@ -34,8 +34,7 @@ it(
     const node = cluster.node(0);
     const auth = authEnv(cluster.data);
     const { api } = connect({ nodes: [node.api], token: adminToken, timeoutMs: 60_000 });
-    const clock = async (command: string) =>
-      cli(cluster, 'clock', command, '--token-file', `${cluster.data}/admin-token`);
+    const clock = async (command: string) => cli(cluster, 'clock', command, '--token', adminToken);
     const health = async () => JSON.stringify((await api.getCluster()).health);
     const restart = async (aheadMs: number, state: string): Promise<void> => {
       await cluster.kill();

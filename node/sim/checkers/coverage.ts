@@ -3,6 +3,8 @@ import type { StreamVerdict } from '../../src/core/statemachine/results/stream-r
 import type { ChunkEvent } from '../../src/engine/cold/base/chunk-context.ts';
 import type { StreamPage } from '../../src/services/streams/stream-page.ts';
 
+/** Only the profile of wrong-date.test.ts reaches this branch. */
+export const correctionMark = 'the time is corrected';
 export const reshardingMarks = ['a shard is split', 'two shards are merged'] as const;
 
 /**
@@ -24,7 +26,7 @@ const branchesByText = new Map([
   ['joined a cluster as a new node', 'a node joins'],
   ['updating the ring', 'the ring changes'],
   ['cluster feature level raised', 'the feature level is raised'],
-  ['time corrected', 'the time is corrected'],
+  ['time corrected', correctionMark],
   ['completed the split', reshardingMarks[0]],
   ['completed the merge', reshardingMarks[1]],
   ['divided the chunks', 'a split divides chunks'],
@@ -58,7 +60,7 @@ const rewindMark = 'a stream has lost its tail';
 export const leaderMark = 'a replica becomes leader';
 export const leaseExpiryMark = 'a read lease expires';
 export const allMarks: readonly string[] = [
-  ...branchesByText.values(),
+  ...[...branchesByText.values()].filter((mark) => mark !== correctionMark),
   ...branchesByEvent.values(),
   ...branchesByVerdict.values(),
   trimMark,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from 'vitest';
+import { correctionMark } from '../checkers/coverage.ts';
 import { profileOf } from './profile.ts';
 import type { Profile } from './profile.ts';
 import { simulate } from './simulation.ts';
@@ -27,6 +28,6 @@ it.for([1, 2, 3, 4])(
       profileOf: (random) => ({ ...profileOf(random), ...settings, isRebuilt: seed % 2 === 0 }),
     });
     expect(violations).toEqual([]);
-    expect(marks.get('the time is corrected')).toBeGreaterThan(0);
+    expect(marks.get(correctionMark)).toBeGreaterThan(0);
   },
 );
