@@ -32,6 +32,7 @@ test('any host of a renamed domain selects it, and other writes keep its hosts',
   const { body } = await request('POST', '/api/v1/links', { body: { url: brand, code: 'x', domain: 'c.example' } });
   expect(body).toMatchObject({ code: 'x@a.example', shortUrl: 'https://c.example/x' });
   expect((await run('link get https://b.example/menu')).out).toContain('https://c.example/menu');
+  expect((await run(`link create ${brand} --code y@c.example`)).err).toContain('a code has the name of its domain');
   expect((await run('link create https://b.example/loop')).err).toContain('this service itself');
   for (const host of ['a', 'c', 'go']) expect((await run(`domain release ${host}.example`)).exitCode).toBe(4);
   expect((await run('domain release b.example')).err).toContain('2 links');

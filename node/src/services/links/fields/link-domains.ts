@@ -20,10 +20,11 @@ export async function requireDomain(shards: Shards, name: string, options: CallO
   const domains = await readDomains(shards, options);
   if (domains.some(isNamed)) return;
   const owner = findDomain(domains, name);
+  const role = owner?.aliases.includes(name) === true ? 'an alias' : 'a host, but a code has the name of its domain';
   const message =
     owner === undefined
       ? `the domain ${name} is not configured; add it with: shortlink domain add ${name}`
-      : `${name} is an alias; use the domain ${owner.name}`;
+      : `${name} is ${role}; use the domain ${owner.name}`;
   throw new ServiceError('invalid', message, { field: 'domain' });
 }
 
