@@ -1051,7 +1051,7 @@ export interface Methods {
 }
 
 export interface Adoptable {
-  /** What the address owns as a creator ID that belongs to no person. */
+  /** What the address owns as a creator ID that belongs to no person, or what a deleted person there left. */
   readonly adoptable?: Holdings;
 }
 
@@ -2330,9 +2330,9 @@ export interface Invitation {
   /** That page. Absent unless `api.publicUrl` is set. */
   readonly url?: string;
   readonly expiresAt: string;
-  /** What the new user got by having their address as their owner ID. */
+  /** What the new user got from their address, or from a deleted person there. */
   readonly adopted?: Holdings;
-  /** What the address owns as a creator ID that belongs to no person. */
+  /** What the address owns as a creator ID that belongs to no person, or what a deleted person there left. */
   readonly adoptable?: Holdings;
   /** What the new user did not get, and their probable duplicates. */
   readonly warnings?: ReadonlyArray<string>;

@@ -77,16 +77,18 @@ export async function previewTransfer(
 
 async function* pagesOf(api: Methods, creatorId: string): AsyncGenerator<readonly OwnedLink[]> {
   const query = { creatorId, limit: 20 * concurrency };
+  // A node resolves `user:ID` to that person's owner ID, whose links `ifCreatorId` would not match.
+  const isOwn = (link: Link): boolean => link.creatorId === creatorId;
   let cursor: string | undefined;
   do {
     const page = await api.listLinks({ ...query, cursor });
-    yield page.links;
+    yield page.links.filter(isOwn);
     cursor = page.cursor ?? undefined;
   } while (cursor !== undefined);
   // The trash comes last, so that it includes the links that were removed in the meantime.
   do {
     const page: TrashPage = await wholeTrash(api, { ...query, cursor });
-    yield page.links;
+    yield page.links.filter(isOwn);
     cursor = page.nextCursor;
   } while (cursor !== undefined);
 }

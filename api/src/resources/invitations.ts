@@ -8,7 +8,9 @@ import { timestamp, timestampMs } from '../schemas.ts';
 import { holdings } from './owners.ts';
 import { teamNames, user, userName } from './people.ts';
 
-const adoptable = holdings.optional().describe('What the address owns as a creator ID that belongs to no person.');
+const adoptable = holdings
+  .optional()
+  .describe('What the address owns as a creator ID that belongs to no person, or what a deleted person there left.');
 
 export const invitation = z
   .object({
@@ -16,7 +18,7 @@ export const invitation = z
     token: z.string().describe('Signs in once, at `/console/#/join/TOKEN`. Only this response contains it.'),
     url: z.string().optional().describe('That page. Absent unless `api.publicUrl` is set.'),
     expiresAt: timestamp,
-    adopted: holdings.optional().describe('What the new user got by having their address as their owner ID.'),
+    adopted: holdings.optional().describe('What the new user got from their address, or from a deleted person there.'),
     adoptable,
     warnings: z.array(z.string()).optional().describe('What the new user did not get, and their probable duplicates.'),
   })

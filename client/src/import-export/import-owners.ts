@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Replaces the owners that a file names by the creator IDs of people, teams and API keys, and reports the others.
 import type { Methods } from '../api.gen.ts';
+import { OwnerDirectory } from '../owner-directory.ts';
 import type { NameMatching } from '../owner-directory.ts';
 import { OwnerResolver } from '../owners.ts';
 import type { ResolvedOwner } from '../owners.ts';
@@ -9,19 +10,22 @@ import type { LinkRow } from './rows/link-rows.ts';
 
 /** A file can have a different owner in every row. */
 const unknownMax = 20;
-/** How many owners are looked up only to warn about them. */
+/** A lookup reads every shard, so beyond this many, only the names of listed owners are looked up. */
 const checkedMax = 200;
 
 export class ImportOwners {
+  readonly #api: Methods;
   readonly #resolver: OwnerResolver;
   readonly #matching: NameMatching;
   readonly #idMatching: NameMatching;
   readonly #matches = new Map<string, ResolvedOwner>();
   readonly #checked = new Set<string>();
+  #listed: OwnerDirectory | undefined;
   #unknown = 0;
 
   /** `idMatching` applies to a column whose heading says that it holds creator IDs. */
   constructor(api: Methods, matching: NameMatching, idMatching: NameMatching = 'none') {
+    this.#api = api;
     this.#resolver = new OwnerResolver(api);
     this.#matching = matching;
     this.#idMatching = idMatching;
@@ -57,8 +61,10 @@ export class ImportOwners {
     for (const row of rows) {
       if (row.link === undefined) continue;
       if (row.link.creatorId === undefined || this.#checked.has(row.link.creatorId)) continue;
-      const affectsRow = matching !== 'none' || row.link.code === undefined;
-      if (!affectsRow && this.#checked.size >= checkedMax) continue;
+      if (this.#checked.size >= checkedMax) {
+        this.#listed ??= await OwnerDirectory.load(this.#api);
+        if (!this.#listed.has(row.link.creatorId)) continue;
+      }
       this.#checked.add(row.link.creatorId);
       isExact.set(row.link.creatorId, row.hasExactOwner === true);
     }

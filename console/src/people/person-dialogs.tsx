@@ -31,7 +31,9 @@ export function InviteDialog({ teams, onInvited, onClose }: InviteProps): VNode 
   const [role, setRole] = useState<Role>('member');
   const [chosen, setChosen] = useState<readonly string[]>([]);
   const [offer, setOffer] = useState<Api.Holdings>();
-  const [adopt, setAdopt] = useState(true);
+  const [choice, setChoice] = useState<boolean>();
+  const isOfPredecessor = offer?.creatorIds[0]?.startsWith('user:') === true;
+  const adopt = choice ?? !isOfPredecessor;
   const run = async (): Promise<void> => {
     const adoptable = offer === undefined ? await adoptableAt(email) : undefined;
     if (adoptable !== undefined) return setOffer(adoptable);
@@ -47,13 +49,14 @@ export function InviteDialog({ teams, onInvited, onClose }: InviteProps): VNode 
         onClose={onClose}
       >
         <p>
-          The address {email} already has {describeHoldings(offer)}.
+          {isOfPredecessor ? `A deleted person at ${email} left` : `The address ${email} already has`}{' '}
+          {describeHoldings(offer)}.
         </p>
         <Checkbox
           label={`Give this to ${name}`}
-          hint="Clear this if the address was someone else’s."
+          hint="Leave this unselected if the address was someone else’s."
           checked={adopt}
-          onChange={setAdopt}
+          onChange={setChoice}
         />
       </Dialog>
     );
@@ -90,7 +93,7 @@ interface PersonProps {
 
 /** Invites someone whose provider is no longer configured, and who therefore has no role. */
 export function InviteAgainDialog({
-  person: { id, name },
+  person: { id, name, emailUnverified },
   onInvited,
   onClose,
 }: PersonProps & Pick<InviteProps, 'onInvited'>): VNode {
@@ -100,6 +103,12 @@ export function InviteAgainDialog({
   return (
     <Dialog title={`Invite ${name}`} action={{ label: 'Invite', hasNextStep: true, run }} onClose={onClose}>
       <p class="muted">Their provider is no longer configured. They keep their links, keys and reports.</p>
+      {emailUnverified && (
+        <Notice tone="warn">
+          The provider reported their address as unverified. Check who used this account, because its personal keys will
+          work again.
+        </Notice>
+      )}
       <RoleField role={role} onChange={setRole} />
     </Dialog>
   );

@@ -76,7 +76,7 @@ function KeyForm({ isPrimary }: { readonly isPrimary: boolean }): VNode {
       <Field
         label="API key or token"
         type="password"
-        hint="On a new cluster, use the admin token."
+        hint="On a new cluster, or to recover access, use the admin token."
         required
         autofocus={isPrimary}
         value={token}

@@ -22,7 +22,7 @@ import type { ShortUrls } from '../../services/domains/short-urls.ts';
 import type { Owners } from '../../services/owners/owners.ts';
 import type { GrpcContext } from './call-context.ts';
 import { changesOf, linkMessage, newLinkOf } from './link-message.ts';
-import { withOwnerId } from './named-owners.ts';
+import { batchResolver } from './named-owners.ts';
 import type { RawHandlers } from './raw-service.ts';
 import { appendOf } from './stream-messages.ts';
 import { unary } from './unary.ts';
@@ -37,11 +37,10 @@ export function changesHandlers(
   return {
     change: unary(context, method.change, async ({ parts, idempotencyKey }, deadlineMs, actor) => {
       const options = { deadlineMs, actor, ifCreator: actor.writeOwner, idempotencyKey: textOf(idempotencyKey) };
+      const resolve = batchResolver(owners);
       const resolved: Change[] = [];
       for (const change of parts.map(changeOf))
-        resolved.push(
-          change.type === 'createLink' ? { ...change, link: await withOwnerId(owners, change.link, options) } : change,
-        );
+        resolved.push(change.type === 'createLink' ? { ...change, link: await resolve(change.link, options) } : change);
       const { revision, results } = await changes.change(resolved, options);
       return create(ChangeResponseSchema, {
         revision: BigInt(revision),

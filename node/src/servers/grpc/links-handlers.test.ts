@@ -2,7 +2,7 @@
 import { create } from '@bufbuild/protobuf';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import * as proto from '@shortlink/proto/links.ts';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { asAdmin, asApp, collectResponses, startGrpc, withToken } from './testing/grpc-fixture.ts';
 
 test('single, batched and pipelined creates reuse a link, and responses have its short URL', async () => {
@@ -50,4 +50,9 @@ test('creates and lists resolve a person to their owner ID', async () => {
     asApp,
   );
   expect(links.map(({ creatorId }) => creatorId)).toEqual([email, email, email]);
+
+  const reads = vi.spyOn(grpc.users, 'find');
+  const batch = Array.from({ length: 20 }, () => ({ ...link, creatorId: `user:${user.id}` }));
+  await client.batchCreateLinks(create(proto.BatchCreateLinksRequestSchema, { links: batch }), asApp);
+  expect(reads).toHaveBeenCalledOnce();
 });

@@ -20,11 +20,17 @@ export async function ownerIdFor(
   return viewer === undefined ? text : (await owners.resolveIfAvailable(text, { ...options, viewer })).creatorId;
 }
 
-/** @throws ServiceError */
-export async function withOwnerId<T extends NewLink>(owners: Owners, link: T, options: WriteOptions): Promise<T> {
-  return link.creatorId === undefined
-    ? link
-    : { ...link, creatorId: await ownerIdFor(owners, link.creatorId, options) };
+/** Returns a function that resolves the links of one batch, and looks up each owner once. It throws ServiceError. */
+export function batchResolver(owners: Owners): <T extends NewLink>(link: T, options: WriteOptions) => Promise<T> {
+  const lookups = new Map<string, Promise<string>>();
+  return async (link, options) => {
+    if (link.creatorId === undefined || !namesPerson(link.creatorId)) return link;
+    // A batch can have the requests of several callers.
+    const key = JSON.stringify([link.creatorId, options.actor?.viewer, options.actor?.creatorId]);
+    const lookup = lookups.get(key) ?? ownerIdFor(owners, link.creatorId, options);
+    lookups.set(key, lookup);
+    return { ...link, creatorId: await lookup };
+  };
 }
 
 /** Returns a service whose creates resolve owners. Requests that name no person take the same path as without it. */
@@ -33,19 +39,18 @@ export function resolvingCreates(links: LinksService, owners: Owners): LinksServ
   return {
     ...links,
     create: async (link, options) =>
-      links.create(needsLookup(link) ? await withOwnerId(owners, link, options) : link, options),
+      links.create(needsLookup(link) ? await batchResolver(owners)(link, options) : link, options),
     createBatch: async (rows, options) => {
-      const resolve = async (link: NewLink): Promise<NewLink> => withOwnerId(owners, link, options);
-      const isResolved = rows.length <= limits.batchMaxLinks && rows.some(needsLookup);
-      return links.createBatch(isResolved ? await Promise.all(rows.map(resolve)) : rows, options);
+      if (rows.length > limits.batchMaxLinks || !rows.some(needsLookup)) return links.createBatch(rows, options);
+      const resolve = batchResolver(owners);
+      return links.createBatch(await Promise.all(rows.map(async (link) => resolve(link, options))), options);
     },
     createMany: async (requests, options, settle) => {
       if (!requests.some(({ link }) => needsLookup(link))) return links.createMany(requests, options, settle);
+      const resolve = batchResolver(owners);
       const lookups = requests.map(async (request, index) => {
         try {
-          return [
-            { ...request, index, link: await withOwnerId(owners, request.link, { ...options, actor: request.actor }) },
-          ];
+          return [{ ...request, index, link: await resolve(request.link, { ...options, actor: request.actor }) }];
         } catch (error) {
           settle(index, { ok: false, error: asServiceError(error) });
           return [];

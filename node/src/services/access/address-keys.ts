@@ -54,13 +54,16 @@ export async function inheritReports(
 }
 
 /** Returns the active keys whose role has permissions that their holder lacks. Single sign-on does not change keys. */
-export function keysAboveRole(
-  { users, apiKeys }: PeopleStores,
-  user: User,
+export function keysAboveRole(stores: PeopleStores, user: User, keys: readonly ApiKey[]): readonly ApiKey[] {
+  return user.invited === undefined && isEnabled(user) ? keysBeyond(stores, stores.users.roleOf(user), keys) : [];
+}
+
+/** Returns the active keys whose role has permissions that this role lacks. */
+export function keysBeyond(
+  { apiKeys }: PeopleStores,
+  role: Role | undefined,
   keys: readonly ApiKey[],
 ): readonly ApiKey[] {
-  if (user.invited !== undefined || !isEnabled(user)) return [];
-  const role = users.roleOf(user);
   return keys.filter(
     (key) => apiKeys.statusOf(key) === 'active' && key.role !== 'custom' && !includesRole(role, key.role),
   );
@@ -139,13 +142,14 @@ export async function eventsOfPerson(
   options: WriteOptions,
 ): Promise<(event: AuditEvent) => boolean> {
   const user = await stores.users.find(id, linearizable(options));
-  const keys = await keysEverOf(stores, user ?? { id }, options);
+  const person = user ?? (await stores.users.remainsOf(id, options));
+  const keys = await keysEverOf(stores, person, options);
   const keyIds = union(
     keys.map((key) => key.id),
     user?.revokedKeyIds,
   );
   const parents = new Set(keyIds.map((keyId) => principalIdOf({ id: keyId })));
-  const actors = new Set<string | undefined>(principalIdsOf(user ?? { id }));
+  const actors = new Set<string | undefined>(principalIdsOf(person));
   // Below feature level 6, events have no credential, but a key or token is often named after the address.
   const names = new Set<string | undefined>(keys.map(({ creatorId }) => creatorId));
   return ({ actor, credential = '' }) => {

@@ -17,7 +17,7 @@ import { currentMap } from '../shared/find-shard.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { changeKeyRoles, inheritReports } from './address-keys.ts';
 import type { ApiKey } from './api-keys.ts';
-import { keyHolder, keysOf, matchesAt, nextIdAt, requirePerson } from './people.ts';
+import { formerCreatorIdAt, keysOf, matchesAt, nextIdAt, requirePerson } from './people.ts';
 import { hashOf, newId, newToken } from './secrets.ts';
 import type { NewSession } from './sessions.ts';
 import { deleteSessions, storeIfPossible, storePerson } from './user-lifecycle.ts';
@@ -47,7 +47,7 @@ export interface IssuedInvitation {
   readonly expiresAtMs: number;
 }
 
-export interface FirstInvitation extends IssuedInvitation, Pick<User, 'creatorId'> {
+interface FirstInvitation extends IssuedInvitation, Pick<User, 'creatorId'> {
   readonly duplicates: readonly User[];
 }
 
@@ -87,9 +87,8 @@ export class Invitations {
     const expiresAtMs = this.#expiryOf(terms);
     const address = normalAddress(email);
     const id = await nextIdAt(stores, address, options);
-    // Revoked keys count, because a lost key is revoked before an invitation.
-    const former = keyHolder(stores, id, await stores.apiKeys.listHeld([id], options));
-    const creatorId = adoptedId === null ? undefined : (adoptedId ?? former?.creatorId);
+    const creatorId =
+      adoptedId === null ? undefined : (adoptedId ?? (await formerCreatorIdAt(stores, address, id, options)));
     const user = { ...stores.users.newInvited(id, address, name ?? address, role), creatorId };
     await stores.teams.requireAll(teams, options);
     await this.#requireNoProviderUser(user, options);

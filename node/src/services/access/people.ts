@@ -86,7 +86,7 @@ export function creatorIdsWith(user: StoredUser, keys: readonly ApiKey[]): reado
 }
 
 /** Computes a user from their keys. The highest role counts, and an expired key only if none is active. */
-export function keyHolder({ users, apiKeys }: PeopleStores, id: string, keys: readonly ApiKey[]): User | undefined {
+function keyHolder({ users, apiKeys }: PeopleStores, id: string, keys: readonly ApiKey[]): User | undefined {
   const ranked = roles.flatMap((role) => keys.filter((key) => key.role === role).map((key) => ({ ...key, role })));
   const main = ranked.findLast((key) => apiKeys.statusOf(key) === 'active') ?? ranked.at(-1);
   if (main === undefined) return undefined;
@@ -160,12 +160,43 @@ export async function nextIdAt(
 ): Promise<string> {
   const firstId = users.idOfAddress(address);
   if (!users.storesIdentity) return firstId;
-  // Release 0.7 deleted users without a tombstone, so the first ID is used only if a key of that time still has it.
-  const start = (await apiKeys.listHeld([firstId], options)).length > 0 ? 0 : 1;
+  // Release 0.7 deleted users without a tombstone, so the first ID is used only if an unrevoked key still has it.
+  const start = (await apiKeys.listHeld([firstId], options)).some(isUnrevoked) ? 0 : 1;
   for (let generation = start; ; generation++) {
     const id = users.idOfAddress(address, generation);
     if (!(await users.isTaken(id, options))) return id;
   }
+}
+
+/** Returns the IDs that deleted people at an address may have had, starting with the latest. */
+export async function predecessorIdsAt(
+  stores: PeopleStores,
+  email: string | undefined,
+  options: WriteOptions,
+): Promise<readonly string[]> {
+  const address = addressIn(email);
+  if (address === undefined) return [];
+  const nextId = await nextIdAt(stores, address, options);
+  const ids: string[] = [];
+  for (let generation = 0; ; generation++) {
+    const id = stores.users.idOfAddress(address, generation);
+    if (id === nextId) return ids;
+    if ((await findPerson(stores, id, options)) === undefined) ids.unshift(id);
+  }
+}
+
+/** Returns the creator ID of the keys that precede a new person. A lost key is revoked before an invitation, so those count. */
+export async function formerCreatorIdAt(
+  stores: PeopleStores,
+  address: string,
+  id: string,
+  options: WriteOptions,
+): Promise<string | undefined> {
+  const { users, apiKeys } = stores;
+  const firstId = users.idOfAddress(address);
+  // `nextIdAt` skips the first ID once its keys are revoked.
+  const isSkipped = id === users.idOfAddress(address, 1) && !(await users.isTaken(firstId, options));
+  return keyHolder(stores, id, await apiKeys.listHeld(isSkipped ? [firstId, id] : [id], options))?.creatorId;
 }
 
 /** Returns the holder of a new key: the person whose owner ID or confirmed address is its creator ID, or else a new one. */

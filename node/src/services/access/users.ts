@@ -105,6 +105,11 @@ export class Users {
     return (await this.#store.get(id, linearizable(options))) !== undefined;
   }
 
+  /** Returns the IDs of a deleted user, under which their events and integrations remain. */
+  async remainsOf(id: string, options: WriteOptions): Promise<Pick<StoredUser, 'id' | 'formerIds'>> {
+    return { id, formerIds: (await this.#store.get(id, linearizable(options)))?.value.formerIds };
+  }
+
   /** Returns the user's address, if an administrator entered it or a provider verified it. */
   confirmedAddressOf({ id, email, invited, isEmailConfirmed }: StoredUser): string | undefined {
     const address = addressIn(email);
@@ -268,7 +273,10 @@ export class Users {
     }
     const { previous, value, revision } = await this.#store.update(
       id,
-      (record) => (record?.value.isTombstone === true ? record.value : tombstone(id, mergedInto)),
+      (record) =>
+        record?.value.isTombstone === true
+          ? record.value
+          : { ...tombstone(id, mergedInto), formerIds: record?.value.formerIds },
       { deadlineMs, actor },
     );
     this.#cache.set(id, { id, value: { ...value, isDeactivated: false }, revision, expiresAtMs: undefined });

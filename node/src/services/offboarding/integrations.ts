@@ -44,7 +44,9 @@ export async function integrationsOf(
     services.users.find(userId, linearizable(options)),
     services.users.all(options),
   ]);
-  const entries = user ? [user, ...(await offboardedWith(services, user, options)).people] : [{ id: userId }];
+  const entries = user
+    ? [user, ...(await offboardedWith(services, user, options)).people]
+    : [await services.users.remainsOf(userId, options)];
   const names = entries.flatMap(principalIdsOf);
   const own = distinct((await Promise.all(entries.map(async (entry) => keysEverOf(services, entry, options)))).flat());
   const reports = await Promise.all(

@@ -3,11 +3,11 @@
 // throw ServiceError.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { creatorIdOf, normalAddress } from '@shortlink/common/user-ids.ts';
+import { creatorIdOf, normalAddress, userPrefix } from '@shortlink/common/user-ids.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
 import { isUnrevoked } from '../access/api-keys.ts';
 import type { ApiKey } from '../access/api-keys.ts';
-import { creatorIdsOf, matchesAt } from '../access/people.ts';
+import { creatorIdsOf, matchesAt, predecessorIdsAt } from '../access/people.ts';
 import type { Team } from '../access/teams.ts';
 import type { UserStores } from '../access/user-lifecycle.ts';
 import { addressIn, union } from '../access/user-record.ts';
@@ -35,6 +35,8 @@ export interface Holdings {
   readonly teams: readonly Team[];
   readonly domains: readonly Domain[];
   readonly keys: readonly ApiKey[];
+  /** The keys of other creators that have a grant for one of the IDs. They do not move. */
+  readonly grantees: readonly ApiKey[];
   readonly reports: readonly StoredReport[];
   readonly isBanned: boolean;
 }
@@ -82,9 +84,18 @@ export async function holdingsOf(
     teams: teams.filter(({ members }) => members.some(isOwn)),
     domains: domains.filter(({ creators = [] }) => creators.some(isOwn)),
     keys: keys.filter((key) => isUnrevoked(key) && isOwn(key.creatorId)),
+    grantees: keys.filter(
+      (key) => isUnrevoked(key) && !isOwn(key.creatorId) && key.grants?.map(creatorIdIn).some(isOwn),
+    ),
     reports,
     isBanned: bannedValues(bans, 'owner').some(isOwn),
   };
+}
+
+/** Returns the creator ID that a grant names, if any. */
+function creatorIdIn(grant: string): string | undefined {
+  const encoded = /^\w+\s+(?:owner|creatorId)=(.*)$/.exec(grant.trim())?.[1];
+  return encoded && decodeURIComponent(encoded);
 }
 
 async function reportsOf(
@@ -111,7 +122,10 @@ export async function personWritingAs(
   return undefined;
 }
 
-/** Returns what each spelling of an address owns without belonging to a person, starting with the most links. */
+/**
+ * Returns what each spelling of an address owns without belonging to a person, starting with the most links. The deleted
+ * people at the address who left links follow.
+ */
 export async function adoptableAt(
   services: OwnerServices,
   email: string,
@@ -131,9 +145,15 @@ export async function adoptableAt(
   for (const id of spellings.filter((one) => addressIn(one) === address))
     if ((await personWritingAs(services, id, options)) === undefined)
       found.push(await holdingsOf(services, [id], options));
-  return found
+  const adoptable = found
     .filter((one) => one.links + one.teams.length + one.domains.length > 0 || one.isBanned)
     .toSorted((a, b) => b.links - a.links);
+  for (const id of await predecessorIdsAt(services, address, options)) {
+    const creatorId = `${userPrefix}${id}`;
+    if ((await countLinks(services, creatorId, 1, options)) > 0)
+      adoptable.push(await holdingsOf(services, [creatorId], options));
+  }
+  return adoptable;
 }
 
 /** Moves everything but the links and bans. */
@@ -152,10 +172,9 @@ export async function moveHoldings(
   for (const domain of holdings.domains.filter(({ managed }) => managed !== true))
     await domains.put({ ...domain, creators: replaced(domain.creators) }, options);
   for (const key of holdings.keys) {
-    const grants = key.grants?.map((grant) => {
-      const [, start, value = ''] = /^(\w+\s+(?:owner|creatorId)=)(.*)$/.exec(grant.trim()) ?? [];
-      return isFormer(decodeURIComponent(value)) ? `${start}${encodeURIComponent(creatorId)}` : grant;
-    });
+    const grants = key.grants?.map((grant) =>
+      isFormer(creatorIdIn(grant)) ? grant.replace(/=.*/, `=${encodeURIComponent(creatorId)}`) : grant,
+    );
     const belongs = apiKeys.holderIdOf(key) === undefined ? { isApplication: true } : { holderId: user.id };
     await apiKeys.reassign(key.id, { creatorId, grants, ...belongs }, options);
   }

@@ -22,19 +22,32 @@ import type { WriteOptions } from '../shared/dependencies.ts';
 /** Returns the user whose way to sign in remains: the provider's latest account, or else an invitation. */
 export function leadOf<T extends StoredUser>(users: Users, target: T, source: T): T {
   const rank = (user: T): number => {
-    if (user.invited !== undefined) return 0;
-    return users.isProviderGone(user) ? -1 : user.lastSignInAtMs;
+    // The holder of a key has never been invited, and so has no way to sign in.
+    if (user.invited !== undefined) return user.invited.invitedBy.length > 0 ? 0 : -1;
+    return users.isProviderGone(user) ? -2 : user.lastSignInAtMs;
   };
   return rank(source) > rank(target) ? source : target;
+}
+
+/** Returns the user whose sessions end. Those of an account stay valid, unless its provider is gone. */
+export function signedOutOf(users: Users, target: User, source: User): User | undefined {
+  const other = leadOf(users, target, source) === target ? source : target;
+  if (other.invited === undefined) return users.isProviderGone(other) ? other : undefined;
+  // The epochs are equal if an interrupted merge has already copied the source's.
+  return target.invited?.sessionEpoch === source.invited?.sessionEpoch ? undefined : other;
+}
+
+/** A record has one `externalId`, so after joining such users, SCIM could no longer deactivate one of them. */
+function areDifferentAccounts(users: Users, target: StoredUser, source: StoredUser): boolean {
+  const areAccounts = [target, source].every((user) => !user.invited && !users.isProviderGone(user));
+  return areAccounts && users.externalIdOf(target) !== users.externalIdOf(source);
 }
 
 export function checkJoin(users: Users, target: User, source: User): void {
   const both = `${describePerson(source)} and ${describePerson(target)}`;
   if (isEnabled(target) !== isEnabled(source))
     throw new ServiceError('preconditionFailed', `only one of ${both} has access; disable both or enable both first`);
-  // A record has one `externalId`, so SCIM could no longer deactivate the other account.
-  const accounts = [target, source].filter((user) => !user.invited && !users.isProviderGone(user));
-  if (accounts.length === 2 && users.externalIdOf(target) !== users.externalIdOf(source))
+  if (areDifferentAccounts(users, target, source))
     throw new ServiceError(
       'preconditionFailed',
       `${both} are different accounts of the provider; transfer the links instead`,
@@ -64,7 +77,7 @@ export function joined(users: Users, target: StoredUser, source: StoredUser): St
     lastSignInAtMs,
     invited: invited && {
       ...invited,
-      externalId: invited.externalId ?? source.invited?.externalId,
+      externalId: invited.externalId ?? target.invited?.externalId ?? source.invited?.externalId,
       invitedBy: union(target.invited?.invitedBy, source.invited?.invitedBy),
     },
     isEmailConfirmed: both.some((user) => users.confirmedAddressOf(user) === addressIn(email)) || undefined,
@@ -98,6 +111,11 @@ export async function joinUsers(stores: UserStores, target: User, source: User, 
   try {
     await users.modify(target.id, options, (user = userNotFound(target.id)) => {
       checkFree(user);
+      if (areDifferentAccounts(users, user, reserved))
+        throw new ServiceError(
+          'conflict',
+          `${describePerson(user)} has just been joined with another account of the provider`,
+        );
       return { ...joined(users, user, reserved), mergedInto: undefined, unfinishedMerge: source.id };
     });
   } catch (error) {
@@ -105,9 +123,8 @@ export async function joinUsers(stores: UserStores, target: User, source: User, 
       await users.modify(source.id, options, (user = userNotFound(source.id)) => ({ ...user, mergedInto: undefined }));
     throw error;
   }
-  // The sessions of an account stay valid, unless its provider is gone.
-  const other = leadOf(users, target, source) === target ? source : target;
-  if (other.invited !== undefined || users.isProviderGone(other)) await deleteSessions(stores, other, options);
+  const signedOut = signedOutOf(users, target, source);
+  if (signedOut !== undefined) await deleteSessions(stores, signedOut, options);
   const last = await users.delete(source.id, options, target.id);
   // The source may have been disabled since it was read.
   const merged = last?.disabled === true ? await users.find(target.id, linearizable(options)) : undefined;

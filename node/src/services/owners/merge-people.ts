@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Merges a user, or an address that is only a creator ID, into a person. The records are joined first, so that the person's
+// Merges a user, or a creator ID that belongs to nobody, into a person. The records are joined first, so that the person's
 // record lists every former creator ID. Whatever those IDs still have is then moved, one page of links per request. A
 // merge has no other state, so repeating it continues it. The functions throw ServiceError.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
 import { creatorIdOf, userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
-import { inheritReports, keysAboveRole } from '../access/address-keys.ts';
+import { inheritReports, keysBeyond } from '../access/address-keys.ts';
 import {
   creatorIdsOf,
   describePerson,
@@ -15,6 +15,7 @@ import {
   matchesAt,
   keysOf,
   personalKeysOf,
+  predecessorIdsAt,
   requirePerson,
 } from '../access/people.ts';
 import { storePerson } from '../access/user-lifecycle.ts';
@@ -27,7 +28,7 @@ import type { WriteOptions } from '../shared/dependencies.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { holdingsOf, moveHoldings, moveLink, personWritingAs } from './holdings.ts';
 import type { Holdings, OwnerServices } from './holdings.ts';
-import { checkJoin, joined, joinUsers, leadOf } from './join-users.ts';
+import { checkJoin, joined, joinUsers, leadOf, signedOutOf } from './join-users.ts';
 
 export interface MergeRequest {
   readonly id: string;
@@ -58,10 +59,9 @@ export async function mergePeople(
   const { from, dryRun = false, cursor } = request;
   const target = await requirePerson(services, request.id, options);
   if (cursor !== undefined && !dryRun) return moveLinks(services, target, cursor, options);
-  const source = await sourceOf(services, target, from, options);
+  const { source, adoptedId } = await sourceOf(services, target, from, options);
   const result = source === undefined ? target : preview(services, target, source, request.callerId);
-  const adopted = addressIn(from) === undefined ? [] : [from];
-  const formerIds = await formerIdsOf(services, result, adopted, options);
+  const formerIds = await formerIdsOf(services, result, adoptedId, options);
   if (formerIds.length > formerIdsMax)
     throw new ServiceError('preconditionFailed', `a person can have at most ${formerIdsMax} former creator IDs`);
   const holdings = await holdingsOf(services, formerIds, options);
@@ -71,7 +71,7 @@ export async function mergePeople(
     holdings: { ...holdings, keys: [...holdings.keys, ...personalKeys] },
     warnings: [
       ...(source === undefined ? [] : signInWarnings(services, target, source)),
-      ...keysAboveRole(services, result, keys).map(
+      ...keysBeyond(services, services.users.roleOf(result), keys).map(
         ({ name, id, role }) => `the API key ${name} (${id}) keeps the role ${role}`,
       ),
       ...holdingWarnings(holdings, result),
@@ -99,31 +99,35 @@ export async function mergePeople(
 async function formerIdsOf(
   services: OwnerServices,
   user: User,
-  adopted: readonly string[],
+  adoptedId: string | undefined,
   options: WriteOptions,
 ): Promise<readonly string[]> {
-  const ids = union(await creatorIdsOf(services, user, options), principalIdsOf(user), adopted).slice(1);
+  const ids = union(await creatorIdsOf(services, user, options), principalIdsOf(user), [adoptedId]).slice(1);
   const { people, keys } = await matchesAt(services, ids, options);
   const others = people.filter(({ id }) => !idsOf(user).includes(id));
   const theirKeys = keys.filter((key) => others.some((other) => holds(services, other, key)));
   return ids.filter((id) => ![...others, ...theirKeys].some(({ creatorId }) => creatorId === id));
 }
 
-/** Returns undefined if there is no record to join, because `from` is only a creator ID or is already joined. */
+/** Returns the user to join or the creator ID to adopt, and neither if `from` is already joined. */
 async function sourceOf(
   services: OwnerServices,
   target: User,
   from: string,
   options: WriteOptions,
-): Promise<User | undefined> {
+): Promise<{ readonly source?: User; readonly adoptedId?: string }> {
   const id = userIdOf(from) ?? userIdOf(`${userPrefix}${from}`);
   if (from === creatorIdOf(target) || from === target.id)
     throw new ServiceError('invalid', 'a person cannot be merged into themselves', { field: 'from' });
   if (id !== undefined) {
-    const source =
-      (await findPerson(services, id, options)) ?? (idsOf(target).includes(id) ? target : userNotFound(id));
-    if (source.id === target.id) return undefined;
-    if (source.id === id) return source;
+    const source = await findPerson(services, id, options);
+    if (source === undefined) {
+      const adoptedId = `${userPrefix}${id}`;
+      if (idsOf(target).includes(id) || ownerIdsOf(target).includes(adoptedId)) return {};
+      return (await predecessorIdsAt(services, target.email, options)).includes(id) ? { adoptedId } : userNotFound(id);
+    }
+    if (source.id === target.id) return {};
+    if (source.id === id) return { source };
     throw new ServiceError('conflict', `user ${id} has already been merged into ${describePerson(source)}`);
   }
   if (addressIn(from) === undefined || !isCreatorId(from))
@@ -131,7 +135,7 @@ async function sourceOf(
       field: 'from',
     });
   const owner = await personWritingAs(services, from, options);
-  if (owner === undefined || owner.id === target.id) return undefined;
+  if (owner === undefined || owner.id === target.id) return { adoptedId: from };
   throw new ServiceError('conflict', `${from} is a creator ID of ${describePerson(owner)}; merge that user instead`, {
     field: 'from',
   });
@@ -146,7 +150,7 @@ function preview({ users }: OwnerServices, target: User, source: User, callerId:
       'this merge would remove your own admin role; ask another administrator',
     );
   // The cluster may have no other administrator who could create a new invitation.
-  if (callerId === source.id && source.invited && target.invited)
+  if (callerId === source.id && result.invited && signedOutOf(users, target, source) === source)
     throw new ServiceError(
       'preconditionFailed',
       'this merge would sign you out; merge the other entry into yours instead',
@@ -159,7 +163,7 @@ function signInWarnings({ users }: OwnerServices, target: User, source: User): r
   const other = lead === target ? source : target;
   const role = users.roleOf(lead);
   const warnings: string[] = [];
-  if (other.invited !== undefined && other.isKeysOnly !== true) {
+  if (other === signedOutOf(users, target, source) && other.invited?.invitedBy.length) {
     const next = lead.invited ? 'they need a new invitation' : 'they must use single sign-on';
     warnings.push(`the browsers of ${describePerson(other)} are signed out, and ${next}`);
   }
@@ -174,7 +178,7 @@ function signInWarnings({ users }: OwnerServices, target: User, source: User): r
   return warnings;
 }
 
-function holdingWarnings({ domains, keys, reports }: Holdings, user: User): readonly string[] {
+function holdingWarnings({ domains, keys, grantees, reports }: Holdings, user: User): readonly string[] {
   const ownerId = creatorIdOf(user);
   return [
     ...domains
@@ -183,6 +187,10 @@ function holdingWarnings({ domains, keys, reports }: Holdings, user: User): read
     ...keys.map(
       ({ name, id, creatorId }) =>
         `the creator ID of the API key ${name} (${id}) changes from ${creatorId} to ${ownerId}`,
+    ),
+    ...grantees.map(
+      ({ name, id }) =>
+        `the API key ${name} (${id}) has a grant for a former creator ID; replace it with a key for ${ownerId}`,
     ),
     ...(reports.some(({ value }) => value.code === undefined)
       ? ['shared reports of a tag, a campaign or all links cover the matching links of both entries']

@@ -94,11 +94,26 @@ test('a role change lists the keys that it changed, and offboarding keeps the ke
   expect((await run('api-key list')).out.match(/active/g)).toHaveLength(2);
 });
 
-test('user invite gives a role to someone whose provider is gone, and keeps their ID', async () => {
+test('user invite requires a role for someone whose provider is gone, and keeps their ID', async () => {
   const { api, run, accept } = await start();
   const profile = { issuer: 'https://former.example.com', subject: 'ann', name: 'Ann', email, groups: [] };
   const { id } = await api.users.record(profile, { deadlineMs: Infinity });
-  const { out } = await run(`user invite ${email} --role editor --output json`);
+  expect(await run(`user invite ${email}`)).toMatchObject({ out: '', err: expect.stringContaining('--role') });
+  const { out } = await run(`user invite ${email} --role editor --name Anne --output json`);
+  expect((await run('user list')).out).toContain('Anne');
   const browser = await accept(JSON.parse(out) as { token: string });
   expect(await browser.getSession()).toMatchObject({ userId: id, role: 'editor' });
+});
+
+test('user delete lists the admin key of the invited entry that it disables too', async () => {
+  const { run, invite, accept, singleSignOn } = await start();
+  const key = await (await accept(await invite('admin'))).createApiKey({ body: { name: 'spare', role: 'admin' } });
+  const { userId } = await (await singleSignOn({ email_verified: undefined })).getSession();
+  expect((await run(`user delete ${userId}`)).out).toContain(key.id);
+});
+
+test('a transfer counts each link once if user:ID is not the owner ID', async () => {
+  const { run, using, addPerson, id } = await start();
+  await using(await addPerson()).createLink({ body: { url } });
+  expect((await run(`link transfer --from user:${id} --to archive --dry-run`)).out).toContain('transfer 1 link ');
 });

@@ -66,8 +66,12 @@ export const userDelete = command({
     const id = await requireUserId(client, args.user);
     const user = await client.getUser({ id });
     if (flags['keep-reports']) await takeOverReports(client, io, id);
+    const list = async (): Promise<UserIntegrations | undefined> =>
+      client.getUserIntegrations({ id }).catch(() => undefined);
+    const before = await list();
     await warningClientOf(apiOf(flags), io).deleteUser({ id });
-    const integrations = await client.getUserIntegrations({ id }).catch(() => undefined);
+    const after = await list();
+    const integrations = before && after && outlasting(before, after);
     printResult(io, flags.output, { id, integrations }, () => withIntegrations(`deleted ${id}`, integrations));
     if (integrations === undefined) io.err(notListed(id));
     await warnOfKeys(client, io, user);
@@ -88,6 +92,14 @@ export const userIntegrations = command({
     printResult(io, flags.output, integrations, () => integrationsTable(integrations));
   },
 });
+
+/** Only the list from before a deletion covers the entries that are offboarded with the user, but it has what was revoked. */
+function outlasting(
+  { webhooks, serviceKeys, invitedUsers }: UserIntegrations,
+  after: UserIntegrations,
+): UserIntegrations {
+  return { ...after, webhooks, serviceKeys, ...(invitedUsers && { invitedUsers }) };
+}
 
 /** Skips suspended reports, which may have been stopped on purpose by revoking a leaked key. */
 async function takeOverReports(client: Methods, io: Io, userId: string): Promise<void> {

@@ -106,7 +106,7 @@ export const userInvite = command({
     adopt: {
       kind: 'bool',
       default: false,
-      help: 'A new person gets the links, teams and bans that name their address.',
+      help: 'A new person gets the links, teams and bans of their address, or of a deleted person there.',
     },
     ...expiryFlags,
     ...clientFlags,
@@ -126,7 +126,12 @@ export const userInvite = command({
         'conflict',
         `${email} is already a user; run shortlink user merge ${email} --into ${known.id}`,
       );
-    const newRole = known?.providerGone ? (role ?? 'member') : undefined;
+    const isReturning = known?.providerGone === true;
+    if (isReturning && role === undefined)
+      throw new CliError(
+        'usage',
+        `the role of ${email} came from a provider that is no longer configured; specify --role`,
+      );
     if (known?.role !== undefined && ((role ?? known.role) !== known.role || (name ?? known.name) !== known.name))
       throw new CliError(
         'conflict',
@@ -137,7 +142,8 @@ export const userInvite = command({
       ? client.inviteUser({
           body: { email, name, role: role ?? 'member', teams, expiresAt, adopt: flags.adopt || undefined },
         })
-      : client.createInvitation({ id: known.id, body: { expiresAt, role: newRole } }));
+      : client.createInvitation({ id: known.id, body: { expiresAt, role: isReturning ? role : undefined } }));
+    if (isReturning && name !== undefined) await client.updateUser({ id: invitation.userId, body: { name } });
     const { url = invitationUrl(defined(api.endpoints[0], 'an API address'), invitation.token) } = invitation;
     printResult(
       io,

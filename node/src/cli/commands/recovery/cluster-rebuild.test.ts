@@ -254,7 +254,7 @@ describe('cluster rebuild', () => {
     const second = await run();
     expect(second).toMatchObject({ exitCode: 0, err: expect.stringMatching(/no authentication.*\n.*no backups/) });
     expect(second.out).toContain(`cluster ${clusterId} was rebuilt as cluster`);
-    expect(second.out).toMatch(/Warning: One-time links .* purged/);
+    expect(second.out).toMatch(/Warning: One-time links .* purged.* offboarded .* sessions back/);
     expect(second.out).not.toBe(first.out);
 
     const nodeId = readFileSync(join(dataDir, 'node-id'), 'utf8');

@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the operations that create and accept invitations.
-import type { Json } from '@shortlink/api/operation.ts';
+import type { InputOf, Json } from '@shortlink/api/operation.ts';
 import type { invitation, invitationOperations } from '@shortlink/api/resources/invitations.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { invitationUrl } from '@shortlink/common/invitation-url.ts';
-import { userPrefix } from '@shortlink/common/user-ids.ts';
-import type { FirstInvitation, Invitations, IssuedInvitation } from '../../../services/access/invitations.ts';
+import { userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
+import type { Invitations, IssuedInvitation } from '../../../services/access/invitations.ts';
 import { describePerson } from '../../../services/access/people.ts';
 import type { PeopleStores } from '../../../services/access/people.ts';
 import type { Sessions } from '../../../services/access/sessions.ts';
 import type { FailedSignIns } from '../../../services/events/failed-sign-ins.ts';
-import type { Holdings } from '../../../services/owners/holdings.ts';
 import type { Owners } from '../../../services/owners/owners.ts';
 import type { Authenticator } from '../../auth/authenticator.ts';
 import { authenticationDisabled } from '../../auth/authorization.ts';
@@ -49,21 +48,9 @@ export function invitationHandlers(services: Services): Handlers<typeof invitati
     throw error;
   };
   return {
-    inviteUser: async ({ body: { expiresAt, adopt, ...user } }, context) => {
-      const terms = { issuerId: issuerIdOf(context), expiresAtMs: expiresAt };
-      const adoptable = await services.owners.adoptableAt(user.email, context.options);
-      const adoptedId = adopt === true ? adoptable[0]?.creatorIds[0] : undefined;
-      const issued = await invitations.invite(
-        { ...user, adoptedId: adopt === false ? null : adoptedId },
-        terms,
-        context.options,
-      );
-      context.describeChange(`${userPrefix}${issued.userId}`, {
-        role: user.role,
-        addedTeams: user.teams,
-        creatorId: issued.creatorId,
-      });
-      return { ...respond(issued, context), ...adoptionJson(services, issued, adoptable) };
+    inviteUser: async ({ body }, context) => {
+      const { issued, ...adoption } = await inviteAndAdopt(services, body, issuerIdOf(context), context);
+      return { ...respond(issued, context), ...adoption };
     },
     getAdoptable: async ({ email }, { options }) => {
       const [first] = await services.owners.adoptableAt(email, options);
@@ -102,21 +89,37 @@ export function invitationHandlers(services: Services): Handlers<typeof invitati
   };
 }
 
-function adoptionJson(
-  { apiKeys }: Services,
-  { creatorId, duplicates }: FirstInvitation,
-  found: readonly Holdings[],
-): Pick<Json<typeof invitation>, 'adopted' | 'adoptable' | 'warnings'> {
-  const adopted = found.find(({ creatorIds }) => creatorIds[0] === creatorId);
+/** An adopted address becomes the owner ID. A deleted person's ID is never reused, so their links are moved. */
+async function inviteAndAdopt(
+  { apiKeys, invitations, owners }: Services,
+  { expiresAt, adopt, ...person }: InputOf<typeof invitationOperations.inviteUser>['body'],
+  issuerId: string,
+  { options, describeChange }: Context,
+): Promise<
+  { readonly issued: IssuedInvitation } & Pick<Json<typeof invitation>, 'adopted' | 'adoptable' | 'warnings'>
+> {
+  const found = await owners.adoptableAt(person.email, options);
+  const chosenId = adopt === true ? found[0]?.creatorIds[0] : undefined;
+  const from = userIdOf(chosenId) === undefined ? undefined : chosenId;
+  const adoptedId = adopt === false || from !== undefined ? null : chosenId;
+  const issued = await invitations.invite({ ...person, adoptedId }, { issuerId, expiresAtMs: expiresAt }, options);
+  const { userId: id, creatorId, duplicates } = issued;
+  describeChange(`${userPrefix}${id}`, { role: person.role, addedTeams: person.teams, creatorId, from });
+  const merge = from === undefined ? undefined : await owners.merge({ id, from, callerId: undefined }, options);
+  const isPartial = merge !== undefined && (merge.nextCursor !== undefined || merge.skippedLinks > 0);
+  const adopted = found.find(({ creatorIds }) => creatorIds[0] === (from ?? creatorId));
   const others = found.filter((one) => one !== adopted);
   const warnings = [
+    ...(merge?.warnings ?? []),
+    ...(isPartial ? [`some links have not moved yet; run shortlink user merge ${from} --into ${id}`] : []),
     ...others.map(
-      ({ creatorIds: [id] }) =>
-        `the links, teams and bans of the creator ID ${id} are not this person's; merge it into them if they should be`,
+      ({ creatorIds: [other] }) =>
+        `the links, teams and bans of the creator ID ${other} are not this person's; merge it into them if they should be`,
     ),
     ...duplicates.map((user) => `${describePerson(user)} has the same address; merge the two if they are one person`),
   ];
   return {
+    issued,
     adopted: adopted && holdingsJson(apiKeys, adopted),
     adoptable: others[0] && holdingsJson(apiKeys, others[0]),
     warnings: unlessEmpty(warnings),

@@ -171,3 +171,68 @@ test('repeating an import that names a merged entry creates no second link', asy
   await admin.mergeUser({ id, body: { from: account.id } });
   expect((await admin.importLinks({ body })).results).toMatchObject([{ status: 'exists' }]);
 });
+
+test('concurrent merges do not join two accounts of the provider through an invited entry', async () => {
+  const { api, admin, account, singleSignOn, id } = await startDuplicates();
+  const { userId: bob = '' } = await (await singleSignOn({ email: 'bob@example.com' }, 'bob')).getSession();
+  await Promise.allSettled(
+    [account.id, bob].map(async (from) => api.owners.merge({ id, from, callerId: undefined }, options)),
+  );
+  expect((await admin.getUser({ id })).formerIds).toHaveLength(1);
+  expect((await api.users.all(options)).map(({ mergedInto }) => mergedInto)).toEqual([undefined, undefined]);
+});
+
+test('an invited person who is merged into a key holder keeps their sign-in and role', async () => {
+  const { admin, addPerson, accept, using, id } = await startPeople();
+  await addPerson('admin');
+  const invitation = await admin.inviteUser({ body: { email: 'married@example.com', role: 'member' } });
+  const session = await accept(invitation);
+  const key = using(await session.createPersonalKey({ body: { name: 'laptop' } }));
+  await admin.mergeUser({ id, body: { from: invitation.userId } });
+  expect(await rolesOf(session, key)).toEqual(['member', 'member']);
+});
+
+test('a preview names the keys that keep a higher role, or lose the links that their grants name', async () => {
+  const { admin, addPerson, id: from } = await startPeople();
+  const own = await addPerson('admin');
+  const other = await admin.createApiKey({ body: { name: 'dashboard', grants: [`read creatorId=${email}`] } });
+  const { userId: id } = await admin.inviteUser({ body: { email: 'married@example.com', role: 'member' } });
+  const { warnings } = await admin.mergeUser({ id, body: { from, dryRun: true } });
+  expect(warnings?.join()).toContain(`(${own.id}) keeps the role admin`);
+  expect(warnings?.join()).toContain(`(${other.id}) has a grant`);
+});
+
+test('the integrations and events of a deleted person include those of their merged entry', async () => {
+  const {
+    admin,
+    invited,
+    account: { id },
+  } = await startDuplicates();
+  await admin.updateUser({ id: invited.id, body: { role: 'admin' } });
+  const key = await invited.session.createApiKey({ body: { name: 'spare', role: 'admin' } });
+  await admin.mergeUser({ id, body: { from: invited.id } });
+  await admin.deleteUser({ id });
+  expect((await admin.getUserIntegrations({ id })).serviceKeys).toMatchObject([{ id: key.id }]);
+  expect((await admin.listEvents({ user: id, type: ['link.created'] })).events).toHaveLength(2);
+});
+
+test.each([
+  [8, true],
+  [9, true],
+  [9, undefined],
+])('an invitation offers the links of someone who was deleted at level %i (adopt: %j)', async (level, adopt) => {
+  const { api, admin, invite, accept } = await startPeople();
+  api.shards.level = level;
+  const leaver = await invite();
+  const from = `user:${leaver.userId}`;
+  const { code } = await (await accept(leaver)).createLink({ body: { url } });
+  expect(await admin.getAdoptable({ email })).toEqual({});
+  await admin.deleteUser({ id: leaver.userId });
+  api.shards.level = 9;
+  const successor = await admin.inviteUser({ body: { email, role: 'member', adopt } });
+  expect(successor[adopt ? 'adopted' : 'adoptable']).toMatchObject({ creatorIds: [from], links: 1 });
+  if (!adopt) await admin.mergeUser({ id: successor.userId, body: { from } });
+  expect(await statusOf((await accept(successor)).getLink({ code }))).toBe(200);
+  expect(await admin.getUserNames({ id: [leaver.userId] })).toEqual({ users: [] });
+  expect((await admin.listEvents({ user: successor.userId, type: ['link.created'] })).events).toEqual([]);
+});

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import { Readable } from 'node:stream';
 import type { Operations } from '@shortlink/api/operation.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
+import { ImportOwners } from '@shortlink/client/import-export/import-owners.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
@@ -82,6 +84,20 @@ test.each([8, 9])('the successor of someone who was deleted at level %i gets not
   expect(await statusOf((await accept(successor)).getLink({ code }))).toBe(404);
   expect(await admin.getUserNames({ id: [leaver.userId] })).toEqual({ users: [] });
   expect((await admin.listUsers({ limit: 1 })).users).toMatchObject([{ id: successor.userId }]);
+});
+
+test('the successor of a key holder who was deleted below level 9 gets a new ID', async () => {
+  const { api, admin, addPerson, using, invite, earlierId } = await startPeople();
+  api.shards.level = 8;
+  await using(await addPerson()).createLink({ body: { url } });
+  await admin.deleteUser({ id: earlierId });
+  api.shards.level = 9;
+  const { userId, adopted } = await invite();
+  expect(userId).not.toBe(earlierId);
+  // Such a deletion looks like the revocation of a lost key, after which an invitation adopts the address.
+  expect(adopted).toMatchObject({ links: 1 });
+  await admin.deleteUser({ id: userId });
+  expect((await invite()).adopted).toBeUndefined();
 });
 
 test('the audit log keeps how a person signed in at the time', async () => {
@@ -168,6 +184,30 @@ describe('an owner', () => {
       return JSON.stringify(seen).replaceAll(address, '');
     };
     expect(await responses(email)).toBe(await responses('nobody@example.com'));
+  });
+
+  test('receives a transfer to user:ID from a signed token, which cannot name an address', async () => {
+    const { admin, using, addPerson, singleSignOn, id } = await startPeople();
+    await addPerson();
+    await singleSignOn();
+    const { code } = await admin.createLink({ body: { url } });
+    const page = using(await admin.issueToken({ body: { grants: ['write links=all'] } }));
+    const transfer = async (creatorId: string) => (await page.transferLink({ body: { code, creatorId } })).creatorId;
+    expect(await transfer(`user:${id}`)).toBe(email);
+    expect(await transfer(`person:${email}`)).toBe(`person:${email}`);
+  });
+
+  test('takes a bounded number of lookups in an import with another one in every row', async () => {
+    const { api, admin, invite, id } = await startPeople();
+    await invite();
+    const names = [...Array.from({ length: 1000 }, (_, i) => `customer-${i}`), email];
+    const rows = names.map((creatorId) => ({ link: { url, creatorId } }));
+    const lookups = vi.spyOn(api.owners, 'ownsLinks');
+    const [batch]: unknown[] = await Readable.from(
+      new ImportOwners(admin, 'verified').resolve(Readable.from([rows])),
+    ).toArray();
+    expect(batch).toHaveProperty([rows.length - 1, 'link', 'creatorId'], `user:${id}`);
+    expect(lookups.mock.calls.length).toBeLessThan(250);
   });
 
   test('in a grant does not extend to the owner ID of that person', async () => {

@@ -7,6 +7,7 @@ import { lenientOperations } from '@shortlink/api/released.ts';
 import { compiled, dropAfterFirstError, validate, validateParameter } from '@shortlink/api/validate.ts';
 import { ackHeader } from '@shortlink/common/ack-level.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { userIdOf } from '@shortlink/common/user-ids.ts';
 import type { Acks } from '../../../services/acks/acks.ts';
 import type { Owners } from '../../../services/owners/owners.ts';
 import type { Caller } from '../../../services/shared/dependencies.ts';
@@ -125,9 +126,13 @@ function resolveOwners(
   input: Record<string, unknown>,
   principal: Principal,
 ): Promise<readonly string[]> | undefined {
-  const fields = ownerFieldsOf(id, input);
-  // Any visitor of a web page can read the page's signed token, so it must not reveal people.
-  if (fields.length === 0 || principal.signedId !== undefined) return undefined;
+  const named = ownerFieldsOf(id, input);
+  // Any visitor of a web page can read the page's signed token, so it resolves only the user:ID that receives a link.
+  const fields =
+    principal.signedId === undefined
+      ? named
+      : named.filter(({ use, text }) => use === 'grant' && userIdOf(text) !== undefined);
+  if (fields.length === 0) return undefined;
   const options = { deadlineMs: served.deadlineMs, actor: callerOf(principal), viewer: viewerOf(principal) };
   return resolveOwnerFields(owners, fields, options).then((warnings) => {
     // A grant names an exact creator ID, so it keeps applying to the text that the request has.
