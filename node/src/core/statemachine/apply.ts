@@ -75,12 +75,16 @@ function applyContent(
     rotateEpochs(state, content, tx);
   }
   tx.prefetch(keysOf(state, content.commands, tx));
-  const times = { entryTimeMs: content.timeMs, retentionMs: Math.min(state.timeMs, content.heldAtMs ?? Infinity) };
-  const context: ApplyContext = { state, tx, term, ...times, hasher: openStateHash(state.stateHash) };
+  const hasher = openStateHash(state.stateHash);
+  const context = { state, tx, term, hasher, entryTimeMs: content.timeMs, retentionMs: state.timeMs };
   const last = content.commands.at(-1);
   const apply = last?.type === 'recordEvents' ? recordingEvents(last, applyCommand) : applyCommand;
-  const results = content.commands.map((command) => apply(context, command));
-  state.stateHash = formatStateHash(context.hasher);
+  const results = content.commands.map((command) => {
+    // An earlier command of the entry, such as `open`, may have changed the shard time.
+    context.retentionMs = Math.min(state.timeMs, content.heldAtMs ?? Infinity);
+    return apply(context, command);
+  });
+  state.stateHash = formatStateHash(hasher);
   return results;
 }
 

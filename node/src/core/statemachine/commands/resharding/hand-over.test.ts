@@ -38,6 +38,17 @@ describe('a new shard created by a split or merge', () => {
     );
   });
 
+  it('expires data by the new shard time in the entry that opens it, as release 0.7 does', () => {
+    const shard = successor();
+    shard.apply(inherit(1, 'a'));
+    const results = shard.applyAll(
+      { type: 'open', nowMs: 9000 },
+      createLink('old', { expiresAtMs: 7000 }),
+      createLink('old', { reuseDeadCodes: true }),
+    );
+    expect(results.slice(1)).toMatchObject([{ link: { expiresAtMs: 7000 } }, { link: { expiresAtMs: undefined } }]);
+  });
+
   it('rejects a write before the shard opens, and accepts a retry of that write afterwards', () => {
     const shard = successor();
     const put = kvPut('k', 'v');
