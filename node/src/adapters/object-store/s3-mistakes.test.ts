@@ -48,9 +48,11 @@ const errorWith = (kind: ObjectStoreErrorKind, ...words: readonly string[]) => (
 });
 
 it.each([
-  { exempt: '', proxied: 1 },
-  { exempt: '127.0.0.1', proxied: 0 },
-])('with NO_PROXY=$exempt, the proxy of Node.js gets $proxied requests', async (row) => {
+  { optIn: '', exempt: '', proxied: 0 },
+  { optIn: '1', exempt: '', proxied: 1 },
+  { optIn: '1', exempt: '127.0.0.1', proxied: 0 },
+])('with S3_USE_ENV_PROXY=$optIn and NO_PROXY=$exempt, the proxy of Node.js gets $proxied requests', async (row) => {
+  vi.stubEnv('S3_USE_ENV_PROXY', row.optIn);
   const proxy = new StubS3();
   await proxy.listen();
   const { proxyEnv } = globalAgent.options;
