@@ -37,8 +37,8 @@ export const lifeMutants: readonly LifeMutant[] = [
     source: [
       {
         file: 'engine/recovery/restore/open-source.ts',
-        from: 'const skippedRevisionsMax = ',
-        to: 'const skippedRevisionsMax = Infinity * ',
+        from: 'const fullRateSeconds = ',
+        to: 'const fullRateSeconds = Infinity * ',
       },
       { file: 'core/statemachine/rows/click-position.ts', from: 'Number.isSafeInteger(position)', to: 'true' },
     ],

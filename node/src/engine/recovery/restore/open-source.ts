@@ -63,8 +63,11 @@ export interface Source {
  * anywhere, so it is estimated from this rate.
  */
 const revisionsPerSecond = 2 ** 16;
-/** More than 2,000 writes per second for a year. Without a limit, repeated restores could exhaust the revisions. */
-const skippedRevisionsMax = 2 ** 36;
+/**
+ * Beyond this age, only one revision is skipped per second, so that even a century keeps revisions below 2^41, the limit
+ * for folding clicks below `widePositionLevel`.
+ */
+const fullRateSeconds = 365 * 86_400;
 
 /** Validates the source before writing anything. @throws RebuildError, ObjectStoreError */
 export async function openSource(context: RebuildContext, options: SourceOptions): Promise<Source> {
@@ -108,7 +111,7 @@ async function openBackup(context: RebuildContext, name: string, options: Source
     options.copy === true ? await claimCopy(context, from) : await supersedeCluster(target, from, options);
   const ageSeconds = Math.ceil(Math.max(0, context.clock.nowMs() - manifest.startedAtMs) / 1000);
   const revision = Math.max(...manifest.shards.map(({ checkpoint }) => checkpoint.revision));
-  const usedRevision = revision + Math.min(ageSeconds * revisionsPerSecond, skippedRevisionsMax);
+  const usedRevision = revision + Math.min(ageSeconds, fullRateSeconds) * revisionsPerSecond + ageSeconds;
   return { backup, clusterId, usedRevision, named: manifest, rebuildsInBackups };
 }
 

@@ -39,7 +39,7 @@ describe('a backup (M-I10)', () => {
     expect(await run('create', 'first')).toMatchObject({ state: 'done' });
     await putKey(chunks, 1, 'too late');
     const before = namesIn(bucket);
-    const { restored, report } = await restoreInto(bucket, chunks.cluster.nowMs + 10 * dayMs, { backup: 'latest' });
+    const { restored, report } = await restoreInto(bucket, chunks.cluster.nowMs + 30 * dayMs, { backup: 'latest' });
     expect(report).toMatchObject({ backup: 'first', problems: [], damaged: [] });
     expect((await keysOf(restored)).slice(0, 2)).toEqual(['x'.repeat(5000), 'last']);
     const reader = servingThread(defined(restored.cluster.engines[0], 'engine'), restored.nodes[0]?.cold);
@@ -47,7 +47,7 @@ describe('a backup (M-I10)', () => {
     expect(
       await during(restored, digestOf(reader.large.valueOf('films', found, { ...query, pageTimeoutMs: 20_000 }))),
     ).toBe(await digestOf(incompressibleBytes(size)));
-    expect(await putKey(restored, 2, 'new')).toBeGreaterThan(revision + 10 * 86_400 * 2 ** 16);
+    expect(await putKey(restored, 2, 'new')).toBeGreaterThan(revision + 30 * 86_400 * 2 ** 16);
     expect(namesIn(bucket)).toEqual(before);
     await expect(restoreInto(bucket, 0, { backup: 'frist' })).rejects.toThrow(
       /no backup frist; choose one of these:\nfirst /,
