@@ -41,10 +41,12 @@ export async function extendLocks(
         untilMs: 0,
       };
       if (endMs >= untilMs) continue;
-      // A lock cannot be shortened, and the store may share this node's wrong clock.
-      if (isRetentionHeld(context.shards.map(), storeNowMs)) return { backup, problem: heldText };
+      const isActive = endMs > storeNowMs;
+      // A lock cannot be shortened, and the store may share this node's wrong clock. If the lock is still active, the
+      // error is at most one retention period.
+      if (!isActive && isRetentionHeld(context.shards.map(), storeNowMs)) return { backup, problem: heldText };
       // The mode of an active lock cannot be changed.
-      const lock = endMs > storeNowMs ? { mode, untilMs } : wanted;
+      const lock = isActive ? { mode, untilMs } : wanted;
       await target.objects.extendLock?.(object.name, lock, call);
       // This throws if another leader has taken over the job.
       await target.pace(0);

@@ -57,18 +57,21 @@ it('a leader whose clock the other nodes reject queues no backup', async () => {
   expect((await status()).jobs).toHaveLength(1);
 });
 
-it('extends no Object Lock while retention is held', async () => {
+it('while retention is held, a backup extends active Object Locks, but renews no expired one', async () => {
   const extended: string[] = [];
   const onStore = (store: ObjectStore): void => {
     const head = store.head.bind(store);
     store.head = async (name, options) => {
       const found = await head(name, options);
-      return found && { ...found, lock: { mode: 'COMPLIANCE', untilMs: found.modifiedMs + dayMs } };
+      return found && { ...found, lock: { mode: 'COMPLIANCE', untilMs: found.modifiedMs + 30 * dayMs } };
     };
     store.extendLock = async (name) => void extended.push(name);
   };
   const { chunks, run, status } = await startBackupCluster({}, { onStore });
   await run('create', 'first');
+  chunks.cluster.aheadMsByNode.set(0, 3 * dayMs);
+  await run('create', 'monday');
+  expect(await status()).toMatchObject({ problem: undefined, lockedUntilMs: expect.any(Number) });
   extended.length = 0;
   chunks.cluster.aheadMsByNode.set(0, yearMs);
   expect(await run('create', 'second')).toMatchObject({ state: 'done' });
