@@ -74,8 +74,8 @@ export const backupMutants: readonly Mutant[] = [
     source: [
       {
         file: 'engine/recovery/restore/read-backup.ts',
-        from: 'const listed = await listSequence(from, prefix);',
-        to: 'const listed = (await listSequence(from, prefix)).reverse();',
+        from: 'for (const { name } of listed) {',
+        to: 'for (const { name } of listed.toReversed()) {',
       },
     ],
     mutation: rebuilt,

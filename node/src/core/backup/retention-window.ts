@@ -6,6 +6,7 @@
 import { backupLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../cluster/cluster-map.ts';
 import type { ClusterMap } from '../cluster/cluster-map.ts';
+import { isFuture } from '../cluster/retention-hold.ts';
 import type { ListedManifest } from './thin-manifests.ts';
 
 export interface RetentionWindow {
@@ -37,13 +38,18 @@ export function retentionMs(window: RetentionWindow, map: ClusterMap | undefined
 
 /**
  * Splits a listing at its anchor, which is the newest document stored at or before `horizonMs`. The anchor becomes the
- * last element of `kept`. `horizonMs` is measured by the object store's clock.
+ * last element of `kept`. Both times are measured by the object store's clock.
  */
 export function splitAtAnchor(
   newestFirst: readonly ListedManifest[],
   horizonMs: number,
+  nowMs: number,
 ): { readonly kept: readonly ListedManifest[]; readonly expired: readonly ListedManifest[] } {
-  const anchor = newestFirst.findIndex(({ modifiedMs }) => modifiedMs <= horizonMs);
+  // A document that follows one in the window is in the window too, even if a slow clock has dated it earlier.
+  const oldestInWindow = newestFirst.findLastIndex(
+    ({ modifiedMs }) => modifiedMs > horizonMs && !isFuture(modifiedMs, nowMs),
+  );
+  const anchor = newestFirst.findIndex(({ modifiedMs }, i) => i > oldestInWindow && modifiedMs <= horizonMs);
   const end = anchor === -1 ? newestFirst.length : anchor + 1;
   return { kept: newestFirst.slice(0, end), expired: newestFirst.slice(end) };
 }

@@ -10,6 +10,11 @@ import type { MetaState, Outcome } from './meta-state.ts';
 import { holdMs, isFuture, isRetentionHeld, largeJumpMs, timeOffsetMs } from './retention-hold.ts';
 import type { ClusterClock } from './retention-hold.ts';
 
+/** A gap of up to a week does not restart a hold, or a cluster that is off every weekend could never complete one. */
+const shortGapMs = 7 * 24 * 3_600_000;
+/** The least running time for which a hold continues after such a gap. */
+const afterShortGapMs = 24 * 3_600_000;
+
 /** `nowMs` is the timestamp of the entry, which may be earlier than the meta group's time. */
 export function applyClockCommand(state: MetaState, map: ClusterMap, command: ClockCommand, nowMs: number): Outcome {
   if (levelOf(map) < clockLevel) return rejected(state, requiresLevel(features.clockCommands));
@@ -37,8 +42,12 @@ function advanced(clock: ClusterClock, ranMs: number, nowMs: number): ClusterClo
   const { recordedMs, hold } = clock;
   const next = { ...clock, recordedMs: nowMs, hold: undefined };
   const passedMs = nowMs - recordedMs;
-  if (passedMs - ranMs > largeJumpMs) return { ...next, hold: { fromMs: hold?.fromMs ?? recordedMs, ranMs: 0 } };
-  if (hold === undefined) return next;
+  const gapMs = passedMs - ranMs;
+  if (hold === undefined) return gapMs > largeJumpMs ? { ...next, hold: { fromMs: recordedMs, ranMs: 0 } } : next;
+  if (gapMs > largeJumpMs) {
+    const keptMs = gapMs > shortGapMs ? 0 : Math.min(hold.ranMs, holdMs - afterShortGapMs);
+    return { ...next, hold: { ...hold, ranMs: keptMs } };
+  }
   const totalMs = hold.ranMs + Math.min(ranMs, passedMs);
   return totalMs >= holdMs ? next : { ...next, hold: { ...hold, ranMs: totalMs } };
 }

@@ -144,6 +144,44 @@ it('the window survives a correction, although it contains checkpoints with futu
   expect(cluster.chunks.objects('')).toEqual(expect.arrayContaining(objects));
 });
 
+it.each([
+  { clock: 'ahead', aheadMs: yearMs },
+  { clock: 'behind', aheadMs: -10 * dayMs },
+])('the times before and after a clock was $clock can still be restored', async ({ aheadMs }) => {
+  const cluster = await ReshardingCluster.start(cold);
+  const { chunks } = cluster;
+  const write = async (code: string): Promise<number> => {
+    await cluster.write(createLink(code));
+    await run(cluster);
+    return chunks.cluster.nowMs;
+  };
+  const linksAt = async (atMs: number): Promise<number> => {
+    const { nowMs } = chunks.cluster;
+    const context = { ...rebuildContext(chunks.bucket, nowMs), to: rebuildContext(new MemoryBucket(), nowMs).to };
+    return (await rebuildInMemory(context, 1, { copy: true, atMs })).report.links;
+  };
+  const beforeMs = await write('before');
+  await setClocks(cluster, aheadMs);
+  for (const code of ['a', 'b', 'c', 'd', 'e']) await write(code);
+  await setClocks(cluster, 0);
+  await cluster.admin({ type: 'correctClock' });
+  const afterMs = await write('after');
+  expect([await linksAt(beforeMs), await linksAt(afterMs)]).toEqual([1, 7]);
+});
+
+it.each([
+  { ranHours: 70, gapDays: 3, remainingHours: 24 },
+  { ranHours: 40, gapDays: 3, remainingHours: 32 },
+  { ranHours: 40, gapDays: 8, remainingHours: 72 },
+])('after $ranHours hours of a hold and $gapDays days off, $remainingHours hours remain', async (row) => {
+  const cluster = await ReshardingCluster.start(hot);
+  await setClocks(cluster, 3 * dayMs);
+  await cluster.chunks.cluster.pass(row.ranHours * hourMs);
+  await run(cluster);
+  await setClocks(cluster, (3 + row.gapDays) * dayMs);
+  expect(cluster.node.engine.member.problems.all[0]?.message).toContain(`another ${row.remainingHours} h`);
+});
+
 it('a hold ends after three days of running time, across restarts and without counting downtime', async () => {
   const cluster = await ReshardingCluster.start(hot);
   const { cluster: engines } = cluster.chunks;

@@ -50,7 +50,8 @@ export class ManifestThinning {
     const map = shards.map();
     const keepMs = retentionMs(window, map);
     if (map === undefined || keepMs === 0) return new Set();
-    const { kept } = splitAtAnchor(manifests, (await storeClock.nowMs(map.clusterId, manifests)) - keepMs);
+    const nowMs = await storeClock.nowMs(map.clusterId, manifests);
+    const { kept } = splitAtAnchor(manifests, nowMs - keepMs, nowMs);
     return new Set(kept.map(({ name }) => name));
   }
 }

@@ -12,12 +12,18 @@ import type {
 } from '../../../core/backup/manifests.ts';
 import type { ListedManifest } from '../../../core/backup/thin-manifests.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
+import { isFuture } from '../../../core/cluster/retention-hold.ts';
 import { listSequence } from '../../cold/object-store/documents.ts';
 import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { readDocumentOrError } from './damage.ts';
 
 type DocumentOf<K> = Extract<BackupDocument, { readonly kind: K }>;
 type Kind = (ClusterManifest | ShardManifest | CheckpointManifest)['kind'];
+
+interface Candidates {
+  readonly listed: readonly ListedManifest[];
+  readonly matches: (document: BackupDocument) => boolean;
+}
 
 /** A listed sequence of documents, newest first. Its methods skip damaged documents, and throw ObjectStoreError. */
 export class DocumentSequence<K extends Kind> {
@@ -58,14 +64,24 @@ export class DocumentSequence<K extends Kind> {
     return { count: low, oldest };
   }
 
-  /** Returns the listing without the documents written after `atMs`. */
-  async writtenBy(atMs: number): Promise<readonly ListedManifest[]> {
-    return this.#listed.slice((await this.newestWith((document) => writtenAtMsOf(document) > atMs)).count);
+  /** Returns the part of the listing that may have been written by `atMs`, and a test for each of its documents. */
+  async writtenBy(atMs: number): Promise<Candidates> {
+    if (atMs === Infinity) return { listed: this.#listed, matches: () => true };
+    const { count } = await this.newestWith((document) => writtenAtMsOf(document) > atMs);
+    // The dates of a fast clock can make the binary search skip later documents, which the listing's times reveal.
+    const stored = this.#listed.findIndex(({ modifiedMs }) => modifiedMs <= atMs);
+    // A date before that of the first document comes from a slow clock, so the document may have later writes.
+    const { writtenAtMs: firstMs = -Infinity } = (await this.at(this.#listed.length - 1)) ?? {};
+    const isBackdated = (writtenAtMs: number): boolean => firstMs <= atMs && isFuture(firstMs, writtenAtMs);
+    return {
+      listed: this.#listed.slice(stored === -1 ? count : Math.min(count, stored)),
+      matches: ({ writtenAtMs }) => writtenAtMs === undefined || (writtenAtMs <= atMs && !isBackdated(writtenAtMs)),
+    };
   }
 }
 
 /** Documents from older releases have no timestamp, and are treated as older than any retention window. */
-export function writtenAtMsOf(document: BackupDocument): number {
+function writtenAtMsOf(document: BackupDocument): number {
   return document.writtenAtMs ?? -Infinity;
 }
 

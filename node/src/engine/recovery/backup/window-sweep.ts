@@ -70,9 +70,14 @@ export class WindowSweep {
     const listed = await listSequence(context, checkpointPrefix(clusterId, shard));
     // A mismatch means that another node has taken a newer checkpoint, or that the listing is stale.
     if (listed[0]?.name !== newest.name) return;
-    const horizonMs = (await context.storeClock.nowMs(clusterId, listed)) - keepMs;
-    const checkpoints = splitAtAnchor(listed, horizonMs);
-    const manifests = splitAtAnchor(await listSequence(context, shardManifestPrefix(clusterId, shard)), horizonMs);
+    const nowMs = await context.storeClock.nowMs(clusterId, listed);
+    const horizonMs = nowMs - keepMs;
+    const checkpoints = splitAtAnchor(listed, horizonMs, nowMs);
+    const manifests = splitAtAnchor(
+      await listSequence(context, shardManifestPrefix(clusterId, shard)),
+      horizonMs,
+      nowMs,
+    );
     // Delete oldest first, and documents before parts, so that every remaining document can still be restored.
     const documents = [...checkpoints.expired.toReversed(), ...manifests.expired.toReversed()].map(({ name }) => name);
     const names = [...documents, ...(await this.#unneededParts(newest.manifest, checkpoints.kept, horizonMs))];

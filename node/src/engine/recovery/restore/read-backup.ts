@@ -12,9 +12,9 @@ import type { BackupDocument, CheckpointManifest, ShardManifest } from '../../..
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ShardInfo } from '../../../core/cluster/cluster-map.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
-import { getDocument, listSequence } from '../../cold/object-store/documents.ts';
+import { getDocument } from '../../cold/object-store/documents.ts';
 import { damageOfBytes } from '../backup/damage.ts';
-import { DocumentSequence, writtenAtMsOf } from '../backup/restorable-range.ts';
+import { sequenceOf } from '../backup/restorable-range.ts';
 import { RebuildError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 
@@ -137,13 +137,11 @@ class BackupReader {
     prefix: string,
     isUsable: (document: DocumentOf<K>) => Promise<boolean> = async () => true,
   ): Promise<DocumentOf<K> | undefined> {
-    const { from } = this.#context;
-    const atMs = this.#atMs ?? Infinity;
-    const listed = await listSequence(from, prefix);
-    const sequence = new DocumentSequence(from, { kind, clusterId: this.#clusterId }, listed);
-    for (const { name } of atMs === Infinity ? listed : await sequence.writtenBy(atMs)) {
+    const sequence = await sequenceOf(this.#context.from, { kind, clusterId: this.#clusterId }, prefix);
+    const { listed, matches } = await sequence.writtenBy(this.#atMs ?? Infinity);
+    for (const { name } of listed) {
       const document = await this.#read(kind, name);
-      if (document !== undefined && writtenAtMsOf(document) <= atMs && (await isUsable(document))) return document;
+      if (document !== undefined && matches(document) && (await isUsable(document))) return document;
     }
     return undefined;
   }
