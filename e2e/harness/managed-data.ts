@@ -6,6 +6,7 @@ import { connect } from '@shortlink/client';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import type { ClientCallOptions, ServiceClient } from '@shortlink/proto/grpc-service.ts';
 import { ManagedService } from '@shortlink/proto/managed.ts';
+import { expectImportedLinks, writeImportedLinks } from './imported-links.ts';
 import { expectPastCampaign, writePastCampaign } from './past-campaign.ts';
 import type { TestNode } from './test-node.ts';
 
@@ -29,7 +30,7 @@ interface Key {
 
 /**
  * Test data that the Kubernetes operator would write: a managed domain with links, and an API key for each region. It
- * also includes the statistics and shared report of a past campaign.
+ * also includes the statistics and shared report of a past campaign, imported links and an alias.
  */
 export class ManagedData {
   readonly #adminToken: string;
@@ -58,6 +59,7 @@ export class ManagedData {
     data.#derivedCode = (await api.createLink({ body: reusable })).code;
     await api.updateLink({ code: link.code, body: { url: link.url } });
     data.#reportToken = await writePastCampaign(api, node);
+    await writeImportedLinks(api);
     return data;
   }
 
@@ -77,6 +79,7 @@ export class ManagedData {
     const { code, reused } = await apiAs(this.#adminToken).createLink({ body: reusable });
     assert.deepEqual({ code, reused }, { code: this.#derivedCode, reused: true });
     await expectPastCampaign(apiAs(this.#adminToken), this.#reportToken);
+    await expectImportedLinks(apiAs(this.#adminToken));
     for (const { token } of this.#keys.values()) await apiAs(token).listDomains();
     const { keys } = await this.#call(node, async (service, options) =>
       service.listKeys(create(method.listKeys.input), options),
