@@ -1872,6 +1872,8 @@ export interface DomainList {
     readonly host: string;
     readonly domain: string;
   }>;
+  /** The hosts of current and former public URLs with a port or a path, until they are released. */
+  readonly sharedHosts?: ReadonlyArray<string>;
   /** The base of the default domain’s short URLs, if the node knows it. */
   readonly defaultUrl?: string;
   /** The host name in the short URLs of the default domain, if the node knows it. */
@@ -2607,6 +2609,8 @@ export interface LinkTransfer {
   readonly creatorId: string;
   /** Returns 404 unless the link has this owner. */
   readonly ifCreatorId?: string;
+  /** Also transfers the aliases that had the same owner, and names those that remain in `warnings`. Uses the search index. */
+  readonly withAliases?: boolean;
 }
 
 export interface LinkVersion {
@@ -3480,6 +3484,8 @@ export interface SharedStats {
   readonly partial: boolean;
   /** The shared link. */
   readonly code?: string;
+  /** The current hosts of the renamed domains in the codes of this report, by domain name. */
+  readonly primaryHosts?: Readonly<Record<string, string>>;
   /** The title of the report, or else of the shared link. */
   readonly title?: string;
   /** The shared campaign. */

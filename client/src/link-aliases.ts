@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Adds and lists the aliases of a link.
-import type { Link, Methods } from './api.gen.ts';
+// Adds, lists and transfers the aliases of a link.
+import type { Link, LinkTransfer, Methods } from './api.gen.ts';
 import { defaultDomain, splitCode } from './codes.ts';
+import { isUnknownField } from './errors.ts';
 import { aliasUrl } from './link-aliases.gen.ts';
 
 type Target = Pick<Link, 'code' | 'creatorId'>;
@@ -23,4 +24,12 @@ export async function listAliases(
   const { path, domain = defaultDomain } = splitCode(code);
   const { links, complete, nextCursor } = await api.searchLinks({ url: aliasUrl(path), domain, limit: 100 }, options);
   return { links, complete: complete && nextCursor === undefined };
+}
+
+/** Nodes before release 0.8 reject `withAliases`, and have no aliases. */
+export async function transferWithAliases(api: Methods, body: LinkTransfer): Promise<Link> {
+  return api.transferLink({ body: { ...body, withAliases: true } }).catch(async (error: unknown) => {
+    if (isUnknownField(error, 'withAliases')) return api.transferLink({ body });
+    throw error;
+  });
 }

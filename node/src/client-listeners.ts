@@ -123,7 +123,7 @@ export class ClientListeners {
       metrics,
     );
     this.counts = connectCounts(services, clicks, onError);
-    services.onMap((map) => hosts.update(map.domains));
+    services.onMap((map) => hosts.update(map.domains, map.sharedHosts));
     access.attach(services);
     services.events.onRecord(dependencies.onAudit);
     const rooms = openRooms(services, dependencies, memorySizes(config).queueBytes);

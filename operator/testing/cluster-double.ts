@@ -8,7 +8,7 @@ import type {
   ClusterApi,
   ClusterCommand,
   DeclaredDomain,
-  RejectedDomain,
+  SyncedDomains,
   ReshardRequest,
   UploadReport,
 } from '../src/ports/cluster-api.ts';
@@ -251,11 +251,18 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     return this.resharding.begin(request);
   }
 
-  async syncDomains(address: string, domains: readonly DeclaredDomain[]): Promise<readonly RejectedDomain[]> {
+  async syncDomains(address: string, domains: readonly DeclaredDomain[]): Promise<SyncedDomains> {
     this.#at(address);
     const isValid = ({ name }: DeclaredDomain): boolean => !name.includes('/');
+    const kept = new Set(domains.flatMap(({ aliases = [] }) => aliases));
+    const dropped = this.managedDomains
+      .filter(({ name }) => domains.some((one) => one.name === name))
+      .flatMap(({ aliases = [] }) => aliases.filter((host) => !kept.has(host)));
     this.managedDomains = domains.filter(isValid);
-    return domains.filter((domain) => !isValid(domain)).map(({ name }) => ({ name, reason: 'it is not a host name' }));
+    const rejected = domains
+      .filter((domain) => !isValid(domain))
+      .map(({ name }) => ({ name, reason: 'it is not a host name' }));
+    return { rejected, warnings: dropped.map((host) => `links stopped resolving on ${host}`) };
   }
 
   async cancelResharding(address: string): Promise<void> {

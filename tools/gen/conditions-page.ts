@@ -53,6 +53,7 @@ export function conditionsPage(): string {
     '## Events',
     eventsIntro,
     table(['reason', 'meaning', 'reason on failure', 'what to check'], events),
+    'When a change of `spec.domains` affects short URLs, the `Warning` event `LinksStranded` reports the number of links.',
     'When the nodes enter a [health state](health.md), the operator records an event with that reason: `Normal` for the severity `unknown`, and otherwise `Warning`.',
     'The operator also reports the [splits and merges](../operations/shards.md) and the [backups](../operations/backup.md) that the cluster performs.',
     table(

@@ -77,6 +77,10 @@ export const domainOperations = {
             .array(z.object({ host: z.string(), domain: z.string() }))
             .optional()
             .describe('The hosts of removed domains, which serve no links until they are released.'),
+          sharedHosts: z
+            .array(z.string())
+            .optional()
+            .describe('The hosts of current and former public URLs with a port or a path, until they are released.'),
           defaultUrl: z
             .string()
             .optional()

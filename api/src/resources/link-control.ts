@@ -40,6 +40,12 @@ export const linkControlOperations = {
           'The new owner: `user:ID`, `person:ADDRESS`, `team:NAME` or any other creator ID.',
         ),
         ifCreatorId: creatorId.optional().describe('Returns 404 unless the link has this owner.'),
+        withAliases: z
+          .boolean()
+          .optional()
+          .describe(
+            'Also transfers the aliases that had the same owner, and names those that remain in `warnings`. Uses the search index.',
+          ),
       })
       .meta({ id: 'LinkTransfer' }),
     response: { status: 200, description: 'The link.', schema: link, headers: { ETag: 'The revision of the link.' } },

@@ -76,6 +76,10 @@ export const sharedStats = clickStats
   })
   .extend({
     code: z.string().optional().describe('The shared link.'),
+    primaryHosts: z
+      .record(z.string(), z.string())
+      .optional()
+      .describe('The current hosts of the renamed domains in the codes of this report, by domain name.'),
     title: z.string().optional().describe('The title of the report, or else of the shared link.'),
     utmCampaign: z.string().optional().describe('The shared campaign.'),
     hidesTotals: z

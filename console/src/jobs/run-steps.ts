@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs writes to many links, a few at a time. A small change ends in a toast. A large one is a job, which shows its
-// progress, can be stopped, and keeps its outcome and Undo until it is dismissed.
+// progress, can be stopped, and keeps its outcome and Undo until it is dismissed. So does a change with warnings.
 import { csvLine } from '@shortlink/client/import-export/formats/csv.ts';
 import { hasStatus } from '../state/api.ts';
 import { saveFile } from '../state/save-file.ts';
@@ -18,7 +18,7 @@ import type { Job } from './jobs.ts';
 /** A write to one link. It returns the step that reverts it, if there is one. */
 export interface Step {
   readonly code: string;
-  readonly run: () => Promise<Step | undefined>;
+  readonly run: (warn?: (warning: string) => void) => Promise<Step | undefined>;
 }
 
 export interface StepOptions {
@@ -32,6 +32,7 @@ export interface StepOptions {
 interface Outcome {
   readonly done: string[];
   readonly failures: (readonly [code: string, reason: string])[];
+  readonly warnings: (readonly [code: string, warning: string])[];
   readonly reverts: Step[];
 }
 
@@ -63,7 +64,7 @@ export async function runSteps(
   const id = Symbol(verb);
   const isJob = steps.length > toastMaxSteps;
   const stop = new AbortController();
-  const { done, failures, reverts } = await runAll(steps, stop, (outcome) => {
+  const { done, failures, warnings, reverts } = await runAll(steps, stop, (outcome) => {
     const text = `${verb} ${outcome.done.length.toLocaleString('en')} of ${plural(steps.length, 'link')}`;
     const progress = (outcome.done.length + outcome.failures.length) / steps.length;
     if (isJob) setJob(id, { text, progress, actions: [['Stop', () => stop.abort()]] });
@@ -76,6 +77,7 @@ export async function runSteps(
     remaining > 0 && `Stopped with ${plural(remaining, 'link')} left`,
     code &&
       `Could not change ${failures.length > 1 ? `${failures.length} links, including ` : ''}${linkName(code)}: ${reason}`,
+    warnings[0] && `${warnings.length > 1 ? `${warnings.length} warnings, including` : 'Warning'}: ${warnings[0][1]}`,
   ]
     .filter(Boolean)
     .join('. ');
@@ -90,16 +92,16 @@ export async function runSteps(
         await undo();
       },
     ]);
-  if (failures.length > 1)
+  if (failures.length > 1 || warnings.length > 1)
     actions.push([
       'Download failures',
       () =>
         saveFile(
           'failures.csv',
-          [['Code', 'Problem'], ...failures].map((row) => csvLine(row)),
+          [['Code', 'Problem'], ...failures, ...warnings].map((row) => csvLine(row)),
         ),
     ]);
-  if (isJob) setJob(id, { text, isError, actions });
+  if (isJob || warnings.length > 0) setJob(id, { text, isError, actions });
   else showToast({ text, isError, undo });
   refreshQueries();
 }
@@ -109,13 +111,13 @@ async function runAll(
   stop: AbortController,
   onProgress: (outcome: Outcome) => void,
 ): Promise<Outcome> {
-  const outcome: Outcome = { done: [], failures: [], reverts: [] };
+  const outcome: Outcome = { done: [], failures: [], warnings: [], reverts: [] };
   const queue = steps.values();
   let failuresInRow = 0;
   const work = async (): Promise<void> => {
     for (const { code, run } of queue) {
       try {
-        const revert = await run();
+        const revert = await run((warning) => outcome.warnings.push([code, warning]));
         outcome.done.push(code);
         if (revert !== undefined) outcome.reverts.push(revert);
         failuresInRow = 0;

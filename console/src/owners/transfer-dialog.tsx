@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
+import { transferWithAliases } from '@shortlink/client/link-aliases.ts';
 import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { LinkExamples } from '../jobs/preview.tsx';
@@ -47,8 +48,9 @@ export function TransferDialog({ links, onStart, onClose, children }: TransferDi
       {!only && <LinkExamples links={links} />}
       {children}
       <p class="muted">
-        Short URLs and history stay the same. Past clicks move to the new owner’s analytics, and leave the reports that
-        the current owner has shared.{!isEditor && ' You can choose yourself or one of your teams.'}
+        Short URLs and history stay the same, and aliases with the same owner move too. Past clicks move to the new
+        owner’s analytics, and leave the reports that the current owner has shared.
+        {!isEditor && ' You can choose yourself or one of your teams.'}
       </p>
       <OwnerPicker label="New owner" owners={owners} allowsOther={isEditor} value={to} onChange={setTo} />
     </Dialog>
@@ -57,8 +59,9 @@ export function TransferDialog({ links, onStart, onClose, children }: TransferDi
 
 /** Fails if someone else has transferred the link since it was shown. */
 function transferStep(code: string, from: string, to: string): Step {
-  const run = async (): Promise<Step | undefined> => {
-    await api.transferLink({ body: { code, creatorId: to, ifCreatorId: from } });
+  const run: Step['run'] = async (warn) => {
+    const { warnings = [] } = await transferWithAliases(api, { code, creatorId: to, ifCreatorId: from });
+    for (const warning of warnings) warn?.(warning);
     return transferStep(code, to, from);
   };
   return { code, run };

@@ -13,6 +13,7 @@ import { api } from '../state/api.ts';
 import { route } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
 import { linkName } from '../text/link-name.ts';
+import { addPrimaryHosts } from '../text/primary-hosts.ts';
 import { Button } from '../ui/button.tsx';
 import { PageHeader } from '../ui/layout.tsx';
 import { Empty } from '../ui/states.tsx';
@@ -24,8 +25,11 @@ export function SharedPage({ token }: { readonly token: string }): VNode {
   const selection = queryOf(chosen);
   const query = useClicks(
     selection,
-    async (period, options) =>
-      api.readSharedReport({ ...period, ...selection, top: topLinksMax, body: { token } }, options),
+    async (period, options) => {
+      const stats = await api.readSharedReport({ ...period, ...selection, top: topLinksMax, body: { token } }, options);
+      addPrimaryHosts(stats.primaryHosts);
+      return stats;
+    },
     { isPublic: true },
   );
   const isGone = query.error instanceof ShortlinkError && query.error.field === 'token';

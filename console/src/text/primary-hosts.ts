@@ -8,6 +8,11 @@ export function setPrimaryHosts(domains: readonly Api.Domain[]): void {
   hosts = new Map(domains.map(({ name, primaryHost }) => [name, primaryHost]));
 }
 
+/** The reader of a shared report cannot list domains, so the report names their hosts. */
+export function addPrimaryHosts(byName: Api.SharedStats['primaryHosts'] = {}): void {
+  hosts = new Map([...hosts, ...Object.entries(byName)]);
+}
+
 export function primaryHostOf(name: string): string {
   return hosts.get(name) ?? name;
 }

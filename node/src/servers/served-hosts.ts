@@ -16,8 +16,8 @@ export class ServedHosts {
     this.#configured = hosts.map((host) => normalizeHost(host.replace(/:\d+$/, '')));
   }
 
-  update(domains: readonly Domain[] = []): void {
-    this.#ofDomains = domains.flatMap(hostsOf);
+  update(domains: readonly Domain[] = [], sharedHosts: readonly string[] = []): void {
+    this.#ofDomains = [...domains.flatMap(hostsOf), ...sharedHosts];
   }
 
   has(text: string): boolean {

@@ -41,7 +41,7 @@ import type {
   ClusterApi,
   ClusterCommand,
   DeclaredDomain,
-  RejectedDomain,
+  SyncedDomains,
   ReshardRequest,
   UploadReport,
 } from '../ports/cluster-api.ts';
@@ -221,11 +221,7 @@ export class GrpcClusterApi implements ClusterApi, RecoveryApi {
     });
   }
 
-  async syncDomains(
-    address: string,
-    declared: readonly DeclaredDomain[],
-    signal: AbortSignal,
-  ): Promise<readonly RejectedDomain[]> {
+  async syncDomains(address: string, declared: readonly DeclaredDomain[], signal: AbortSignal): Promise<SyncedDomains> {
     const domains = declared.map(({ aliases = [], creators = [], reservedCodes = [], ...rest }) => ({
       ...rest,
       aliases: [...aliases],
@@ -233,8 +229,8 @@ export class GrpcClusterApi implements ClusterApi, RecoveryApi {
       reservedCodes: [...reservedCodes],
     }));
     return this.#call(address, signal, async (admin, options) => {
-      const { rejected } = await admin.syncDomains(create(SyncDomainsRequestSchema, { domains }), options);
-      return rejected;
+      const { rejected, warnings } = await admin.syncDomains(create(SyncDomainsRequestSchema, { domains }), options);
+      return { rejected, warnings };
     });
   }
 

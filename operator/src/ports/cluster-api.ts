@@ -181,9 +181,10 @@ export interface DeclaredDomain {
   readonly previewPage?: boolean;
 }
 
-export interface RejectedDomain {
-  readonly name: string;
-  readonly reason: string;
+export interface SyncedDomains {
+  readonly rejected: readonly { readonly name: string; readonly reason: string }[];
+  /** Only the call that changes a domain returns its warnings. */
+  readonly warnings: readonly string[];
 }
 
 export type ReshardRequest =
@@ -213,11 +214,7 @@ export interface ClusterApi {
   takeEpoch(address: string, signal: AbortSignal): Promise<number>;
   command(address: string, command: ClusterCommand, epoch: number, signal: AbortSignal): Promise<void>;
   /** Makes these the managed domains. Other domains keep their settings, and become unmanaged. */
-  syncDomains(
-    address: string,
-    domains: readonly DeclaredDomain[],
-    signal: AbortSignal,
-  ): Promise<readonly RejectedDomain[]>;
+  syncDomains(address: string, domains: readonly DeclaredDomain[], signal: AbortSignal): Promise<SyncedDomains>;
 }
 
 export class ClusterError extends Error {

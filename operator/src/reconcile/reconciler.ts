@@ -74,7 +74,7 @@ export interface ReconcilerOptions extends ImageDefaults {
   readonly clusterApiOf: (cluster: ShortLinkCluster) => ClusterApi;
   /** Publishes an event for a completed or failed step. */
   readonly publishEvent: (cluster: ShortLinkCluster, step: Step, failure: string | undefined) => void;
-  /** Publishes an event about a split, a merge or a backup. */
+  /** Publishes an event about a split, a merge, a backup or a domain. */
   readonly publishClusterEvent: (event: ClusterEvent) => void;
   readonly clock: Clock;
   readonly random: Random;
@@ -164,7 +164,7 @@ export class Reconciler {
     }
     const [{ uploads, backups, listing }, domains] = await Promise.all([
       queryDetails(cluster, clusterApi, view.address, signal),
-      syncDomains(cluster, clusterApi, view, signal),
+      syncDomains(cluster, { clusterApi, publish: this.#options.publishClusterEvent }, view, signal),
     ]);
     const requested = done.step?.action.kind === 'upload' ? due : undefined;
     const status = statusOf({

@@ -32,6 +32,14 @@ it(
   },
 );
 
+it('dropping an alias records one warning event', async () => {
+  const scene = new Scene();
+  scene.nodes.supportedLevel = managedLevel;
+  await apply(scene, { domains: [brand] });
+  expect(await apply(scene, { domains: [{ ...brand, aliases: [] }] })).toEqual(['Healthy', 'Synced']);
+  expect(scene.operator.reported.filter((reason) => reason === 'LinksStranded')).toHaveLength(1);
+});
+
 it.each([
   [managedLevel, brand],
   [domainHostLevel, { ...brand, primaryHost: 'new.example' }],

@@ -7,8 +7,14 @@ import { ClusterError } from '../ports/cluster-api.ts';
 import type { ClusterApi } from '../ports/cluster-api.ts';
 import { KubeError } from '../ports/kube-api.ts';
 import type { ClusterView } from './observe/view-cluster.ts';
+import type { ClusterEvent } from './status/event-table.ts';
 import { verdict } from './status/verdict.ts';
 import type { Verdict } from './status/verdict.ts';
+
+interface Ports {
+  readonly clusterApi: ClusterApi;
+  readonly publish: (event: ClusterEvent) => void;
+}
 
 /** The API server rejects the whole status if the message of a condition exceeds 32,768 characters. */
 const maxReported = 10;
@@ -16,20 +22,20 @@ const maxReported = 10;
 /** Returns the condition `DomainsSynced`, or undefined if the spec declares no domain. */
 export async function syncDomains(
   cluster: ShortLinkCluster,
-  clusterApi: ClusterApi,
+  ports: Ports,
   view: ClusterView,
   signal: AbortSignal,
 ): Promise<Verdict | undefined> {
   // Domains belong to the whole cluster, so only the first region manages them.
   if (cluster.spec.region?.join !== undefined) return undefined;
   // The call is needed even without declared domains, so that removed and restored ones become unmanaged.
-  const result = await attempt(cluster, clusterApi, view, signal);
+  const result = await attempt(cluster, ports, view, signal);
   return (cluster.spec.domains ?? []).length === 0 ? undefined : result;
 }
 
 async function attempt(
   cluster: ShortLinkCluster,
-  clusterApi: ClusterApi,
+  { clusterApi, publish }: Ports,
   { address, state }: ClusterView,
   signal: AbortSignal,
 ): Promise<Verdict> {
@@ -43,7 +49,9 @@ async function attempt(
     return verdict('DomainsSynced', 'LevelTooLow', message);
   }
   try {
-    const rejected = await clusterApi.syncDomains(address, domains, signal);
+    const { rejected, warnings } = await clusterApi.syncDomains(address, domains, signal);
+    for (const note of warnings)
+      publish({ regarding: cluster, type: 'Warning', reason: 'LinksStranded', action: 'SyncDomains', note });
     if (rejected.length === 0)
       return verdict(
         'DomainsSynced',

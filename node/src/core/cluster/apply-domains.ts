@@ -19,6 +19,7 @@ export const domainLevelError = requiresLevel(features.domains);
 interface Directory {
   readonly domains: readonly Domain[];
   readonly retiredHosts: readonly RetiredHost[];
+  readonly sharedHosts: readonly string[];
 }
 
 const commandLevels: Readonly<Record<DomainCommand['type'], LevelRequirement>> = {
@@ -27,6 +28,7 @@ const commandLevels: Readonly<Record<DomainCommand['type'], LevelRequirement>> =
   renameDomain: features.domainHosts,
   forgetDomain: features.domainHosts,
   recordPublicHost: features.domainHosts,
+  recordSharedHost: features.domainHosts,
   releaseHost: features.domainHosts,
 };
 
@@ -38,12 +40,20 @@ export function applyDomainCommand(state: MetaState, map: ClusterMap, command: D
   const requirement = commandLevels[command.type];
   if (levelOf(map) < requirement.level) return rejected(state, requiresLevel(requirement));
   const keepsHosts = levelOf(map) >= domainHostLevel;
-  const before = { domains: map.domains ?? [], retiredHosts: map.retiredHosts ?? [] };
+  const before = {
+    domains: map.domains ?? [],
+    retiredHosts: map.retiredHosts ?? [],
+    sharedHosts: map.sharedHosts ?? [],
+  };
   const after = applyTo(before, command);
   if (typeof after === 'string') return rejected(state, after);
   if (after === before) return unchanged(state, map);
   const retiredHosts = keepsHosts && after.retiredHosts.length > 0 ? after.retiredHosts : undefined;
-  return changed(state, { ...map, domains: after.domains, retiredHosts }, undefined);
+  return changed(
+    state,
+    { ...map, domains: after.domains, retiredHosts, sharedHosts: unlessEmpty(after.sharedHosts) },
+    undefined,
+  );
 }
 
 /** Returns the new directory, or why the command is rejected. */
@@ -65,6 +75,9 @@ function applyTo(directory: Directory, command: DomainCommand): Directory | stri
       if (formerHosts.includes(command.host)) return directory;
       return store(directory, { ...domain, formerHosts: [...formerHosts, command.host] });
     }
+    case 'recordSharedHost':
+      if (directory.sharedHosts.includes(command.host)) return directory;
+      return { ...directory, sharedHosts: [...directory.sharedHosts, command.host] };
     case 'deleteDomain':
       return remove(directory, command.name);
     case 'forgetDomain':
@@ -94,7 +107,7 @@ function renamed(domain: Domain, host: string): Domain {
   return { ...domain, primaryHost: host === name ? undefined : host, formerHosts: unlessEmpty(former) };
 }
 
-function store({ domains, retiredHosts }: Directory, domain: Domain): Directory | string {
+function store({ domains, retiredHosts, sharedHosts }: Directory, domain: Domain): Directory | string {
   const hosts = hostsOf(domain);
   const others = domains.filter(({ name }) => name !== domain.name);
   for (const other of others) {
@@ -113,10 +126,10 @@ function store({ domains, retiredHosts }: Directory, domain: Domain): Directory 
     return `the limit of ${domainLimits.count} domains has been reached; remove one first`;
   if (all.flatMap(({ creators = [], reservedCodes = [] }) => [...creators, ...reservedCodes]).length > restrictionsMax)
     return `all domains together can have at most ${restrictionsMax} creators and reserved codes`;
-  return { domains: all, retiredHosts: retiredHosts.filter(({ host }) => !hosts.includes(host)) };
+  return { domains: all, retiredHosts: retiredHosts.filter(({ host }) => !hosts.includes(host)), sharedHosts };
 }
 
-function releaseAdvice(host: string): string {
+export function releaseAdvice(host: string): string {
   return `; if its short URLs are no longer in use, run: shortlink domain release ${host}`;
 }
 
@@ -127,7 +140,7 @@ function remove(directory: Directory, name: string): Directory | string {
   const retiredHosts = [...directory.retiredHosts, ...retired];
   if (retiredHosts.length > domainLimits.retiredHosts)
     return `the limit of ${domainLimits.retiredHosts} retired hosts has been reached; release some first`;
-  return { domains: directory.domains.filter((one) => one !== domain), retiredHosts };
+  return { ...directory, domains: directory.domains.filter((one) => one !== domain), retiredHosts };
 }
 
 function roleOf({ primaryHost, formerHosts = [] }: Domain, host: string): RetiredHost['role'] {
@@ -137,13 +150,15 @@ function roleOf({ primaryHost, formerHosts = [] }: Domain, host: string): Retire
 
 function release(directory: Directory, host: string): Directory | string {
   const domain = findDomain(directory.domains, host);
-  if (domain === undefined)
+  const without = (hosts: readonly string[] = []): readonly string[] => hosts.filter((one) => one !== host);
+  if (directory.retiredHosts.some((one) => one.host === host))
     return { ...directory, retiredHosts: directory.retiredHosts.filter((one) => one.host !== host) };
+  const unshared = { ...directory, sharedHosts: without(directory.sharedHosts) };
+  if (domain === undefined) return unshared;
   if (host === domain.name) return `${host} is the name of a domain, and is reserved until that domain is removed`;
   if (roleOf(domain, host) !== 'former')
     return `the domain ${domain.name} still uses ${host}; rename the domain or change its aliases instead`;
-  const without = (hosts: readonly string[] = []): readonly string[] => hosts.filter((one) => one !== host);
-  return store(directory, {
+  return store(domain.name === defaultDomain ? unshared : directory, {
     ...domain,
     aliases: without(domain.aliases),
     formerHosts: unlessEmpty(without(domain.formerHosts)),

@@ -208,6 +208,11 @@ export interface ClusterMap {
   /** Sorted by name. Undefined until a domain is configured. */
   readonly domains?: readonly Domain[] | undefined;
   readonly retiredHosts?: readonly RetiredHost[] | undefined;
+  /**
+   * The hosts of current and former public URLs with a port or a path. They also serve other content, so unlike the
+   * hosts of a domain, they are valid destinations.
+   */
+  readonly sharedHosts?: readonly string[] | undefined;
   /** Oldest first. Undefined while there are none. */
   readonly bans?: readonly Ban[] | undefined;
   /** Requires `clockLevel`. */

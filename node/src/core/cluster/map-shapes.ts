@@ -121,6 +121,7 @@ export const isClusterMap: Shape<ClusterMap> = hasFields<ClusterMap>({
   meta: isListOf(isReplica),
   caches: isOptional(isListOf(isCache)),
   domains: isOptional(isListOf(isDomain)),
+  sharedHosts: isOptional(isListOf(isText)),
   retiredHosts: isOptional(isListOf(isRetiredHost)),
   bans: isOptional(isListOf(isBan)),
   deniedTokens: isOptional(
@@ -201,6 +202,7 @@ const isMutation = isVariant<'type', MetaMutation>('type', {
   deleteDomain: hasFields<FieldsOf<'deleteDomain'>>({ name: isText }),
   renameDomain: hasFields<FieldsOf<'renameDomain'>>({ name: isText, primaryHost: isText }),
   forgetDomain: hasFields<FieldsOf<'forgetDomain'>>({ name: isText }),
+  recordSharedHost: hasFields<FieldsOf<'recordSharedHost'>>({ host: isText }),
   recordPublicHost: hasFields<FieldsOf<'recordPublicHost'>>({ host: isText }),
   releaseHost: hasFields<FieldsOf<'releaseHost'>>({ host: isText }),
   planSuccession: hasFields<FieldsOf<'planSuccession'>>({

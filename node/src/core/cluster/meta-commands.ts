@@ -36,6 +36,7 @@ export type DomainCommand =
   /** Releases all retired hosts of a removed domain. */
   | { readonly type: 'forgetDomain'; readonly name: string }
   | { readonly type: 'recordPublicHost'; readonly host: string }
+  | { readonly type: 'recordSharedHost'; readonly host: string }
   | { readonly type: 'releaseHost'; readonly host: string };
 
 export interface BanCommand {

@@ -118,6 +118,16 @@ describe('managed domains', () => {
     expect(await stored()).toEqual(expected);
   });
 
+  it('report once how many links a dropped alias strands', async () => {
+    const { sync, client, links } = await start();
+    await sync(untidy);
+    await links.create({ url: 'https://example.com/', code: `menu@${name}` }, call);
+    const request = create(method.syncDomains.input, { domains: [{ name }] });
+    const warnings = async () => (await client.syncDomains(request, asAdmin)).warnings;
+    expect(await warnings()).toEqual([expect.stringMatching(/^1 link .* www\.b\.example/)]);
+    expect(await warnings()).toEqual([]);
+  });
+
   it('stay in place when they are no longer declared, and other domains are left alone', async () => {
     const { sync, stored, domains } = await start();
     const manual = await domains.put({ name: 'manual.example', aliases: [] }, call);

@@ -48,8 +48,12 @@ export function managedHandlers(
       return create(RevokeKeyResponseSchema);
     }),
     syncDomains: describedUnary(context, method.syncDomains, async (request, options, describeChange) => {
-      const rejected = await domains.sync(request.domains, (domain) => describeDomain(describeChange, domain), options);
-      return create(SyncDomainsResponseSchema, { rejected: [...rejected] });
+      const { rejected, warnings } = await domains.sync(
+        request.domains,
+        (domain) => describeDomain(describeChange, domain),
+        options,
+      );
+      return create(SyncDomainsResponseSchema, { rejected: [...rejected], warnings: [...warnings] });
     }),
   };
 }

@@ -152,7 +152,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...presetHandlers(services.presets, services.teams),
     ...searchHandlers(services.search, services.clicks, shortUrls),
     ...clickHandlers(services.clicks, localUrls),
-    ...sharedReportHandlers(services),
+    ...sharedReportHandlers(services, shortUrls),
     ...keyHandlers(services.kv),
     ...cacheHandlers(services.caches),
     ...changeHandlers(services.changes, shortUrls),

@@ -4,14 +4,13 @@ import { defaultDomain, findDomain, hostsOf } from '@shortlink/common/domains.ts
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
 import { banLevel, domainHostLevel, redirectSettingLevel } from '@shortlink/common/levels.ts';
-import { counted } from '@shortlink/common/plural.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
 import type { DomainCommand } from '../../core/cluster/meta-commands.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
 import { hostMatcher } from '../bans/domain-destinations.ts';
 import type { DestinationPolicy } from '../links/fields/allowed-urls.ts';
-import { checkHost, readDomains } from '../links/fields/link-domains.ts';
+import { checkHost } from '../links/fields/link-domains.ts';
 import { changeMap, readMap } from '../shared/call-admin.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
@@ -19,6 +18,7 @@ import { requireLevel } from '../shared/require-level.ts';
 import { checkDomain, checkNotOwnHosts, checkPrimaryHost, placeholderWarnings } from './check-domain.ts';
 import { usageOf } from './domain-links.ts';
 import type { DomainDependencies, DomainUsage } from './domain-links.ts';
+import { checkNotShared, hostWarnings } from './host-changes.ts';
 import { captorOf, ownerOf, publicHostOf, recordedHostOf } from './public-url.ts';
 import type { DomainMap } from './public-url.ts';
 import { ShortUrls } from './short-urls.ts';
@@ -57,12 +57,12 @@ export class DomainService {
 
   /** The default domain comes first. */
   async list(options: CallOptions): Promise<DomainMap & { readonly domains: readonly Domain[] }> {
-    const { domains = [], retiredHosts } = await readMap(this.#shards, options);
+    const { domains = [], retiredHosts, sharedHosts } = await readMap(this.#shards, options);
     const stored = domains.find(({ name }) => name === defaultDomain) ?? { name: defaultDomain, aliases: [] };
     const current = stored.primaryHost ?? recordedHostOf(this.#publicUrl);
     const former = stored.formerHosts?.filter((host) => host !== current) ?? [];
     const first = { ...stored, formerHosts: former.length === 0 ? undefined : former };
-    return { domains: [first, ...domains.filter((one) => one !== stored)], retiredHosts };
+    return { domains: [first, ...domains.filter((one) => one !== stored)], retiredHosts, sharedHosts };
   }
 
   /** Also counts the links of a removed domain. */
@@ -83,13 +83,15 @@ export class DomainService {
     if (isRestricted) await requireLevel(this.#dependencies, features.domainRestrictions, options);
     const isStorable = isRestricted || levelOf(this.#shards.map()) >= banLevel;
     const stored = isStorable ? domain : { ...domain, creators: undefined, reservedCodes: undefined };
-    const before = findDomain((await this.list(options)).domains, domain.name);
-    await this.#write(stored, options);
+    const before = await this.list(options);
+    await this.#write(stored, before, options);
     const map = await this.list(options);
     const after = findDomain(map.domains, domain.name) ?? stored;
-    const lostHosts =
-      before === undefined ? retirementWarnings(map, after) : await this.#aliasWarnings(before, after, options);
-    const warnings = [...placeholderWarnings(given), ...lostHosts];
+    const warnings = [
+      ...placeholderWarnings(given),
+      ...(findDomain(before.domains, domain.name) === undefined ? retirementWarnings(map, after) : []),
+      ...(await this.#hostWarnings(domain.name, before, map, options)),
+    ];
     return warnings.length === 0 ? after : { ...after, warnings };
   }
 
@@ -99,6 +101,7 @@ export class DomainService {
     const { name, rootUrl, notFoundUrl } = await this.#find(given, options);
     const wanted = checkPrimaryHost(host, name);
     checkNotOwnHosts(name, [wanted], this.#destinations);
+    checkNotShared(name, [wanted], await this.list(options));
     const primaryHost = this.#storedHost(name, wanted);
     const loop = [rootUrl, notFoundUrl].find(hostMatcher([primaryHost]));
     if (loop !== undefined)
@@ -125,13 +128,16 @@ export class DomainService {
     return links;
   }
 
-  /** Lets a former or retired host serve other links. */
+  /** Lets a former, retired or shared host serve other links. */
   async release(given: string, options: WriteOptions): Promise<ReleasedHost> {
     const host = checkHost(given, 'host');
     await requireLevel(this.#dependencies, features.domainHosts, options);
-    const domain = ownerOf(host, await readMap(this.#shards, options));
+    const map = await readMap(this.#shards, options);
+    const domain = ownerOf(host, map) ?? (map.sharedHosts?.includes(host) === true ? defaultDomain : undefined);
     if (domain === undefined) return { host };
-    if (domain === defaultDomain && host === recordedHostOf(this.#publicUrl))
+    // A former host can be released while the public URL only shares it.
+    const inUse = ownerOf(host, map) === undefined ? publicHostOf(this.#publicUrl) : recordedHostOf(this.#publicUrl);
+    if (domain === defaultDomain && host === inUse)
       throw new ServiceError('conflict', `${host} is the host of links.publicUrl; change that option first`);
     await this.#change({ type: 'releaseHost', host }, options);
     return { host, domain, links: (await usageOf(this.#dependencies, domain, options)).links };
@@ -142,15 +148,21 @@ export class DomainService {
     declared: readonly Domain[],
     onWrite: (domain: Domain) => void,
     options: WriteOptions,
-  ): Promise<readonly RejectedDomain[]> {
+  ): Promise<{ readonly rejected: readonly RejectedDomain[]; readonly warnings: readonly string[] }> {
     await requireLevel(this.#dependencies, features.managedDomains, options);
-    return syncDomains(declared, await readDomains(this.#shards, options), {
+    const before = await readMap(this.#shards, options);
+    const written: string[] = [];
+    const rejected = await syncDomains(declared, before.domains ?? [], {
       check: (domain) => this.#check(domain),
       write: async (domain) => {
-        await this.#write(domain, options);
+        await this.#write(domain, before, options);
+        written.push(domain.name);
         onWrite(domain);
       },
     });
+    const after = written.length === 0 ? before : await readMap(this.#shards, options);
+    const warnings = await Promise.all(written.map(async (name) => this.#hostWarnings(name, before, after, options)));
+    return { rejected, warnings: warnings.flat() };
   }
 
   /** Finds a domain by its name or any of its hosts. */
@@ -174,18 +186,20 @@ export class DomainService {
     return isPublic && captorOf(this.#publicUrl, currentMap(this.#shards)) === undefined ? name : host;
   }
 
-  async #aliasWarnings(before: Domain, after: Domain, options: CallOptions): Promise<readonly string[]> {
-    const dropped = before.aliases.filter((host) => !hostsOf(after).includes(host));
-    if (dropped.length === 0 || after.name === defaultDomain) return [];
-    const { links } = await usageOf(this.#dependencies, after.name, options);
-    if (links === 0) return [];
-    const subject = links === undefined ? 'all links' : counted(links, 'link');
-    return [
-      `${subject} of this domain stopped resolving on ${dropped.join(', ')}, where visitors now reach the default domain`,
-    ];
+  async #hostWarnings(
+    name: string,
+    before: DomainMap,
+    after: DomainMap,
+    options: CallOptions,
+  ): Promise<readonly string[]> {
+    const countLinks = async (domain: string) => (await usageOf(this.#dependencies, domain, options)).links;
+    return hostWarnings(name, { before, after, publicHost: publicHostOf(this.#publicUrl), countLinks });
   }
 
-  async #write(domain: Domain, options: WriteOptions): Promise<void> {
+  async #write(domain: Domain, map: DomainMap, options: WriteOptions): Promise<void> {
+    // A domain may share the host of the current public URL, which causes a warning instead.
+    const hosts = hostsOf(domain).filter((host) => host !== publicHostOf(this.#publicUrl));
+    checkNotShared(domain.name, hosts, map);
     if (domain.primaryHost !== undefined) await requireLevel(this.#dependencies, features.domainHosts, options);
     await this.#change({ type: 'putDomain', domain }, options);
   }

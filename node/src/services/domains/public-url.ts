@@ -14,7 +14,7 @@ import { normalizeHost } from '../links/fields/link-codes.ts';
 import { changeMap } from '../shared/call-admin.ts';
 import type { JobTools } from '../shared/leader-jobs.ts';
 
-export type DomainMap = Pick<ClusterMap, 'domains' | 'retiredHosts'>;
+export type DomainMap = Pick<ClusterMap, 'domains' | 'retiredHosts' | 'sharedHosts'>;
 
 const recordIntervalMs = 2000;
 const recordTimeoutMs = 10_000;
@@ -35,6 +35,8 @@ export function ownerOf(host: string, { domains, retiredHosts }: DomainMap): str
 
 /** Returns the name of the domain that receives the requests for the public URL instead of the default domain. */
 export function captorOf(publicUrl: string, map: DomainMap): string | undefined {
+  // A proxy that removes a path may also replace the host, so such a URL can share its host with a domain.
+  if (URL.parse(publicUrl)?.pathname !== '/') return undefined;
   const host = publicHostOf(publicUrl);
   const owner = host && ownerOf(host, map);
   return owner === defaultDomain ? undefined : owner;
@@ -50,12 +52,15 @@ export function captureProblem(publicUrl: string, map: DomainMap = {}): string |
 /** Sends no request unless the host is missing from the map, and can be added. @throws ServiceError */
 export async function recordPublicHost(shards: Shards, publicUrl: string, options: CallOptions): Promise<void> {
   const map = shards.map();
-  const host = recordedHostOf(publicUrl);
+  const host = publicHostOf(publicUrl);
   if (map === undefined || host === undefined || levelOf(map) < domainHostLevel) return;
-  const { primaryHost, formerHosts = [] } = findDomain(map.domains, defaultDomain) ?? {};
-  if (host === primaryHost || formerHosts.includes(host)) return;
-  if (formerHosts.length >= domainLimits.formerHosts || captorOf(publicUrl, map) !== undefined) return;
-  await changeMap(shards, { type: 'changeDomains', command: { type: 'recordPublicHost', host } }, options);
+  const isShared = recordedHostOf(publicUrl) === undefined;
+  const { primaryHost, formerHosts } = findDomain(map.domains, defaultDomain) ?? {};
+  const recorded = (isShared ? map.sharedHosts : formerHosts) ?? [];
+  if (host === primaryHost || recorded.includes(host)) return;
+  if (recorded.length >= domainLimits.formerHosts || captorOf(publicUrl, map) !== undefined) return;
+  const type = isShared ? 'recordSharedHost' : 'recordPublicHost';
+  await changeMap(shards, { type: 'changeDomains', command: { type, host } }, options);
 }
 
 /** Keeps checking, because the feature level can rise and a captured host can be released at any time. */
@@ -74,7 +79,7 @@ export function startPublicHostRecorder(
     }
     if (!isStopped) cancel = timers.after(recordIntervalMs, () => void round());
   };
-  if (recordedHostOf(publicUrl) !== undefined) void round();
+  if (publicHostOf(publicUrl) !== undefined) void round();
   return {
     stop: () => {
       isStopped = true;

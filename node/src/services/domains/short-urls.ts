@@ -57,9 +57,7 @@ export class ShortUrls {
   baseIn(map: DomainMap): string {
     const { primaryHost, formerHosts = [] } = map.domains?.find(({ name }) => name === defaultDomain) ?? {};
     if (primaryHost !== undefined) return `https://${primaryHost}`;
-    // A proxy that removes a path may also replace the host, so such a URL can work despite a captor.
-    const hasPath = URL.parse(this.#configured)?.pathname !== '/';
-    if (hasPath || captorOf(this.#configured, map) === undefined) return this.#configured;
+    if (captorOf(this.#configured, map) === undefined) return this.#configured;
     return formerHosts.length === 0 ? this.#fallback : `https://${formerHosts.at(-1)}`;
   }
 

@@ -83,6 +83,33 @@ test('a public URL is captured until its host is released', async () => {
   expect(problem()).toBeUndefined();
 });
 
+test('a domain can share the host of a public URL with a path, with a warning but no health problem', async () => {
+  const publicUrl = 'https://go.example/s';
+  const { run, shards } = await start({ publicUrl });
+  expect((await run('link create https://go.example/about')).exitCode).toBe(0);
+  expect((await run('domain add go.example')).err).toMatch(/2 links .* replaces the Host header/);
+  expect(captureProblem(publicUrl, shards.map())).toBeUndefined();
+  expect(captureProblem('https://go.example:8443', shards.map())).toContain('the domain go.example');
+  expect((await run('link get menu')).out).toContain(`${publicUrl}/menu`);
+});
+
+test.each(['https://go.example/s', 'https://go.example:8443'])(
+  'the host of the former public URL %s stays reserved and keeps its certificate until it is released',
+  async (publicUrl) => {
+    const { run, shards } = await start({ publicUrl });
+    expect((await run('domain release go.example')).err).toContain('change that option first');
+    const { cli, hasCertificate, close } = await startSite(shards, 'https://new.example');
+    onTestFinished(async () => void (await close()));
+    for (const change of ['add', 'rename a.example', 'update a.example --alias'])
+      expect((await cli('domain', ...change.split(' '), 'go.example')).err).toContain('domain release go.example');
+    expect(hasCertificate('https://go.example')).toBe(true);
+    expect((await cli('link', 'create', 'https://go.example/about')).exitCode).toBe(0);
+    expect((await cli('domain', 'release', 'go.example')).err).toContain('2 links');
+    expect(hasCertificate('https://go.example')).toBe(false);
+    expect((await cli('domain', 'add', 'go.example')).exitCode).toBe(0);
+  },
+);
+
 test('below feature level 9, the cluster map has only what release 0.7 stores', async () => {
   const { run, shards, request } = await start({ level: domainHostLevel - 1 });
   expect((await run('domain rename default b.example')).err).toContain('feature level 9');

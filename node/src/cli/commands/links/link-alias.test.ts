@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { expect, test } from 'vitest';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { expect, test, vi } from 'vitest';
 import { adminToken } from '../../../servers/testing/api-fixture.ts';
 import { start } from '../../testing/import-fixture.ts';
 
@@ -54,12 +55,46 @@ test('an exported alias whose target is not in the file does not lead to an unre
   expect(await other.report('code,url\na,alias-of:menu')).toMatchObject({ created: 1 });
 });
 
-test('a transfer names the aliases that another owner can still change', async () => {
-  const { cli } = await start(adminToken);
-  await cli('link', 'create', url, '--code=menu', '--creator-id=ann');
-  await cli('link', 'alias', 'menu', 'mneu');
-  expect((await cli('link', 'transfer', 'menu', '--to=bob')).err).toContain('the alias mneu still belongs to ann');
-  expect((await cli('link', 'transfer', 'menu', '--to=ann')).err).not.toContain('alias');
+/** Creates `menu` and its aliases, which all belong to ann. */
+async function startWithAliases(...codes: string[]) {
+  const api = await start(adminToken);
+  await api.cli('link', 'create', url, '--code=menu', '--creator-id=ann');
+  for (const code of codes) await api.cli('link', 'alias', 'menu', code);
+  return api;
+}
+
+test('a transfer moves the aliases of the same owner, and names the others', async () => {
+  const { cli, get } = await startWithAliases('mneu', 'foreign', 'blocked', 'deleted');
+  await cli('link', 'transfer', 'foreign', '--to=kim');
+  await cli('link', 'block', 'blocked');
+  await cli('link', 'delete', 'deleted');
+  const { err } = await cli('link', 'transfer', 'menu', '--to=bob');
+  expect(err.match(/\w+ still belongs to \w+/g)?.toSorted()).toEqual([
+    'blocked still belongs to ann',
+    'deleted still belongs to ann',
+    'foreign still belongs to kim',
+  ]);
+  expect((await get('mneu')).body).toMatchObject({ creatorId: 'bob' });
+  expect((await get('foreign')).body).toMatchObject({ creatorId: 'kim' });
+});
+
+test('a selection can transfer an alias that has already moved with its target', async () => {
+  const { request } = await startWithAliases('mneu');
+  const transfer = async (code: string, creatorId: string) => {
+    const body = { code, creatorId, ifCreatorId: 'ann', withAliases: true };
+    return (await request('POST', '/api/v1/links:transfer', { token: adminToken, body })).status;
+  };
+  expect(await transfer('menu', 'bob')).toBe(200);
+  expect(await transfer('mneu', 'kim')).toBe(404);
+  expect(await transfer('mneu', 'bob')).toBe(200);
+});
+
+test('a transfer succeeds with a warning if search is unavailable', async () => {
+  const { cli, search } = await startWithAliases('mneu');
+  vi.spyOn(search, 'links').mockRejectedValue(new ServiceError('unavailable', 'no index'));
+  const { exitCode, err } = await cli('link', 'transfer', 'menu', '--to=bob');
+  expect(exitCode).toBe(0);
+  expect(err).toContain('may still belong to the former owner: no index');
 });
 
 test('an alias does not belong to the ShortLink resource that manages its target', async () => {

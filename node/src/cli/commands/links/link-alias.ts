@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Gives a link further codes (`shortlink link alias`).
-import type { Link, Methods } from '@shortlink/client/api.gen.ts';
 import { addAlias, listAliases } from '@shortlink/client/link-aliases.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
@@ -44,13 +43,3 @@ export const linkAlias = command({
     );
   },
 });
-
-/** Names the aliases that the link's owner does not control. Returns none if search is unavailable. */
-export async function foreignAliasWarnings(client: Methods, link: Link): Promise<readonly string[]> {
-  const found = await listAliases(client, link.code).catch(() => undefined);
-  return (found?.links ?? [])
-    .filter(({ creatorId }) => creatorId !== link.creatorId)
-    .map(
-      ({ code, creatorId }) => `the alias ${code} still belongs to ${creatorId}, who can change it; transfer it too`,
-    );
-}

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Transfers, blocks and unblocks links (`shortlink link transfer|block|unblock`).
+import { transferWithAliases } from '@shortlink/client/link-aliases.ts';
 import type { TransferPreview } from '@shortlink/client/transfer-links.ts';
 import { previewTransfer, transferLinks } from '@shortlink/client/transfer-links.ts';
 import { command } from '@shortlink/common/cli/command.ts';
@@ -15,7 +16,6 @@ import { ownerNames } from '../../output/owner-names.ts';
 import { exampleLines, showPreview } from '../../output/preview.ts';
 import { printResult } from '../../output/print-result.ts';
 import { printWarnings } from '../../output/print-warnings.ts';
-import { foreignAliasWarnings } from './link-alias.ts';
 import { mutationFlags } from './link.ts';
 
 const ownerFlag = { kind: 'string', verbatim: true, unit: 'ID' } as const;
@@ -48,9 +48,9 @@ export const linkTransfer = command({
     const toName = (await ownerNames(client, [to]))(to);
     await checkOwners(apiOf(flags), io, [to]);
     if (code !== undefined) {
-      const link = await client.transferLink({ body: { code, creatorId: to } });
+      const link = await transferWithAliases(client, { code, creatorId: to });
       printResult(io, flags.output, link, () => `transferred ${link.code} to ${toName}`);
-      printWarnings(io, { warnings: await foreignAliasWarnings(client, link) });
+      printWarnings(io, link);
       return;
     }
     const given = flags.from ?? '';

@@ -28,7 +28,7 @@ export async function startSite(shards: FakeShards, publicUrl: string) {
   const hosts = new ServedHosts(config.links);
   const listeners = [
     (map: ClusterMap) => table.update(map.domains, map.retiredHosts),
-    (map: ClusterMap) => hosts.update(map.domains),
+    (map: ClusterMap) => hosts.update(map.domains, map.sharedHosts),
   ];
   const policy = linkPolicy(config, shards, (listener) => listeners.push(listener));
   const services = servicesOver(fakeDependencies(shards));

@@ -46,6 +46,18 @@ test('a report of all links covers only the current links of its owner', async (
   expect(await statusOf(admin.readSharedReport({ codes: ['foreign'], body: { token: report.token } }))).toBe(404);
 });
 
+test('a report has the current hosts of its own domains, and of no others', async () => {
+  const { admin, addLink, browser } = await start();
+  for (const domain of ['a.example', 'b.example'])
+    await admin.putDomain({ domain, body: { primaryHost: `new-${domain}` } });
+  await addLink('menu@a.example', team, 1);
+  for (const subject of [{ code: 'menu@a.example' }, { allLinks: true, creatorId: team }]) {
+    const { token } = await share(admin, subject);
+    const { primaryHosts } = await browser().readSharedReport({ top: 10, body: { token } });
+    expect(primaryHosts).toEqual({ 'a.example': 'new-a.example' });
+  }
+});
+
 test('sharing all links takes an explicit request for an owner whose links the caller may change', async () => {
   const { admin, keyOf } = await start();
   await expect(share(admin, { creatorId: team })).rejects.toThrow('specify a code');

@@ -7,11 +7,13 @@ import { sharedStats, sharingPermissions } from '@shortlink/api/resources/shared
 import type { sharedReport, sharedReportOperations } from '@shortlink/api/resources/shared-reports.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { defined } from '@shortlink/common/assert.ts';
+import { splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { teamNameOf } from '@shortlink/common/team-names.ts';
 import type { Teams } from '../../../services/access/teams.ts';
 import type { Users } from '../../../services/access/users.ts';
 import { withStoredNames } from '../../../services/clicks/query/filter-values.ts';
+import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import { noReport } from '../../../services/shared-reports/shared-reports.ts';
 import type { SharedReports } from '../../../services/shared-reports/shared-reports.ts';
 import type { Report, StoredReport } from '../../../services/shared-reports/storage/report-records.ts';
@@ -39,7 +41,10 @@ interface Services {
 type ReportJson = Json<typeof sharedReport>;
 type State = Pick<ReportJson, 'status' | 'signInBy' | 'needsSignIn'>;
 
-export function sharedReportHandlers(services: Services): Handlers<typeof sharedReportOperations> {
+export function sharedReportHandlers(
+  services: Services,
+  shortUrls: ShortUrls,
+): Handlers<typeof sharedReportOperations> {
   const { sharedReports: reports, authenticator, apiUrl, brand } = services;
   const stateOf = async (report: Report, { options }: Context): Promise<State> => {
     const state = await issuerState(services, report);
@@ -87,9 +92,12 @@ export function sharedReportHandlers(services: Services): Handlers<typeof shared
       if ((code !== undefined && link === undefined) || (await issuerState(services, report)).status !== 'active')
         throw noReport();
       const stats = await reports.stats(report, await withStoredNames(query, options), options);
+      const json = statsJson(stats);
+      const codes = [code, ...(query.codes ?? []), ...(json.topLinks ?? []).map((one) => one.code)];
       // Parsing drops the fields that the schema does not list.
       return sharedStats.parse({
-        ...statsJson(stats),
+        ...json,
+        primaryHosts: primaryHostsOf(codes, shortUrls),
         omittedLinks: stats.coverage.overLimit?.links || undefined,
         hidesTotals: stats.hidesTotals,
         code,
@@ -102,6 +110,16 @@ export function sharedReportHandlers(services: Services): Handlers<typeof shared
       });
     }),
   };
+}
+
+/** Omits the domains of other links, because the report is public. */
+function primaryHostsOf(
+  codes: readonly (string | undefined)[],
+  { primaryHosts }: ShortUrls,
+): Record<string, string> | undefined {
+  const names = new Set(codes.map((code) => code && splitCode(code).domain));
+  const hosts = [...primaryHosts].filter(([name]) => names.has(name));
+  return hosts.length === 0 ? undefined : Object.fromEntries(hosts);
 }
 
 /** @throws ServiceError if the caller cannot be the issuer of a report */

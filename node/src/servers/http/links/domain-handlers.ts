@@ -16,6 +16,7 @@ export function domainHandlers(domains: DomainService, shortUrls: ShortUrls): Ha
       return {
         domains: map.domains.map((domain) => ({ ...domain, ...hidden })),
         retiredHosts: map.retiredHosts?.map(({ host, domain }) => ({ host, domain })),
+        sharedHosts: map.sharedHosts,
         ...defaultAddressOf(shortUrls.baseIn(map)),
       };
     },

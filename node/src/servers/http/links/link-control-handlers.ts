@@ -6,6 +6,8 @@ import { teamNameOf } from '@shortlink/common/team-names.ts';
 import type { Teams } from '../../../services/access/teams.ts';
 import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import type { LinksService } from '../../../services/links/links.ts';
+import { transferWithAliases } from '../../../services/owners/transfer-with-aliases.ts';
+import type { SearchService } from '../../../services/search/search.ts';
 import { asServiceError, foreignLink, notFound } from '../../../services/shared/result-errors.ts';
 import type { Principal } from '../../auth/principals.ts';
 import { memberOf } from '../../auth/team-principals.ts';
@@ -13,20 +15,25 @@ import type { Handlers, RequestOptions } from '../request/handler.ts';
 import { linkJson } from './link-json.ts';
 
 export function linkControlHandlers(
-  { links, teams }: { readonly links: LinksService; readonly teams: Teams },
+  { links, search, teams }: { readonly links: LinksService; readonly search: SearchService; readonly teams: Teams },
   shortUrls: ShortUrls,
 ): Handlers<typeof linkControlOperations> {
   return {
-    transferLink: async ({ body: { code, creatorId, ifCreatorId } }, { options, principal }) => {
-      if (principal?.writeOwner === undefined)
-        return linkJson(await links.transfer(code, creatorId, { ...options, ifCreator: ifCreatorId }), shortUrls);
+    transferLink: async ({ body: { code, creatorId, ifCreatorId, withAliases } }, { options, principal }) => {
+      const transferFrom = async (ifCreator: string | undefined) => {
+        const guarded = { ...options, ifCreator };
+        if (withAliases !== true) return linkJson(await links.transfer(code, creatorId, guarded), shortUrls);
+        const { link, warnings } = await transferWithAliases({ links, search }, code, creatorId, guarded);
+        return { ...linkJson(link, shortUrls), warnings: warnings.length === 0 ? undefined : warnings };
+      };
+      if (principal?.writeOwner === undefined) return transferFrom(ifCreatorId);
       if (!(await mayActAs(teams, principal, creatorId)))
         throw new ServiceError('forbidden', 'you can transfer links only to yourself and your teams');
       // The link may belong to any of the caller's identities. The command checks that its owner is still the same.
       const owner = ifCreatorId ?? (await ownerOf(links, code, options));
       if (owner === undefined) throw notFound();
       if (!(await mayActAs(teams, principal, owner))) throw principal.owner === undefined ? foreignLink() : notFound();
-      return linkJson(await links.transfer(code, creatorId, { ...options, ifCreator: owner }), shortUrls);
+      return transferFrom(owner);
     },
     blockLink: async ({ body: { code } }, { options }) => {
       await links.setBlocked(code, true, options);

@@ -9,7 +9,7 @@ import { currentMap } from '../../shared/find-shard.ts';
 import { normalizeHost } from './link-codes.ts';
 
 /** Returns the current domains with a linearizable read, because this node's map may be stale. */
-export async function readDomains(shards: Shards, options: CallOptions): Promise<readonly Domain[]> {
+async function readDomains(shards: Shards, options: CallOptions): Promise<readonly Domain[]> {
   return (await readMap(shards, options)).domains ?? [];
 }
 

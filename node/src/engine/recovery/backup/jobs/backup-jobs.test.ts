@@ -70,6 +70,7 @@ describe('a backup (M-I10)', () => {
     const removed = { name: 'old.example', aliases: [], primaryHost: 'new.example' };
     await during(chunks, member.driver.propose({ type: 'putDomain', domain: removed }));
     await during(chunks, member.driver.propose({ type: 'deleteDomain', name: removed.name }));
+    await during(chunks, member.driver.propose({ type: 'recordSharedHost', host: 'www.example' }));
     await during(chunks, member.driver.propose({ type: 'denyTokens', ids: [id], nowMs }));
     await chunks.until(
       'the new cluster map is published',
@@ -80,7 +81,7 @@ describe('a backup (M-I10)', () => {
     const { restored } = await restoreInto(bucket, chunks.cluster.nowMs, { backup: 'first' });
     const { map, nodeId } = engineAt(restored.cluster, 0).volume;
     expect(map).toMatchObject({ caches: [{ ...cache, owner: nodeId }], deniedTokens: [{ ids: [id] }] });
-    expect(map).toMatchObject({ bans: [ban], domains: [domain] });
+    expect(map).toMatchObject({ bans: [ban], domains: [domain], sharedHosts: ['www.example'] });
     expect(map?.retiredHosts).toMatchObject([{ host: 'new.example', role: 'primary' }, { host: 'old.example' }]);
     expect(isClusterMap(map)).toBe(true);
   });

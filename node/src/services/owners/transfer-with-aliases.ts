@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+// Transfers a link together with its aliases, which the former owner could otherwise point elsewhere. Aliases are on
+// other shards, so each moves separately, and a failure becomes a warning.
+import { defaultDomain, splitCode } from '@shortlink/common/domains.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { aliasUrl, isAliasUrl } from '@shortlink/common/link-aliases.ts';
+import { linkStatuses } from '@shortlink/common/link-status.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
+import type { LinksService } from '../links/links.ts';
+import type { TransferOptions } from '../links/write/transfer-link.ts';
+import type { SearchOptions, SearchService } from '../search/search.ts';
+import { asServiceError } from '../shared/result-errors.ts';
+
+interface Services {
+  readonly links: Pick<LinksService, 'transfer' | 'getWithExpired'>;
+  readonly search: Pick<SearchService, 'links'>;
+}
+
+const aliasesMax = 100;
+
+/** @throws ServiceError if the link itself was not transferred */
+export async function transferWithAliases(
+  services: Services,
+  code: string,
+  to: string,
+  options: TransferOptions,
+): Promise<{ readonly link: Link; readonly warnings: readonly string[] }> {
+  const { deadlineMs, actor, ifCreator } = options;
+  const before = ifCreator === undefined ? await currentLink(services, code, options) : undefined;
+  const link = await transfer(services, code, to, options);
+  if (isAliasUrl(link.url)) return { link, warnings: [] };
+  // A retry returns the stored result, although the link may have had other owners since.
+  const from = before !== undefined && before.revision < link.revision ? before.creatorId : ifCreator;
+  const { aliases, warnings } = await findAliases(services, link.code, { deadlineMs, ifCreator: actor?.owner && from });
+  const move = async (alias: Link): Promise<readonly string[]> => {
+    const warning = `the alias ${alias.code} still belongs to ${alias.creatorId}`;
+    if (alias.creatorId !== from) return [`${warning}, who can change it`];
+    try {
+      await transfer(services, alias.code, to, {
+        ...options,
+        idempotencyKey: undefined,
+        ifRevision: undefined,
+        ifCreator: from,
+      });
+      return [];
+    } catch (error) {
+      return [`${warning}: ${asServiceError(error).message}`];
+    }
+  };
+  const remaining = await Promise.all(aliases.filter(({ creatorId }) => creatorId !== to).map(move));
+  return { link, warnings: [...remaining.flat(), ...warnings] };
+}
+
+/** A selection may contain both an alias and its target, so it is not an error if the alias has already moved. */
+async function transfer(services: Services, code: string, to: string, options: TransferOptions): Promise<Link> {
+  try {
+    return await services.links.transfer(code, to, options);
+  } catch (error) {
+    if (asServiceError(error).kind !== 'notFound') throw error;
+    const link = await currentLink(services, code, options);
+    if (link?.creatorId === to && isAliasUrl(link.url)) return link;
+    throw error;
+  }
+}
+
+/** Returns undefined if the link cannot be read, so that the caller receives the error of the transfer instead. */
+async function currentLink(
+  { links }: Services,
+  code: string,
+  { deadlineMs }: TransferOptions,
+): Promise<Link | undefined> {
+  try {
+    return (await links.getWithExpired(code, { deadlineMs, consistency: 'linearizable' })).link;
+  } catch (error) {
+    if (error instanceof ServiceError) return undefined;
+    throw error;
+  }
+}
+
+/** Includes deleted aliases, which their owner can restore. */
+async function findAliases(
+  { search }: Services,
+  code: string,
+  options: SearchOptions,
+): Promise<{ readonly aliases: readonly Link[]; readonly warnings: readonly string[] }> {
+  const { path, domain = defaultDomain } = splitCode(code);
+  const warning = `if ${code} has aliases, some may still belong to the former owner`;
+  try {
+    const page = await search.links(
+      { url: aliasUrl(path), domain, statuses: linkStatuses, limit: aliasesMax },
+      options,
+    );
+    const isComplete = page.complete && page.nextCursor === undefined;
+    return { aliases: page.links, warnings: isComplete ? [] : [`${warning}: the search results are incomplete`] };
+  } catch (error) {
+    return { aliases: [], warnings: [`${warning}: ${asServiceError(error).message}`] };
+  }
+}
