@@ -30,7 +30,10 @@ it(
   { tags: ['smoke'], timeout: 300_000 },
   async () => {
     await using store = directoryStore();
-    await using cluster = await TestCluster.start({ nodes: 1, set: [`objectStore.url=${store.url}`] });
+    await using cluster = await TestCluster.start({
+      nodes: 1,
+      set: [`objectStore.url=${store.url}`, 'events.keepDays=30'],
+    });
     const node = cluster.node(0);
     const auth = authEnv(cluster.data);
     const { api } = connect({ nodes: [node.api], token: adminToken, timeoutMs: 60_000 });
