@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides who is who (ADR 0078). A person is one user record. Their sessions and keys name one of the record's IDs, so
+// Decides who is who (ADR 0074). A person is one user record. Their sessions and keys name one of the record's IDs, so
 // everything that belongs to a person is found by ID. Only `matchesAt` looks at addresses, and its result is a
 // suggestion: a verified sign-in or a merge confirms it.
 //
