@@ -28,7 +28,8 @@ export async function century(life: Life, usedBytes: () => number): Promise<void
   for (let decade = 1; decade <= 10; decade++) {
     const usage = { ...(await runDecade(life)), memoryBytes: usedBytes() };
     life.note(`after ${10 * decade} years and ${life.users.model.codes.length} links: ${JSON.stringify(usage)}`);
-    if (decade <= warmUpDecades) early.push(usage);
+    // The first decade still holds memory from loading the program.
+    if (decade > 1 && decade <= warmUpDecades) early.push(usage);
     if (decade === 10) await life.checking('bounded growth', async () => checkGrowth(life, early, usage));
   }
 }

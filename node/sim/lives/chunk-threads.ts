@@ -53,6 +53,8 @@ export interface ChunkThreads extends ChunkWork {
 }
 
 const refreshTailsMs = 5000;
+/** A cache of the configured size would take decades to fill, which looks like a leak. */
+const blockCacheBytes = 128 * 1024;
 
 export function startChunkThreads(ports: ChunkThreadPorts): ChunkThreads {
   const { config, engine, clock, timers, log, onFatal } = ports;
@@ -65,7 +67,7 @@ export function startChunkThreads(ports: ChunkThreadPorts): ChunkThreads {
     ...shared,
     peers: new EngineChunkPeers(engine, engine.nodeId),
     tailCacheBytes: config.chunks.tailCacheBytes,
-    blockCacheBytes: config.chunks.blockCacheBytes,
+    blockCacheBytes,
     onRead: () => {},
     onCorruptCopy: (name) => {
       work.driver.unreadable.suspect(name);

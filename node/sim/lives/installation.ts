@@ -190,6 +190,7 @@ export class Installation {
       'objectStore.url': this.stores.objects.url,
       'backup.url': this.stores.backups.url,
       'raft.tickMs': 200,
+      // With the default limit, the log would still be growing after a century.
       'raft.compactEntries': 200,
     };
     const argv = Object.entries(options).map(([option, value]) => `--${option}=${value}`);
