@@ -173,8 +173,12 @@ export class GarbageCollector {
     // listed object to be uploaded.
     const view = await readLifecycleNow(this.#context, shard);
     const sizes = new Map(listed.map(({ name, size }) => [name, size]));
+    // Adopted chunks keep their original prefix. Other objects there are not this shard's orphans.
+    const prefixes = view.records.chunks.map(({ object: { name } }) => name.slice(0, name.lastIndexOf('/') + 1));
+    for (const other of new Set(prefixes.filter((one) => !one.startsWith(prefix))))
+      for (const { name, size } of await this.#list(other)) sizes.set(name, size);
     const unlisted = view.records.chunks
-      .filter(({ object }) => object.name.startsWith(prefix) && sizes.get(object.name) !== object.sizeBytes)
+      .filter(({ object }) => sizes.get(object.name) !== object.sizeBytes)
       .map(({ object }) => object.name);
     return { ...(await this.#classify({ clusterId, shard }, listed, view)), unlisted };
   }

@@ -47,3 +47,19 @@ it.each([{ adopt: false }, { adopt: true }])(
     expect(report.damaged).toMatchObject([{ name }]);
   },
 );
+
+it('a restored cluster reports the loss of an adopted chunk within an hour', async () => {
+  const { bucket, cluster } = await oldCluster();
+  const { platters, report } = await rebuildInMemory(rebuildContext(bucket, cluster.nowMs, 1), 1, { adopt: true });
+  const fresh = await ChunkCluster.start({ nodes: 1, bucket, platters, sealAfterBytes: 1e9 });
+  const { driver } = defined(fresh.nodes[0], 'node');
+  const chunks = () => driver.watch.latest.flatMap(({ records }) => records.chunks);
+  await fresh.until('the node has a copy', () => chunks()[0]?.holders.length === 1);
+  expect(await fresh.atRest(driver.collector.findOrphans(report.clusterId, 1))).toMatchObject({ unlisted: [] });
+  bucket.delete(defined(chunks()[0], 'chunk').object.name);
+  fresh.cluster.nowMs += 3_600_000;
+  await fresh.until('the problem is reported', () => driver.unreadable.problems.length > 0);
+  expect(driver.unreadable.problems).toMatchObject([
+    { reason: 'ChunkObjectDamaged', message: expect.stringContaining(report.from) },
+  ]);
+});
