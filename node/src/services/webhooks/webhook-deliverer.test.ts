@@ -372,3 +372,15 @@ test('webhooks can be managed while a shard without their settings is unavailabl
   }
   expect(await webhooks.list(options)).toEqual([]);
 });
+
+test('a retry that was scheduled under a fast clock does not wait for its future date', async () => {
+  await newWebhook();
+  await create('a');
+  respond = () => 500;
+  shards.nowMs += dayMs;
+  await startNode().poll();
+  expect(sent()).toEqual(['link.created a']);
+  shards.nowMs -= dayMs;
+  await startNode().poll();
+  expect(sent()).toEqual(['link.created a']);
+});

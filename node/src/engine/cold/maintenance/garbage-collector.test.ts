@@ -262,3 +262,18 @@ it("keeps recent garbage and orphans, even if the node's clock is days ahead of 
   await pass(3);
   expect(namesIn(chunks).filter((name) => names.includes(name))).toEqual([]);
 });
+
+it('an orphan that is dated far in the future is deleted, and does not make a recent one look old', async () => {
+  const chunks = await ChunkCluster.start({ nodes: 1, collector: { minAgeMs: 0, orphanMinAgeMs: 3_600_000 } });
+  for (let i = 0; recordsOf(chunks).chunks.length === 0; i++) {
+    await write(chunks.cluster, engineAt(chunks.cluster, 0), create(`c${i}`, `https://example.com/${i}`));
+    await chunks.round();
+  }
+  const clusterId = chunks.nodes[0]?.context.shards.map()?.clusterId ?? '';
+  const orphan = (digit: string) => chunkName(clusterId, 1, { generation: 1, index: 1, term: 1 }, digit.repeat(16));
+  chunks.cluster.nowMs += 3_600_000;
+  chunks.bucket.put(orphan('0'), Uint8Array.of(1), chunks.cluster.nowMs);
+  chunks.bucket.put(orphan('1'), Uint8Array.of(1), chunks.cluster.nowMs + 365 * 86_400_000);
+  await chunks.until('the deletion', () => !namesIn(chunks).includes(orphan('1')));
+  expect(namesIn(chunks)).toContain(orphan('0'));
+});

@@ -170,3 +170,10 @@ it('a merge that a split has interrupted is due again without another search', a
   schedule.round([idle], { ...role, map: { succession } });
   expect(schedule.overdueChunk(1)?.chunk).toBe(name);
 });
+
+it('a future date does not postpone the erasure of a chunk', async () => {
+  const made = chunk('1');
+  const { schedule, search } = await scheduleOf([made], { ageMs: -365 * 86_400_000 });
+  await search();
+  expect(schedule.overdueChunk(1)?.chunk).toBe(made.record.object.name);
+});

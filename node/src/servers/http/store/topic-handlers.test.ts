@@ -150,3 +150,12 @@ test('a grant can cover one consumer group, or all groups of a topic', async () 
   );
   await expect(api.deleteTopic({ topic: 'orders' })).rejects.toMatchObject({ status: 403 });
 });
+
+test('a lease that was granted under a fast clock does not block its partition', async () => {
+  const { heartbeat, shards } = await start(1);
+  shards.nowMs += 86_400_000;
+  await heartbeat('a');
+  expect(await heartbeat('b')).toEqual([]);
+  shards.nowMs -= 86_400_000;
+  expect(await heartbeat('b')).toMatchObject([{ partition: 0 }]);
+});
