@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes the IDs of signed tokens. Nodes do not store these tokens, so the ID holds everything that revocation needs.
 
+/** Both times include the offset of the cluster's time corrections (docs/spec/time.md). */
 export interface TokenId {
   /** A hash of the issuer's principal ID. */
   readonly issuer: string;

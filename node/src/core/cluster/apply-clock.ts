@@ -31,10 +31,13 @@ export function applyClockCommand(state: MetaState, map: ClusterMap, command: Cl
         );
       if (!isRetentionHeld(map, nowMs)) return unchanged(state, map);
       return changed(state, { ...map, clock: { ...clock, recordedMs: nowMs, hold: undefined } }, undefined);
-    case 'correctClock':
+    case 'correctClock': {
       // A concurrent request has already made the correction.
       if (command.offsetMs !== timeOffsetMs(map)) return unchanged(state, map);
-      return correct(state, map, Math.max(state.timeMs, command.shardTimeMs), nowMs);
+      // After a restore, this time may be later than that of any group.
+      const tokensEndedMs = (map.tokensEndedMs ?? 0) - command.offsetMs;
+      return correct(state, map, Math.max(state.timeMs, command.shardTimeMs, tokensEndedMs), nowMs);
+    }
   }
 }
 

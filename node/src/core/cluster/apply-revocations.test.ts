@@ -39,6 +39,7 @@ it('a revocation is dropped only when the token has expired, with a margin, on b
   expect(revoke(state, [], overMs - 1, overMs).lists).toHaveLength(1);
   expect(revoke(state, [], overMs, overMs - 1).lists).toHaveLength(1);
   expect(revoke(state, [], overMs).lists).toEqual([]);
+  expect(mapOf(revoke(state, [], overMs).state)).not.toHaveProperty('tokensEndedMs');
 });
 
 it('a revocation survives a jump of all clocks', () => {

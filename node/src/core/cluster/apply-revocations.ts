@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores the IDs of revoked tokens in the cluster map, in bounded space and without losing a revocation (ADR 0041).
 import { features, requiresLevel } from '@shortlink/common/features.ts';
-import { signedTokenLevel } from '@shortlink/common/levels.ts';
+import { clockLevel, signedTokenLevel } from '@shortlink/common/levels.ts';
 import { revocationLimits, parseTokenId } from '@shortlink/common/token-id.ts';
 import { levelOf } from './cluster-map.ts';
 import type { ClusterMap, DeniedTokens } from './cluster-map.ts';
 import { changed, rejected, unchanged } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
-import { retentionNowMs } from './retention-hold.ts';
+import { retentionNowMs, timeOffsetMs } from './retention-hold.ts';
 
 export const signedTokenLevelError = requiresLevel(features.signedTokens);
 
@@ -19,9 +19,11 @@ export function denyTokens(
   if (levelOf(map) < signedTokenLevel) return rejected(state, signedTokenLevelError);
   // Use the earlier of the meta group's time and the receiving node's time (`nowMs`), so that a single fast clock
   // cannot expire a revocation.
-  const expiryCutoffMs = retentionNowMs(map, Math.min(state.timeMs, nowMs)) - revocationLimits.marginMs;
+  const expiryCutoffMs =
+    retentionNowMs(map, Math.min(state.timeMs, nowMs)) + timeOffsetMs(map) - revocationLimits.marginMs;
   const before = map.deniedTokens ?? [];
-  const lists = withIds(before, ids)
+  const all = withIds(before, ids);
+  const lists = all
     .filter(({ endsAtMs }) => endsAtMs > expiryCutoffMs)
     .map((list) => withoutExpired(list, expiryCutoffMs));
   if (lists.length > revocationLimits.issuers)
@@ -33,6 +35,9 @@ export function denyTokens(
   let maxIds: number = revocationLimits.idsOfIssuer;
   while (countWithin(lists, maxIds) > revocationLimits.ids) maxIds--;
   const deniedTokens = lists.map((list) => shortened(list, maxIds));
+  const tokensEndedMs = latestEndMs(all, expiryCutoffMs);
+  if (levelOf(map) >= clockLevel && tokensEndedMs > (map.tokensEndedMs ?? 0))
+    return changed(state, { ...map, deniedTokens, tokensEndedMs }, undefined);
   if (JSON.stringify(deniedTokens) === JSON.stringify(before)) return unchanged(state, map);
   return changed(state, { ...map, deniedTokens }, undefined);
 }
@@ -50,8 +55,14 @@ function withIds(before: readonly DeniedTokens[], ids: readonly string[]): reado
   return [...lists.values()];
 }
 
+/** Returns the latest expiry of the revocations that are dropped, or 0 if there are none. */
+function latestEndMs(lists: readonly DeniedTokens[], expiryCutoffMs: number): number {
+  const endsMs = lists.flatMap(({ ids, endsAtMs }) => [endsAtMs, ...ids.map(endsAtMsOf)]);
+  return Math.max(0, ...endsMs.filter((endMs) => endMs <= expiryCutoffMs));
+}
+
 function withoutExpired(list: DeniedTokens, expiryCutoffMs: number): DeniedTokens {
-  return { ...list, ids: list.ids.filter((id) => (parseTokenId(id)?.endsAtMs ?? 0) > expiryCutoffMs) };
+  return { ...list, ids: list.ids.filter((id) => endsAtMsOf(id) > expiryCutoffMs) };
 }
 
 function countWithin(lists: readonly DeniedTokens[], maxIds: number): number {
@@ -74,4 +85,8 @@ function shortened(list: DeniedTokens, maxIds: number): DeniedTokens {
 
 function issuedAtMsOf(id: string): number {
   return parseTokenId(id)?.issuedAtMs ?? 0;
+}
+
+function endsAtMsOf(id: string): number {
+  return parseTokenId(id)?.endsAtMs ?? 0;
 }

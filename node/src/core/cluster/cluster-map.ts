@@ -201,6 +201,8 @@ export interface ClusterMap {
   readonly nextShardId?: ShardId | undefined;
   /** Undefined until a signed token is revoked. */
   readonly deniedTokens?: readonly DeniedTokens[] | undefined;
+  /** The latest `endsAtMs` of a dropped revocation. Tokens that end by then have expired, regardless of any clock. */
+  readonly tokensEndedMs?: number | undefined;
   /** Sorted by name. Undefined until a cache is created. */
   readonly caches?: readonly CacheInfo[] | undefined;
   /** Undefined until a region is named. */

@@ -124,6 +124,7 @@ export const isClusterMap: Shape<ClusterMap> = hasFields<ClusterMap>({
   sharedHosts: isOptional(isListOf(isText)),
   retiredHosts: isOptional(isListOf(isRetiredHost)),
   bans: isOptional(isListOf(isBan)),
+  tokensEndedMs: isOptional(isCount),
   deniedTokens: isOptional(
     isListOf(
       hasFields<DeniedTokens>({ issuer: isText, ids: isListOf(isText), issuedUpToMs: isCount, endsAtMs: isCount }),

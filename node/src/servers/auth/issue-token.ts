@@ -37,7 +37,11 @@ export function issueToken(
     throw new ServiceError('forbidden', `the requested grant "${formatGrant(excess)}" exceeds your permissions`);
   // JWT claims have a resolution of one second.
   const expiresAtMs = Math.floor(Math.min(parent.expiresAtMs, clock.nowMs() + ttlSeconds * 1000) / 1000) * 1000;
-  const parts = { issuer: issuerOf(parent), issuedAtMs: clock.nowMs(), endsAtMs: expiresAtMs };
+  const parts = {
+    issuer: issuerOf(parent),
+    issuedAtMs: keys.idTimeMs(clock.nowMs()),
+    endsAtMs: keys.idTimeMs(expiresAtMs),
+  };
   // A token derived from another signed token shares that parent's ID, so that revoking the parent also revokes the
   // derived token.
   const id = parent.signedId ?? formatTokenId(parts, randomBytes(9).toString('base64url'));

@@ -179,7 +179,7 @@ export class PrincipalResolver {
       // The issuer may have lost permissions since it requested the token.
       may: (permission) => own.may(permission) && issuers.some((issuer) => issuer.may(permission)),
       expiresAtMs,
-      isExpired: expiresAtMs <= nowMs || signed.keys.isBeforeCutoff(id),
+      isExpired: expiresAtMs <= nowMs || signed.keys.isBeforeCutoff(id) || signed.keys.hasEnded(id),
     };
   }
 

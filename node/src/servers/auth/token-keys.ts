@@ -14,13 +14,23 @@ export class TokenKeys {
   #known: ReadonlySet<string> = new Set();
   #revoked: ReadonlySet<string> = new Set();
   #issuedUpToMs: ReadonlyMap<string, number> = new Map();
+  #endedMs = 0;
+  #offsetMs = 0;
 
   /** `openKey` returns the private key of this node. It is called when the first token is signed. */
   constructor(openKey: () => KeyObject) {
     this.#openKey = openKey;
   }
 
-  useMap({ nodes, deniedTokens = [] }: Pick<ClusterMap, 'nodes' | 'deniedTokens'>): void {
+  /** Converts a wall clock time to the time in a token ID, which a correction of the cluster's time never lowers. */
+  idTimeMs(timeMs: number): number {
+    return timeMs + this.#offsetMs;
+  }
+
+  useMap(map: Pick<ClusterMap, 'nodes' | 'deniedTokens' | 'tokensEndedMs' | 'clock'>): void {
+    const { nodes, deniedTokens = [], tokensEndedMs = 0 } = map;
+    this.#endedMs = tokensEndedMs;
+    this.#offsetMs = map.clock?.correction?.offsetMs ?? 0;
     this.useKeys(nodes.flatMap(({ tokenKey }) => tokenKey ?? []));
     this.useRevocations(deniedTokens);
   }
@@ -42,6 +52,11 @@ export class TokenKeys {
   isBeforeCutoff(id: string): boolean {
     const token = this.#issuedUpToMs.size === 0 ? undefined : parseTokenId(id);
     return token !== undefined && token.issuedAtMs <= (this.#issuedUpToMs.get(token.issuer) ?? -1);
+  }
+
+  /** Whether the token's revocation may have been dropped, because the cluster has seen the token expire. */
+  hasEnded(id: string): boolean {
+    return this.#endedMs > 0 && (parseTokenId(id)?.endsAtMs ?? Infinity) <= this.#endedMs;
   }
 
   useKeys(publicKeys: readonly string[]): void {

@@ -15,7 +15,9 @@ const page = (i: number): Principal => ({ ...shop, scope: undefined, signedId: i
 function fixture() {
   const batches: (readonly string[])[] = [];
   const clock = { nowMs: () => 0, monotonicMs: () => 0 };
-  const revoker = new TokenRevoker({ denyTokens: async (ids) => void batches.push(ids) }, clock);
+  const revoker = new TokenRevoker({ denyTokens: async (ids) => void batches.push(ids) }, clock, {
+    idTimeMs: (ms) => ms,
+  });
   return { batches, revoke: async (caller: Principal, id: string) => revoker.revoke(caller, id, 1000) };
 }
 

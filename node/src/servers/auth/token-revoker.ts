@@ -7,6 +7,7 @@ import type { Clock } from '../../ports/clock.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
 import { issuerOf } from './issue-token.ts';
 import type { Principal } from './principals.ts';
+import type { TokenKeys } from './token-keys.ts';
 
 interface Batch {
   readonly ids: Set<string>;
@@ -24,21 +25,24 @@ const aheadMaxMs = 2 * signedTokenLimits.maxTtlSeconds * 1000;
 export class TokenRevoker {
   readonly #admin: Pick<AdminService, 'denyTokens'>;
   readonly #clock: Clock;
+  readonly #keys: Pick<TokenKeys, 'idTimeMs'>;
   /**
    * Each caller has its own batch. Browsers that hold signed tokens therefore cannot fill the batch of the backend that
    * issued those tokens, or the batch of any other caller.
    */
   readonly #batches = new Map<string, Batch>();
 
-  constructor(admin: Pick<AdminService, 'denyTokens'>, clock: Clock) {
+  constructor(admin: Pick<AdminService, 'denyTokens'>, clock: Clock, keys: Pick<TokenKeys, 'idTimeMs'>) {
     this.#admin = admin;
     this.#clock = clock;
+    this.#keys = keys;
   }
 
   /** Resolves when the meta group has committed the revocation. @throws ServiceError */
   async revoke(caller: Principal, id: string, deadlineMs: number): Promise<void> {
     const token = parseTokenId(id);
-    if (token === undefined || Math.max(token.issuedAtMs, token.endsAtMs) > this.#clock.nowMs() + aheadMaxMs)
+    const latestMs = this.#keys.idTimeMs(this.#clock.nowMs()) + aheadMaxMs;
+    if (token === undefined || Math.max(token.issuedAtMs, token.endsAtMs) > latestMs)
       throw new ServiceError('invalid', 'id must be the ID that was returned with the signed token', { field: 'id' });
     const isSigned = caller.signedId !== undefined;
     const isAllowed = isSigned ? caller.signedId === id : caller.scope === 'admin' || token.issuer === issuerOf(caller);

@@ -159,7 +159,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...streamHandlers(streams, new TtlRefresher(streams, signed.clock)),
     ...seriesHandlers(services.series),
     ...topicHandlers(services.topics, services.groups),
-    ...tokenHandlers(signed, new TokenRevoker(admin, signed.clock)),
+    ...tokenHandlers(signed, new TokenRevoker(admin, signed.clock, signed.keys)),
     ...apiKeyHandlers(services, services.authenticator),
     ...sessionHandlers(services, services.authenticator, services.failedSignIns),
     ...signInHandlers(services, services.singleSignOn, services.failedSignIns),

@@ -12,6 +12,7 @@ import type { RecordKind } from '../../core/statemachine/rows/record-row.ts';
 import { erasedHead, seriesHeadKey } from '../../core/statemachine/rows/series-row.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
+import { erasureReadType } from '../shared/erasure-read.ts';
 import { currentMap, retryMoved, shardOfCode } from '../shared/find-shard.ts';
 import { requestDedup } from '../shared/idempotency-keys.ts';
 import { linkOfSeries, linkSeries, linkSeriesRange } from '../shared/link-series.ts';
@@ -83,7 +84,7 @@ async function* keysOf(
   const range = linkSeriesRange(code);
   const lt = recordSuffix(kind, range.lt);
   for (let gte = recordSuffix(kind, range.gte); ;) {
-    const operations = [{ type: 'recordRange', gte, lt } as const];
+    const operations = [{ type: erasureReadType(shards), gte, lt } as const];
     const [page] = await retryMoved(async () =>
       shards.read(shardOfCode(currentMap(shards), code), operations, { ...options, consistency: 'linearizable' }),
     );

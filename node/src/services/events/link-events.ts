@@ -13,6 +13,8 @@ import type { AuditEvent } from '../../core/statemachine/rows/event-row.ts';
 import { recordSuffix } from '../../core/statemachine/rows/record-row.ts';
 import type { CallOptions, Consistency, Shards } from '../../ports/shards.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
+import { erasureReadType } from '../shared/erasure-read.ts';
+import type { RangeReadType } from '../shared/erasure-read.ts';
 import { currentMap, retryMoved, shardOfCode } from '../shared/find-shard.ts';
 import { ownDedup } from '../shared/idempotency-keys.ts';
 import { failureOf } from '../shared/result-errors.ts';
@@ -29,7 +31,7 @@ export async function readLinkEvents(
   // the shard has before the scan. This read also waits until the read lease holders know of that event.
   const newest = await newestPosition(shards, shardOfCode(currentMap(shards), code), options);
   let found: { readonly event: AuditEvent; readonly position: Uint8Array }[] = [];
-  for await (const records of eventRecords(shards, code, options)) {
+  for await (const records of eventRecords(shards, 'recordRange', code, options)) {
     for (const { value } of records) {
       const event = decodeEvent(value);
       const position = eventPosition(event);
@@ -77,13 +79,16 @@ export async function redactEvents(
   const { shards } = dependencies;
   if (levelOf(currentMap(shards)) < eventLevel) return false;
   let hasRedacted = false;
-  for await (const records of eventRecords(shards, code, options)) {
-    const commands = records.flatMap(({ value: stored, revision: ifRevision, expiresAtMs }) => {
+  const readType = erasureReadType(shards);
+  for await (const records of eventRecords(shards, readType, code, options)) {
+    const commands = records.flatMap(({ value: stored, revision, expiresAtMs }) => {
       const event = decodeEvent(stored);
       if ((event.url ?? event.otherDestinations ?? event.creatorId) === undefined || event.revision > untilRevision)
         return [];
       const key = eventSuffix(code, event.id);
       const value = encodeEvent({ ...event, url: undefined, otherDestinations: undefined, creatorId: undefined });
+      // An expired record matches no revision. The check can be omitted, because only redaction changes an event.
+      const ifRevision = readType === 'storedRecords' ? undefined : revision;
       return [{ type: 'writeRecord', dedup: ownDedup(dependencies), key, value, expiresAtMs, ifRevision } as const];
     });
     hasRedacted ||= commands.length > 0;
@@ -99,12 +104,13 @@ export async function redactEvents(
 
 async function* eventRecords(
   shards: Shards,
+  type: RangeReadType,
   code: string,
   options: CallOptions,
 ): AsyncGenerator<readonly RecordEntry[]> {
   const lt = recordSuffix('event', `${code}\u0001`);
   for (let gte = eventSuffix(code, ''); ;) {
-    const operations = [{ type: 'recordRange', gte, lt } as const];
+    const operations = [{ type, gte, lt } as const];
     const [page] = await retryMoved(async () =>
       shards.read(shardOfCode(currentMap(shards), code), operations, { ...options, consistency: 'linearizable' }),
     );

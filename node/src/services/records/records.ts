@@ -9,11 +9,12 @@ import { topicLimits } from '@shortlink/common/topic-limits.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { encodeCommand } from '../../core/statemachine/command-codec.ts';
 import { commandProblem } from '../../core/statemachine/commands/table.ts';
-import type { ReadResultOf, RecordEntry } from '../../core/statemachine/reads/reads.ts';
+import type { ReadOp, ReadResultOf, RecordEntry } from '../../core/statemachine/reads/reads.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
 import {
   recordKeyProblem,
   recordKindLevels,
+  recordKinds,
   recordRoutingKey,
   recordSuffix,
 } from '../../core/statemachine/rows/record-row.ts';
@@ -21,6 +22,7 @@ import type { RecordKind } from '../../core/statemachine/rows/record-row.ts';
 import { boundedName } from '../shared/bounded-name.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { MutationOptions, QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
+import { erasureReadType } from '../shared/erasure-read.ts';
 import { currentMap, retryMoved, shardOfKey } from '../shared/find-shard.ts';
 import { noDedup, requestDedup } from '../shared/idempotency-keys.ts';
 import { proposeCommand } from '../shared/propose-command.ts';
@@ -43,6 +45,8 @@ interface RecordQuery {
   /** Ends the list before this ID, so that later shards are not read. */
   readonly before?: string | undefined;
   readonly limit: number;
+  /** See `erasureReadType`. */
+  readonly includesExpired?: boolean | undefined;
 }
 
 interface RecordPage<T> {
@@ -157,7 +161,7 @@ export async function listRecords(
 async function readRecords(
   shards: ServiceDependencies['shards'],
   kind: RecordKind,
-  { after: cursor = '', before, limit }: RecordQuery,
+  { after: cursor = '', before, limit, includesExpired = false }: RecordQuery,
   options: QueryOptions,
 ): Promise<readonly RecordEntry[]> {
   const map = currentMap(shards);
@@ -170,7 +174,10 @@ async function readRecords(
   const isInRange = (id: string): boolean => before === undefined || compareBytes(utf8(id), utf8(before)) < 0;
   const readPage = async (shard: ShardId, last: string): Promise<ReadResultOf<'records'>> => {
     const gte = keyAfter(recordSuffix(kind, last));
-    const [page] = await shards.read(shard, [{ type: 'records', gte, limit: Math.max(limit, scanMinRows) }], options);
+    const operation: ReadOp = includesExpired
+      ? { type: erasureReadType(shards), gte, lt: Uint8Array.of(recordKinds[kind] + 1) }
+      : { type: 'records', gte, limit: Math.max(limit, scanMinRows) };
+    const [page] = await shards.read(shard, [operation], options);
     assert(page?.kind === 'records', 'a record read returns records');
     return page;
   };

@@ -44,6 +44,7 @@ type Options = WriteOptions & OwnerRestriction;
 /** For each link, and for each tag or campaign and owner. */
 export const reportsPerSubjectMax = 20;
 export const readsPerMinute = 60;
+const idPattern = /^[0-9a-f]{16}$/;
 const limitedReportsMax = 100_000;
 
 /** Methods throw ServiceError. */
@@ -111,7 +112,7 @@ export class SharedReports {
     { cursor, limit, ...subject }: Subject & { readonly cursor?: string | undefined; readonly limit: number },
     { deadlineMs, ifCreator, onWarning }: Options & FilterOptions,
   ): Promise<{ readonly reports: readonly StoredReport[]; readonly nextCursor?: string | undefined }> {
-    if (cursor !== undefined && !/^[0-9a-f]{16}$/.test(cursor))
+    if (cursor !== undefined && !idPattern.test(cursor))
       throw new ServiceError('invalid', 'cursor must be the nextCursor of the previous page', { field: 'cursor' });
     const reports: StoredReport[] = [];
     for await (const report of findReports(
@@ -130,6 +131,23 @@ export class SharedReports {
     const report = await this.#store.get(id, { deadlineMs, consistency: 'linearizable' });
     if (report !== undefined && isOwnedBy(report.value, ifCreator)) return report;
     throw new ServiceError('notFound', 'this shared report does not exist, or is not yours to change');
+  }
+
+  /** An expired report is not found, but is deleted, so that a correction of the time cannot bring it back. */
+  async getForRevocation(id: string, options: Options): Promise<StoredReport> {
+    try {
+      return await this.get(id, options);
+    } catch (error) {
+      if (!(error instanceof ServiceError) || error.kind !== 'notFound' || !idPattern.test(id)) throw error;
+      const query = { after: id.slice(0, -1), before: `${id}0`, limit: Infinity, includesExpired: true };
+      const { records } = await this.#store.list(query, {
+        deadlineMs: options.deadlineMs,
+        consistency: 'linearizable',
+      });
+      const expired = records.find((report) => report.id === id && isOwnedBy(report.value, options.ifCreator));
+      if (expired !== undefined) await this.revoke(expired, options);
+      throw error;
+    }
   }
 
   async revoke({ id }: StoredReport, { deadlineMs, actor }: WriteOptions): Promise<void> {
@@ -167,9 +185,11 @@ export class SharedReports {
 
   /** Revokes the reports that a person created, except those of a team's links, on which the team may rely. */
   async revokePersonal(name: string, options: WriteOptions): Promise<void> {
-    const personal = (await this.createdBy(name, options)).filter(
-      ({ value }) => teamNameOf(value.creatorId ?? '') === undefined,
-    );
+    const personal: StoredReport[] = [];
+    for await (const report of findReports(this.#dependencies, { includesExpired: true }, options)) {
+      const { createdBy, heirId, creatorId = '' } = report.value;
+      if ((createdBy === name || heirId === name) && teamNameOf(creatorId) === undefined) personal.push(report);
+    }
     await Promise.all(personal.map(async (report) => this.revoke(report, options)));
   }
 

@@ -61,7 +61,8 @@ root.run(async () => {
     logger.error({ err: error }, 'watch or stream request failed with an internal error');
   const random = new SystemRandom();
   const tools = { clock: systemClock, timers: systemTimers, random };
-  const tokens = { ...access, origins: config.live.origins, revoker: new TokenRevoker(services.admin, systemClock) };
+  const revoker = new TokenRevoker(services.admin, systemClock, access.signed.keys);
+  const tokens = { ...access, origins: config.live.origins, revoker };
   const onLostAppend = countLostAppends(metrics, onError);
   const streamOptions = { tails: services.streamTails, onLostAppend, timeoutMs: config.request.timeoutMs };
   const routes = [

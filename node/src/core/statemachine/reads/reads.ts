@@ -54,6 +54,8 @@ export type ReadOp =
   | { readonly type: 'records'; readonly gte: Uint8Array; readonly limit: number }
   /** One page of the records in [gte, lt). */
   | { readonly type: 'recordRange'; readonly gte: Uint8Array; readonly lt: Uint8Array }
+  /** Like `recordRange`, but includes the expired records that have not been removed yet. */
+  | { readonly type: 'storedRecords'; readonly gte: Uint8Array; readonly lt: Uint8Array }
   | { readonly type: 'kvGet'; readonly key: Uint8Array }
   | {
       readonly type: 'stream';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Specifies the reads of one record and of a page of records. Expired records are treated as nonexistent.
+// Specifies the reads of one record and of a page of records. Most of them treat expired records as nonexistent.
 import { prefixEnd } from '@shortlink/common/bytes.ts';
-import { recordLevel } from '@shortlink/common/levels.ts';
+import { clockLevel, recordLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { namespaces } from '../rows/keys.ts';
 import { decodeRecordRow, recordIdOf, recordKinds, recordTimeMs, unexpired } from '../rows/record-row.ts';
@@ -52,6 +52,16 @@ export const recordRangeRead: ReadSpec<ReadOpOf<'recordRange'>> = {
   read: (reader) => ({ type: 'recordRange', gte: reader.bytes(), lt: reader.bytes() }),
   revealedLink: () => 'none',
   execute: ({ gte, lt }, tiers, { state }) => readPage(tiers, { gte, lt, limit: Infinity }, state),
+};
+
+export const storedRecordsRead: ReadSpec<ReadOpOf<'storedRecords'>> = {
+  number: 35,
+  level: clockLevel,
+  write: (writer, { gte, lt }) => void writer.bytes(gte).bytes(lt),
+  read: (reader) => ({ type: 'storedRecords', gte: reader.bytes(), lt: reader.bytes() }),
+  revealedLink: () => 'none',
+  execute: ({ gte, lt }, tiers, { state }) =>
+    readPage(tiers, { gte, lt, limit: Infinity }, { ...state, timeMs: 0, heldAtMs: undefined }),
 };
 
 export const recordsResult: ResultSpec<ReadResultOf<'records'>> = {

@@ -20,7 +20,7 @@ import {
 } from './link-reads.ts';
 import type { ReadSpec, ResultSpec } from './read-spec.ts';
 import type { ReadOp, ReadOpOf, ReadResult, ReadResultOf } from './reads.ts';
-import { recordRangeRead, recordRead, recordsRead, recordsResult } from './record-reads.ts';
+import { recordRangeRead, recordRead, recordsRead, recordsResult, storedRecordsRead } from './record-reads.ts';
 import { coldResult, lifecycleRead, lifecycleResult, movedResult, notFoundResult } from './shard-reads.ts';
 import { streamRead, streamReadResult, streamsRead, streamsResult } from './stream-reads.ts';
 import { uncollectedRead, uncollectedResult } from './uncollected-reads.ts';
@@ -36,6 +36,7 @@ const reads: { readonly [Type in ReadOp['type']]: ReadSpec<ReadOpOf<Type>> } = {
   record: recordRead,
   records: recordsRead,
   recordRange: recordRangeRead,
+  storedRecords: storedRecordsRead,
   linkHistory: linkHistoryRead,
   trash: trashRead,
   uncollected: uncollectedRead,

@@ -167,6 +167,7 @@ export const recordRead: fc.Arbitrary<ReadOp> = fc.oneof(
   fc.record({ type: fc.constant('record'), key }),
   fc.record({ type: fc.constant('records'), gte: bytes, limit }),
   fc.record({ type: fc.constant('recordRange'), gte: bytes, lt: bytes }),
+  fc.record({ type: fc.constant('storedRecords'), gte: bytes, lt: bytes }),
   fc.record({ type: fc.constant('uncollected'), gte: bytes }),
   fc.record({ type: fc.constant('linkHistory'), code: name }),
   fc.record({

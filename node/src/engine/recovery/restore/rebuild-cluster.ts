@@ -178,8 +178,8 @@ function newState(
   const level = levelOf(map);
   if (state.map === undefined || level === firstLevel) return state;
   // Keep the token revocations, because a salvaged volume still has the key with which its node signed tokens.
-  const { domains, retiredHosts, sharedHosts, bans, deniedTokens, caches } = map;
-  const kept = { domains, retiredHosts, sharedHosts, bans, deniedTokens };
+  const { domains, retiredHosts, sharedHosts, bans, deniedTokens, tokensEndedMs, caches } = map;
+  const kept = { domains, retiredHosts, sharedHosts, bans, deniedTokens, tokensEndedMs };
   const restored = { ...state.map, version: mapVersionAt(level), level, ...kept };
   return { ...state, map: { ...withRestoredCaches(restored, caches), clock: map.clock } };
 }

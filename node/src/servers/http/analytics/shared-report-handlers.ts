@@ -81,7 +81,7 @@ export function sharedReportHandlers(
       return { ...reportJson(report), ...(await stateOf(report.value, context)) };
     },
     revokeSharedReport: async ({ id }, context) => {
-      const report = await reports.get(id, context.options);
+      const report = await reports.getForRevocation(id, context.options);
       describe(context, report);
       await reports.revoke(report, context.options);
     },

@@ -38,7 +38,12 @@ export async function startLive(options: LiveFixtureOptions = {}) {
   const tokens = options.isOpen === true ? undefined : (options.tokens ?? (() => testTokens));
   const authenticator = newAuthenticator(tokens, false, signed, () => services);
   const origins = options.origins ?? ['*'];
-  const access = { authenticator, signed, origins, revoker: new TokenRevoker(services.admin, signed.clock) };
+  const access = {
+    authenticator,
+    signed,
+    origins,
+    revoker: new TokenRevoker(services.admin, signed.clock, signed.keys),
+  };
   const { requestLog, counts } = recordedRequests();
   const dropped: string[] = [];
   const server = new LiveServer({

@@ -34,6 +34,11 @@ export interface Report extends Subject {
 
 export type StoredReport = StoredRecord<Report>;
 
+interface ReportQuery extends Subject {
+  readonly after?: string | undefined;
+  readonly includesExpired?: boolean;
+}
+
 const isReport = hasFields<Report>({
   code: isOptional(isText),
   tag: isOptional(isText),
@@ -61,7 +66,7 @@ export function newReportId(dependencies: ServiceDependencies, { code, tag, utmC
 /** Yields the reports of a subject, or all reports, in ID order. @throws ServiceError */
 export async function* findReports(
   dependencies: ServiceDependencies,
-  { code, tag, utmCampaign, after: start = '' }: Subject & { readonly after?: string | undefined },
+  { code, tag, utmCampaign, after: start = '', includesExpired }: ReportQuery,
   options: CallOptions,
 ): AsyncGenerator<StoredReport> {
   const isWanted = ({ value }: StoredReport): boolean =>
@@ -71,7 +76,10 @@ export async function* findReports(
   const range = code === undefined ? { after: '' } : idRangeOf(dependencies, code);
   let after: string | undefined = start > range.after ? start : range.after;
   while (after !== undefined) {
-    const page = await reportStore(dependencies).list({ ...range, after, limit: pageSize }, linearizable(options));
+    const page = await reportStore(dependencies).list(
+      { ...range, after, limit: pageSize, includesExpired },
+      linearizable(options),
+    );
     yield* page.records.filter(isWanted);
     after = page.next;
   }
@@ -83,6 +91,6 @@ export async function eraseReports(
   code: string,
   options: CallOptions,
 ): Promise<void> {
-  for await (const { id } of findReports(dependencies, { code }, options))
+  for await (const { id } of findReports(dependencies, { code, includesExpired: true }, options))
     await reportStore(dependencies).delete(id, { deadlineMs: options.deadlineMs });
 }
