@@ -830,6 +830,10 @@ export interface Methods {
     readonly matching?: "none" | "verified" | "all" | undefined;
     /** The kinds of owner to match. The default is all. */
     readonly kind?: ReadonlyArray<"person" | "team" | "apiKey"> | undefined;
+    /** Return names without candidates unchecked, which is faster. */
+    readonly skipUnknown?: boolean | undefined;
+    /** Preview a ban of the names, which are creator IDs of one owner. Only for administrators and auditors. */
+    readonly banScope?: boolean | undefined;
   }, options?: CallOptions) => Promise<OwnerMatches>;
   /** Merge another user or an address into a user. Moves links, teams, domain permissions, keys, shared reports and bans. Repeat the request with `nextCursor` until that is absent, and start again after a failure. A merge cannot be undone, so use `dryRun` first. */
   readonly mergeUser: (input: {
@@ -1249,6 +1253,15 @@ export interface Ban {
 
 export interface BanList {
   readonly bans: ReadonlyArray<Ban>;
+}
+
+export interface BanScope {
+  /** The further creator IDs to ban or lift. */
+  readonly spellings: ReadonlyArray<string>;
+  /** The unbanned creator IDs at the same address, which may be someone else’s. */
+  readonly uncovered: ReadonlyArray<string>;
+  /** Whether the ban covers a person. */
+  readonly isPerson: boolean;
 }
 
 export type BatchResult = {
@@ -2945,6 +2958,7 @@ export interface OwnerMatch {
 
 export interface OwnerMatches {
   readonly owners: ReadonlyArray<OwnerMatch>;
+  readonly banScope?: BanScope;
 }
 
 export interface PersonalKey {

@@ -3,8 +3,7 @@
 // creator ID, and programs rely on that, so a name that matches nobody yields a description of the problem, not an
 // error. A creator ID that already owns links is never replaced.
 //
-// From release 0.8, nodes do this themselves. Use owners.ts, which needs this class only for older ones. An import also
-// uses it to skip the unknown names in a file with many owners.
+// From release 0.8, nodes do this themselves. Use owners.ts, which needs this class only for older ones.
 import type { Methods, Session, User } from './api.gen.ts';
 import { ownerIdOf } from './people.ts';
 import { userIdOf } from './user-ids.gen.ts';

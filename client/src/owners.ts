@@ -5,7 +5,7 @@ import type { Ban, Methods, OwnerCandidate, OwnerMatch, User } from './api.gen.t
 import { ifPermitted, OwnerDirectory } from './owner-directory.ts';
 import type { NameMatching, OwnerKind } from './owner-directory.ts';
 import { allPeople } from './people.ts';
-import { addressMatcher, banScopeOf } from './shared-addresses.ts';
+import { addressMatcher, banScopeOf, checkKeysRevoked } from './shared-addresses.ts';
 import type { BanScope } from './shared-addresses.ts';
 
 export interface ResolvedOwner extends Omit<OwnerMatch, 'candidates'> {
@@ -17,7 +17,7 @@ export interface FoundPerson extends User {
   readonly creatorIds: readonly string[] | undefined;
 }
 
-const namesPerRequest = 50;
+const namesPerRequest = 200;
 /** Proxies limit the length of a URL. */
 const queryMaxLength = 4000;
 /** With an older node, each unknown name takes a request. */
@@ -35,11 +35,15 @@ export class OwnerResolver {
   }
 
   /** Returns one result for each name, in order. */
-  async resolve(names: readonly string[], matching: NameMatching): Promise<readonly ResolvedOwner[]> {
+  async resolve(
+    names: readonly string[],
+    matching: NameMatching,
+    skipUnknown = false,
+  ): Promise<readonly ResolvedOwner[]> {
     const kind = this.#kinds?.map((one) => (one === 'API key' ? 'apiKey' : one));
     const owners: ResolvedOwner[] = [];
     for (const batch of batchesOf(names)) {
-      const page = await ifPermitted(this.#api.resolveOwners({ name: batch, matching, kind }));
+      const page = await ifPermitted(this.#api.resolveOwners({ name: batch, matching, kind, skipUnknown }));
       owners.push(...(page?.owners ?? (await this.#matchLocally(batch, matching))));
     }
     return owners;
@@ -62,7 +66,8 @@ export class OwnerResolver {
 
 /** Returns the people who have this user ID or email address. It requires the permission to read people. */
 export async function findPeople(api: Methods, text: string): Promise<readonly FoundPerson[]> {
-  const candidates = await candidatesOf(api, [`person:${text}`]);
+  const page = await ifPermitted(api.resolveOwners({ name: [`person:${text}`], matching: 'none' }));
+  const candidates = page?.owners[0]?.candidates;
   const people: FoundPerson[] = [];
   for (const { userId, creatorIds, keysOnly = false, emailUnverified = false } of candidates ?? [])
     if (userId !== undefined)
@@ -77,22 +82,16 @@ export async function findPeople(api: Methods, text: string): Promise<readonly F
 
 /** Returns what belongs to a ban of these creator IDs, the first of which names the owner. */
 export async function findBanScope(api: Methods, ids: readonly [string, ...string[]]): Promise<BanScope> {
-  const person = (await candidatesOf(api, [ids[0]]))?.find(({ creatorIds }) => creatorIds?.includes(ids[0]));
-  if (person?.creatorIds === undefined) return banScopeOf(api, ids);
-  const [others = [], { bans }] = await Promise.all([
-    candidatesOf(api, person.email ? [person.email] : []),
-    api.listBans(),
-  ]);
-  const banned = bans.filter(({ kind }) => kind === 'owner').map(({ value }) => value);
-  const related = new Set(others.flatMap(({ creatorId, creatorIds = [creatorId] }) => creatorIds));
-  // A ban outlasts the key that had its spelling of the address.
-  const isSpelling = addressMatcher([...ids, ...person.creatorIds]);
-  const covered = new Set([...ids, ...person.creatorIds, ...[...related, ...banned].filter((id) => isSpelling(id))]);
-  return {
-    spellings: [...covered].filter((id) => !ids.includes(id)),
-    uncovered: [...related].filter((id) => !covered.has(id) && !banned.includes(id)),
-    isPerson: true,
-  };
+  const page = await ifPermitted(api.resolveOwners({ name: ids, skipUnknown: true, banScope: true }));
+  return page?.banScope ?? banScopeOf(api, ids);
+}
+
+/** Returns a warning if an older node has left an offboarded person's keys. Other nodes name them in their response. */
+export async function checkOlderNodeKeys(api: Methods, user: User): Promise<string | undefined> {
+  return api.resolveOwners().then(
+    () => undefined,
+    async () => checkKeysRevoked(api, user),
+  );
 }
 
 /** Returns the access that outlasts concurrent bans of one person. One response may name what another ban has ended. */
@@ -101,11 +100,6 @@ export function remainingAfterBans(bans: readonly Ban[]): readonly string[] {
   return (lists[0] ?? [])
     .filter(({ id }) => lists.every((list) => list.some((one) => one.id === id)))
     .map(({ message }) => message);
-}
-
-async function candidatesOf(api: Methods, name: readonly string[]): Promise<readonly OwnerCandidate[] | undefined> {
-  const page = await ifPermitted(api.resolveOwners({ name, matching: 'none' }));
-  return page?.owners.flatMap(({ candidates }) => candidates);
 }
 
 function* batchesOf(names: readonly string[]): Generator<readonly string[]> {

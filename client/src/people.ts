@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import { apiMethods } from './api-client.ts';
 import type { Holdings, MergeResult, Methods, User } from './api.gen.ts';
 import { isUnknownField } from './errors.ts';
+import type { Transport } from './transport.ts';
 
 export { creatorIdOf as ownerIdOf } from './user-ids.gen.ts';
 
@@ -37,6 +39,20 @@ export async function mergePeople(
     cursor = page.nextCursor;
   }
   return result;
+}
+
+/** Deletes or signs out a person, and returns the node's description of the access that remains, if any. */
+export async function withdrawAccess(
+  transport: Transport,
+  operation: 'deleteUser' | 'revokeUserSessions',
+  id: string,
+): Promise<string | undefined> {
+  let warning: string | undefined;
+  const api = apiMethods(async (request) => {
+    warning = (await transport.ask(request)).headers.get('x-shortlink-warning') ?? undefined;
+  });
+  await api[operation]({ id });
+  return warning;
 }
 
 /** Lists what a merge or an adoption passes on, as in "2 links and a ban". */

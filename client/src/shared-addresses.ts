@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the creator IDs and API keys that share a person's email address, for bans and offboarding.
+// Finds the creator IDs and API keys that share a person's email address, for bans and offboarding on older nodes.
 import type { ApiKey, Methods, User } from './api.gen.ts';
 import { allPeople, ownerIdOf } from './people.ts';
 import { emailAddress, normalAddress, userPrefix } from './user-ids.gen.ts';
@@ -46,10 +46,7 @@ export async function checkKeysRevoked(api: Methods, { email, emailUnverified }:
   if (keys === undefined) return `could not check that the API keys of ${email} were revoked`;
   const isOwn = addressMatcher([email]);
   const names = keys
-    .filter(
-      ({ userId, application, status, creatorId }) =>
-        (userId ?? application) === undefined && status !== 'revoked' && isOwn(creatorId),
-    )
+    .filter(({ userId, status, creatorId }) => userId === undefined && status !== 'revoked' && isOwn(creatorId))
     .map(({ id, name }) => `${name} (${id})`);
   return names.length === 0 ? undefined : `these API keys of ${email} still have to be revoked: ${names.join(', ')}`;
 }

@@ -51,6 +51,16 @@ const ownerMatch = z
   })
   .meta({ id: 'OwnerMatch' });
 
+const banScope = z
+  .object({
+    spellings: z.array(z.string()).describe('The further creator IDs to ban or lift.'),
+    uncovered: z
+      .array(z.string())
+      .describe('The unbanned creator IDs at the same address, which may be someone else’s.'),
+    isPerson: z.boolean().describe('Whether the ban covers a person.'),
+  })
+  .meta({ id: 'BanScope' });
+
 export const ownerOperations = {
   resolveOwners: operation({
     method: 'GET',
@@ -60,7 +70,7 @@ export const ownerOperations = {
     description:
       'Matches only the people, teams and keys that the caller may list. A creator ID that owns links is not replaced. Works with any credential except a signed token.',
     parameters: {
-      name: z.array(z.string().max(1024)).max(50).default([]).describe('IDs, names or email addresses.'),
+      name: z.array(z.string().max(1024)).max(200).default([]).describe('IDs, names or email addresses.'),
       matching: z
         .enum(['none', 'verified', 'all'])
         .default('verified')
@@ -68,11 +78,18 @@ export const ownerOperations = {
           'Which names are replaced. `all` includes display names, which people can choose, so show the result before using it.',
         ),
       kind: z.array(kind).max(3).default([]).describe('The kinds of owner to match. The default is all.'),
+      skipUnknown: z.boolean().default(false).describe('Return names without candidates unchecked, which is faster.'),
+      banScope: z
+        .boolean()
+        .default(false)
+        .describe(
+          'Preview a ban of the names, which are creator IDs of one owner. Only for administrators and auditors.',
+        ),
     },
     response: {
       status: 200,
       description: 'One result for each name, in order.',
-      schema: z.object({ owners: z.array(ownerMatch) }).meta({ id: 'OwnerMatches' }),
+      schema: z.object({ owners: z.array(ownerMatch), banScope: banScope.optional() }).meta({ id: 'OwnerMatches' }),
     },
     errors: ['forbidden'],
     access: 'authenticated',

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Replaces the owners that a file names by the creator IDs of people, teams and API keys, and reports the others.
 import type { Methods } from '../api.gen.ts';
-import { OwnerDirectory } from '../owner-directory.ts';
 import type { NameMatching } from '../owner-directory.ts';
 import { OwnerResolver } from '../owners.ts';
 import type { ResolvedOwner } from '../owners.ts';
@@ -10,22 +9,19 @@ import type { LinkRow } from './rows/link-rows.ts';
 
 /** A file can have a different owner in every row. */
 const unknownMax = 20;
-/** A lookup reads every shard, so beyond this many, only the names of listed owners are looked up. */
+/** A lookup reads every shard, so beyond this many, the node skips the names that it does not know. */
 const checkedMax = 200;
 
 export class ImportOwners {
-  readonly #api: Methods;
   readonly #resolver: OwnerResolver;
   readonly #matching: NameMatching;
   readonly #idMatching: NameMatching;
   readonly #matches = new Map<string, ResolvedOwner>();
   readonly #checked = new Set<string>();
-  #listed: OwnerDirectory | undefined;
   #unknown = 0;
 
   /** `idMatching` applies to a column whose heading says that it holds creator IDs. */
   constructor(api: Methods, matching: NameMatching, idMatching: NameMatching = 'none') {
-    this.#api = api;
     this.#resolver = new OwnerResolver(api);
     this.#matching = matching;
     this.#idMatching = idMatching;
@@ -57,18 +53,18 @@ export class ImportOwners {
   }
 
   async #lookUp(rows: readonly LinkRow[], matching: NameMatching): Promise<void> {
+    const checksLeft = Math.max(0, checkedMax - this.#checked.size);
     const isExact = new Map<string, boolean>();
     for (const row of rows) {
       if (row.link === undefined) continue;
       if (row.link.creatorId === undefined || this.#checked.has(row.link.creatorId)) continue;
-      if (this.#checked.size >= checkedMax) {
-        this.#listed ??= await OwnerDirectory.load(this.#api);
-        if (!this.#listed.has(row.link.creatorId)) continue;
-      }
       this.#checked.add(row.link.creatorId);
       isExact.set(row.link.creatorId, row.hasExactOwner === true);
     }
-    for (const owner of await this.#resolver.resolve([...isExact.keys()], matching)) {
+    const names = [...isExact.keys()];
+    const checked = await this.#resolver.resolve(names.slice(0, checksLeft), matching);
+    const others = await this.#resolver.resolve(names.slice(checksLeft), matching, true);
+    for (const owner of [...checked, ...others]) {
       // An export has many creator IDs that are new to this cluster, and none of them is a typing error.
       if (owner.known || (!isExact.get(owner.name) && ++this.#unknown <= unknownMax))
         this.#matches.set(owner.name, owner);

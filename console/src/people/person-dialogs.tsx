@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The dialogs that invite, change and offboard a person.
 import type { Api } from '@shortlink/client';
-import { describeHoldings, ownerIdOf } from '@shortlink/client/people.ts';
-import { checkKeysRevoked } from '@shortlink/client/shared-addresses.ts';
+import { checkOlderNodeKeys } from '@shortlink/client/owners.ts';
+import { describeHoldings, ownerIdOf, withdrawAccess } from '@shortlink/client/people.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { RoleField } from '../api-keys/role-field.tsx';
 import type { Role } from '../api-keys/role-field.tsx';
-import { api, hasStatus } from '../state/api.ts';
+import { api, hasStatus, transport } from '../state/api.ts';
 import { capitalize } from '../text/format.ts';
 import { Checkbox } from '../ui/checkbox.tsx';
 import { Dialog } from '../ui/dialog.tsx';
@@ -143,6 +143,25 @@ function OutcomeDialog({ person, onClose }: PersonProps): VNode {
   );
 }
 
+/** Like `useOutcome`, for a response that has only a warning. */
+function useRemainingAccess(
+  done: string,
+  onClose: () => void,
+): {
+  readonly outcome: VNode | undefined;
+  readonly finish: (warning: string | undefined) => void;
+} {
+  const [warnings, setWarnings] = useState<readonly string[]>();
+  return {
+    outcome: warnings && (
+      <Dialog key="outcome" title={`${done}, but some access remains`} onClose={onClose}>
+        <Warnings warnings={warnings} />
+      </Dialog>
+    ),
+    finish: (warning) => (warning === undefined ? onClose() : setWarnings([warning])),
+  };
+}
+
 function DuplicateNotice({ person: { duplicateIds = [] } }: Pick<PersonProps, 'person'>): VNode | null {
   if (duplicateIds.length === 0) return null;
   return (
@@ -182,9 +201,15 @@ export function EditDialog({ person, teams, onClose }: PersonProps & Pick<Invite
 
 export function SignOutDialog({ person, onClose }: PersonProps): VNode {
   const { id, name, invited } = person;
-  const run = async (): Promise<void> => api.revokeUserSessions({ id });
+  const { outcome, finish } = useRemainingAccess('Signed out', onClose);
+  const run = async (): Promise<void> => finish(await withdrawAccess(transport, 'revokeUserSessions', id));
+  if (outcome) return outcome;
   return (
-    <Dialog title={`Sign out ${name}?`} action={{ label: 'Sign out all', isDangerous: true, run }} onClose={onClose}>
+    <Dialog
+      title={`Sign out ${name}?`}
+      action={{ label: 'Sign out all', isDangerous: true, hasNextStep: true, run }}
+      onClose={onClose}
+    >
       <p class="muted">
         They are signed out on all devices. Their keys stay valid.
         {invited && ' An unused invitation stops working, so send them a new one.'}
@@ -231,14 +256,21 @@ export function DisableDialog({ person, onClose }: PersonProps): VNode {
 
 export function DeleteDialog({ person, onClose }: PersonProps): VNode {
   const { id, name, invited } = person;
+  const { outcome, finish } = useRemainingAccess('Deleted', onClose);
   const kept = useKeptReports();
   const run = async (): Promise<void> => {
     await kept.takeOver();
-    await api.deleteUser({ id });
+    const warning = await withdrawAccess(transport, 'deleteUser', id);
     await warnOfKeys(person);
+    finish(warning);
   };
+  if (outcome) return outcome;
   return (
-    <Dialog title={`Delete ${name}?`} action={{ label: 'Delete', isDangerous: true, run }} onClose={onClose}>
+    <Dialog
+      title={`Delete ${name}?`}
+      action={{ label: 'Delete', isDangerous: true, hasNextStep: true, run }}
+      onClose={onClose}
+    >
       <p class="muted">
         Their profile, sessions and personal keys are deleted, and the API keys of their address are revoked. Their
         links keep working, but no longer show their name.
@@ -251,7 +283,7 @@ export function DeleteDialog({ person, onClose }: PersonProps): VNode {
 }
 
 async function warnOfKeys(person: Api.User): Promise<void> {
-  const warning = await checkKeysRevoked(api, person);
+  const warning = await checkOlderNodeKeys(api, person);
   if (warning !== undefined) showToast({ text: capitalize(warning), isError: true });
 }
 

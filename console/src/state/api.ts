@@ -9,7 +9,8 @@ import { team } from './team.ts';
 export const apiUrl = new URL('..', location.href).href;
 
 /** `connect` would also bundle streams, topics and rooms, which the console does not use. */
-export const { api } = new Transport({ nodes: [apiUrl], session: true, team: () => team.value });
+export const transport = new Transport({ nodes: [apiUrl], session: true, team: () => team.value });
+export const { api } = transport;
 
 /** Returns a client that acts for this team, or for the user themselves, whichever team is selected. */
 export function apiFor(name: string | undefined): typeof api {

@@ -229,8 +229,11 @@ export class GrpcClusterApi implements ClusterApi, RecoveryApi {
       reservedCodes: [...reservedCodes],
     }));
     return this.#call(address, signal, async (admin, options) => {
-      const { rejected, warnings } = await admin.syncDomains(create(SyncDomainsRequestSchema, { domains }), options);
-      return { rejected, warnings };
+      const { rejected, warnings, creatorWarnings } = await admin.syncDomains(
+        create(SyncDomainsRequestSchema, { domains }),
+        options,
+      );
+      return { rejected, warnings, creatorWarnings };
     });
   }
 

@@ -185,6 +185,8 @@ export interface SyncedDomains {
   readonly rejected: readonly { readonly name: string; readonly reason: string }[];
   /** Only the call that changes a domain returns its warnings. */
   readonly warnings: readonly string[];
+  /** Names the `person:` creators that stay literal. */
+  readonly creatorWarnings?: readonly string[];
 }
 
 export type ReshardRequest =

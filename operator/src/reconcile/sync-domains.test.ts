@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { domainHostLevel, managedLevel } from '@shortlink/common/levels.ts';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { Scene } from './testing/scene.ts';
 
 const brand = { name: 'brand.example', aliases: ['www.brand.example'] };
@@ -62,3 +62,12 @@ it(
     expect(message).toMatch(/a\/9 was rejected: [^;]+; 90 more were rejected\.$/);
   },
 );
+
+it('the condition names a creator who matches no person', async () => {
+  const scene = new Scene();
+  scene.nodes.supportedLevel = managedLevel;
+  vi.spyOn(scene.nodes, 'syncDomains').mockResolvedValue({ rejected: [], warnings: [], creatorWarnings: ['no match'] });
+  await scene.want({ domains: [brand] });
+  const { status } = await scene.settle();
+  expect(status?.conditions?.find(({ type }) => type === 'DomainsSynced')?.message).toContain('; no match');
+});

@@ -49,14 +49,17 @@ async function attempt(
     return verdict('DomainsSynced', 'LevelTooLow', message);
   }
   try {
-    const { rejected, warnings } = await clusterApi.syncDomains(address, domains, signal);
+    const { rejected, warnings, creatorWarnings = [] } = await clusterApi.syncDomains(address, domains, signal);
     for (const note of warnings)
       publish({ regarding: cluster, type: 'Warning', reason: 'LinksStranded', action: 'SyncDomains', note });
     if (rejected.length === 0)
       return verdict(
         'DomainsSynced',
         'Synced',
-        `Up to date: ${domains.map(({ name, primaryHost = name }) => primaryHost).join(', ')}`,
+        [
+          `Up to date: ${domains.map(({ name, primaryHost = name }) => primaryHost).join(', ')}`,
+          ...creatorWarnings.slice(0, maxReported),
+        ].join('; '),
       );
     const problems = rejected.map(({ name, reason }) => `the domain ${name} was rejected: ${reason}`);
     const rest = problems.length > maxReported ? [`${problems.length - maxReported} more were rejected`] : [];

@@ -13,7 +13,8 @@ test.for(['current', 'older'])('names resolve to the same owners with %s nodes',
     field: undefined,
     isRetryable: false,
   });
-  const api = release === 'current' ? admin : { ...admin, resolveOwners: async () => Promise.reject(missing) };
+  const current = { ...admin, listUsers: () => expect.fail('matched locally') };
+  const api = release === 'current' ? current : { ...admin, resolveOwners: async () => Promise.reject(missing) };
   const { userId } = await invite();
   await admin.setTeam({ name: 'sales', body: {} });
   const strangers = Array.from({ length: 60 }, (_, i) => `${'é'.repeat(50)}${i}`);

@@ -6,6 +6,7 @@ import { prefixEnd } from '@shortlink/common/bytes.ts';
 import { cacheNamePattern } from '@shortlink/common/cache-limits.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { normalizeCode } from '../../services/links/fields/link-codes.ts';
+import { isPersonName, literalWarning } from '../../services/owners/person-names.ts';
 import { coversPattern, patternProblem, patternWarning } from '../../services/watch/stream-pattern.ts';
 import { coversRooms } from './room-permissions.ts';
 
@@ -56,6 +57,18 @@ export function checkGrants(texts: readonly string[]): readonly Permission[] {
   const problem = ownerProblem(grants);
   if (problem !== undefined) throw new ServiceError('invalid', problem, { field: 'grants' });
   return grants;
+}
+
+/** Parses a grant if it has a `person:` name in place of a creator ID. */
+export function personGrant(text: string): Permission | undefined {
+  const grant = parseGrant(text);
+  return (grant?.item === 'owner' || grant?.item === 'creatorId') && isPersonName(grant.value) ? grant : undefined;
+}
+
+/** Like `grantWarning`, for signed and static tokens, which work without a lookup of people. */
+export function tokenGrantWarning(text: string): string | undefined {
+  const grant = personGrant(text);
+  return grant === undefined ? grantWarning(text) : literalWarning(grant.value);
 }
 
 /** Explains why a valid grant probably does not cover what its author intended. */

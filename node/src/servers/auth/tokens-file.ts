@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto';
 import { limits } from '@shortlink/common/limits.ts';
 import type { TokenEntry } from './credentials.ts';
-import { grantWarning, ownerProblem, parseGrants } from './grants.ts';
+import { ownerProblem, parseGrants, tokenGrantWarning } from './grants.ts';
 
 const maxTokens = 1000;
 const idBytes = 16;
@@ -37,7 +37,7 @@ function parseLine(line: string, onWarning: (message: string) => void): TokenEnt
   const [, name, text = ''] = /^([^|]*[^|\s])\s*\|(.*)$/.exec(rest) ?? [];
   const grants = parseGrants(text);
   if (name === undefined || grants === undefined) return undefined;
-  for (const warning of text.split(',').map(grantWarning)) if (warning !== undefined) onWarning(warning);
+  for (const warning of text.split(',').map(tokenGrantWarning)) if (warning !== undefined) onWarning(warning);
   return { scope: 'limited', hash: digest, ...identityOf(name), grants };
 }
 

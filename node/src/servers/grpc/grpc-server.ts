@@ -203,7 +203,7 @@ export class GrpcServer {
     addRawService(this.#grpc, ChangesContract, changesHandlers(context, changes, options.owners));
     addRawService(this.#grpc, SeriesContract, seriesHandlers(context, options.series));
     addRawService(this.#grpc, TopicService, topicHandlers(context, options));
-    addRawService(this.#grpc, WatchContract, watchHandlers(context, watches));
+    addRawService(this.#grpc, WatchContract, watchHandlers(context, watches, options.owners));
     addRawService(this.#grpc, RoomsContract, roomsHandlers(context, options.rooms));
     addRawService(
       this.#grpc,

@@ -14,6 +14,7 @@ import type { Key, KeySettings } from '@shortlink/proto/managed.ts';
 import type { ApiKey } from '../../services/access/api-keys.ts';
 import type { ManagedKeys, ManagedKeySettings } from '../../services/access/managed-keys.ts';
 import type { DomainService } from '../../services/domains/domains.ts';
+import type { Owners } from '../../services/owners/owners.ts';
 import { authenticationDisabled } from '../auth/authorization.ts';
 import { describeDomain, describeKey } from '../shared/describe-change.ts';
 import { describedUnary } from './audited-calls.ts';
@@ -22,9 +23,15 @@ import type { RawHandlers } from './raw-service.ts';
 import { unary } from './unary.ts';
 import { millisecondsOf, timestampOf } from './values.ts';
 
+interface Services {
+  readonly managedKeys: ManagedKeys;
+  readonly domains: DomainService;
+  readonly owners: Owners;
+}
+
 export function managedHandlers(
   context: GrpcContext,
-  { managedKeys, domains }: { readonly managedKeys: ManagedKeys; readonly domains: DomainService },
+  { managedKeys, domains, owners }: Services,
 ): RawHandlers<typeof ManagedService> {
   const { method } = ManagedService;
   return {
@@ -48,12 +55,18 @@ export function managedHandlers(
       return create(RevokeKeyResponseSchema);
     }),
     syncDomains: describedUnary(context, method.syncDomains, async (request, options, describeChange) => {
+      const creatorWarnings: string[] = [];
+      for (const domain of request.domains) {
+        const names = await owners.resolveNames(domain.creators, options);
+        domain.creators = names.creatorIds;
+        creatorWarnings.push(...names.warnings.map((warning) => `in the creators of ${domain.name}, ${warning}`));
+      }
       const { rejected, warnings } = await domains.sync(
         request.domains,
         (domain) => describeDomain(describeChange, domain),
         options,
       );
-      return create(SyncDomainsResponseSchema, { rejected: [...rejected], warnings: [...warnings] });
+      return create(SyncDomainsResponseSchema, { rejected: [...rejected], warnings: [...warnings], creatorWarnings });
     }),
   };
 }

@@ -5,8 +5,8 @@ import { defined } from '@shortlink/common/assert.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { NewLink } from '../../services/links/fields/link-fields.ts';
 import type { LinksService } from '../../services/links/links.ts';
-import { namesPerson } from '../../services/owners/owners.ts';
 import type { Owners } from '../../services/owners/owners.ts';
+import { isPersonName, literalWarning, namesPerson } from '../../services/owners/person-names.ts';
 import type { WriteOptions } from '../../services/shared/dependencies.ts';
 import { asServiceError } from '../../services/shared/result-errors.ts';
 
@@ -17,7 +17,12 @@ export async function ownerIdFor(
   options: WriteOptions & { readonly isFilter?: true },
 ): Promise<string> {
   const viewer = options.actor?.viewer;
-  return viewer === undefined ? text : (await owners.resolveIfAvailable(text, { ...options, viewer })).creatorId;
+  const { creatorId, warning } =
+    viewer === undefined
+      ? { creatorId: text, warning: isPersonName(text) ? literalWarning(text) : undefined }
+      : await owners.resolveIfAvailable(text, { ...options, viewer });
+  if (warning !== undefined) options.actor?.warnings?.push(warning);
+  return creatorId;
 }
 
 /** Returns a function that resolves the links of one batch, and looks up each owner once. It throws ServiceError. */

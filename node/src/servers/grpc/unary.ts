@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds handlers for unary and server-streaming gRPC calls, with deadlines, metrics and error conversion.
 import type { DescMessage, MessageShape } from '@bufbuild/protobuf';
+import { Metadata } from '@grpc/grpc-js';
 import type { handleServerStreamingCall, handleUnaryCall, ServerWritableStream } from '@grpc/grpc-js';
 import type { AckLevel } from '@shortlink/common/ack-level.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import { trackingWrites } from '../../services/shared/request-writes.ts';
 import { withDeadline } from '../shared/deadline.ts';
+import { warningHeader, warningText } from '../shared/warning-text.ts';
 import { actorOf } from './authorization.ts';
 import { acceptAck } from './call-ack.ts';
 import { countResponse, memoryWaitsMs, publicError, timeoutOf } from './call-context.ts';
@@ -40,11 +42,12 @@ export function encodedUnary<I extends DescMessage>(
     if (call.cancelled) return;
     const waitedMs = memoryWaitsMs.get(call.metadata) ?? 0;
     const startedMs = context.clock.monotonicMs() - waitedMs;
+    const warnings: string[] = [];
     const work = async (): Promise<Buffer> => {
       const timeoutMs = timeoutOf(context, call, waitedMs);
       const deadlineMs = startedMs + waitedMs + timeoutMs;
       const [request, caller, ack] = [decodeMessage(input, call.request), actorOf(call), acceptAck(call)];
-      const reply = trackingWrites(caller, async (actor) =>
+      const reply = trackingWrites({ ...caller, warnings }, async (actor) =>
         ack === undefined
           ? run(request, deadlineMs, actor)
           : context.acks.run(ack, { actor, deadlineMs }, async (writer) => run(request, deadlineMs, writer, ack)),
@@ -54,7 +57,7 @@ export function encodedUnary<I extends DescMessage>(
     work().then(
       (reply) => {
         countResponse(context, call, { startedMs });
-        done(null, reply);
+        done(null, reply, trailersOf(warnings));
       },
       (error: unknown) => {
         const failure = publicError(context, error);
@@ -63,6 +66,13 @@ export function encodedUnary<I extends DescMessage>(
       },
     );
   };
+}
+
+function trailersOf(warnings: readonly string[]): Metadata | undefined {
+  if (warnings.length === 0) return undefined;
+  const trailers = new Metadata();
+  trailers.set(warningHeader, warningText(warnings));
+  return trailers;
 }
 
 /** Builds the handler of a server-streaming call. It applies backpressure when the client reads slowly. */

@@ -5,12 +5,16 @@ import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import { WatchRequestSchema, WatchResponseSchema } from '@shortlink/proto/watch.ts';
 import type { AddWatch, WatchResponse, WatchService as WatchContract } from '@shortlink/proto/watch.ts';
+import { callWithin } from '../../ports/deadline.ts';
+import type { Owners } from '../../services/owners/owners.ts';
+import { isPersonName } from '../../services/owners/person-names.ts';
+import { checkInterest } from '../../services/watch/interest.ts';
 import { stuckAfterMs } from '../../services/watch/watch.ts';
 import type { Watch } from '../../services/watch/watch.ts';
 import type { WatchService } from '../../services/watch/watches.ts';
 import { errorOfRejection, recheckMs } from '../auth/authenticator.ts';
 import type { Credentials } from '../auth/credentials.ts';
-import { credentialsOfCall } from './authorization.ts';
+import { actorOf, credentialsOfCall } from './authorization.ts';
 import { countResponse, publicError } from './call-context.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';
 import { errorMessage, statusOf } from './grpc-errors.ts';
@@ -25,8 +29,12 @@ import { releaseMessage } from './within-memory.ts';
 /** The label of all metrics in this file. */
 const transport = 'grpc';
 
-export function watchHandlers(context: GrpcContext, watches: WatchService): RawHandlers<typeof WatchContract> {
-  return { watch: (call) => void context.openStreams.add(new WatchStream(context, call, watches)) };
+export function watchHandlers(
+  context: GrpcContext,
+  watches: WatchService,
+  owners: Owners,
+): RawHandlers<typeof WatchContract> {
+  return { watch: (call) => void context.openStreams.add(new WatchStream(context, call, watches, owners)) };
 }
 
 interface OpenWatch {
@@ -35,12 +43,15 @@ interface OpenWatch {
   readonly bytes: number;
   /** Kept so that permissions can be re-checked while the watch runs. */
   readonly request: AddWatch;
+  /** The warnings that have not been sent yet. */
+  readonly warnings: string[];
 }
 
 class WatchStream implements OpenStream {
   readonly #context: GrpcContext;
   readonly #call: ServerDuplexStream<Buffer, Buffer>;
   readonly #watches: WatchService;
+  readonly #owners: Owners;
   readonly #open = new Map<bigint, OpenWatch>();
   readonly #tasks: TaskQueue;
   readonly #credentials: Credentials;
@@ -53,12 +64,14 @@ class WatchStream implements OpenStream {
   #unsent = 0;
   #stuckMs = 0;
   #hasAllRequests = false;
+  #isResolving = false;
   #isClosed = false;
 
-  constructor(context: GrpcContext, call: ServerDuplexStream<Buffer, Buffer>, watches: WatchService) {
+  constructor(context: GrpcContext, call: ServerDuplexStream<Buffer, Buffer>, watches: WatchService, owners: Owners) {
     this.#context = context;
     this.#call = call;
     this.#watches = watches;
+    this.#owners = owners;
     this.#tasks = new TaskQueue(context.limits.watchEventsMaxBytes);
     this.#credentials = credentialsOfCall(call.metadata, call);
     this.#recheckTimer = setInterval(() => {
@@ -66,7 +79,7 @@ class WatchStream implements OpenStream {
       this.#closeForbidden();
     }, recheckMs).unref();
     call.on('data', (bytes: Buffer) => {
-      this.#receive(bytes);
+      void this.#receive(bytes);
       releaseMessage(bytes);
     });
     call.on('end', () => {
@@ -80,7 +93,7 @@ class WatchStream implements OpenStream {
     this.#abort('the node is shutting down');
   }
 
-  #receive(bytes: Buffer): void {
+  async #receive(bytes: Buffer): Promise<void> {
     if (this.#isClosed) return;
     const startedMs = this.#context.clock.monotonicMs();
     let watchId: bigint | undefined;
@@ -88,19 +101,39 @@ class WatchStream implements OpenStream {
     try {
       const message = decodeMessage(WatchRequestSchema, bytes);
       ({ watchId } = message);
-      if (message.request.case === 'add') this.#add(watchId, message.request.value, bytes.length);
-      else if (message.request.case === 'remove') this.#remove(watchId);
+      const { request } = message;
+      if (request.case === 'add' && request.value.creators.some(isPersonName))
+        await this.#addResolved(watchId, request.value, bytes.length);
+      else if (request.case === 'add') this.#add(watchId, request.value, bytes.length);
+      else if (request.case === 'remove') this.#remove(watchId);
       else throw missingField('request');
     } catch (error) {
+      if (this.#isClosed) return;
       failure = publicError(this.#context, error);
       if (watchId === undefined || failure.kind === 'unauthenticated') this.#end(failure);
       else void this.#failWatch(watchId, failure);
     }
     countResponse(this.#context, this.#call, { startedMs, error: failure });
+    this.#endWhenDone();
+  }
+
+  /** Further requests wait for the lookup, so that they stay in order. @throws ServiceError */
+  async #addResolved(watchId: bigint, request: AddWatch, bytes: number): Promise<void> {
+    checkInterest(interestOf(request));
+    const options = { ...callWithin(this.#context.clock, this.#context.timeoutMs), actor: actorOf(this.#call) };
+    this.#isResolving = true;
+    this.#call.pause();
+    try {
+      const { creatorIds, warnings } = await this.#owners.resolveNames(request.creators, options);
+      if (!this.#isClosed) this.#add(watchId, { ...request, creators: creatorIds }, bytes, [...warnings]);
+    } finally {
+      this.#isResolving = false;
+      this.#call.resume();
+    }
   }
 
   /** @throws ServiceError */
-  #add(watchId: bigint, request: AddWatch, bytes: number): void {
+  #add(watchId: bigint, request: AddWatch, bytes: number, warnings: string[] = []): void {
     const { watchesPerStreamMax, watchedMaxBytes, maxWatches } = this.#context.limits;
     const rejection = this.#isLimited() ? this.#rejectionOf(request) : undefined;
     if (rejection !== undefined) throw rejection;
@@ -124,7 +157,7 @@ class WatchStream implements OpenStream {
       throw new ServiceError('overloaded', 'this node has too many watches');
     }
     const watch = this.#watches.open(interestOf(request), request.token === '' ? undefined : request.token);
-    this.#open.set(watchId, { watch, bytes, request });
+    this.#open.set(watchId, { watch, bytes, request, warnings });
     this.#watchedBytes += bytes;
     this.#reportCount();
     void this.#follow(watchId, watch);
@@ -207,12 +240,13 @@ class WatchStream implements OpenStream {
     const sent = this.#send(watchId, { case: 'error', value: errorMessage(error) });
     this.#remove(watchId);
     await sent;
-    this.#call.resume();
+    if (!this.#isResolving) this.#call.resume();
   }
 
   /** Sends an event, and resolves with the size of the message once HTTP/2 has accepted the message. */
   async #send(watchId: bigint, event: WatchResponse['event']): Promise<number> {
-    const bytes = encodeMessage(WatchResponseSchema, create(WatchResponseSchema, { watchId, event }));
+    const warnings = this.#open.get(watchId)?.warnings.splice(0) ?? [];
+    const bytes = encodeMessage(WatchResponseSchema, create(WatchResponseSchema, { watchId, event, warnings }));
     this.#unsent++;
     await new Promise<void>((resolve) => this.#call.write(bytes, () => resolve()));
     this.#unsent--;
@@ -222,7 +256,7 @@ class WatchStream implements OpenStream {
 
   /** Completes the call once the client has half-closed it and no watches remain. */
   #endWhenDone(): void {
-    if (!this.#hasAllRequests || this.#open.size > 0 || this.#isClosed) return;
+    if (!this.#hasAllRequests || this.#open.size > 0 || this.#isResolving || this.#isClosed) return;
     this.#close();
     this.#call.end();
   }

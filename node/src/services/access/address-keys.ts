@@ -11,7 +11,7 @@ import { apiKeyPrefix, principalIdOf } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
 import { holds, isEnabled, keysOf, offboardedWith } from './people.ts';
 import type { PeopleStores } from './people.ts';
-import { addressIn, idsOf, principalIdsOf, union } from './user-record.ts';
+import { addressIn, idsOf, principalIdsOf, tombstone, union } from './user-record.ts';
 import { distinct, userNotFound } from './users.ts';
 import type { User } from './users.ts';
 
@@ -80,16 +80,14 @@ export async function changeKeyRoles(
   options: WriteOptions,
 ): Promise<readonly ApiKey[]> {
   const { users, apiKeys } = stores;
-  const changes = (await keysOf(stores, user, options)).map(async ({ id, role: own, creatorId, keepsRole }) => {
+  const changes = (await keysOf(stores, user, options)).map(async ({ id, role: own, creatorId, keepsRole, grants }) => {
     if (own === 'custom') return [];
-    const follows = own === user.invited?.role && keepsRole !== true;
+    const follows = own === user.invited?.role && keepsRole !== true && grants === undefined;
     const next = follows ? role : roles.findLast((one) => includesRole(own, one) && includesRole(role, one));
     const access = next === undefined ? { role: 'custom' as const, grants: [readOwnGrant(creatorId)] } : { role: next };
-    const key = await apiKeys.reassign(
-      id,
-      { ...access, keepsRole: (!follows && users.storesIdentity) || undefined },
-      options,
-    );
+    // Release 0.7 would drop `keepsRole`, but keeps and ignores the grants of a key that has a role.
+    const mark = users.storesIdentity ? { keepsRole: true } : next === role && { grants: [] };
+    const key = await apiKeys.reassign(id, { ...(!follows && mark), ...access }, options);
     return next === own ? [] : [key];
   });
   return (await Promise.all(changes)).flat();
@@ -126,7 +124,7 @@ export async function keysEverOf(
   const own = await apiKeys.listHeld(idsOf(user), options);
   const address = user.invited || user.isEmailUnverified === true ? undefined : addressIn(user.email);
   if (address === undefined) return own;
-  const { people } = await offboardedWith(stores, user, options);
+  const { people } = await offboardedWith(stores, { ...tombstone(user.id), ...user }, options);
   const others = (await apiKeys.listAt([address], options)).map(async (key) => {
     // The keys of a predecessor, or of another account at this address, are not this person's.
     const isCovered = people.some((one) => holds(stores, one, key));

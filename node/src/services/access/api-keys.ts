@@ -23,7 +23,7 @@ export const apiKeyPrefix = 'key:';
 export interface NewApiKey {
   readonly name: string;
   readonly role: Role | 'custom';
-  /** Only for the `custom` role. */
+  /** For the `custom` role. With another role, an empty list is how feature level 8 stores `keepsRole`. */
   readonly grants?: readonly string[] | undefined;
   readonly creatorId: string;
   /** Makes this a personal key, which has that user's current role instead of permissions of its own. */

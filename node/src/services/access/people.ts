@@ -11,6 +11,7 @@ import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { isUnrevoked } from './api-keys.ts';
 import type { ApiKey, ApiKeys } from './api-keys.ts';
+import type { Profile } from './user-policy.ts';
 import { addressesOf, addressIn, idsOf, ownerIdsOf, union } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
 import { distinct, userNotFound } from './users.ts';
@@ -139,17 +140,38 @@ export function withoutAccounts(stores: PeopleStores, { people, keys }: Matches)
   };
 }
 
+/** Omits the invited people whom SCIM has moved away from an account's addresses with another account, and their keys. */
+export function withoutRenamed(
+  stores: PeopleStores,
+  { people, keys }: Matches,
+  account: { readonly externalId: string | undefined; readonly addresses: readonly (string | undefined)[] },
+): Matches {
+  const renamed = people.filter(
+    ({ invited, otherAddresses = [] }) =>
+      invited?.externalId !== undefined &&
+      invited.externalId !== account.externalId &&
+      // An account's ID can change, so the person must also have a new address that this account lacks.
+      otherAddresses.length > 0 &&
+      !otherAddresses.some((address) => account.addresses.includes(address)),
+  );
+  return {
+    people: people.filter((user) => !renamed.includes(user)),
+    keys: keys.filter((key) => !renamed.some((user) => holds(stores, user, key))),
+  };
+}
+
 /**
  * Returns the invited people and keys that are offboarded together with an account at their address. This grants nothing,
  * so it also accepts the address of a provider that never reports verification.
  */
 export async function offboardedWith(
   stores: PeopleStores,
-  { email, invited, isEmailUnverified }: Pick<StoredUser, 'email' | 'invited' | 'isEmailUnverified'>,
+  user: Profile & Pick<StoredUser, 'invited'>,
   options: WriteOptions,
 ): Promise<Matches> {
-  const addresses = invited !== undefined || isEmailUnverified === true ? [] : [email];
-  return withoutAccounts(stores, await matchesAt(stores, addresses, options));
+  const addresses = user.invited !== undefined || user.isEmailUnverified === true ? [] : [addressIn(user.email)];
+  const matches = withoutAccounts(stores, await matchesAt(stores, addresses, options));
+  return withoutRenamed(stores, matches, { externalId: stores.users.externalIdOf(user), addresses });
 }
 
 /** Returns the ID of the next person who begins at an address. It is derived, so concurrent requests create one person. */
@@ -231,7 +253,9 @@ export async function listPeople(stores: PeopleStores, options: WriteOptions): P
     const own = idsOf(user).flatMap((id) => keysByHolder.get(id) ?? []);
     // Release 0.6 offboarded people without revoking the keys of their address.
     const leftAt = isEnabled(user) || user.isEmailUnverified === true ? undefined : addressIn(user.email);
-    const left = leftAt === undefined ? [] : (keysByAddress.get(leftAt) ?? []);
+    const found = leftAt === undefined ? undefined : keysByAddress.get(leftAt);
+    const account = { externalId: users.externalIdOf(user), addresses: [leftAt] };
+    const left = found === undefined ? [] : withoutRenamed(stores, { people, keys: found }, account).keys;
     const ids = addressesOf(user)
       .flatMap((address) => entriesByAddress.get(address) ?? [])
       .map(({ id }) => id);

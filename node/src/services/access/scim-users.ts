@@ -20,6 +20,7 @@ import type { StoredRecord } from '../records/records.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { requireLevel } from '../shared/require-level.ts';
+import { withoutRenamed } from './people.ts';
 import { hashOf } from './secrets.ts';
 import { accessWithoutAccount, rememberAccount, setDeactivated } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
@@ -201,13 +202,16 @@ export class ScimUsers {
   /** Returns the IDs of those deactivated accounts that leave no unmatched user, invited user or address key. */
   async #confirmedIds(deactivated: readonly AccountRecord[], options: CallOptions): Promise<ReadonlySet<string>> {
     const identities = deactivated.map(({ id, value }) => identityOf(id, value.attributes));
-    const { people, keys } = await accessWithoutAccount(
+    const matches = await accessWithoutAccount(
       this.#stores,
       identities.flatMap(({ addresses }) => addresses),
       options,
     );
-    const open = new Set([...people.flatMap(addressesOf), ...keys.map(({ creatorId }) => addressIn(creatorId))]);
-    const closed = identities.filter(({ addresses }) => !addresses.some((one) => open.has(one)));
+    const closed = identities.filter((identity) => {
+      const { people, keys } = withoutRenamed(this.#stores, matches, identity);
+      const open = [...people.flatMap(addressesOf), ...keys.map(({ creatorId }) => addressIn(creatorId))];
+      return !identity.addresses.some((one) => open.includes(one));
+    });
     const confirmed = new Set(closed.map(({ id }) => id));
     for (const { accountId } of await this.#unmatchedUsers(identities, options)) confirmed.delete(accountId);
     return confirmed;

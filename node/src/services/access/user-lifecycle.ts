@@ -18,6 +18,7 @@ import {
   offboardedWith,
   personalKeysOf,
   withoutAccounts,
+  withoutRenamed,
 } from './people.ts';
 import type { Matches, PeopleStores } from './people.ts';
 import type { Sessions } from './sessions.ts';
@@ -136,7 +137,8 @@ export async function rememberAccount(
   options: WriteOptions,
 ): Promise<void> {
   if (!stores.users.storesInvited) return;
-  const { people } = withoutAccounts(stores, await matchesAt(stores, lostAddresses, options));
+  const matches = withoutAccounts(stores, await matchesAt(stores, lostAddresses, options));
+  const { people } = withoutRenamed(stores, matches, { ...account, addresses: lostAddresses });
   // Moving a deactivated person to another account would reactivate them.
   for (const person of people.filter(({ isDeactivated }) => !isDeactivated)) {
     await storePerson(stores, person, options);
@@ -149,7 +151,8 @@ async function deactivateInvited(
   { externalId, addresses }: Required<ScimAccount>,
   options: WriteOptions,
 ): Promise<void> {
-  const { people, keys } = await accessWithoutAccount(stores, addresses, options);
+  const matches = await accessWithoutAccount(stores, addresses, options);
+  const { people, keys } = withoutRenamed(stores, matches, { externalId, addresses });
   for (const person of people) {
     if (await storeIfPossible(stores, person, options)) await setAccount(stores, person.id, { externalId }, options);
     await revokeKeys(stores, person.id, await keysOf(stores, person, options), options);

@@ -9,8 +9,8 @@ import { creatorIdsWith } from '../access/people.ts';
 import type { Team } from '../access/teams.ts';
 import { idsOf, principalIdsOf } from '../access/user-record.ts';
 import type { User } from '../access/users.ts';
-import { personPrefix } from './owners.ts';
 import type { Owners, ResolveOptions } from './owners.ts';
+import { personPrefix } from './person-names.ts';
 
 interface Candidate {
   readonly kind: 'person' | 'team' | 'apiKey';
@@ -50,6 +50,7 @@ interface OwnerMatch extends Decision {
 interface MatchOptions extends ResolveOptions {
   readonly matching: 'none' | 'verified' | 'all';
   readonly kinds: readonly Candidate['kind'][];
+  readonly skipUnknown: boolean;
   readonly mayListLinks: (creatorId: string) => boolean;
 }
 
@@ -119,6 +120,7 @@ export async function matchOwners(
 
 async function decide(owners: Owners, text: string, found: readonly Entry[], options: MatchOptions): Promise<Decision> {
   const { matching, viewer } = options;
+  if (found.length === 0 && options.skipUnknown) return { creatorId: text };
   if (found.some(({ owner }) => owner.creatorId === text)) return { creatorId: text };
   const { creatorId, person, warning } = await owners.resolve(text, options);
   if (warning !== undefined) return { creatorId, problem: warning };

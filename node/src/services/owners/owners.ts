@@ -14,8 +14,7 @@ import { adoptableAt, countLinks, personWritingAs } from './holdings.ts';
 import type { Holdings, OwnerServices } from './holdings.ts';
 import { mergePeople } from './merge-people.ts';
 import type { MergePage, MergeRequest } from './merge-people.ts';
-
-export const personPrefix = 'person:';
+import { isPersonName, literalWarning, namesPerson, personIn, personPrefix } from './person-names.ts';
 
 export interface ResolveOptions extends WriteOptions {
   readonly viewer: Viewer;
@@ -33,18 +32,6 @@ export interface ResolvedOwner {
 const warningLimit = { share: 0.25, maxMs: 1000 };
 const sampleRate = { perSecond: 20, burst: 200 };
 const sampledAddressesMax = 20;
-
-export function namesPerson(text: string): boolean {
-  return userIdOf(text) !== undefined || personIn(text) !== undefined;
-}
-
-function personIn(text: string): { readonly id: string } | { readonly address: string } | undefined {
-  if (!text.startsWith(personPrefix)) return undefined;
-  const name = text.slice(personPrefix.length).trim();
-  if (userIdOf(`${userPrefix}${name}`) !== undefined) return { id: name };
-  const address = addressIn(name);
-  return address === undefined ? undefined : { address };
-}
 
 /** All methods throw ServiceError. */
 export class Owners {
@@ -90,6 +77,23 @@ export class Owners {
       if (!(error instanceof ServiceError)) throw error;
       return { creatorId: text, warning: `"${text}" could not be looked up, so it is a literal creator ID` };
     });
+  }
+
+  /** Resolves only the `person:` names in a list, and only for a caller who may read all links. */
+  async resolveNames(
+    texts: readonly string[],
+    options: WriteOptions,
+  ): Promise<{ readonly creatorIds: string[]; readonly warnings: readonly string[] }> {
+    const viewer = options.actor?.viewer;
+    const resolved = new Map<string, ResolvedOwner>();
+    for (const text of new Set(texts.filter(isPersonName))) {
+      const literal = { creatorId: text, warning: literalWarning(text) };
+      resolved.set(text, viewer === undefined ? literal : await this.resolve(text, { ...options, viewer }));
+    }
+    return {
+      creatorIds: texts.map((text) => resolved.get(text)?.creatorId ?? text),
+      warnings: [...resolved.values()].flatMap(({ warning }) => warning ?? []),
+    };
   }
 
   /** Warns of each literal creator ID that is the address of a person who has another owner ID. */

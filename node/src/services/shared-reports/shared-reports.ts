@@ -120,7 +120,7 @@ export class SharedReports {
       { ...normalized(subject, (given, convert) => orWarning(given, convert, { onWarning })), after: cursor },
       { deadlineMs },
     )) {
-      if (!isOwnedBy(report.value, ifCreator)) continue;
+      if (!isOwnedBy(report.value, ifCreator) || this.#isExpired(report)) continue;
       if (reports.length === limit) return { reports, nextCursor: reports.at(-1)?.id };
       reports.push(report);
     }
@@ -154,8 +154,17 @@ export class SharedReports {
     await this.#store.delete(id, { deadlineMs, actor });
   }
 
-  /** Returns the reports that a person created or inherited, and those of these issuers. It reads all reports. */
-  async createdBy(
+  /** Returns the unexpired reports that a person created or inherited, and those of these issuers. It reads all reports. */
+  async createdBy(name: string, options: CallOptions, issuerIds?: readonly string[]): Promise<readonly StoredReport[]> {
+    return (await this.#storedBy(name, options, issuerIds)).filter((report) => !this.#isExpired(report));
+  }
+
+  /** Shards return expired records while retention is held. */
+  #isExpired({ expiresAtMs = Infinity }: StoredReport): boolean {
+    return expiresAtMs <= this.#dependencies.clock.nowMs();
+  }
+
+  async #storedBy(
     name: string,
     options: CallOptions,
     issuerIds: readonly string[] = [],
@@ -171,7 +180,7 @@ export class SharedReports {
   /** Lets the reports of these issuers work for as long as a person has access. */
   async inherit(heirId: string, issuerIds: readonly string[], options: WriteOptions): Promise<void> {
     if (issuerIds.length === 0) return;
-    const reports = await this.createdBy(heirId, options, issuerIds);
+    const reports = await this.#storedBy(heirId, options, issuerIds);
     const updates = reports
       .filter(({ value }) => issuerIds.includes(value.issuerId) && value.heirId === undefined)
       .map(async ({ id, expiresAtMs }) =>
@@ -198,8 +207,7 @@ export class SharedReports {
     const id = idOfToken('slr', token);
     const report = id === undefined ? id : await this.#store.get(id, { deadlineMs, consistency: 'linearizable' });
     if (report?.value.hash !== hashOf(this.#dependencies, token)) throw noReport();
-    // Shards return expired records while retention is held.
-    if ((report.expiresAtMs ?? Infinity) <= this.#dependencies.clock.nowMs()) throw noReport();
+    if (this.#isExpired(report)) throw noReport();
     const rate = { perSecond: readsPerMinute / 60, burst: readsPerMinute };
     const retryAfterMs = this.#limiter.take(report.id, rate, this.#dependencies.clock.monotonicMs());
     if (retryAfterMs === 0) return report.value;

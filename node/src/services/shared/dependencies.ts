@@ -57,6 +57,8 @@ export interface Caller {
   readonly viewer?: Viewer | undefined;
   /** Set if the request waits for more replicas than a quorum. Each write adds its shard to this set. */
   readonly writtenShards?: Set<ShardId> | undefined;
+  /** Collects the warnings of a unary gRPC call. */
+  readonly warnings?: string[] | undefined;
   /** Set by `trackingWrites`. */
   readonly writes?: RequestWrites | undefined;
 }

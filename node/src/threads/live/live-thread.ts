@@ -66,7 +66,7 @@ root.run(async () => {
   const onLostAppend = countLostAppends(metrics, onError);
   const streamOptions = { tails: services.streamTails, onLostAppend, timeoutMs: config.request.timeoutMs };
   const routes = [
-    watchRoute({ watches: services.watches, random, metrics, maxWatches, stuckAfterMs, onError }),
+    watchRoute({ ...services, ...requestServices, random, metrics, maxWatches, stuckAfterMs, onError }),
     ...roomRoutes({
       ...tools,
       rooms: new RemoteRooms(portChannel(root.data.rooms)),

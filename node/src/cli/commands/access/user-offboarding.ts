@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Disables, enables and deletes people, and lists what outlasts them.
 import type { Methods, SharedReport, User, UserIntegrations } from '@shortlink/client/api.gen.ts';
-import { checkKeysRevoked } from '@shortlink/client/shared-addresses.ts';
+import { checkOlderNodeKeys } from '@shortlink/client/owners.ts';
 import { allSharedReports } from '@shortlink/client/shared-reports.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
@@ -152,7 +152,7 @@ function withIntegrations(done: string, integrations: UserIntegrations | undefin
 }
 
 async function warnOfKeys(client: Methods, io: Io, user: User): Promise<void> {
-  const warning = await checkKeysRevoked(client, user);
+  const warning = await checkOlderNodeKeys(client, user);
   if (warning !== undefined) printWarnings(io, { warnings: [`${warning}; see shortlink api-key list`] });
 }
 

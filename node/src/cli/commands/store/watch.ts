@@ -59,7 +59,8 @@ export const watchCommand = command({
     const tls = tlsContextOf(flags);
     await untilStopped(io, async ({ signal, waits, outDrained }) => {
       const api = { ...apiOf({ ...flags, timeout: clusterTimeoutMs }), signal };
-      if (io.ask !== undefined) await checkOwners(api, io, watched.creators, { mayBeNew: true });
+      const checked = watched.creators.filter((id) => io.ask !== undefined || id.startsWith('person:'));
+      await checkOwners(api, io, checked, { mayBeNew: true });
       await followChanges({
         addresses: async () => grpcAddresses(flags.grpc, api),
         metadata,

@@ -21,7 +21,7 @@ export function apiKeyJson(apiKeys: ApiKeys, key: ApiKey): Json<typeof apiKey> {
     id: key.id,
     name: key.name,
     role: key.role,
-    grants: key.grants,
+    grants: key.role === 'custom' ? key.grants : undefined,
     creatorId: key.creatorId,
     userId: key.userId,
     holderId: apiKeys.holderIdOf(key),

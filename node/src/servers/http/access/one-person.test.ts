@@ -3,6 +3,9 @@ import { Readable } from 'node:stream';
 import type { Operations } from '@shortlink/api/operation.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
 import { ImportOwners } from '@shortlink/client/import-export/import-owners.ts';
+import { checkOlderNodeKeys } from '@shortlink/client/owners.ts';
+import { withdrawAccess } from '@shortlink/client/people.ts';
+import { Transport } from '@shortlink/client/transport.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
@@ -25,10 +28,10 @@ describe.each([8, 9])('at level %i', (level) => {
     expect((await admin.putBan({ kind: 'owner', value: `user:${id}` })).remainingAccess).toMatchObject(named);
     for (const body of [{ removeTeams: ['sales'] }, { role: 'viewer' as const }, { disabled: true }])
       expect((await admin.updateUser({ id, body })).remainingAccess).toMatchObject(named);
-    for (const path of [`${id}/sessions`, id]) {
-      const { headers } = await api.request('DELETE', `/api/v1/users/${path}`, { token: adminToken });
-      expect(headers.get('x-shortlink-warning')).toContain(other);
-    }
+    const transport = new Transport({ nodes: [api.origin], token: adminToken });
+    for (const operation of ['revokeUserSessions', 'deleteUser'] as const)
+      expect(await withdrawAccess(transport, operation, id)).toContain(other);
+    expect(await withdrawAccess(transport, 'deleteUser', other)).toBeUndefined();
   });
 
   test('disabling an account lists what the invited entry at its address set up', async () => {
@@ -54,6 +57,60 @@ describe.each([8, 9])('at level %i', (level) => {
     await api.scimUsers.update(id, (old) => ({ ...old, active: false }), options);
     expect(await rolesOf(ann, successor)).toEqual([401, 'member']);
   });
+});
+
+test('offboarding the next account at a renamed person’s old address only names that person', async () => {
+  const { api, admin, invite, accept, addPerson, using, singleSignOn, id } = await startPeople();
+  const ann = [await accept(await invite()), using(await addPerson())];
+  const update = async (account: { id: string }, changes: object) =>
+    api.scimUsers.update(account.id, (old) => ({ ...old, ...changes }), options);
+  const own = await api.scimUsers.create({ userName: email, externalId: 'ann' }, options);
+  await update(own, { userName: 'married@example.com' });
+  const next = await api.scimUsers.create({ userName: email, externalId: 'next' }, options);
+  const { userId = '' } = await (await singleSignOn({}, 'next')).getSession();
+  const { remainingAccess } = await admin.updateUser({ id: userId, body: { disabled: true } });
+  expect(remainingAccess?.[0]).toMatchObject({ id });
+  expect(await update(next, { active: false })).toMatchObject({ active: false });
+  await update(next, { active: true });
+  await update(next, { userName: 'next@example.com' });
+  await update(next, { active: false });
+  expect(await rolesOf(...ann)).toEqual(['member', 'member']);
+  await update(own, { externalId: 'moved' });
+  await update(own, { active: false });
+  expect(await rolesOf(...ann)).toEqual([401, 401]);
+});
+
+test.each([8, 9])('a lesser key whose holder had its role at level 8 is not promoted at level %i', async (level) => {
+  const { api, admin, addPerson, using, earlierId: id } = await startPeople();
+  api.shards.level = 8;
+  const [main, dashboard] = [await addPerson('editor'), await addPerson('viewer')];
+  await admin.updateUser({ id, body: { role: 'viewer' } });
+  api.shards.level = level;
+  await admin.updateUser({ id, body: { role: 'admin' } });
+  expect(await rolesOf(using(main), using(dashboard))).toEqual(['admin', 'viewer']);
+  expect(await admin.getApiKey({ id: dashboard.id })).not.toHaveProperty('grants');
+});
+
+test('the client looks for remaining keys only on an older node', async () => {
+  const { admin, addPerson, id } = await startPeople();
+  const key = await addPerson();
+  const user = await admin.getUser({ id });
+  expect(await checkOlderNodeKeys(admin, user)).toBeUndefined();
+  const older = { ...admin, resolveOwners: async () => Promise.reject(new Error('no such resource')) };
+  expect(await checkOlderNodeKeys(older, user)).toContain(key.id);
+});
+
+test('lists omit an expired report that its shard still holds', async () => {
+  const { api, admin, invite, accept, id } = await startPeople();
+  const expiresAtMs = api.shards.nowMs + 60_000;
+  const ann = await accept(await invite());
+  await ann.createSharedReport({ body: { tag: 'sale', expiresAt: new Date(expiresAtMs).toISOString() } });
+  const listed = async () =>
+    [(await admin.listSharedReports()).reports, (await admin.getUserIntegrations({ id })).sharedReports].flat();
+  const clock = vi.spyOn(api.clock, 'nowMs').mockReturnValue(expiresAtMs);
+  expect(await listed()).toEqual([]);
+  clock.mockRestore();
+  expect(await listed()).toHaveLength(2);
 });
 
 test('below level 9, no record has a field that release 0.7 would drop', async () => {
@@ -204,10 +261,27 @@ describe('an owner', () => {
     const rows = names.map((creatorId) => ({ link: { url, creatorId } }));
     const lookups = vi.spyOn(api.owners, 'ownsLinks');
     const [batch]: unknown[] = await Readable.from(
-      new ImportOwners(admin, 'verified').resolve(Readable.from([rows])),
+      new ImportOwners({ ...admin, listUsers: () => expect.fail('matched locally') }, 'verified').resolve(
+        Readable.from([rows]),
+      ),
     ).toArray();
     expect(batch).toHaveProperty([rows.length - 1, 'link', 'creatorId'], `user:${id}`);
     expect(lookups.mock.calls.length).toBeLessThan(250);
+  });
+
+  test('in a grant is resolved for a new key, and literal with a warning for a signed token', async () => {
+    const { admin, using, invite, id } = await startPeople();
+    const grants = [`read owner=person:${email}`];
+    const early = await admin.createApiKey({ body: { name: 'early', grants } });
+    expect(early.warnings?.join()).toContain('matches no person');
+    await invite();
+    const { code } = await admin.createLink({ body: { url, creatorId: `user:${id}` } });
+    const key = await admin.createApiKey({ body: { name: 'page', grants } });
+    const token = await admin.issueToken({ body: { grants } });
+    expect(token.warnings?.join()).toContain('literal creator ID');
+    const reads = [key, early, token].map(async (one) => statusOf(using(one).getLink({ code })));
+    expect(await Promise.all(reads)).toEqual([200, 404, 404]);
+    expect(await statusOf(using(key).resolveOwners({ name: [email], banScope: true }))).toBe(403);
   });
 
   test('in a grant does not extend to the owner ID of that person', async () => {

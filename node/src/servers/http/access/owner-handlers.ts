@@ -9,6 +9,9 @@ import { userPrefix } from '@shortlink/common/user-ids.ts';
 import { listPeople } from '../../../services/access/people.ts';
 import { isMember } from '../../../services/access/teams.ts';
 import { idsOf } from '../../../services/access/user-record.ts';
+import type { BanService } from '../../../services/bans/bans.ts';
+import { bannedValues } from '../../../services/links/write/brand-rules.ts';
+import { banScopeOf } from '../../../services/owners/ban-scope.ts';
 import { keyEntry, matchOwners, personEntry, teamEntry } from '../../../services/owners/owner-directory.ts';
 import type { Entry } from '../../../services/owners/owner-directory.ts';
 import type { Owners } from '../../../services/owners/owners.ts';
@@ -21,14 +24,16 @@ import type { Handlers, RequestOptions } from '../request/handler.ts';
 import { holdingsJson, unlessEmpty, userJson } from './user-json.ts';
 import type { UserServices } from './user-json.ts';
 
-type Services = StoredCredentials & UserServices & { readonly owners: Owners };
+type Services = StoredCredentials & UserServices & { readonly owners: Owners; readonly bans: BanService };
 
 export function ownerHandlers(services: Services): Handlers<typeof ownerOperations> {
   const { owners, apiKeys, authenticator } = services;
   return {
-    resolveOwners: async ({ name: names, matching, kind }, { options, ...context }) => {
+    resolveOwners: async ({ name: names, matching, kind, skipUnknown, banScope }, { options, ...context }) => {
       const principal = defined(context.principal, 'the caller');
       if (principal.signedId !== undefined) throw new ServiceError('forbidden', 'a signed token cannot resolve owners');
+      if (banScope && !viewerOf(principal).seesPeople)
+        throw new ServiceError('forbidden', 'only administrators and auditors can preview a ban');
       const kinds = unlessEmpty(kind) ?? (['person', 'team', 'apiKey'] as const);
       const entries = (await visibleOwners(services, principal, options)).filter(({ owner }) =>
         kinds.includes(owner.kind),
@@ -36,12 +41,15 @@ export function ownerHandlers(services: Services): Handlers<typeof ownerOperatio
       const matches = await matchOwners(owners, entries, names, {
         ...options,
         kinds,
+        skipUnknown,
         viewer: viewerOf(principal),
         // A credential with individual grants belongs to a program, whose grants name exact creator IDs.
         matching: roleOf(principal) === 'custom' ? 'none' : matching,
         mayListLinks: (creatorId) => missingPermission(principal, [read('creatorId', creatorId)]) === undefined,
       });
-      return { owners: matches };
+      if (!banScope) return { owners: matches };
+      const banned = bannedValues(await services.bans.list(options), 'owner');
+      return { owners: matches, banScope: banScopeOf(entries, names, banned) };
     },
     mergeUser: async ({ id, body }, { options, principal, describeChange }) => {
       // Otherwise, anyone could join their account to an administrator's entry before authentication is enabled.

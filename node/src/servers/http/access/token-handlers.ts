@@ -4,7 +4,7 @@ import type { Json, OutputOf } from '@shortlink/api/operation.ts';
 import type { newToken, tokenOperations } from '@shortlink/api/resources/tokens.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { defined } from '@shortlink/common/assert.ts';
-import { grantWarning } from '../../auth/grants.ts';
+import { tokenGrantWarning } from '../../auth/grants.ts';
 import { issueToken } from '../../auth/issue-token.ts';
 import type { SignedTokens } from '../../auth/principals.ts';
 import type { TokenRevoker } from '../../auth/token-revoker.ts';
@@ -30,7 +30,7 @@ export function respondWithToken(
   const issued = issueToken(signed, defined(principal, 'principal'), request);
   const nowMs = signed.clock.nowMs();
   if (request.cookie) setHeader('set-cookie', tokenCookie(issued, { ...requestHead(message), nowMs }));
-  const warnings = request.grants.flatMap((grant) => grantWarning(grant) ?? []);
+  const warnings = request.grants.flatMap((grant) => tokenGrantWarning(grant) ?? []);
   return {
     token: request.cookie ? undefined : issued.token,
     id: issued.id,

@@ -12,8 +12,8 @@ import type { BanService } from '../../../services/bans/bans.ts';
 import { bannedValues } from '../../../services/links/write/brand-rules.ts';
 import { keptBy, remainingAccess, withdrawals } from '../../../services/offboarding/remaining-access.ts';
 import type { RemainingAccess } from '../../../services/offboarding/remaining-access.ts';
-import { personPrefix } from '../../../services/owners/owners.ts';
 import type { Owners } from '../../../services/owners/owners.ts';
+import { personPrefix } from '../../../services/owners/person-names.ts';
 import { unlessEmpty } from '../access/user-json.ts';
 import type { Handlers, RequestOptions } from '../request/handler.ts';
 

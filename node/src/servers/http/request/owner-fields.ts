@@ -4,8 +4,9 @@ import type { InputOf, Operation } from '@shortlink/api/operation.ts';
 import type { operations } from '@shortlink/api/resources/all.ts';
 import { z } from 'zod';
 import { addressIn, union } from '../../../services/access/user-record.ts';
-import { namesPerson, personPrefix } from '../../../services/owners/owners.ts';
 import type { Owners, ResolvedOwner, ResolveOptions } from '../../../services/owners/owners.ts';
+import { namesPerson, personPrefix } from '../../../services/owners/person-names.ts';
+import { formatGrant, personGrant } from '../../auth/grants.ts';
 import { JsonText, RawResponse, StreamedText } from './handler.ts';
 
 /**
@@ -35,6 +36,16 @@ function items(list: readonly string[] = []): readonly OwnerField[] {
   return list.flatMap((_, i) => field(list, i, 'grant'));
 }
 
+function grantOwners(grants: readonly string[] = []): readonly OwnerField[] {
+  return grants.flatMap((given, i): OwnerField | [] => {
+    const grant = personGrant(given);
+    if (grant === undefined) return [];
+    const set = (value: string): void =>
+      void Reflect.set(grants, i, value === grant.value ? given : formatGrant({ ...grant, value }));
+    return { text: grant.value, use: 'exact', set };
+  });
+}
+
 /** The row keeps the text as a former owner, with which an import before a merge has derived its code. */
 function importedOwner(row: InputOf<Table['importLinks']>['body']['links'][number]): readonly OwnerField[] {
   const { source } = row;
@@ -61,7 +72,7 @@ export const bodyOwners: {
   importLinks: (body) => [...field(body, 'defaultCreatorId', 'filter'), ...body.links.flatMap(importedOwner)],
   transferLink: (body) => [...field(body, 'creatorId', 'grant'), ...field(body, 'ifCreatorId', 'exact')],
   createSharedReport: (body) => field(body, 'creatorId', 'filter'),
-  createApiKey: (body) => field(body, 'creatorId', 'exact'),
+  createApiKey: (body) => [...field(body, 'creatorId', 'exact'), ...grantOwners(body.grants)],
   putDomain: ({ creators }) => items(creators),
   setTeam: ({ members }) => items(members),
 };

@@ -27,7 +27,8 @@ export async function startLive(options: LiveFixtureOptions = {}) {
   const metrics = new LocalMetrics();
   const onError = (error: unknown): void => void errors.push(error);
   const route = watchRoute({
-    watches: services.watches,
+    ...services,
+    timeoutMs: 5000,
     random: new SystemRandom(),
     metrics,
     maxWatches: options.maxWatches ?? 100,

@@ -3,8 +3,12 @@
 // client causes changes to be coalesced instead of buffered. Event IDs are resume tokens that work on any node.
 // Periodic bookmarks double as heartbeats.
 import type { ServerResponse } from 'node:http';
+import { policy } from '@shortlink/api/policy.ts';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import { callWithin } from '../../../ports/deadline.ts';
 import type { Random } from '../../../ports/random.ts';
+import type { Owners } from '../../../services/owners/owners.ts';
 import { patternWarning } from '../../../services/watch/stream-pattern.ts';
 import type { Watch, WatchEvent } from '../../../services/watch/watch.ts';
 import type { WatchService } from '../../../services/watch/watches.ts';
@@ -18,6 +22,10 @@ import { readWatchQuery } from './watch-query.ts';
 
 export interface WatchRouteOptions {
   readonly watches: WatchService;
+  readonly owners: Owners;
+  readonly clock: Clock;
+  /** The timeout for resolving owners. */
+  readonly timeoutMs: number;
   readonly random: Random;
   readonly metrics: MetricsSink;
   readonly maxWatches: number;
@@ -63,13 +71,20 @@ class WatchStreams {
   async serve(request: LiveRequest): Promise<void> {
     const { message, response } = request;
     const { interest, from, permissions } = readWatchQuery(request.query);
-    request.demand(...permissions);
+    const { owners, clock, timeoutMs } = this.#options;
+    const actor = request.demand(...permissions);
     const lastEventId = lastEventIdOf(message, new URLSearchParams(request.query));
     const token = lastEventId ?? from;
+    const warnings = interest.streams?.flatMap((name) => patternWarning(name) ?? []) ?? [];
     let watch: Watch;
     try {
+      const names = await owners.resolveNames(interest.creators ?? [], { ...callWithin(clock, timeoutMs), actor });
+      if (response.destroyed) return;
+      const resolved = names.creatorIds.filter((id, i) => id !== interest.creators?.[i]);
+      if (resolved.length > 0) request.demand(...resolved.map((id) => policy.watch('creatorId', id)));
+      warnings.push(...names.warnings);
       this.#checkCapacity();
-      watch = this.#options.watches.open(interest, token);
+      watch = this.#options.watches.open({ ...interest, creators: names.creatorIds }, token);
     } catch (error) {
       if (error instanceof ServiceError && !errorKinds[error.kind].retryable) throw error;
       if (error instanceof ServiceError) request.onFailure(error);
@@ -79,8 +94,7 @@ class WatchStreams {
     this.#add(request, watch);
     try {
       response.writeHead(200, eventStreamHeaders).write(`retry: ${this.#retryMs()}\n\n`);
-      for (const warning of interest.streams?.flatMap((name) => patternWarning(name) ?? []) ?? [])
-        response.write(`: warning: ${warning}\n\n`);
+      for (const warning of warnings) response.write(`: warning: ${warning}\n\n`);
       const writer = new EventWriter(token, lastEventId);
       while (await this.#sendNext(watch, writer, response));
     } catch (error) {

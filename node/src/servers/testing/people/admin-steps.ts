@@ -7,13 +7,13 @@ import { team } from './observe.ts';
 import { isAdmitted, isListed } from './step.ts';
 import type { Step, Turn } from './step.ts';
 
-async function changeRole({ nodes, human, role, isUpgraded, note }: Turn): Promise<void> {
+async function changeRole({ nodes, human, role, note }: Turn): Promise<void> {
   const entry = defined(human.invited, 'the entry');
   const granted: readonly Permission[] = permissionsOf[role];
   const { remainingAccess } = await nodes.admin.updateUser({ id: entry.id, body: { role } });
   note({ role, remainingAccess });
   for (const key of human.credentials.filter((one) => one.kind === 'address key' && one.entry === entry)) {
-    if (key.permissions.join() !== entry.permissions.join()) key.hasOwnRole = isUpgraded;
+    if (key.permissions.join() !== entry.permissions.join()) key.hasOwnRole = true;
     else if (!key.hasOwnRole) key.permissions = granted;
   }
   for (const one of human.actingAs(entry)) one.permissions = granted;
