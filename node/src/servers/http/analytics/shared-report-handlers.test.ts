@@ -85,7 +85,7 @@ test('a report expires on time even if its shard still returns it, as during a r
   const report = await share(admin, { tag: 'a', expiresAt: new Date(api.shards.nowMs + dayMs).toISOString() });
   api.shards.nowMs += dayMs;
   api.shards.readerAheadMs = -dayMs;
-  expect((await admin.listSharedReports({})).reports).toHaveLength(1);
+  expect((await admin.listSharedReports({})).reports).toEqual([]);
   expect(await statusOf(totalOf(report))).toBe(404);
 });
 
