@@ -32,12 +32,24 @@ export const leaseMutants: readonly Mutant[] = [
   broken({
     name: 'a restore does not wait for leases',
     knownFrom: 'invariant L-I1: every command that changes a link must wait for the lease holders',
-    source: [{ file: 'core/statemachine/changed-links.ts', from: "case 'restoreLink':", to: '' }],
+    source: [
+      {
+        file: 'core/statemachine/commands/links/restore-link.ts',
+        from: '...changesLink,',
+        to: '...changesLink, changedRedirects: () => [],',
+      },
+    ],
   }),
   broken({
     name: 'an import does not wait for leases',
     knownFrom: 'invariant L-I1: every command that changes a link must wait for the lease holders',
-    source: [{ file: 'core/statemachine/changed-links.ts', from: "case 'replaceLink':", to: '' }],
+    source: [
+      {
+        file: 'core/statemachine/commands/links/replace-link.ts',
+        from: '...changesLink,',
+        to: '...changesLink, changedRedirects: () => [],',
+      },
+    ],
   }),
   broken({
     name: 'changes do not wait for leases',

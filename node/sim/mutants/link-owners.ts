@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants of transfers, blocks and expired links. Each mutant either omits a command type from a list or removes a check.
+// Mutants of transfers, blocks and expired links. Each mutant either omits a command's effect or removes a check.
 import type { Mutant } from '../run/mutant.ts';
 import { busyShard, popularLinks } from './base/profiles.ts';
 
@@ -11,21 +11,39 @@ export const linkOwnerMutants: readonly Mutant[] = [
     name: 'a transfer does not record the former owner',
     knownFrom: 'a watch by creator must report a link that was transferred to another creator',
     breaks: 'link owners',
-    source: [{ file: 'core/statemachine/reads/link-owners.ts', from: "'transferLink',", to: '' }],
+    source: [
+      {
+        file: 'core/statemachine/commands/links/transfer-link.ts',
+        from: '...changesLink,',
+        to: '...changesLink, existingLinks: () => [],',
+      },
+    ],
     mutation,
   },
   {
     name: 'a transfer does not wait for leases',
     knownFrom: 'invariant L-I1: every command that changes a link must wait for the lease holders',
     breaks: 'link owners',
-    source: [{ file: 'core/statemachine/changed-links.ts', from: "case 'transferLink':", to: '' }],
+    source: [
+      {
+        file: 'core/statemachine/commands/links/transfer-link.ts',
+        from: '...changesLink,',
+        to: '...changesLink, changedRedirects: () => [],',
+      },
+    ],
     mutation,
   },
   {
     name: 'a block does not wait for leases',
     knownFrom: 'invariant L-I1: every command that changes a link must wait for the lease holders',
     breaks: 'blocked links',
-    source: [{ file: 'core/statemachine/changed-links.ts', from: "case 'blockLink':", to: '' }],
+    source: [
+      {
+        file: 'core/statemachine/commands/links/block-link.ts',
+        from: 'links: changesLink,',
+        to: 'links: { ...changesLink, changedRedirects: () => [] },',
+      },
+    ],
     mutation,
   },
   {

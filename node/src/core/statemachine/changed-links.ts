@@ -7,10 +7,7 @@ import type { Command } from './commands/table.ts';
 import { decodeEntryAhead } from './entry-codec.ts';
 import type { CommandResult } from './results/command-result.ts';
 
-/**
- * Returns the codes of existing links that a log entry may change. Codes that never existed are excluded, because no
- * cache can hold a redirect for them.
- */
+/** Returns the codes whose cached redirects a log entry may outdate. */
 export function changedLinks(data: Uint8Array): readonly string[] {
   if (data.length === 0) return [];
   try {
@@ -23,22 +20,7 @@ export function changedLinks(data: Uint8Array): readonly string[] {
 }
 
 function codesChangedBy(command: Command): readonly string[] {
-  switch (command.type) {
-    case 'updateLink':
-    case 'deleteLink':
-    case 'purgeLink':
-    case 'transferLink':
-    case 'blockLink':
-    case 'restoreLink':
-    case 'replaceLink':
-      return [command.code];
-    case 'createLink':
-      return command.reuseDeadCodes && command.code !== undefined ? [command.code] : [];
-    case 'atomicChange':
-      return command.parts.flatMap(codesChangedBy);
-    default:
-      return [];
-  }
+  return specOf(command).links?.changedRedirects(command) ?? [];
 }
 
 /**

@@ -8,6 +8,7 @@ import { limits } from '@shortlink/common/limits.ts';
 import type { CommandResult, SingleResult } from '../results/command-result.ts';
 import { applyAtomically } from './base/apply-context.ts';
 import type { ApplyContext } from './base/apply-context.ts';
+import { combinedAddition } from './base/command-effects.ts';
 import type { CommandSpec } from './base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from './base/dedup.ts';
 import type { Dedup } from './base/dedup.ts';
@@ -57,6 +58,13 @@ export const atomicChange: CommandSpec<AtomicChange> = {
   }),
   rows: (command) => command.parts.flatMap((part) => specOfPart(part).rows(part)),
   appends: (command) => command.parts.flatMap((part) => specOfPart(part).appends?.(part) ?? []),
+  links: {
+    changedRedirects: (command) =>
+      command.parts.flatMap((part) => specOfPart(part).links?.changedRedirects(part) ?? []),
+    existingLinks: (command) => command.parts.flatMap((part) => specOfPart(part).links?.existingLinks(part) ?? []),
+    newOwners: (command) => command.parts.flatMap((part) => specOfPart(part).links?.newOwners(part) ?? []),
+  },
+  adds: (command) => combinedAddition(command.parts.map((part) => specOfPart(part).adds(part))),
   routingKeys: (command) => command.parts.flatMap((part) => specOfPart(part).routingKeys(part)),
   coldCheck: {
     hasGeneratedCode: () => false,

@@ -18,6 +18,8 @@ export const correctTime: CommandSpec<CorrectTime> = {
   read: (reader) => ({ type: 'correctTime', offsetMs: reader.varint() }),
   problem: ({ offsetMs }) => numberProblem('offsetMs', offsetMs),
   rows: () => [],
+  links: undefined,
+  adds: () => undefined,
   routingKeys: () => [],
   coldCheck: undefined,
   apply({ state, entryTimeMs }, { offsetMs }) {

@@ -18,6 +18,8 @@ export const raiseLevel: CommandSpec<RaiseLevel> = {
   read: (reader) => ({ type: 'raiseLevel', to: reader.varint() }),
   problem: ({ to }) => (to > firstLevel ? undefined : `cannot raise the feature level to ${to}`),
   rows: () => [],
+  links: undefined,
+  adds: () => undefined,
   routingKeys: () => [],
   coldCheck: undefined,
   apply({ state }, { to }) {

@@ -24,6 +24,8 @@ export const stateHashCheck: CommandSpec<StateHashCheck> = {
   problem: ({ index, hash }) =>
     numberProblem('index', index) ?? (isStateHash(hash) ? undefined : 'hash is not 16 hexadecimal digits'),
   rows: () => [],
+  links: undefined,
+  adds: () => undefined,
   routingKeys: () => [],
   coldCheck: undefined,
   apply: ({ tx }, command) => ({ kind: 'stateHash', verdict: compareStateHash(tx, command) }),

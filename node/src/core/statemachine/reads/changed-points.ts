@@ -12,7 +12,7 @@ import { pointId } from '../rows/point-id.ts';
 import { hotGetMany } from '../state/generations.ts';
 import type { HotTier } from '../state/generations.ts';
 import type { ChangedPoint } from './change-log.ts';
-import { isLinkChange, ownersNamedBy } from './link-owners.ts';
+import { existingLinksOf, isLinkChange, ownersNamedBy } from './link-owners.ts';
 
 /**
  * Returns the commands of the log entries that follow index `after` and precede the first entry passed to `add`.
@@ -65,10 +65,12 @@ export class ChangedPoints {
     this.#addOwners(commands);
     const note = commands.find((command) => command.type === 'noteOwners');
     if (note !== undefined) this.#seenIndex = Math.min(this.#seenIndex ?? Infinity, note.seenIndex);
-    for (const { type, code } of flattenCommands(commands).filter(isLinkChange)) {
-      if (note !== undefined) this.#noted.add(code);
-      else if (type === 'updateLink') this.#updated.add(code);
-      else this.#removed.add(code);
+    for (const command of flattenCommands(commands).filter(isLinkChange)) {
+      for (const { code } of existingLinksOf(command)) {
+        if (note !== undefined) this.#noted.add(code);
+        else if (command.type === 'updateLink') this.#updated.add(code);
+        else this.#removed.add(code);
+      }
     }
   }
 

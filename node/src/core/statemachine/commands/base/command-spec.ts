@@ -6,6 +6,7 @@ import type { CommandResult } from '../../results/command-result.ts';
 import type { PointRow } from '../../rows/keys.ts';
 import type { ApplyContext } from './apply-context.ts';
 import type { ColdRow } from './cold-lookup.ts';
+import type { Addition, LinkEffects } from './command-effects.ts';
 
 /**
  * Defines one command type: its encoding, validation, routing and effect. All types are listed in `commands/table.ts`.
@@ -35,6 +36,13 @@ export interface CommandSpec<Command> {
    * from links.
    */
   rows(command: Command): readonly PointRow[];
+  /** How the command affects redirects and the owners of links. Undefined if it affects neither. */
+  readonly links: LinkEffects<Command> | undefined;
+  /**
+   * Returns the kind of data that the command adds, which determines when a nearly full shard rejects it. Returns
+   * undefined if the command must succeed on a full disk, as deletions must.
+   */
+  adds(command: Command): Addition | undefined;
   /**
    * Returns whether applying the command may read or write megabytes, even if the command itself is small. A heavy
    * command is always the last in its entry, and a replica applies only one such entry per turn. This method is not

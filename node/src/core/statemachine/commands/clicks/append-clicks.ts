@@ -84,6 +84,8 @@ export const appendClicks: CommandSpec<AppendClicks> = {
     segmentsProblem(command),
   rows: (command) => recordRows([...keysToRead(command), ...keysOf(command, nameOfBatch(command))]),
   // The sender has grouped the series by shard, and a shard's range never changes.
+  links: undefined,
+  adds: () => 'counts',
   routingKeys: () => [],
   coldCheck: coldCheckOfFirst((command) => keysToRead(command).length),
   apply(context, command) {
@@ -116,6 +118,8 @@ export const appendClicksOnce: CommandSpec<AppendClicksOnce> = {
   problem: (command) =>
     dedupProblem(command.dedup) ?? seriesIdProblem(command.series) ?? segmentsProblem(segmentsOf(command)),
   rows: (command) => recordRows([floorKey, ...keysOf(segmentsOf(command), toHex(command.dedup.key))]),
+  links: undefined,
+  adds: () => 'counts',
   routingKeys: ({ series }) => [seriesRoutingKey(series)],
   coldCheck: coldCheckOfFirst(() => 1),
   apply(context, command) {

@@ -47,6 +47,8 @@ export const dropClicks: CommandSpec<DropClicks> = {
       ? `only up to ${droppedRecordsMax} segments, rows and buckets can be dropped`
       : keys.map(recordKeyProblem).find((problem) => problem !== undefined),
   rows: ({ keys }) => recordRows([floorKey, ...keys]),
+  links: undefined,
+  adds: () => undefined,
   routingKeys: ({ keys }) => keys.flatMap((key) => routingKeyOfRow(namespaces.record, key) ?? []),
   coldCheck: coldCheckOfOneRow,
   apply(context, { keys, floor, cold }) {

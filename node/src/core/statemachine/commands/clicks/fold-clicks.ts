@@ -72,6 +72,8 @@ export const foldClicks: CommandSpec<FoldClicks> = {
       ...folds.map(({ series }) => seriesHeadKey(series)),
       ...folds.flatMap(({ series, rows }) => rows.map(({ day, hourOfDay }) => clickRowKey(series, day, hourOfDay))),
     ]),
+  links: undefined,
+  adds: () => 'counts',
   routingKeys: ({ folds }) => folds.map(({ series }) => seriesRoutingKey(series)),
   coldCheck: coldCheckOfFirst(({ folds }) => folds.length),
   apply(context, { folds, coldLookups }) {

@@ -67,6 +67,8 @@ export const appendEvent: CommandSpec<AppendEvent> = {
     optionalProblem('target', target, subjectMaxBytes) ??
     optionalProblem('details', details, detailsMaxBytes),
   rows: ({ event }) => [{ namespace: namespaces.record, suffix: eventSuffix('', event.id) }],
+  links: undefined,
+  adds: () => undefined,
   routingKeys: () => [emptyBytes],
   coldCheck: undefined,
   apply(context, { keepMs, event }) {

@@ -43,6 +43,8 @@ export const recordEvents: CommandSpec<RecordEvents> = {
       namespace: namespaces.record,
       suffix: eventSuffix(code, eventIdAt(command, i)),
     })),
+  links: undefined,
+  adds: () => undefined,
   routingKeys: () => [],
   coldCheck: undefined,
   apply: () => ({ kind: 'nothing' }),

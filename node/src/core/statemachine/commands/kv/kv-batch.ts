@@ -50,6 +50,8 @@ export const kvBatch: CommandSpec<KvBatch> = {
   read: (reader) => ({ type: 'kvBatch', dedup: readDedup(reader), operations: readOperations(reader) }),
   problem: ({ dedup, operations }) => dedupProblem(dedup) ?? operationsProblem(operations),
   rows: ({ operations }) => operations.map(({ key }) => kvRowOf(key)),
+  links: undefined,
+  adds: ({ operations }) => (operations.some(({ value }) => value !== undefined) ? 'rows' : undefined),
   routingKeys: ({ operations }) => operations.map(({ key }) => key),
   coldCheck: {
     hasGeneratedCode: () => false,

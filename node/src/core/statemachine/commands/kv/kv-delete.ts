@@ -38,6 +38,8 @@ export const kvDelete: CommandSpec<KvDelete> = {
   }),
   problem: (command) => dedupProblem(command.dedup) ?? pairProblem(command),
   rows: ({ key }) => [kvRowOf(key)],
+  links: undefined,
+  adds: () => undefined,
   routingKeys: ({ key }) => [key],
   coldCheck: coldCheckOfOneRow,
   apply,

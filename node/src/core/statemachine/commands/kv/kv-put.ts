@@ -40,6 +40,8 @@ export const kvPut: CommandSpec<KvPut> = {
   }),
   problem: (command) => dedupProblem(command.dedup) ?? pairProblem(command),
   rows: ({ key }) => [kvRowOf(key)],
+  links: undefined,
+  adds: () => 'rows',
   routingKeys: ({ key }) => [key],
   coldCheck: coldCheckOfOneRow,
   apply,

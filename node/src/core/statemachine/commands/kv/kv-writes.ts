@@ -27,6 +27,8 @@ export const kvWrites: CommandSpec<KvWrites> = {
   read: (reader) => ({ ...kvBatch.read(reader), type: 'kvWrites' }),
   problem: (command) => kvBatch.problem(asBatch(command)),
   rows: (command) => kvBatch.rows(asBatch(command)),
+  links: undefined,
+  adds: (command) => kvBatch.adds(asBatch(command)),
   routingKeys: (command) => kvBatch.routingKeys(asBatch(command)),
   coldCheck: {
     hasGeneratedCode: () => false,

@@ -14,6 +14,8 @@ export function lifecycleCommand<Command>(spec: LifecycleSpec<Command>): Command
   return {
     ...spec,
     rows: () => [],
+    links: undefined,
+    adds: () => undefined,
     routingKeys: () => [],
     coldCheck: undefined,
     apply(context, command) {

@@ -11,6 +11,7 @@ import { readFlag, writeFlag } from '../../rows/wire-fields.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import { readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
+import { changesLink } from '../base/command-effects.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
@@ -45,6 +46,8 @@ export const blockLink: CommandSpec<BlockLink> = {
     cold: readColdLookup(reader),
   }),
   problem: (command) => dedupProblem(command.dedup) ?? codeProblem(command.code) ?? extensionProblem(command),
+  links: changesLink,
+  adds: () => undefined,
   apply,
 };
 

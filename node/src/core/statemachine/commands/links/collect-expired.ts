@@ -3,6 +3,7 @@ import type { Revision } from '@shortlink/common/ids.ts';
 import { expiredLinkLevel } from '@shortlink/common/levels.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
+import { collectsLink } from '../base/command-effects.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { codeProblem, numberProblem } from '../base/field-problems.ts';
 import { extensionProblem, linkChangeSpec } from './link-extension.ts';
@@ -45,6 +46,8 @@ export const collectExpired: CommandSpec<CollectExpired> = {
       extensionProblem(command)
     );
   },
+  links: collectsLink,
+  adds: () => undefined,
   routingKeys: () => [],
   /** `expireLink` collects the links in chunks. */
   coldCheck: undefined,

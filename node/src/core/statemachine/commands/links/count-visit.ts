@@ -44,6 +44,8 @@ export const countVisit: CommandSpec<CountVisit> = {
   problem: ({ dedup, code, createRevision }) =>
     dedupProblem(dedup) ?? codeProblem(code) ?? numberProblem('createRevision', createRevision),
   rows: ({ code }) => [linkRowOf(code), { namespace: namespaces.record, suffix: visitsSuffix(code) }],
+  links: undefined,
+  adds: () => undefined,
   routingKeys: ({ code }) => [utf8(code)],
   coldCheck: coldCheckOfRecords,
   apply,

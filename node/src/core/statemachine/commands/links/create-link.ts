@@ -148,6 +148,14 @@ export const createLink: CommandSpec<CreateLink> = {
   /**
    * Without a code, the idempotency key selects the shard, so that a retry reaches the shard with the stored result.
    */
+  links: {
+    changedRedirects: ({ code, reuseDeadCodes }) => (reuseDeadCodes && code !== undefined ? [code] : []),
+    // Generated codes are omitted, because collisions are too rare to justify a lookup for each.
+    existingLinks: ({ code, cold, reuseDeadCodes, generated }) =>
+      reuseDeadCodes && !generated && code !== undefined ? [{ code, cold, isCodeReuse: true }] : [],
+    newOwners: ({ code, creatorId }) => (code === undefined ? [] : [{ code, creatorId }]),
+  },
+  adds: () => 'rows',
   routingKeys: ({ code, dedup, codeLength }) => [code === undefined ? routingPoint(dedup.key, codeLength) : utf8(code)],
   coldCheck,
   codes,

@@ -12,6 +12,7 @@ import { linkCountProblem, NewLinkReader, newLinkRowsProblem } from '../../rows/
 import { readOptional, readOptionalNumber, writeOptional, writeOptionalNumber } from '../../rows/wire-fields.ts';
 import { findRow, isColdCheckValid, NewRows, nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
+import type { LinkOwner } from '../base/command-effects.ts';
 import type { CodesSpec, ColdCheckSpec, CommandSpec } from '../base/command-spec.ts';
 import { findDedupRow, putDedupRow } from '../base/dedup-rows.ts';
 import { dedupProblem, readDedup, startDedupRow, writeDedup } from '../base/dedup.ts';
@@ -121,6 +122,8 @@ export const createLinks: CommandSpec<CreateLinks> = {
   expensiveProblem: ({ rows, count }) => newLinkRowsProblem(rows, count),
   rows: (command) => drawnCodes(command).map((suffix) => ({ namespace: namespaces.link, suffix })),
   /** The idempotency keys select the shard, so that a retry reaches the shard with the stored result. */
+  links: { changedRedirects: () => [], existingLinks: () => [], newOwners },
+  adds: () => 'rows',
   routingKeys: (command) => [
     ...(command.linkDedups ?? [command.dedup]).map(({ key }) => routingPoint(key, command.codeLength)),
     ...drawnCodes(command),
@@ -182,4 +185,13 @@ function apply(context: ApplyContext, command: CreateLinks): CommandResult {
   rows.count();
   const created = { codes: drawn, codeLength, firstRevision, createdAtMs: timeMs, notCreated };
   return { kind: 'linksCreated', created };
+}
+
+function newOwners({ codes: drawn, codeLength, count, rows }: CreateLinks): readonly LinkOwner[] {
+  if (drawn === undefined) return [];
+  const reader = new NewLinkReader(rows);
+  return Array.from({ length: count }, (_, i) => ({
+    code: fromUtf8(drawn.subarray(i * codeLength, (i + 1) * codeLength)),
+    creatorId: fromUtf8(reader.next().creatorId),
+  }));
 }

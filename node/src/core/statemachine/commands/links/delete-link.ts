@@ -6,6 +6,7 @@ import { readOptionalNumber, writeOptionalNumber } from '../../rows/wire-fields.
 import type { ApplyContext } from '../base/apply-context.ts';
 import { readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
 import type { ColdLookupResult } from '../base/cold-lookup.ts';
+import { changesLink } from '../base/command-effects.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
@@ -45,6 +46,8 @@ export const deleteLink: CommandSpec<DeleteLink> = {
       dedupProblem(dedup) ?? codeProblem(code) ?? numberProblem('ifRevision', ifRevision) ?? extensionProblem(command)
     );
   },
+  links: changesLink,
+  adds: () => undefined,
   apply,
 };
 

@@ -3,6 +3,7 @@ import { coldExpiryLevel } from '@shortlink/common/levels.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import { readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
+import { collectsLink } from '../base/command-effects.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { codeProblem } from '../base/field-problems.ts';
 import { extensionProblem, linkChangeSpec } from './link-extension.ts';
@@ -23,6 +24,8 @@ export const expireLink: CommandSpec<ExpireLink> = {
   write: (writer, { code, cold }) => writeColdLookup(writer.text(code), cold),
   read: (reader) => ({ type: 'expireLink', code: reader.text(), cold: readColdLookup(reader) }),
   problem: (command) => codeProblem(command.code) ?? extensionProblem(command),
+  links: collectsLink,
+  adds: () => undefined,
   apply,
 };
 

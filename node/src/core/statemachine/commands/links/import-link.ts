@@ -69,6 +69,12 @@ export const importLink: CommandSpec<ImportLink> = {
     versions.length === 0
       ? [linkRowOf(code)]
       : [linkRowOf(code), { namespace: namespaces.record, suffix: historySuffix(code), isCompanion: true }],
+  links: {
+    changedRedirects: () => [],
+    existingLinks: () => [],
+    newOwners: ({ code, link }) => (link === undefined ? [] : [{ code, creatorId: link.creatorId }]),
+  },
+  adds: () => 'rows',
   routingKeys: ({ code }) => [utf8(code)],
   coldCheck: coldCheckOfOneRow,
   apply,

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Records the creators of links that other commands in the same entry change or remove. It has no effect on state:
 // watches read it from the log, because a tombstone does not record the creator.
+import type { LinkOwner } from '../base/command-effects.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 
-export interface LinkOwner {
-  readonly code: string;
-  readonly creatorId: string;
-}
+export type { LinkOwner };
 
 export interface NoteOwners {
   readonly type: 'noteOwners';
@@ -33,6 +31,8 @@ export const noteOwners: CommandSpec<NoteOwners> = {
   },
   problem: () => undefined,
   rows: () => [],
+  links: undefined,
+  adds: () => undefined,
   routingKeys: () => [],
   coldCheck: undefined,
   apply: () => ({ kind: 'nothing' }),

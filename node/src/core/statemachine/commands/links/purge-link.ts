@@ -11,6 +11,7 @@ import { recordSuffix } from '../../rows/record-row.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import { readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
+import { changesLink } from '../base/command-effects.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
@@ -54,6 +55,8 @@ export const purgeLink: CommandSpec<PurgeLink> = {
     ...recordRows([historySuffix(code), visitsSuffix(code), recordSuffix('linkPurge', code)]),
     ...recordRows(erasesDestinations ? [formerDestinationsKey(code)] : []),
   ],
+  links: changesLink,
+  adds: () => undefined,
   routingKeys: ({ code }) => [utf8(code)],
   coldCheck: linkChangeSpec.coldCheck,
   apply,

@@ -9,6 +9,7 @@ import { readFlag, writeFlag } from '../../rows/wire-fields.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import { readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
+import { changesLink } from '../base/command-effects.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
@@ -53,6 +54,8 @@ export const replaceLink: CommandSpec<ReplaceLink> = {
     codeProblem(command.code) ??
     linkProblem(command.link) ??
     extensionProblem(command),
+  links: { ...changesLink, newOwners: ({ code, link }) => [{ code, creatorId: link.creatorId }] },
+  adds: () => 'rows',
   apply,
 };
 

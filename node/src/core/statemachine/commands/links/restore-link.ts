@@ -10,6 +10,7 @@ import { readOptionalNumber, writeOptionalNumber } from '../../rows/wire-fields.
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import { readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
+import { changesLink } from '../base/command-effects.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
@@ -59,6 +60,11 @@ export const restoreLink: CommandSpec<RestoreLink> = {
     numberProblem('revision', command.revision) ??
     numberProblem('ifRevision', command.ifRevision) ??
     extensionProblem(command),
+  links: {
+    ...changesLink,
+    newOwners: ({ code, ifCreator }) => (ifCreator === undefined ? [] : [{ code, creatorId: ifCreator }]),
+  },
+  adds: () => 'rows',
   apply,
 };
 

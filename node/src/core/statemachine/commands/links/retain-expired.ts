@@ -43,6 +43,9 @@ export const retainExpired: CommandSpec<RetainExpired> = {
   }),
   problem: (command) =>
     codeProblem(command.code) ?? numberProblem('keepMs', command.keepMs) ?? extensionProblem(command),
+  // Visitors and watches already see the link as expired.
+  links: undefined,
+  adds: () => undefined,
   apply,
 };
 

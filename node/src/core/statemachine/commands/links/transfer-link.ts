@@ -8,6 +8,7 @@ import type { CommandResult } from '../../results/command-result.ts';
 import { readOptionalNumber, writeOptionalNumber } from '../../rows/wire-fields.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import { readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
+import { changesLink } from '../base/command-effects.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
@@ -47,6 +48,8 @@ export const transferLink: CommandSpec<TransferLink> = {
     textProblem('creatorId', command.creatorId, limits.creatorIdMaxBytes) ??
     numberProblem('ifRevision', command.ifRevision) ??
     extensionProblem(command),
+  links: { ...changesLink, newOwners: ({ code, creatorId }) => [{ code, creatorId }] },
+  adds: () => 'rows',
   apply,
 };
 

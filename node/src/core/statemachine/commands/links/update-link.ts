@@ -17,6 +17,7 @@ import {
 import type { ApplyContext } from '../base/apply-context.ts';
 import { readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
 import type { ColdLookupResult } from '../base/cold-lookup.ts';
+import { changesLink } from '../base/command-effects.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
 import type { Dedup } from '../base/dedup.ts';
@@ -77,6 +78,8 @@ export const updateLink: CommandSpec<UpdateLink> = {
       extensionProblem(command)
     );
   },
+  links: changesLink,
+  adds: (command) => (onlyDisables(command) ? undefined : 'rows'),
   apply,
 };
 
@@ -98,4 +101,8 @@ function apply(context: ApplyContext, command: UpdateLink): CommandResult {
   });
   recordFormerDestinations(context, command, before, link);
   return { kind: 'link', link };
+}
+
+function onlyDisables({ disabled, url, expiresAtMs, attributes = {} }: UpdateLink): boolean {
+  return disabled === true && [url, expiresAtMs, ...Object.values(attributes)].every((value) => value === undefined);
 }

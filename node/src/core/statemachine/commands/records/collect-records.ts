@@ -25,6 +25,8 @@ export const collectRecords: CommandSpec<CollectRecords> = {
       : keys.map(recordKeyProblem).find((problem) => problem !== undefined),
   rows: ({ keys }) => keys.map((suffix) => ({ namespace: namespaces.record, suffix })),
   isHeavy: () => true,
+  links: undefined,
+  adds: () => undefined,
   routingKeys: () => [],
   coldCheck: undefined,
   apply(context, { keys }) {

@@ -29,6 +29,19 @@ export interface WriteRecord {
   readonly cold?: ColdLookupResult | undefined;
 }
 
+/**
+ * The records that may use the disk's reserve. They are small, and people need them to sign in, to withdraw access and to
+ * make a backup. A submitted form belongs to a visit, which a full shard still serves.
+ */
+const essentialRecords: ReadonlySet<number | undefined> = new Set([
+  recordKinds.session,
+  recordKinds.user,
+  recordKinds.deactivation,
+  recordKinds.indexEntry,
+  recordKinds.backupState,
+  recordKinds.submittedForm,
+]);
+
 export const writeRecord: CommandSpec<WriteRecord> = {
   number: 31,
   write(writer, command) {
@@ -60,6 +73,13 @@ export const writeRecord: CommandSpec<WriteRecord> = {
     );
   },
   rows: ({ key }) => [{ namespace: namespaces.record, suffix: key }],
+  links: undefined,
+  adds({ key, value, ifRevision }) {
+    if (essentialRecords.has(key[0])) return undefined;
+    // Two other kinds of record write must succeed even on a full disk. One replaces a known revision of a record,
+    // which is how an API key is revoked. The other writes an empty value, which is how a purge erases clicks.
+    return (value?.length ?? 0) === 0 || (ifRevision ?? 0) > 0 ? undefined : 'rows';
+  },
   routingKeys: ({ key }) => [recordRoutingKey(key)],
   coldCheck: coldCheckOfOneRow,
   apply,

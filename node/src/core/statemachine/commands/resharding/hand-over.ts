@@ -25,7 +25,14 @@ export interface Open {
   readonly nowMs: number;
 }
 
-const withoutRows = { problem: () => undefined, rows: () => [], routingKeys: () => [], coldCheck: undefined };
+const withoutRows = {
+  problem: () => undefined,
+  rows: () => [],
+  links: undefined,
+  adds: () => undefined,
+  routingKeys: () => [],
+  coldCheck: undefined,
+};
 
 export const close: CommandSpec<Close> = {
   ...withoutRows,

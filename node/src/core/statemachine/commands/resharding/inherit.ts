@@ -53,6 +53,9 @@ export const inherit: CommandSpec<Inherit> = {
       .filter(isCopiedRow)
       .flatMap(({ namespace, suffix }) => (namespace === namespaces.idempotency ? [] : [{ namespace, suffix }])),
   isHeavy: () => true,
+  // A target shard has no leases or watches until it opens.
+  links: undefined,
+  adds: () => 'rows',
   routingKeys: () => [],
   coldCheck: undefined,
   apply,

@@ -75,6 +75,8 @@ export const addCounts: CommandSpec<AddCounts> = {
     [command, ...command.earlier].map(batchIdProblem).find((problem) => problem !== undefined) ??
     deltasProblem(command.deltas),
   rows: (command) => recordRows(keysOfBatch(command)),
+  links: undefined,
+  adds: () => 'counts',
   routingKeys: ({ deltas }) => deltas.map(({ series }) => seriesRoutingKey(series)),
   coldCheck: coldCheckOfRecords,
   apply: applyBatch,
@@ -96,6 +98,8 @@ export const addCountsOnce: CommandSpec<AddCountsOnce> = {
   }),
   problem: ({ dedup, delta }) => dedupProblem(dedup) ?? deltasProblem([delta]),
   rows: ({ delta }) => recordRows(keysOfDeltas([delta])),
+  links: undefined,
+  adds: () => 'counts',
   routingKeys: ({ delta }) => [seriesRoutingKey(delta.series)],
   coldCheck: coldCheckOfRecords,
   apply(context, { delta, coldLookups }) {

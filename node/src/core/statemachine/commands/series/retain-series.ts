@@ -66,6 +66,8 @@ export const retainSeries: CommandSpec<RetainSeries> = {
     );
   },
   rows: (command) => recordRows(keysOf(command)),
+  links: undefined,
+  adds: () => undefined,
   routingKeys: ({ series }) => [seriesRoutingKey(series)],
   coldCheck: coldCheckOfRecords,
   apply(context, command) {

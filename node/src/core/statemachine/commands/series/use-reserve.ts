@@ -12,6 +12,8 @@ export const useReserve: CommandSpec<UseReserve> = {
   read: () => ({ type: 'useReserve' }),
   problem: () => undefined,
   rows: () => [],
+  links: undefined,
+  adds: () => 'rows',
   routingKeys: () => [],
   coldCheck: undefined,
   apply: () => ({ kind: 'nothing' }),

@@ -64,6 +64,8 @@ export const appendStream: CommandSpec<AppendStream> = {
     ...(producer === undefined ? [] : [streamPointRow(streamProducerKey(name, producer.id))]),
   ],
   appends: ({ name, messages }) => [{ name, count: countOfMessages(messages) }],
+  links: undefined,
+  adds: ({ create, messages }) => (create === undefined && countOfMessages(messages) === 0 ? undefined : 'streams'),
   routingKeys: ({ name }) => [streamPoint(name)],
   coldCheck: {
     hasGeneratedCode: () => false,

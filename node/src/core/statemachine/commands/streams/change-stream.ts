@@ -71,6 +71,8 @@ export const changeStream: CommandSpec<ChangeStream> = {
     ...(action === 'erase' ? [streamPointRow(streamBatchKey(name, batch))] : []),
   ],
   isHeavy: ({ action }) => action === 'erase',
+  links: undefined,
+  adds: () => undefined,
   routingKeys: ({ name }) => [streamPoint(name)],
   coldCheck: {
     hasGeneratedCode: () => false,

@@ -38,6 +38,8 @@ export const collectStream: CommandSpec<CollectStream> = {
   }),
   problem: ({ name, dueMs }) => streamNameProblem(name) ?? numberProblem('dueMs', dueMs),
   rows: ({ name }) => [streamPointRow(streamHeadKey(name))],
+  links: undefined,
+  adds: () => undefined,
   routingKeys: ({ name }) => [streamPoint(name)],
   coldCheck: coldCheckOfOneRow,
   apply,

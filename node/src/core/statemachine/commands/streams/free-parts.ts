@@ -47,6 +47,8 @@ export const freeParts: CommandSpec<FreeParts> = {
     numberProblem('from', from + count) ??
     (count <= freedPartsMax ? undefined : `at most ${freedPartsMax} parts are allowed, got ${count}`),
   rows: (command) => keysOf(command).map(streamPointRow),
+  links: undefined,
+  adds: () => undefined,
   routingKeys: ({ name }) => [streamPoint(name)],
   coldCheck: undefined,
   apply,

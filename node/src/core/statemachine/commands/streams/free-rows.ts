@@ -43,6 +43,8 @@ export const freeRows: CommandSpec<FreeRows> = {
     (keys.every(isFreeable) ? undefined : 'only batch and producer rows can be freed'),
   rows: ({ keys }) => keys.map(streamPointRow),
   isHeavy: () => true,
+  links: undefined,
+  adds: () => undefined,
   routingKeys: () => [],
   coldCheck: undefined,
   apply,
