@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import { nodeOptions } from '../../operator/src/crd/node-options.ts';
 import type { DescribedSchema, Rule } from '../../operator/src/crd/schema.ts';
 import { code, page, table } from './base/markdown.ts';
 import { crdPath } from './crd-source.ts';
+import { optionsByField } from './node-options.ts';
 
 const before = `A \`ShortLinkCluster\` (\`shortlink.dev/v1alpha1\`, short name \`slc\`) describes one cluster.
 In this minimal example, all other fields use their defaults:`;
@@ -10,8 +10,6 @@ In this minimal example, all other fields use their defaults:`;
 const after = `Durations have units (\`500ms\`, \`30s\`, \`5m\`, \`1h30m\`), and sizes are quantities (\`64Mi\`, \`1Gi\`). Fields that set a
 [node option](configuration.md) name it. The API server enforces the validation rules, and \`kubectl explain slc.spec\`
 shows the same descriptions.`;
-
-const options: Readonly<Record<string, string>> = nodeOptions;
 
 /** Renders the reference page. `example` is a minimal object in YAML. */
 export function clusterPage(schema: DescribedSchema, example: string): string {
@@ -55,7 +53,7 @@ function sections(path: string, schema: DescribedSchema): string[] {
 function row(path: string, name: string, own: DescribedSchema, parent: DescribedSchema): string[] {
   const isRequired = (parent.required ?? []).includes(name);
   const fallback = isRequired ? 'required' : defaultOf(own);
-  const option = options[`${path}.${name}`];
+  const option = optionsByField[`${path}.${name}`];
   const meaning = [own.description ?? '', ...(option === undefined ? [] : [`Option \`${option}\`.`])].join(' ');
   return [code(name), typeOf(`${path}.${name}`, own), fallback, valuesOf(own), meaning];
 }

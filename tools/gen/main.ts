@@ -28,6 +28,7 @@ import { healthPage } from './health-page.ts';
 import { httpApiPage } from './http-api-page.ts';
 import { levelsPage } from './levels-page.ts';
 import { metricsPage, operatorMetricsPage } from './metrics-page.ts';
+import { nodeOptionsFile } from './node-options.ts';
 import { nodeRules } from './node-rules.ts';
 import { operatorPage } from './operator-page.ts';
 
@@ -63,6 +64,7 @@ const files: readonly Generated[] = [
     'user-ids',
     'yaml-bounds',
   ].map((name) => clientCopy(root, name)),
+  nodeOptionsFile(),
   crdSchemaFile(crd),
   crdTypesFile('ShortLinkCluster', crd),
   crdTypesFile('ShortLink', readSchema(root, linkCrdPath)),

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import { dirname } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { NumberSpec, OptionSpec } from '@shortlink/common/option-values.ts';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import type { NodeOptionTable } from '../../node/src/config/node-option-spec.ts';
 import { options } from '../../node/src/config/options.ts';
 import { durationMs } from '../../operator/src/crd/duration.ts';
 import { nodeOptions } from '../../operator/src/crd/node-options.ts';
@@ -10,37 +12,12 @@ import { quantityBytes } from '../../operator/src/crd/quantity.ts';
 import type { DescribedSchema } from '../../operator/src/crd/schema.ts';
 import { readCrd } from './crd-source.ts';
 
-const crd = readCrd(dirname(dirname(import.meta.dirname)));
-const specs: Readonly<Record<string, OptionSpec>> = options;
+const root = dirname(dirname(import.meta.dirname));
+const crd = readCrd(root);
+const specs: NodeOptionTable = options;
 
-/**
- * Options that have no CRD field, either because the pod or its mounted files determine the value, or because users
- * have no reason to change it.
- */
-const optionsWithoutField = [
-  /^node\./,
-  /^data\.dir$/,
-  /^cluster\./,
-  /\.(?:address|tlsAddress|advertise)$/,
-  /^tls\./,
-  /^auth\./,
-  /^(?:objectStore|backup)\.credentialsFile$/,
-  /^redirect\.countryFile$/,
-  /^oidc\.(?:clientSecret|ca)File$/,
-  /^raft\.(?:tickMs|electionTicks|heartbeatTicks)$/,
-  /^stateHash\./,
-  // Only `shortlink dev` simulates regions.
-  /^peer\.simulatedRoundTripMs$/,
-  // These options matter only with spec.redirect.serveWithoutQuorum, and can be set through the pod template.
-  /^redirect\.stale/,
-  // These options tune the buffering of counts, and can be set through the pod template.
-  /^counters\./,
-  /^clicks\.foldMs$/,
-  // Watches require a token, so it is safe to allow any origin.
-  /^live\.origins$/,
-  // The Ingress and HTTPRoute templates route by path, so watches are not redirected.
-  /^live\.publicUrl$/,
-];
+const readJson = (path: string): unknown => JSON.parse(readFileSync(join(root, path), 'utf8'));
+const releaseOf = (version: string): string => version.split('.', 2).join('.');
 
 function schemaAt(path: string): DescribedSchema {
   let at: DescribedSchema | undefined = crd;
@@ -78,13 +55,20 @@ function boundsOf(schema: DescribedSchema, spec: NumberSpec): { min: unknown; ma
 const mapped = Object.entries(nodeOptions).map(([path, name]) => ({ path, name }));
 
 describe('node options', () => {
-  test('every option has a CRD field or is listed in optionsWithoutField', () => {
-    const fields = new Set<string>(Object.values(nodeOptions));
-    const without = Object.keys(options).filter(
-      (name) => !fields.has(name) && !optionsWithoutField.some((pattern) => pattern.test(name)),
-    );
-    expect(without).toEqual([]);
-    expect(fields.size).toBe(mapped.length);
+  test('no two options name the same field', () => {
+    const withField = Object.keys(specs).filter((name) => specs[name]?.field !== undefined);
+    expect(Object.values(nodeOptions)).toEqual(withField);
+  });
+
+  test('every option names the first release that had it, or the next release', () => {
+    const released = Object.keys(readJson('compat/releases.json') as object).map((version) => {
+      const release = releaseOf(version);
+      const { parts } = readJson(`compat/${release}/interfaces/options.json`) as { parts: { node: { parts: object } } };
+      return { release, known: parts.node.parts };
+    });
+    const next = releaseOf((readJson('package.json') as { version: string }).version);
+    for (const [name, { since }] of Object.entries(specs))
+      expect(since, name).toBe(released.find(({ known }) => name in known)?.release ?? next);
   });
 
   const withAuto = new Set(['objectStore.pathStyle', 'backup.pathStyle', 'clicks.enabled']);

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { OptionTable } from '@shortlink/common/options.ts';
 import { checkListenAddress, checkOptionalAddress, checkReachableAddress } from './addresses.ts';
 import { checkPublicUrl } from './link-options.ts';
+import type { NodeOptionTable } from './node-option-spec.ts';
 
 /** The addresses and protocols of the HTTP API. */
 export const apiOptions = {
   'api.address': {
+    since: '0.1',
+    field: undefined,
     kind: 'string',
     default: '127.0.0.1:8081',
     unit: 'host:port',
@@ -13,6 +15,8 @@ export const apiOptions = {
     help: 'Listen address for the HTTP API.',
   },
   'api.advertise': {
+    since: '0.1',
+    field: undefined,
     kind: 'string',
     derived: 'host of peer.advertise, port of api.address',
     unit: 'host:port',
@@ -20,6 +24,8 @@ export const apiOptions = {
     help: 'HTTP API address that this node advertises.',
   },
   'api.publicUrl': {
+    since: '0.4',
+    field: 'spec.api.publicUrl',
     kind: 'string',
     default: '',
     unit: 'URL',
@@ -27,6 +33,8 @@ export const apiOptions = {
     help: 'Base URL at which browsers reach the HTTP API, including any path prefix, such as https://links.example.com. The console is at /console/ below it.',
   },
   'api.compatibility': {
+    since: '0.6',
+    field: 'spec.api.compatibility',
     kind: 'list',
     default: [],
     maxItems: 2,
@@ -35,10 +43,12 @@ export const apiOptions = {
     help: 'APIs of other shorteners that the API port also serves: yourls at /yourls-api.php, and shlink at /rest. Also set links.publicUrl.',
   },
   'api.tlsAddress': {
+    since: '0.2',
+    field: undefined,
     kind: 'string',
     default: '',
     unit: 'host:port',
     check: checkOptionalAddress,
     help: 'Additional listen address for the HTTP API over TLS, using tls.api.certFile. Disabled if empty.',
   },
-} as const satisfies OptionTable;
+} as const satisfies NodeOptionTable;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { OptionTable } from '@shortlink/common/options.ts';
 import { checkHost } from './link-options.ts';
+import type { NodeOptionTable } from './node-option-spec.ts';
 
 /** Browsers keep no cookie for longer. */
 const sessionMaxDays = 400;
@@ -8,6 +8,8 @@ const sessionMaxDays = 400;
 /** Options that control who may use the APIs. */
 export const authOptions = {
   'auth.tokensFile': {
+    since: '0.1',
+    field: undefined,
     kind: 'string',
     path: true,
     default: '',
@@ -16,6 +18,8 @@ export const authOptions = {
       'this option, auth.adminTokenFile, auth.clientCaFile or oidc.issuer is set.',
   },
   'auth.yourlsSignaturesFile': {
+    since: '0.7',
+    field: undefined,
     kind: 'string',
     path: true,
     default: '',
@@ -24,6 +28,8 @@ export const authOptions = {
       'a valid token or API key. Reloaded when it changes. If empty, such signatures are rejected.',
   },
   'auth.adminTokenFile': {
+    since: '0.1',
+    field: undefined,
     kind: 'string',
     path: true,
     default: '',
@@ -32,17 +38,23 @@ export const authOptions = {
       'without auth.tokensFile.',
   },
   'auth.clientCaFile': {
+    since: '0.1',
+    field: undefined,
     kind: 'string',
     path: true,
     default: '',
     help: 'PEM file with a CA whose client certificates the APIs accept.',
   },
   'auth.invitations': {
+    since: '0.7',
+    field: 'spec.signIn.invitations',
     kind: 'bool',
     default: true,
     help: 'Let administrators invite people. If false, invited people have no access until they use single sign-on.',
   },
   'auth.invitedSessionDays': {
+    since: '0.7',
+    field: 'spec.signIn.invitedSessionDays',
     kind: 'int',
     default: 30,
     min: 1,
@@ -51,6 +63,8 @@ export const authOptions = {
     help: 'How long the browser of an invited person stays signed in. Applies to new sessions.',
   },
   'auth.sessionHours': {
+    since: '0.7',
+    field: 'spec.signIn.sessionHours',
     kind: 'int',
     default: 12,
     min: 1,
@@ -59,6 +73,8 @@ export const authOptions = {
     help: 'How long a browser stays signed in after single sign-on, or after signing in with a key or token. Applies to new sessions.',
   },
   'auth.allowedHosts': {
+    since: '0.3',
+    field: undefined,
     kind: 'list',
     default: [],
     maxItems: 64,
@@ -67,8 +83,10 @@ export const authOptions = {
     help: 'Host names accepted by a node without authentication, in addition to localhost and IP addresses. Prevents DNS rebinding.',
   },
   'auth.strictHostCheck': {
+    since: '0.3',
+    field: undefined,
     kind: 'bool',
     default: false,
     help: 'Apply auth.allowedHosts to every HTTP API and live route. By default, the routes of release 0.2 are exempt.',
   },
-} as const satisfies OptionTable;
+} as const satisfies NodeOptionTable;

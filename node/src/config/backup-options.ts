@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { bucketServiceOf } from '@shortlink/common/object-store-url.ts';
-import type { Nested, OptionTable, Values } from '@shortlink/common/options.ts';
+import type { Nested, Values } from '@shortlink/common/options.ts';
+import type { NodeOptionTable } from './node-option-spec.ts';
 import { objectStoreOptions } from './object-store-options.ts';
 
 const dayMs = 24 * 60 * 60_000;
@@ -8,6 +9,8 @@ const dayMs = 24 * 60 * 60_000;
 /** Options for the retention window and for backups to a second object store. */
 export const backupOptions = {
   'backup.windowMs': {
+    since: '0.3',
+    field: 'spec.backup.window',
     kind: 'durationMs',
     derived: '7 days, or less if streams.eraseWithinMs requires it',
     min: 0,
@@ -18,25 +21,37 @@ export const backupOptions = {
   },
   'backup.url': {
     ...objectStoreOptions['objectStore.url'],
+    since: '0.3',
+    field: 'spec.backup.url',
     help: 'Second object store, which receives backups. Must be the same on all nodes. If unset, no backups are made. It inherits no objectStore.* options if the two URLs have different schemes.',
   },
   'backup.endpoint': {
     ...objectStoreOptions['objectStore.endpoint'],
+    since: '0.3',
+    field: 'spec.backup.endpoint',
     help: 'URL of the server with the backup bucket. Defaults to objectStore.endpoint.',
   },
   'backup.region': {
     ...objectStoreOptions['objectStore.region'],
+    since: '0.3',
+    field: 'spec.backup.region',
     help: 'Region of the backup bucket. Defaults to objectStore.region.',
   },
   'backup.pathStyle': {
     ...objectStoreOptions['objectStore.pathStyle'],
+    since: '0.3',
+    field: 'spec.backup.pathStyle',
     help: 'Use path-style URLs for the backup bucket. auto follows objectStore.pathStyle.',
   },
   'backup.credentialsFile': {
     ...objectStoreOptions['objectStore.credentialsFile'],
+    since: '0.3',
+    field: undefined,
     help: 'Credentials for the backup bucket, in the same format as objectStore.credentialsFile. Defaults to that option.',
   },
   'backup.allowOtherClusters': {
+    since: '0.6',
+    field: 'spec.backup.allowOtherClusters',
     kind: 'bool',
     default: false,
     help:
@@ -44,6 +59,8 @@ export const backupOptions = {
       'and restores never need it.',
   },
   'backup.intervalMs': {
+    since: '0.3',
+    field: 'spec.backup.interval',
     kind: 'durationMs',
     default: dayMs,
     min: 0,
@@ -51,6 +68,8 @@ export const backupOptions = {
     help: 'Interval between scheduled backups. With 0, backups are made only on request.',
   },
   'backup.keepMs': {
+    since: '0.3',
+    field: 'spec.backup.keep',
     kind: 'durationMs',
     default: 30 * dayMs,
     min: 1000,
@@ -58,6 +77,8 @@ export const backupOptions = {
     help: 'How long a backup is kept. The newest one is always kept. Deleted data remains in backups for this long.',
   },
   'backup.verifyIntervalMs': {
+    since: '0.3',
+    field: 'spec.backup.verifyInterval',
     kind: 'durationMs',
     default: 7 * dayMs,
     min: 0,
@@ -65,11 +86,13 @@ export const backupOptions = {
     help: 'Interval between scheduled verifications of the newest backup. With 0, backups are verified only on request.',
   },
   'backup.verifyRows': {
+    since: '0.7',
+    field: 'spec.backup.verifyRows',
     kind: 'bool',
     default: false,
     help: 'Decode every row of every chunk in scheduled verifications, which takes much longer than comparing checksums. Use the same value on all nodes.',
   },
-} as const satisfies OptionTable;
+} as const satisfies NodeOptionTable;
 
 type StoreOptions = Nested<Values<typeof objectStoreOptions>>['objectStore'];
 

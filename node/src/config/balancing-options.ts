@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { OptionTable } from '@shortlink/common/options.ts';
+import type { NodeOptionTable } from './node-option-spec.ts';
 
 const gib = 2 ** 30;
 const minuteMs = 60 * 1000;
@@ -8,6 +8,8 @@ const dayMs = 24 * 60 * minuteMs;
 /** Options for the balancer. The meta group leader's values apply, so use the same values on every node. */
 export const balancingOptions = {
   'balancing.splits': {
+    since: '0.3',
+    field: 'spec.balancing.splits',
     kind: 'enum',
     values: ['manual', 'auto'],
     default: 'manual',
@@ -16,6 +18,8 @@ export const balancingOptions = {
       'only "shard split" and "shard merge" change them. Requires feature level 4.',
   },
   'balancing.splitSizeBytes': {
+    since: '0.3',
+    field: 'spec.balancing.splitSize',
     kind: 'bytes',
     default: 2 * gib,
     min: 64 * 1024,
@@ -23,6 +27,8 @@ export const balancingOptions = {
     help: 'Split a shard automatically when its chunks exceed this size. Without an object store, the size of its hot rows is used.',
   },
   'balancing.splitWrites': {
+    since: '0.3',
+    field: 'spec.balancing.splitWrites',
     kind: 'int',
     default: 3000,
     min: 30,
@@ -33,6 +39,8 @@ export const balancingOptions = {
       'more write. Load-based balancing of leaders and replicas starts at 1/30 of this rate.',
   },
   'balancing.splitKeys': {
+    since: '0.3',
+    field: 'spec.balancing.splitKeys',
     kind: 'bool',
     default: false,
     help:
@@ -40,6 +48,8 @@ export const balancingOptions = {
       'different shards is rejected.',
   },
   'balancing.maxShards': {
+    since: '0.3',
+    field: 'spec.balancing.maxShards',
     kind: 'int',
     default: 64,
     min: 1,
@@ -47,6 +57,8 @@ export const balancingOptions = {
     help: 'Stop splitting automatically at this number of shards, or at 8 shards per node if that is fewer. It also limits the shards of import --into.',
   },
   'balancing.windowMs': {
+    since: '0.3',
+    field: 'spec.balancing.window',
     kind: 'durationMs',
     default: 5 * minuteMs,
     min: 1000,
@@ -54,10 +66,12 @@ export const balancingOptions = {
     help: 'Period over which the load of a shard is averaged. Placement uses the highest average of 12 windows.',
   },
   'balancing.mergeAfterMs': {
+    since: '0.3',
+    field: 'spec.balancing.mergeAfter',
     kind: 'durationMs',
     default: 7 * dayMs,
     min: 1000,
     max: 365 * dayMs,
     help: 'How long two shards must be small and quiet before they merge. Only automatic splits are undone.',
   },
-} as const satisfies OptionTable;
+} as const satisfies NodeOptionTable;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { OptionTable } from '@shortlink/common/options.ts';
 import { describeShare } from './memory-shares.ts';
+import type { NodeOptionTable } from './node-option-spec.ts';
 
 const kib = 2 ** 10;
 const mib = 2 ** 20;
@@ -15,6 +15,8 @@ const dayMs = 24 * hourMs;
  */
 export const chunkOptions = {
   'chunks.sealAfterBytes': {
+    since: '0.1',
+    field: 'spec.chunks.sealAfterSize',
     kind: 'bytes',
     default: 256 * mib,
     min: 4 * kib,
@@ -22,6 +24,8 @@ export const chunkOptions = {
     help: 'Seal and upload a shard’s active generation when it reaches this size.',
   },
   'chunks.sealAfterMs': {
+    since: '0.1',
+    field: 'spec.chunks.sealAfter',
     kind: 'durationMs',
     default: dayMs,
     min: 1000,
@@ -29,6 +33,8 @@ export const chunkOptions = {
     help: 'Seal and upload a shard’s active generation when its oldest row reaches this age.',
   },
   'chunks.drainUploadMs': {
+    since: '0.1',
+    field: 'spec.chunks.drainUploadTimeout',
     kind: 'durationMs',
     default: 5 * minuteMs,
     min: 0,
@@ -38,6 +44,8 @@ export const chunkOptions = {
       'that there is less to move. 0 disables the wait.',
   },
   'chunks.maxHotBytes': {
+    since: '0.1',
+    field: 'spec.chunks.maxHotSize',
     kind: 'bytes',
     derived: '24 times chunks.sealAfterBytes',
     min: 4 * kib,
@@ -47,6 +55,8 @@ export const chunkOptions = {
       'for the object store.',
   },
   'chunks.checkpointEveryMs': {
+    since: '0.1',
+    field: 'spec.chunks.checkpointInterval',
     kind: 'durationMs',
     default: 60_000,
     min: 100,
@@ -56,6 +66,8 @@ export const chunkOptions = {
       'store. If all nodes are lost, only writes since the last checkpoint are lost.',
   },
   'chunks.redundancy': {
+    since: '0.1',
+    field: 'spec.chunks.redundancy',
     kind: 'int',
     default: 2,
     min: 1,
@@ -66,6 +78,8 @@ export const chunkOptions = {
       'reads and keep them available during an object store outage.',
   },
   'chunks.maxCandidates': {
+    since: '0.1',
+    field: 'spec.chunks.maxCandidates',
     kind: 'int',
     default: 4,
     min: 2,
@@ -76,6 +90,8 @@ export const chunkOptions = {
       'but increases write amplification.',
   },
   'chunks.mergeTargetBytes': {
+    since: '0.1',
+    field: 'spec.chunks.mergeTargetSize',
     kind: 'bytes',
     default: 256 * mib,
     min: 64 * kib,
@@ -83,6 +99,8 @@ export const chunkOptions = {
     help: 'Target size of the chunks that a merge produces.',
   },
   'chunks.gcMinAgeMs': {
+    since: '0.1',
+    field: 'spec.chunks.gcMinAge',
     kind: 'durationMs',
     default: hourMs,
     min: 1000,
@@ -90,6 +108,8 @@ export const chunkOptions = {
     help: 'How long an unused object is kept in the object store, so that reads and backups in progress can finish.',
   },
   'chunks.orphanMinAgeMs': {
+    since: '0.1',
+    field: 'spec.chunks.orphanMinAge',
     kind: 'durationMs',
     default: 25 * hourMs,
     min: 1000,
@@ -99,6 +119,8 @@ export const chunkOptions = {
       'an incomplete upload is aborted. Must exceed the longest upload plus a margin for clock skew.',
   },
   'chunks.bytesPerSecond': {
+    since: '0.1',
+    field: 'spec.chunks.bandwidth',
     kind: 'bytes',
     default: 32 * mib,
     min: 64 * kib,
@@ -107,6 +129,8 @@ export const chunkOptions = {
     help: 'Rate limit for copying and verifying chunks on each node. Reserves disk and network bandwidth for Raft.',
   },
   'chunks.tailCacheBytes': {
+    since: '0.1',
+    field: 'spec.chunks.tailCacheSize',
     kind: 'bytes',
     derived: describeShare('chunks.tailCacheBytes'),
     min: mib,
@@ -114,6 +138,8 @@ export const chunkOptions = {
     help: 'Memory for the indexes of chunks. Their filters use what is left.',
   },
   'chunks.blockCacheBytes': {
+    since: '0.1',
+    field: 'spec.chunks.blockCacheSize',
     kind: 'bytes',
     derived: describeShare('chunks.blockCacheBytes'),
     min: mib,
@@ -123,6 +149,8 @@ export const chunkOptions = {
       'of the thread’s Node.js heap or 3GiB, whichever is less.',
   },
   'chunks.diskCacheBytes': {
+    since: '0.1',
+    field: 'spec.chunks.diskCacheSize',
     kind: 'bytes',
     default: gib,
     min: 0,
@@ -131,4 +159,4 @@ export const chunkOptions = {
       'Disk space for caching chunks that have no local copy. The cache is cleared at startup, and when free space ' +
       'approaches 1 GiB or streams.minFreeBytes. 0 disables the cache.',
   },
-} as const satisfies OptionTable;
+} as const satisfies NodeOptionTable;

@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { OptionTable } from '@shortlink/common/options.ts';
 import { describeShare } from './memory-shares.ts';
+import type { NodeOptionTable } from './node-option-spec.ts';
 
 /** Options for click analytics. */
 export const clickOptions = {
   'clicks.enabled': {
+    since: '0.3',
+    field: 'spec.clicks.enabled',
     kind: 'enum',
     values: ['auto', 'true', 'false'],
     default: 'auto',
     help: 'Count the redirects that this node serves. With auto, counting is on in clusters created by release 0.3 or later, and off in upgraded clusters. Requires feature level 4.',
   },
   'clicks.foldMs': {
+    since: '0.5',
+    field: 'spec.clicks.foldInterval',
     kind: 'durationMs',
     default: 3_600_000,
     min: 1000,
@@ -18,6 +22,8 @@ export const clickOptions = {
     help: 'Longest interval between folds, which move committed clicks into the rows of their links. It applies while many distinct links are visited; otherwise folds run every minute. A longer interval saves writes, but slows down statistics.',
   },
   'clicks.keepDays': {
+    since: '0.4',
+    field: 'spec.clicks.keepDays',
     kind: 'int',
     default: 0,
     min: 0,
@@ -26,6 +32,8 @@ export const clickOptions = {
     help: 'How long the statistics of a day are kept. Older ones are deleted, even if they were counted before this was set. All-time totals are not affected. 0 keeps them indefinitely.',
   },
   'clicks.maxFlushMs': {
+    since: '0.4',
+    field: 'spec.clicks.maxFlushInterval',
     kind: 'durationMs',
     default: 20_000,
     min: 0,
@@ -33,10 +41,12 @@ export const clickOptions = {
     help: 'Longest interval between commits of click counts, which applies while many distinct links are visited. A crash loses the clicks of one interval. With 0, the interval is always counters.flushMs.',
   },
   'clicks.queueBytes': {
+    since: '0.3',
+    field: 'spec.clicks.queueSize',
     kind: 'bytes',
     derived: describeShare('clicks.queueBytes'),
     min: 64 * 2 ** 10,
     max: 2 ** 30,
     help: 'Memory per redirect thread for visits that are waiting to be counted. Each visit takes as much memory as its request headers. Visits that do not fit are redirected but not counted.',
   },
-} as const satisfies OptionTable;
+} as const satisfies NodeOptionTable;

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { eventKeepMaxDays } from '@shortlink/common/events.ts';
-import type { OptionTable } from '@shortlink/common/options.ts';
+import type { NodeOptionTable } from './node-option-spec.ts';
 
 /** Options for the audit log. */
 export const eventOptions = {
   'events.keepDays': {
+    since: '0.4',
+    field: 'spec.events.keepDays',
     kind: 'int',
     default: 0,
     min: 0,
@@ -12,4 +14,4 @@ export const eventOptions = {
     unit: 'days',
     help: 'How long the audit log keeps events. 0 disables it. Set the same value on all nodes. Requires feature level 5.',
   },
-} as const satisfies OptionTable;
+} as const satisfies NodeOptionTable;

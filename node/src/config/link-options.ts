@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { limits } from '@shortlink/common/limits.ts';
-import type { OptionTable } from '@shortlink/common/options.ts';
 import { checkAddressRange } from './addresses.ts';
+import type { NodeOptionTable } from './node-option-spec.ts';
 
 const hostPatterns = {
   kind: 'list',
@@ -14,6 +14,8 @@ const hostPatterns = {
 /** The `links.*` options of a node. */
 export const linkOptions = {
   'links.publicUrl': {
+    since: '0.3',
+    field: 'spec.links.publicUrl',
     kind: 'string',
     default: '',
     unit: 'URL',
@@ -21,6 +23,8 @@ export const linkOptions = {
     help: 'Base URL of short links as visitors see it, such as https://go.example.com. The console uses it for short URLs and QR codes. If empty, the console uses redirect.address.',
   },
   'links.ownHosts': {
+    since: '0.1',
+    field: 'spec.links.ownHosts',
     kind: 'list',
     default: [],
     maxItems: 64,
@@ -29,6 +33,8 @@ export const linkOptions = {
     help: 'Host names of this service. Links to them are rejected to prevent redirect loops.',
   },
   'links.codeLength': {
+    since: '0.1',
+    field: 'spec.links.codeLength',
     kind: 'int',
     default: 8,
     min: limits.generatedCodeMinLength,
@@ -37,6 +43,8 @@ export const linkOptions = {
     help: 'Length of generated codes.',
   },
   'links.reuseDeadCodes': {
+    since: '0.1',
+    field: 'spec.links.reuseDeadCodes',
     kind: 'bool',
     default: false,
     help:
@@ -44,6 +52,8 @@ export const linkOptions = {
       'in the cluster policy.',
   },
   'links.historyDays': {
+    since: '0.3',
+    field: 'spec.links.historyDays',
     kind: 'int',
     default: 30,
     min: 0,
@@ -52,6 +62,8 @@ export const linkOptions = {
     help: 'How long earlier versions of a link and deleted links can be restored. 0 disables history.',
   },
   'links.keepExpiredDays': {
+    since: '0.5',
+    field: 'spec.links.keepExpiredDays',
     kind: 'int',
     min: 0,
     max: 36_500,
@@ -62,6 +74,8 @@ export const linkOptions = {
       'clusters. Requires feature level 6.',
   },
   'links.schemes': {
+    since: '0.1',
+    field: 'spec.links.schemes',
     kind: 'list',
     default: ['http', 'https'],
     maxItems: 16,
@@ -71,18 +85,26 @@ export const linkOptions = {
   },
   'links.allowedDestinations': {
     ...hostPatterns,
+    since: '0.4',
+    field: 'spec.links.allowedDestinations',
     help: 'If not empty, new destinations must be on one of these hosts. `*.example.com` matches only subdomains.',
   },
   'links.blockedDestinations': {
     ...hostPatterns,
+    since: '0.4',
+    field: 'spec.links.blockedDestinations',
     help: 'Hosts that are rejected as new destinations, even if links.allowedDestinations matches them.',
   },
   'links.fetchTitles': {
+    since: '0.5',
+    field: 'spec.links.fetchTitles',
     kind: 'bool',
     default: false,
     help: 'Request each destination that is entered in the console, to suggest its title.',
   },
   'links.titleNetworks': {
+    since: '0.5',
+    field: 'spec.links.titleNetworks',
     kind: 'list',
     default: [],
     maxItems: 64,
@@ -90,7 +112,7 @@ export const linkOptions = {
     check: checkAddressRange,
     help: 'Private networks from which titles may be fetched. Everyone who may create links can then read the titles of their pages. By default, only public addresses are allowed.',
   },
-} as const satisfies OptionTable;
+} as const satisfies NodeOptionTable;
 
 /** Validates `links.publicUrl`. Returns the problem, or undefined if the value is valid or unset. */
 export function checkPublicUrl(text: string): string | undefined {

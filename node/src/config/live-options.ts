@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { OptionTable } from '@shortlink/common/options.ts';
 import { checkOptionalAddress } from './addresses.ts';
+import type { NodeOptionTable } from './node-option-spec.ts';
 
 function checkOrigin(text: string): string | undefined {
   if (text === '*') return undefined;
@@ -32,6 +32,8 @@ function checkBaseUrl(text: string): string | undefined {
 /** Options for the live port, which serves watches, streams and rooms. */
 export const liveOptions = {
   'live.address': {
+    since: '0.2',
+    field: undefined,
     kind: 'string',
     unit: 'host:port',
     check: checkOptionalAddress,
@@ -40,6 +42,8 @@ export const liveOptions = {
       'the port of api.address plus 400 if it is free.',
   },
   'live.tlsAddress': {
+    since: '0.2',
+    field: undefined,
     kind: 'string',
     default: '',
     unit: 'host:port',
@@ -47,6 +51,9 @@ export const liveOptions = {
     help: 'Additional listen address for watches, streams and rooms over TLS, using tls.api.certFile. Disabled if empty.',
   },
   'live.publicUrl': {
+    since: '0.3',
+    // The Ingress and HTTPRoute templates route by path, so watches are not redirected.
+    field: undefined,
     kind: 'string',
     default: '',
     unit: 'URL',
@@ -54,6 +61,9 @@ export const liveOptions = {
     help: 'Base URL at which clients reach the live port, if a port mapping or proxy changes it. The HTTP API redirects watches there. Defaults to the host name in the request and the port of live.address.',
   },
   'live.origins': {
+    since: '0.2',
+    // Watches require a token, so it is safe to allow any origin.
+    field: undefined,
     kind: 'list',
     default: ['*'],
     maxItems: 64,
@@ -61,4 +71,4 @@ export const liveOptions = {
     check: checkOrigin,
     help: 'Origins allowed by CORS, such as https://example.com or https://*.example.com. * allows any page to use watches and streams with a token. Only listed origins can use cookies and, if authentication is enabled, the HTTP API.',
   },
-} as const satisfies OptionTable;
+} as const satisfies NodeOptionTable;

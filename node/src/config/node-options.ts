@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 import { limits } from '@shortlink/common/limits.ts';
-import type { OptionTable } from '@shortlink/common/options.ts';
 import { isRegionName, regionNameRule } from '@shortlink/common/region-name.ts';
 import { checkNodeName } from './addresses.ts';
+import type { NodeOptionTable } from './node-option-spec.ts';
 
 const minuteMs = 60_000;
 
 /** Options for the node itself, such as its name, zone and weight. */
 export const nodeOptions = {
   'node.name': {
+    since: '0.1',
+    field: undefined,
     kind: 'string',
     required: true,
     check: checkNodeName,
@@ -17,6 +19,8 @@ export const nodeOptions = {
       'once and stored in data.dir.',
   },
   'node.region': {
+    since: '0.3',
+    field: 'spec.region.name',
     kind: 'string',
     default: '',
     check: (text: string) => (text === '' || isRegionName(text) ? undefined : `not a valid name: ${regionNameRule}`),
@@ -25,16 +29,22 @@ export const nodeOptions = {
       'the node belongs to the first home region. A member cannot change its region. Requires feature level 4.',
   },
   'node.zone': {
+    since: '0.1',
+    field: undefined,
     kind: 'string',
     default: '',
     help: 'Failure zone of the node. The replicas of a shard are placed in different zones.',
   },
   'node.machine': {
+    since: '0.3',
+    field: undefined,
     kind: 'string',
     default: '',
     help: 'Name of the machine that runs this node. Within a zone, shard replicas and chunk copies are placed on different machines. If empty, the node is assumed to have a machine of its own. Takes effect at feature level 4.',
   },
   'node.zoneFile': {
+    since: '0.1',
+    field: undefined,
     kind: 'string',
     path: true,
     default: '',
@@ -44,6 +54,8 @@ export const nodeOptions = {
       'means that the node has no zone.',
   },
   'node.zoneWaitMs': {
+    since: '0.1',
+    field: undefined,
     kind: 'durationMs',
     default: 30_000,
     min: 0,
@@ -53,6 +65,8 @@ export const nodeOptions = {
       'starts without a zone and sets it when the file is written.',
   },
   'node.fenceFile': {
+    since: '0.1',
+    field: undefined,
     kind: 'string',
     path: true,
     default: '',
@@ -61,6 +75,8 @@ export const nodeOptions = {
       'shuts down and a starting node waits. Reloaded when it changes.',
   },
   'node.dualStack': {
+    since: '0.2',
+    field: undefined,
     kind: 'bool',
     default: false,
     help:
@@ -68,6 +84,8 @@ export const nodeOptions = {
       'has no IPv4. The operator enables this for its pods.',
   },
   'node.memoryBytes': {
+    since: '0.5',
+    field: undefined,
     kind: 'bytes',
     derived: 'the container’s memory limit, if any',
     min: 64 * 2 ** 20,
@@ -77,6 +95,8 @@ export const nodeOptions = {
       'overloaded. It overrides a soft limit of the container, but not a lower hard limit.',
   },
   'node.weight': {
+    since: '0.1',
+    field: undefined,
     kind: 'int',
     default: 100,
     min: 1,
@@ -84,4 +104,4 @@ export const nodeOptions = {
     unit: '%',
     help: 'Chunk capacity of this node, as a percentage of a standard node.',
   },
-} as const satisfies OptionTable;
+} as const satisfies NodeOptionTable;

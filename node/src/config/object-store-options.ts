@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { checkObjectStoreUrl, objectStoreUrlForms } from '@shortlink/common/object-store-url.ts';
-import type { OptionTable } from '@shortlink/common/options.ts';
+import type { NodeOptionTable } from './node-option-spec.ts';
 
 function checkObjectStore(text: string): string | undefined {
   return text === '' ? undefined : checkObjectStoreUrl(text);
@@ -21,6 +21,8 @@ export function checkRegion(text: string): string | undefined {
 /** Options for the object store's location and credentials. */
 export const objectStoreOptions = {
   'objectStore.url': {
+    since: '0.1',
+    field: 'spec.objectStore.url',
     kind: 'string',
     default: '',
     fileUrl: true,
@@ -31,6 +33,8 @@ export const objectStoreOptions = {
       'configuration file, file:FOLDER is relative to that file. If unset, all data stays on the nodes.',
   },
   'objectStore.endpoint': {
+    since: '0.1',
+    field: 'spec.objectStore.endpoint',
     kind: 'string',
     default: '',
     unit: 'URL',
@@ -38,18 +42,24 @@ export const objectStoreOptions = {
     help: 'URL of an S3-compatible server or a private endpoint. Leave unset for AWS, Google Cloud and Azure.',
   },
   'objectStore.region': {
+    since: '0.1',
+    field: 'spec.objectStore.region',
     kind: 'string',
     default: '',
     check: checkRegion,
     help: 'Region of an S3 bucket. Defaults to AWS_REGION or the AWS CLI configuration, or to us-east-1 when an endpoint is set.',
   },
   'objectStore.pathStyle': {
+    since: '0.1',
+    field: 'spec.objectStore.pathStyle',
     kind: 'enum',
     values: ['auto', 'true', 'false'],
     default: 'auto',
     help: 'Use path-style instead of virtual-hosted bucket URLs. auto uses path style only when an endpoint is set and, for Azure, its host name does not start with the account.',
   },
   'objectStore.credentialsFile': {
+    since: '0.1',
+    field: undefined,
     kind: 'string',
     path: true,
     default: '',
@@ -59,4 +69,4 @@ export const objectStoreOptions = {
       'come from the variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, GOOGLE_CREDENTIALS, AZURE_STORAGE_KEY or ' +
       'AZURE_STORAGE_SAS_TOKEN, or else from the identity of the pod, machine or user.',
   },
-} as const satisfies OptionTable;
+} as const satisfies NodeOptionTable;

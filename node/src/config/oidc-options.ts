@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { OptionTable } from '@shortlink/common/options.ts';
 import { roles } from '@shortlink/common/roles.ts';
+import type { NodeOptionTable } from './node-option-spec.ts';
 
 // The patterns are the same as in the CRD: a node must start with every value that Kubernetes accepts.
 const issuerPattern =
@@ -10,6 +10,8 @@ const rolePattern = new RegExp(`^.+= *(${roles.join('|')})$`, 's');
 /** Options for single sign-on through an OpenID Connect provider. */
 export const oidcOptions = {
   'oidc.issuer': {
+    since: '0.4',
+    field: 'spec.oidc.issuer',
     kind: 'string',
     default: '',
     unit: 'URL',
@@ -19,31 +21,47 @@ export const oidcOptions = {
         : 'not an https URL without a query; http is allowed only for localhost, 127.0.0.1 and [::1]',
     help: 'Issuer URL of the OpenID Connect provider. Enables single sign-on and authentication. Requires oidc.clientId and api.publicUrl.',
   },
-  'oidc.clientId': { kind: 'string', default: '', help: 'Client ID that is registered with the provider.' },
+  'oidc.clientId': {
+    since: '0.4',
+    field: 'spec.oidc.clientId',
+    kind: 'string',
+    default: '',
+    help: 'Client ID that is registered with the provider.',
+  },
   'oidc.clientSecretFile': {
+    since: '0.4',
+    field: undefined,
     kind: 'string',
     path: true,
     default: '',
     help: 'File that contains the client secret. Read at each sign-in. Leave empty for a public client.',
   },
   'oidc.clientAuthentication': {
+    since: '0.5',
+    field: 'spec.oidc.clientAuthentication',
     kind: 'enum',
     values: ['auto', 'client_secret_basic', 'client_secret_post'],
     default: 'auto',
     help: 'How nodes send the client secret. auto tries both methods and remembers the one that works.',
   },
   'oidc.caFile': {
+    since: '0.4',
+    field: undefined,
     kind: 'string',
     path: true,
     default: '',
     help: 'PEM file with a private CA that issued the provider’s certificate. Changes need no restart.',
   },
   'oidc.displayName': {
+    since: '0.4',
+    field: 'spec.oidc.displayName',
     kind: 'string',
     default: 'SSO',
     help: 'Name of the provider on the console’s button "Sign in with …".',
   },
   'oidc.scopes': {
+    since: '0.4',
+    field: 'spec.oidc.scopes',
     kind: 'list',
     default: ['openid', 'profile', 'email'],
     maxItems: 32,
@@ -51,11 +69,15 @@ export const oidcOptions = {
     help: 'Scopes to request. openid is always included.',
   },
   'oidc.groupsClaim': {
+    since: '0.4',
+    field: 'spec.oidc.groupsClaim',
     kind: 'string',
     default: 'groups',
     help: 'Claim of the ID token or of UserInfo that lists a person’s groups. Dots select a nested claim.',
   },
   'oidc.roles': {
+    since: '0.4',
+    field: 'spec.oidc.roles',
     kind: 'list',
     default: [],
     maxItems: 256,
@@ -67,12 +89,16 @@ export const oidcOptions = {
     help: 'Role of the members of each group. The most privileged matching role applies, and auditor outranks all but admin.',
   },
   'oidc.defaultRole': {
+    since: '0.4',
+    field: 'spec.oidc.defaultRole',
     kind: 'enum',
     values: ['none', ...roles],
     default: 'none',
     help: 'Role of people who are in none of the groups in oidc.roles. With none, they cannot sign in.',
   },
   'oidc.emailDomains': {
+    since: '0.4',
+    field: 'spec.oidc.emailDomains',
     kind: 'list',
     default: [],
     maxItems: 64,
@@ -81,12 +107,16 @@ export const oidcOptions = {
     help: 'If set, only people with a verified email address in one of these domains can sign in.',
   },
   'oidc.scimClaim': {
+    since: '0.5',
+    field: 'spec.oidc.scimClaim',
     kind: 'enum',
     values: ['sub', 'oid'],
     default: 'sub',
     help: 'Claim that equals a person’s SCIM externalId. With oid, for Entra ID, existing users have no access until they sign in again.',
   },
   'oidc.keyGraceDays': {
+    since: '0.4',
+    field: 'spec.oidc.keyGraceDays',
     kind: 'int',
     default: 30,
     min: 1,
@@ -94,4 +124,4 @@ export const oidcOptions = {
     unit: 'days',
     help: 'Personal keys are suspended this long after their owner’s last sign-in.',
   },
-} as const satisfies OptionTable;
+} as const satisfies NodeOptionTable;

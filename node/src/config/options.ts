@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the options of a node, with their defaults, limits and descriptions.
-import type { Nested, OptionTable, RawValues, Values } from '@shortlink/common/options.ts';
+import type { Nested, RawValues, Values } from '@shortlink/common/options.ts';
 import { checkListenAddress, checkNamedAddress, checkOptionalAddress, checkReachableAddress } from './addresses.ts';
 import { apiOptions } from './api-options.ts';
 import { authOptions } from './auth-options.ts';
@@ -13,6 +13,7 @@ import { eventOptions } from './event-options.ts';
 import { linkOptions } from './link-options.ts';
 import { liveOptions } from './live-options.ts';
 import { describeShare } from './memory-shares.ts';
+import type { NodeOptionTable } from './node-option-spec.ts';
 import { nodeOptions } from './node-options.ts';
 import { objectStoreOptions } from './object-store-options.ts';
 import { oidcOptions } from './oidc-options.ts';
@@ -21,6 +22,7 @@ import { redirectOptions } from './redirect-options.ts';
 import { respOptions } from './resp-options.ts';
 import { searchOptions } from './search-options.ts';
 import { streamOptions } from './stream-options.ts';
+import { tlsOptions } from './tls-options.ts';
 import { webhookOptions } from './webhook-options.ts';
 
 const mib = 2 ** 20;
@@ -32,6 +34,8 @@ const dayMs = 24 * 60 * minuteMs;
 export const options = {
   ...nodeOptions,
   'data.dir': {
+    since: '0.1',
+    field: undefined,
     kind: 'string',
     path: true,
     // Not trimmed, so that a node whose directory name contains a line break still finds its data.
@@ -41,6 +45,8 @@ export const options = {
   },
 
   'cluster.initialNodes': {
+    since: '0.1',
+    field: undefined,
     kind: 'list',
     default: [],
     maxItems: 15,
@@ -51,6 +57,8 @@ export const options = {
       'existing member uses the list only to rediscover unreachable members.',
   },
   'cluster.join': {
+    since: '0.1',
+    field: undefined,
     kind: 'list',
     default: [],
     maxItems: 32,
@@ -61,11 +69,15 @@ export const options = {
       'existing member uses them only to rediscover unreachable members.',
   },
   'cluster.exitIfBlocked': {
+    since: '0.6',
+    field: undefined,
     kind: 'bool',
     default: false,
     help: 'Exit instead of waiting if the object store or the backup store prevents a new cluster from forming.',
   },
   'cluster.removalNoticeMs': {
+    since: '0.1',
+    field: undefined,
     kind: 'durationMs',
     default: 0,
     min: 0,
@@ -73,6 +85,8 @@ export const options = {
     help: 'How long a removed or fenced node keeps serving while /readyz returns 503, so that load balancers can drain it.',
   },
   'cluster.levelSoakMs': {
+    since: '0.2',
+    field: undefined,
     kind: 'durationMs',
     default: 86_400_000,
     min: 0,
@@ -82,6 +96,8 @@ export const options = {
       'then, you can roll back to the previous release. Ignored when the operator manages the cluster.',
   },
   'shards.initial': {
+    since: '0.1',
+    field: 'spec.shards.initial',
     kind: 'int',
     default: 1,
     min: 1,
@@ -89,6 +105,8 @@ export const options = {
     help: 'Number of shards in a new cluster. The key space is divided evenly among them.',
   },
   'shards.streams': {
+    since: '0.2',
+    field: 'spec.shards.streams',
     kind: 'int',
     default: 0,
     min: 0,
@@ -96,6 +114,8 @@ export const options = {
     help: 'Number of dedicated stream shards in a new cluster. With 0, streams are stored in the first shard.',
   },
   'shards.replicas': {
+    since: '0.1',
+    field: 'spec.shards.replicas',
     kind: 'int',
     default: 3,
     min: 1,
@@ -106,6 +126,8 @@ export const options = {
   ...balancingOptions,
 
   'ring.suspectAfterMs': {
+    since: '0.1',
+    field: 'spec.ring.suspectAfter',
     kind: 'durationMs',
     default: 5000,
     min: 100,
@@ -113,6 +135,8 @@ export const options = {
     help: 'Time without a heartbeat before a node is marked SUSPECT. Its caches then move to other nodes and start empty.',
   },
   'ring.downAfterMs': {
+    since: '0.1',
+    field: 'spec.ring.downAfter',
     kind: 'durationMs',
     default: 15_000,
     min: 200,
@@ -120,6 +144,8 @@ export const options = {
     help: 'Time without a heartbeat before a node is marked DOWN: requests go to other nodes, but no data is moved.',
   },
   'ring.outAfterMs': {
+    since: '0.1',
+    field: 'spec.ring.outAfter',
     kind: 'durationMs',
     default: 10 * minuteMs,
     min: 300,
@@ -127,6 +153,8 @@ export const options = {
     help: 'Time without a heartbeat before a node is marked OUT: its replicas and chunks are reassigned to other nodes.',
   },
   'ring.brakePercent': {
+    since: '0.1',
+    field: 'spec.ring.brakePercent',
     kind: 'int',
     default: 34,
     min: 0,
@@ -140,6 +168,8 @@ export const options = {
   ...redirectOptions,
   ...apiOptions,
   'grpc.address': {
+    since: '0.1',
+    field: undefined,
     kind: 'string',
     default: '127.0.0.1:8082',
     unit: 'host:port',
@@ -147,6 +177,8 @@ export const options = {
     help: 'Listen address for the gRPC API.',
   },
   'grpc.advertise': {
+    since: '0.1',
+    field: undefined,
     kind: 'string',
     derived: 'host of peer.advertise, port of grpc.address',
     unit: 'host:port',
@@ -154,6 +186,8 @@ export const options = {
     help: 'gRPC address that this node advertises.',
   },
   'grpc.tlsAddress': {
+    since: '0.2',
+    field: undefined,
     kind: 'string',
     default: '',
     unit: 'host:port',
@@ -163,6 +197,8 @@ export const options = {
   ...liveOptions,
   ...respOptions,
   'peer.address': {
+    since: '0.1',
+    field: undefined,
     kind: 'string',
     default: '0.0.0.0:8083',
     unit: 'host:port',
@@ -170,6 +206,8 @@ export const options = {
     help: 'Listen address for connections from other nodes.',
   },
   'peer.advertise': {
+    since: '0.1',
+    field: undefined,
     kind: 'string',
     derived: 'this node’s entry in cluster.initialNodes, otherwise peer.address unless it is a wildcard',
     unit: 'host:port',
@@ -177,6 +215,9 @@ export const options = {
     help: 'Address that other nodes use to connect to this node.',
   },
   'peer.simulatedRoundTripMs': {
+    since: '0.3',
+    // Only `shortlink dev` simulates regions.
+    field: undefined,
     kind: 'durationMs',
     default: 0,
     min: 0,
@@ -184,6 +225,8 @@ export const options = {
     help: 'Simulated round-trip time for testing regions on one machine. Messages to nodes in other regions are delayed by half of it. Set it on all nodes.',
   },
   'ops.address': {
+    since: '0.1',
+    field: undefined,
     kind: 'string',
     default: '0.0.0.0:9090',
     unit: 'host:port',
@@ -191,33 +234,7 @@ export const options = {
     help: 'Listen address for health probes (/startupz, /livez, /readyz), /domainz and /metrics.',
   },
 
-  'tls.peer.caFile': {
-    kind: 'string',
-    path: true,
-    default: '',
-    help:
-      'PEM file with the CA that signs node certificates. Together with certFile and keyFile, enables mutual TLS ' +
-      'between nodes.',
-  },
-  'tls.peer.certFile': {
-    kind: 'string',
-    path: true,
-    default: '',
-    help: 'PEM file with this node’s certificate.',
-  },
-  'tls.peer.keyFile': { kind: 'string', path: true, default: '', help: 'PEM file with this node’s private key.' },
-  'tls.api.certFile': {
-    kind: 'string',
-    path: true,
-    default: '',
-    help: 'PEM file with the server certificate for the TLS listeners (the tlsAddress options of api, grpc, live and resp). Reloaded when it changes.',
-  },
-  'tls.api.keyFile': {
-    kind: 'string',
-    path: true,
-    default: '',
-    help: 'PEM file with the private key for tls.api.certFile.',
-  },
+  ...tlsOptions,
   ...authOptions,
   ...oidcOptions,
   ...objectStoreOptions,
@@ -232,6 +249,8 @@ export const options = {
   ...linkOptions,
   ...webhookOptions,
   'idempotency.windowMs': {
+    since: '0.1',
+    field: 'spec.links.idempotencyWindow',
     kind: 'durationMs',
     default: 10 * minuteMs,
     min: minuteMs,
@@ -239,6 +258,8 @@ export const options = {
     help: 'Minimum time for which the response to a request with an idempotency key is retained.',
   },
   'expiry.collectIntervalMs': {
+    since: '0.1',
+    field: 'spec.links.expiryInterval',
     kind: 'durationMs',
     default: 10_000,
     min: 100,
@@ -251,6 +272,8 @@ export const options = {
   ...raftOptions,
 
   'request.timeoutMs': {
+    since: '0.1',
+    field: 'spec.limits.requestTimeout',
     kind: 'durationMs',
     default: 5000,
     min: 100,
@@ -258,6 +281,8 @@ export const options = {
     help: 'Timeout for requests that do not set a deadline.',
   },
   'connections.idleTimeoutMs': {
+    since: '0.2',
+    field: 'spec.limits.idleTimeout',
     kind: 'durationMs',
     default: minuteMs,
     min: 1000,
@@ -267,6 +292,8 @@ export const options = {
       'AWS, 600 s on Google Cloud) to avoid intermittent 502 errors.',
   },
   'shutdown.lameDuckMs': {
+    since: '0.1',
+    field: 'spec.shutdown.lameDuck',
     kind: 'durationMs',
     default: 2000,
     min: 0,
@@ -274,6 +301,8 @@ export const options = {
     help: 'How long the node keeps serving after SIGTERM while /readyz returns 503, so that load balancers can drain it.',
   },
   'shutdown.timeoutMs': {
+    since: '0.1',
+    field: 'spec.shutdown.timeout',
     kind: 'durationMs',
     default: 20_000,
     min: 100,
@@ -281,12 +310,16 @@ export const options = {
     help: 'Time allowed for graceful shutdown after shutdown.lameDuckMs. The process then exits regardless.',
   },
   'log.level': {
+    since: '0.1',
+    field: 'spec.logLevel',
     kind: 'enum',
     values: ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'],
     default: 'info',
     help: 'Minimum log level.',
   },
   'log.slowRequestMs': {
+    since: '0.7',
+    field: 'spec.logSlowRequestsAfter',
     kind: 'durationMs',
     default: 1000,
     min: 0,
@@ -294,6 +327,8 @@ export const options = {
     help: 'API requests that take at least this long are logged. With 0, only server errors are.',
   },
   'rocksdb.cacheBytes': {
+    since: '0.1',
+    field: 'spec.limits.storeCacheSize',
     kind: 'bytes',
     derived: describeShare('rocksdb.cacheBytes'),
     min: mib,
@@ -301,6 +336,8 @@ export const options = {
     help: 'RocksDB block cache size, capped at 4095MiB.',
   },
   'rocksdb.memtableBytes': {
+    since: '0.1',
+    field: 'spec.limits.memtableSize',
     kind: 'bytes',
     derived: describeShare('rocksdb.memtableBytes'),
     min: mib,
@@ -309,7 +346,7 @@ export const options = {
       'Memory budget for the RocksDB memtables of shard state. Writes stall at 1.5 times this size. Each node reduces ' +
       'it by up to 30% so that nodes do not all compact at the same time.',
   },
-} as const satisfies OptionTable;
+} as const satisfies NodeOptionTable;
 
 /** The values from flags, variables, file and defaults, by dotted name. */
 export type RawConfig = RawValues<typeof options>;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { limits } from '@shortlink/common/limits.ts';
-import type { OptionTable } from '@shortlink/common/options.ts';
 import { describeShare } from './memory-shares.ts';
+import type { NodeOptionTable } from './node-option-spec.ts';
 
 const kib = 2 ** 10;
 const mib = 2 ** 20;
@@ -11,6 +11,8 @@ const minuteMs = 60_000;
 /** Options for the Raft groups: clocks, elections, logs and snapshots. */
 export const raftOptions = {
   'clock.maxJumpMs': {
+    since: '0.1',
+    field: 'spec.limits.clockMaxJump',
     kind: 'durationMs',
     default: 10_000,
     min: 100,
@@ -20,6 +22,8 @@ export const raftOptions = {
       'After startup, it also steps down if its clock is this far ahead of most reachable nodes.',
   },
   'raft.tickMs': {
+    since: '0.1',
+    field: undefined,
     kind: 'durationMs',
     default: 100,
     min: 5,
@@ -27,6 +31,8 @@ export const raftOptions = {
     help: 'Duration of a Raft tick.',
   },
   'raft.electionTicks': {
+    since: '0.1',
+    field: undefined,
     kind: 'int',
     default: 10,
     min: 3,
@@ -35,6 +41,8 @@ export const raftOptions = {
     help: 'Election timeout in ticks, randomized between this value and twice this value.',
   },
   'raft.heartbeatTicks': {
+    since: '0.1',
+    field: undefined,
     kind: 'int',
     default: 1,
     min: 1,
@@ -43,6 +51,8 @@ export const raftOptions = {
     help: 'Leader heartbeat interval in ticks.',
   },
   'raft.maxInflightBytes': {
+    since: '0.1',
+    field: 'spec.limits.maxInflightSize',
     kind: 'bytes',
     derived: describeShare('raft.maxInflightBytes'),
     min: limits.proposalMaxBytes,
@@ -50,6 +60,8 @@ export const raftOptions = {
     help: 'Maximum unacknowledged log bytes in flight to each follower.',
   },
   'raft.maxUncommittedBytes': {
+    since: '0.1',
+    field: 'spec.limits.maxUncommittedSize',
     kind: 'bytes',
     derived: describeShare('raft.maxUncommittedBytes'),
     min: limits.proposalMaxBytes,
@@ -57,6 +69,8 @@ export const raftOptions = {
     help: 'Maximum uncommitted log bytes per shard. Further writes are rejected as overloaded.',
   },
   'raft.compactEntries': {
+    since: '0.1',
+    field: 'spec.limits.logEntries',
     kind: 'int',
     default: 100_000,
     min: 10,
@@ -65,6 +79,8 @@ export const raftOptions = {
     help: 'Number of applied log entries retained for slow followers before the log is compacted.',
   },
   'raft.compactBytes': {
+    since: '0.1',
+    field: 'spec.limits.logSize',
     kind: 'bytes',
     default: 64 * mib,
     min: mib,
@@ -74,6 +90,8 @@ export const raftOptions = {
       'raft.compactEntries is reached.',
   },
   'snapshot.bytesPerSecond': {
+    since: '0.1',
+    field: 'spec.limits.snapshotBandwidth',
     kind: 'bytes',
     default: 64 * mib,
     min: 64 * kib,
@@ -82,6 +100,8 @@ export const raftOptions = {
     help: 'Rate limit for sending Raft snapshots, shared by all receivers.',
   },
   'stateHash.intervalEntries': {
+    since: '0.1',
+    field: undefined,
     kind: 'int',
     default: 1000,
     min: 1,
@@ -89,4 +109,4 @@ export const raftOptions = {
     unit: 'entries',
     help: 'Number of log entries between comparisons of the replicas’ state hashes.',
   },
-} as const satisfies OptionTable;
+} as const satisfies NodeOptionTable;

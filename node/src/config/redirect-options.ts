@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { domainLimits } from '@shortlink/common/domains.ts';
-import type { OptionTable } from '@shortlink/common/options.ts';
 import { checkAddressRange, checkListenAddress, checkReachableAddress } from './addresses.ts';
 import { describeShare } from './memory-shares.ts';
+import type { NodeOptionTable } from './node-option-spec.ts';
 
 const gib = 2 ** 30;
 const minuteMs = 60_000;
@@ -10,6 +10,8 @@ const minuteMs = 60_000;
 /** Options for redirects and the pages that visitors see. The CRD accepts only values that pass these checks. */
 export const redirectOptions = {
   'redirect.address': {
+    since: '0.1',
+    field: undefined,
     kind: 'string',
     default: '0.0.0.0:8080',
     unit: 'host:port',
@@ -17,6 +19,8 @@ export const redirectOptions = {
     help: 'Listen address for redirects.',
   },
   'redirect.advertise': {
+    since: '0.1',
+    field: undefined,
     kind: 'string',
     derived: 'host of peer.advertise, port of redirect.address',
     unit: 'host:port',
@@ -24,17 +28,23 @@ export const redirectOptions = {
     help: 'Redirect address that this node advertises.',
   },
   'redirect.status': {
+    since: '0.1',
+    field: 'spec.redirect.status',
     kind: 'enum',
     values: [301, 302, 303, 307, 308],
     default: 302,
     help: 'HTTP status code for redirects. Clients may cache 301 and 308 indefinitely and miss later changes to the link.',
   },
   'redirect.statusWithQuery': {
+    since: '0.7',
+    field: 'spec.redirect.statusWithQuery',
     kind: 'bool',
     default: false,
     help: 'Apply redirect.status and redirect.maxAgeSeconds to links whose only option is forwardQuery, instead of an uncached 302.',
   },
   'redirect.maxAgeSeconds': {
+    since: '0.1',
+    field: 'spec.redirect.maxAgeSeconds',
     kind: 'int',
     default: 30,
     min: 0,
@@ -42,8 +52,18 @@ export const redirectOptions = {
     unit: 's',
     help: 'How long clients may cache a redirect (Cache-Control max-age), capped at the link’s expiry. 0 sends no-store.',
   },
-  'redirect.threads': { kind: 'int', default: 1, min: 1, max: 64, help: 'Worker threads that serve redirects.' },
+  'redirect.threads': {
+    since: '0.1',
+    field: 'spec.redirect.threads',
+    kind: 'int',
+    default: 1,
+    min: 1,
+    max: 64,
+    help: 'Worker threads that serve redirects.',
+  },
   'redirect.cacheBytes': {
+    since: '0.1',
+    field: 'spec.redirect.cacheSize',
     kind: 'bytes',
     derived: describeShare('redirect.cacheBytes'),
     min: 0,
@@ -53,6 +73,8 @@ export const redirectOptions = {
       'or 3GiB, whichever is less. With 0, every redirect reads the database.',
   },
   'redirect.leases': {
+    since: '0.2',
+    field: 'spec.redirect.leases',
     kind: 'bool',
     default: true,
     help:
@@ -60,6 +82,8 @@ export const redirectOptions = {
       'live-migrated: their clocks pause, so a visitor could be redirected to a link’s previous URL.',
   },
   'redirect.staleAfterMs': {
+    since: '0.2',
+    field: undefined,
     kind: 'durationMs',
     default: 3000,
     min: 0,
@@ -69,6 +93,8 @@ export const redirectOptions = {
       'Requires redirect.leases and the link cache.',
   },
   'redirect.staleMaxMs': {
+    since: '0.2',
+    field: undefined,
     kind: 'durationMs',
     default: 60 * minuteMs,
     min: 0,
@@ -76,6 +102,8 @@ export const redirectOptions = {
     help: 'Maximum age of the data in a stale redirect. Older data results in 503. 0 disables stale redirects.',
   },
   'redirect.maxConnections': {
+    since: '0.1',
+    field: 'spec.redirect.maxConnections',
     kind: 'int',
     default: 10_000,
     min: 1,
@@ -85,6 +113,8 @@ export const redirectOptions = {
       'the open file limit is too low.',
   },
   'redirect.goLinkDomains': {
+    since: '0.4',
+    field: 'spec.redirect.goLinkDomains',
     kind: 'list',
     default: [],
     maxItems: domainLimits.count,
@@ -96,12 +126,16 @@ export const redirectOptions = {
     help: 'Domains on which lower-case codes match in any case, and unknown codes lead to a page that offers to create them. Use default for the default domain. Also set api.publicUrl.',
   },
   'redirect.organization': {
+    since: '0.4',
+    field: 'spec.redirect.organization',
     kind: 'string',
     default: '',
     check: (text) => (/^\P{Cc}{0,100}$/u.test(text) ? undefined : 'not one line of at most 100 characters'),
     help: 'Name shown on the pages that visitors see, such as the password form.',
   },
   'redirect.contactUrl': {
+    since: '0.4',
+    field: 'spec.redirect.contactUrl',
     kind: 'string',
     default: '',
     unit: 'URL',
@@ -112,6 +146,8 @@ export const redirectOptions = {
     help: 'Target of a contact link on the pages that visitors see, such as mailto:help@example.com.',
   },
   'redirect.logo': {
+    since: '0.5',
+    field: 'spec.redirect.logo',
     kind: 'string',
     default: '',
     unit: 'data URL',
@@ -123,6 +159,8 @@ export const redirectOptions = {
     help: 'Logo on the pages that visitors see: `data:image/png;base64,…` or another image type, up to 65,536 characters.',
   },
   'redirect.accentColor': {
+    since: '0.5',
+    field: 'spec.redirect.accentColor',
     kind: 'string',
     default: '',
     unit: 'color',
@@ -132,6 +170,8 @@ export const redirectOptions = {
     help: 'Color of buttons and links on the pages that visitors see, such as `"#1d5fd1"`. Links are darkened or lightened for contrast.',
   },
   'redirect.texts': {
+    since: '0.5',
+    field: 'spec.redirect.texts',
     kind: 'string',
     default: '',
     maxLength: 32_768,
@@ -139,17 +179,23 @@ export const redirectOptions = {
     help: 'Replaces texts of the pages that visitors see, with one line such as `de.continue: Los` for each, or with a mapping in the configuration file. Other lines are logged and ignored.',
   },
   'redirect.hideScheduledLinks': {
+    since: '0.5',
+    field: 'spec.redirect.hideScheduledLinks',
     kind: 'bool',
     default: false,
     help: 'Show a link before its start time as an unknown code, instead of "Not available yet". The status is 404 in both cases.',
   },
   'redirect.countryFile': {
+    since: '0.3',
+    field: undefined,
     kind: 'string',
     default: '',
     path: true,
     help: 'MMDB file that maps IP addresses to countries, such as GeoLite2 Country or DB-IP Lite. It is reloaded when it changes. If empty, countries are unknown.',
   },
   'redirect.missesPerMinute': {
+    since: '0.3',
+    field: 'spec.redirect.missesPerMinute',
     kind: 'int',
     default: 0,
     min: 0,
@@ -157,6 +203,8 @@ export const redirectOptions = {
     help: 'Maximum requests for unknown codes per minute from one /24 or /56 network, on each redirect thread. Above this limit, all requests from that network get 429. Behind a proxy, also set redirect.trustedProxies. 0 disables the limit.',
   },
   'redirect.trustedProxies': {
+    since: '0.3',
+    field: 'spec.redirect.trustedProxies',
     kind: 'list',
     default: [],
     maxItems: 64,
@@ -164,4 +212,4 @@ export const redirectOptions = {
     check: checkAddressRange,
     help: 'Proxies whose X-Forwarded-For header identifies the visitor. For all other peers, the address of the connection is used.',
   },
-} as const satisfies OptionTable;
+} as const satisfies NodeOptionTable;

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { checkedHostPort } from '@shortlink/common/host-port.ts';
 import type { HostPort } from '@shortlink/common/host-port.ts';
-import type { OptionTable } from '@shortlink/common/options.ts';
 import { checkOptionalAddress } from './addresses.ts';
+import type { NodeOptionTable } from './node-option-spec.ts';
 
 /** Options for the Redis (RESP) listener. */
 export const respOptions = {
   'resp.address': {
+    since: '0.3',
+    field: undefined,
     kind: 'string',
     default: '',
     unit: 'host:port',
@@ -14,13 +16,15 @@ export const respOptions = {
     help: 'Listen address for Redis clients (RESP). Disabled if empty.',
   },
   'resp.tlsAddress': {
+    since: '0.3',
+    field: undefined,
     kind: 'string',
     default: '',
     unit: 'host:port',
     check: checkOptionalAddress,
     help: 'Additional listen address for Redis clients over TLS, using tls.api.certFile. Disabled if empty.',
   },
-} as const satisfies OptionTable;
+} as const satisfies NodeOptionTable;
 
 interface RespAddress {
   readonly isTls: boolean;

@@ -1,20 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { OptionTable } from '@shortlink/common/options.ts';
+import type { NodeOptionTable } from './node-option-spec.ts';
 
 /** Options for the search index. */
 export const searchOptions = {
   'search.enabled': {
+    since: '0.3',
+    field: 'spec.search.enabled',
     kind: 'bool',
     default: true,
     help: 'Serve link searches and tag counts. The index uses no resources until the first search.',
   },
   'search.nodes': {
+    since: '0.3',
+    field: 'spec.search.nodes',
     kind: 'list',
     default: [],
     maxItems: 64,
     help: 'Names of the nodes that keep a search index; other nodes forward searches to them. If empty, every node keeps its own. Use the same value on all nodes.',
   },
   'search.maxLinks': {
+    since: '0.3',
+    field: 'spec.search.maxLinks',
     kind: 'int',
     default: 2_000_000,
     min: 1,
@@ -22,4 +28,4 @@ export const searchOptions = {
     unit: 'links',
     help: 'Maximum number of links in the search index. Above it, the oldest links are left out, starting with those that have no tag or UTM value. Changing it rebuilds the index.',
   },
-} as const satisfies OptionTable;
+} as const satisfies NodeOptionTable;

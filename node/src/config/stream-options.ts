@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { OptionTable } from '@shortlink/common/options.ts';
+import type { NodeOptionTable } from './node-option-spec.ts';
 
 const mib = 2 ** 20;
 const gib = 2 ** 30;
@@ -9,6 +9,8 @@ const dayMs = 24 * 60 * 60_000;
 /** Options for streams, and for the disk space reserved for links and keys. */
 export const streamOptions = {
   'streams.maxBytes': {
+    since: '0.2',
+    field: 'spec.limits.maxStreamSize',
     kind: 'bytes',
     default: tib,
     min: mib,
@@ -16,6 +18,8 @@ export const streamOptions = {
     help: 'Maximum size of a stream, excluding deleted and trimmed messages. Appends that would exceed it are rejected.',
   },
   'streams.maxMessageBytes': {
+    since: '0.2',
+    field: 'spec.limits.maxMessageSize',
     kind: 'bytes',
     default: 256 * mib,
     min: mib,
@@ -25,6 +29,8 @@ export const streamOptions = {
       'Raft log. Messages in JSON streams are limited to 1MiB.',
   },
   'streams.minFreeBytes': {
+    since: '0.2',
+    field: 'spec.limits.streamsMinFreeSize',
     kind: 'bytes',
     default: 0,
     min: 0,
@@ -34,6 +40,8 @@ export const streamOptions = {
       'links and keys. 0 means 10% of the disk, up to 5 GiB.',
   },
   'data.minFreeBytes': {
+    since: '0.2',
+    field: 'spec.limits.minFreeSize',
     kind: 'bytes',
     default: 0,
     min: 0,
@@ -44,6 +52,8 @@ export const streamOptions = {
       'GiB.',
   },
   'streams.eraseWithinMs': {
+    since: '0.2',
+    field: 'spec.chunks.eraseWithin',
     kind: 'durationMs',
     derived:
       '30 days, or twice the sum of chunks.sealAfterMs, chunks.gcMinAgeMs and a configured backup.windowMs if that is longer',
@@ -53,4 +63,4 @@ export const streamOptions = {
       'Deadline for erasing deleted, trimmed and expired stream messages, purged links and expired events from the object store. If necessary, the ' +
       'affected chunks are merged early.',
   },
-} as const satisfies OptionTable;
+} as const satisfies NodeOptionTable;

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { OptionTable } from '@shortlink/common/options.ts';
 import { checkAddressRange } from './addresses.ts';
+import type { NodeOptionTable } from './node-option-spec.ts';
 
 /** The `webhooks.*` options of a node. */
 export const webhookOptions = {
   'webhooks.allowedNetworks': {
+    since: '0.4',
+    field: 'spec.webhooks.allowedNetworks',
     kind: 'list',
     default: [],
     maxItems: 64,
@@ -12,4 +14,4 @@ export const webhookOptions = {
     check: checkAddressRange,
     help: 'Private networks to which webhooks may be sent. By default, nodes send webhooks only to public addresses.',
   },
-} as const satisfies OptionTable;
+} as const satisfies NodeOptionTable;

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import { nodeOptions, optionReleases } from '../crd/node-options.ts';
 import { readCluster } from '../crd/read-cluster.ts';
 import type { Fields } from '../crd/schema.ts';
 import { readFixture, readRuleCases } from '../crd/testing/rule-cases.ts';
@@ -60,13 +59,6 @@ describe('pods of release 0.1', () => {
   });
 
   it('newer options are passed only as environment variables, which 0.1 ignores', () => {
-    const newer = [
-      ...Object.values(nodeOptions),
-      'redirect.countryFile',
-      'oidc.clientSecretFile',
-      'oidc.caFile',
-    ].filter((option) => !known.has(option));
-    expect(Object.keys(optionReleases).toSorted()).toEqual(newer.toSorted());
     const today = readFixture(root, 'full.yaml');
     expect(optionsOf(today).filter((option) => !known.has(option))).toEqual([]);
     const env = { name: 'SHORTLINK_CONNECTIONS_IDLE_TIMEOUT_MS', value: '75000' };
