@@ -69,8 +69,8 @@ function checkDestination(text: string, policy: DestinationPolicy, field: string
 
 function checkNotFoundUrl(text: string, policy: DestinationPolicy): string {
   const field = 'notFoundUrl';
-  const problem = placementProblem(text);
-  if (problem !== undefined) throw new ServiceError('invalid', `${field} ${problem}`, { field });
+  // Misplaced placeholders remain text, and cause a warning.
+  if (placementProblem(text) !== undefined) return checkDestination(text, policy, field);
   return normalizeTemplate(text, (url) => checkDestination(url, policy, field));
 }
 
@@ -80,7 +80,7 @@ export function placeholderWarnings({ rootUrl = '', notFoundUrl = '' }: Domain):
     const [text] = /\{\w{1,40}\}/.exec(url) ?? [];
     return text === undefined
       ? []
-      : `${field} contains ${text}, which is not replaced; only notFoundUrl has placeholders, which are {path} and {1} to {9}`;
+      : `${field} contains ${text}, which is not replaced; only notFoundUrl has placeholders, which are {path} and {1} to {9} after its host`;
   });
 }
 

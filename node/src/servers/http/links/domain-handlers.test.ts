@@ -54,7 +54,6 @@ test.each([
   ['www.a.example', {}, 'already belongs to the domain a.example'],
   ['b.example', { aliases: ['a.example'] }, 'already belongs to the domain a.example'],
   ['b.example', { notFoundUrl: 'https://b.example/missing' }, 'must not point to this service'],
-  ['default', { notFoundUrl: 'https://{path}.example.org/' }, 'only after the host'],
   ['b.example', { primaryHost: 'go.example.com' }, 'serves the default domain'],
   ['b.example', { primaryHost: 'default' }, 'reserved'],
   ['default', { rootUrl: 'javascript:alert(1)' }, 'not allowed'],
@@ -151,6 +150,11 @@ test('case-insensitivity and preview pages need feature level 7, and are kept un
 
 test('notFoundUrl keeps its placeholders, and every destination warns of those that it does not replace', async () => {
   const { put, create } = await start();
+  const misplaced = { notFoundUrl: 'https://{path}.example.org/' };
+  expect((await put('default', misplaced)).body).toMatchObject({
+    ...misplaced,
+    warnings: [expect.stringContaining('not replaced')],
+  });
   const saved = await put('default', { notFoundUrl: 'https://Example.org/ü/{path}' });
   expect(saved.body).toEqual({ name: 'default', aliases: [], notFoundUrl: `${url}%C3%BC/{path}` });
   const responses = [
