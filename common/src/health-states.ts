@@ -186,7 +186,8 @@ export const healthStates = {
     severity: 'warning',
     affects: ['retention'],
     alert: 'ShortLinkWorkStopped',
-    meaning: 'The clock has jumped ahead, or the cluster was off for a day or more. Expired data is kept for now.',
+    meaning:
+      'The clock has jumped ahead, or the cluster was off for a day or more. Expired data is kept until the hold ends.',
     todo: 'If the date is right, run `shortlink clock confirm`, or [wait three days](../operations/clocks.md#the-retention-hold).',
   },
   RetentionFailing: {

@@ -3,7 +3,7 @@
 // Whatever is purged or revoked under a fast clock, without a retention hold, must not return when the time is corrected.
 import { defined } from '@shortlink/common/assert.ts';
 import { clockLevel } from '@shortlink/common/levels.ts';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { applyMetaCommand } from '../core/cluster/apply-meta.ts';
 import { decodeMap, encodeJson } from '../core/cluster/map-codec.ts';
 import { formed, mapOf } from '../core/cluster/testing/maps.ts';
@@ -70,6 +70,25 @@ test('a revocation and an offboarding delete the reports that look expired, and 
     await admin.deleteUser({ id });
   });
   expect((await admin.listSharedReports({})).reports).toMatchObject([{ id: kept.id }]);
+});
+
+test('during a hold, an offboarding names the service keys and team reports that look expired', async () => {
+  const { api, admin, id, invite, accept, expiresAt } = await start();
+  const ann = await accept(await invite('admin'));
+  await admin.setTeam({ name: 'web', body: {} });
+  await ann.createApiKey({ body: { name: 'deploy', role: 'editor', expiresAt } });
+  const report = await ann.createSharedReport({ body: { tag: 'a', creatorId: 'team:web', expiresAt } });
+  const { shards } = api;
+  const map = { ...defined(shards.map(), 'map'), clock: { recordedMs: shards.nowMs } };
+  shards.nowMs += 48 * hourMs;
+  const held = vi.spyOn(shards, 'map').mockReturnValue(map);
+  shards.readerAheadMs = -48 * hourMs;
+  expect(await admin.getUserIntegrations({ id })).toMatchObject({
+    serviceKeys: [{ name: 'deploy' }],
+    sharedReports: [{ id: report.id }],
+  });
+  held.mockRestore();
+  expect(await admin.getUserIntegrations({ id })).toMatchObject({ serviceKeys: [], sharedReports: [] });
 });
 
 test.each([12, 365 * 24])('tokens stay revoked after a clock was %i hours ahead, and new ones work', async (hours) => {

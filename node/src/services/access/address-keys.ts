@@ -64,9 +64,7 @@ export function keysBeyond(
   role: Role | undefined,
   keys: readonly ApiKey[],
 ): readonly ApiKey[] {
-  return keys.filter(
-    (key) => apiKeys.statusOf(key) === 'active' && key.role !== 'custom' && !includesRole(role, key.role),
-  );
+  return keys.filter((key) => apiKeys.mayBeActive(key) && key.role !== 'custom' && !includesRole(role, key.role));
 }
 
 /**

@@ -6,6 +6,7 @@ import { invitationLevel } from '@shortlink/common/levels.ts';
 import { roles } from '@shortlink/common/roles.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { hasFields, isCount, isFlag, isListOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import { retentionNowMs } from '../../core/cluster/retention-hold.ts';
 import { callWithin } from '../../ports/deadline.ts';
 import { checkCreatorId, checkExpiry } from '../links/fields/link-fields.ts';
 import { IndexedRecords } from '../records/indexed-records.ts';
@@ -244,6 +245,12 @@ export class ApiKeys {
   statusOf({ revokedAtMs, expiresAtMs = Infinity }: ApiKey): 'active' | 'expired' | 'revoked' {
     if (revokedAtMs !== undefined) return 'revoked';
     return expiresAtMs <= this.#dependencies.clock.nowMs() ? 'expired' : 'active';
+  }
+
+  /** Whether a key is active, or would be again if the jump behind a retention hold were corrected. */
+  mayBeActive({ revokedAtMs, expiresAtMs = Infinity }: ApiKey): boolean {
+    const { shards, clock } = this.#dependencies;
+    return revokedAtMs === undefined && expiresAtMs > retentionNowMs(shards.map(), clock.nowMs());
   }
 
   /** Loads a key into the cache. Call it before `hasToken` and `use`. @throws ServiceError unavailable */

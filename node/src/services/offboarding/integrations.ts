@@ -69,7 +69,7 @@ export async function integrationsOf(
       (key) =>
         (creators.has(key.createdBy) || ownerIds.has(key.creatorId)) &&
         !own.some(({ id }) => id === key.id) &&
-        services.apiKeys.statusOf(key) === 'active',
+        services.apiKeys.mayBeActive(key),
     ),
   };
 }

@@ -6,6 +6,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
 import { RateLimiter } from '@shortlink/common/rate-limiter.ts';
 import { teamNameOf } from '@shortlink/common/team-names.ts';
+import { retentionNowMs } from '../../core/cluster/retention-hold.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { normalizeUtm } from '../../ports/utm-values.ts';
@@ -154,9 +155,14 @@ export class SharedReports {
     await this.#store.delete(id, { deadlineMs, actor });
   }
 
-  /** Returns the unexpired reports that a person created or inherited, and those of these issuers. It reads all reports. */
+  /**
+   * Returns the reports that a person created or inherited, and those of these issuers. It reads all reports. Those that
+   * expired during a retention hold are included, because a correction of the time would bring them back.
+   */
   async createdBy(name: string, options: CallOptions, issuerIds?: readonly string[]): Promise<readonly StoredReport[]> {
-    return (await this.#storedBy(name, options, issuerIds)).filter((report) => !this.#isExpired(report));
+    const { shards, clock } = this.#dependencies;
+    const nowMs = retentionNowMs(shards.map(), clock.nowMs());
+    return (await this.#storedBy(name, options, issuerIds)).filter(({ expiresAtMs = Infinity }) => expiresAtMs > nowMs);
   }
 
   /** Shards return expired records while retention is held. */
@@ -170,7 +176,7 @@ export class SharedReports {
     issuerIds: readonly string[] = [],
   ): Promise<readonly StoredReport[]> {
     const reports: StoredReport[] = [];
-    for await (const report of findReports(this.#dependencies, {}, options)) {
+    for await (const report of findReports(this.#dependencies, { includesExpired: true }, options)) {
       const { createdBy, heirId, issuerId } = report.value;
       if (createdBy === name || heirId === name || issuerIds.includes(issuerId)) reports.push(report);
     }

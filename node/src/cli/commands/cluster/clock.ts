@@ -24,5 +24,8 @@ export const clockCorrect = command({
   run: async ({ flags, io }) => {
     await clientOf(apiOf(flags)).correctClock();
     printResult(io, flags.output, { corrected: true }, () => 'the cluster’s time matches the clock');
+    io.err(
+      'keys and reports that expired early work again; if you offboarded someone, run: shortlink user integrations USER',
+    );
   },
 });

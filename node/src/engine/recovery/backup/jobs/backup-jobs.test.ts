@@ -71,7 +71,9 @@ describe('a backup (M-I10)', () => {
     await during(chunks, member.driver.propose({ type: 'putDomain', domain: removed }));
     await during(chunks, member.driver.propose({ type: 'deleteDomain', name: removed.name }));
     await during(chunks, member.driver.propose({ type: 'recordSharedHost', host: 'www.example' }));
-    await during(chunks, member.driver.propose({ type: 'denyTokens', ids: [id], nowMs }));
+    const endsAtMs = nowMs - dayMs;
+    const expired = formatTokenId({ issuer: 'a'.repeat(16), issuedAtMs: endsAtMs - dayMs, endsAtMs }, 'c'.repeat(12));
+    await during(chunks, member.driver.propose({ type: 'denyTokens', ids: [id, expired], nowMs }));
     await chunks.until(
       'the new cluster map is published',
       () => chunks.objects(`cluster/${String(volume.map?.epoch).padStart(16, '0')}`).length > 0,
@@ -83,6 +85,7 @@ describe('a backup (M-I10)', () => {
     expect(map).toMatchObject({ caches: [{ ...cache, owner: nodeId }], deniedTokens: [{ ids: [id] }] });
     expect(map).toMatchObject({ bans: [ban], domains: [domain], sharedHosts: ['www.example'] });
     expect(map?.retiredHosts).toMatchObject([{ host: 'new.example', role: 'primary' }, { host: 'old.example' }]);
+    expect(map?.tokensEndedMs).toBeGreaterThan(endsAtMs - 1000);
     expect(isClusterMap(map)).toBe(true);
   });
 
