@@ -2,6 +2,7 @@
 // Writes the kinds of data that feature level 8 introduced.
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
+import type { Api } from '@shortlink/client';
 import { SignInClient } from '../../e2e/harness/sign-in-client.ts';
 import type { TestNode } from '../../e2e/harness/test-node.ts';
 import { createLink, get, getLink, post, put } from './api-requests.ts';
@@ -30,7 +31,11 @@ async function invite(node: TestNode, name: string): Promise<Invitation> {
 }
 
 async function inviteKeyHolder(node: TestNode, name: string): Promise<Invitation> {
-  const id = hash('sha256', JSON.stringify(['', `${name}@example.com`])).slice(0, 24);
+  const { apiKeys } = (await send(node, get('api-keys'))) as { readonly apiKeys: readonly Api.ApiKey[] };
+  // Release 0.7 derives the ID from the address.
+  const id =
+    apiKeys.find((key) => key.name === name)?.holderId ??
+    hash('sha256', JSON.stringify(['', `${name}@example.com`])).slice(0, 24);
   return (await send(node, { method: 'POST', path: `/api/v1/users/${id}/invitation`, body: {} })) as Invitation;
 }
 
