@@ -2119,6 +2119,8 @@ export interface FoundLink {
   readonly usedVisits?: number;
   /** True if a create with reuse returned an existing link. */
   readonly reused?: boolean;
+  /** The aliases that a transfer moved with the link. */
+  readonly transferredAliases?: ReadonlyArray<string>;
   /** Why the link may not work as intended. Only in the response to a write. */
   readonly warnings?: ReadonlyArray<string>;
   /** All-time clicks, if requested. */
@@ -2491,6 +2493,8 @@ export interface Link {
   readonly usedVisits?: number;
   /** True if a create with reuse returned an existing link. */
   readonly reused?: boolean;
+  /** The aliases that a transfer moved with the link. */
+  readonly transferredAliases?: ReadonlyArray<string>;
   /** Why the link may not work as intended. Only in the response to a write. */
   readonly warnings?: ReadonlyArray<string>;
 }
@@ -2622,7 +2626,7 @@ export interface LinkTransfer {
   readonly creatorId: string;
   /** Returns 404 unless the link has this owner. */
   readonly ifCreatorId?: string;
-  /** Also transfers the aliases that had the same owner, and names those that remain in `warnings`. Uses the search index. */
+  /** Unless false, also transfers the aliases that had the same owner, and names those that remain in `warnings`. Uses the search index. */
   readonly withAliases?: boolean;
 }
 
@@ -3733,6 +3737,8 @@ export interface TrashedLink {
   readonly usedVisits?: number;
   /** True if a create with reuse returned an existing link. */
   readonly reused?: boolean;
+  /** The aliases that a transfer moved with the link. */
+  readonly transferredAliases?: ReadonlyArray<string>;
   /** Why the link may not work as intended. Only in the response to a write. */
   readonly warnings?: ReadonlyArray<string>;
   readonly removedAt: string;

@@ -3,7 +3,7 @@
 import type { Link, LinkTransfer, Methods } from './api.gen.ts';
 import { defaultDomain, splitCode } from './codes.ts';
 import { isUnknownField } from './errors.ts';
-import { aliasUrl } from './link-aliases.gen.ts';
+import { aliasUrl, isAliasUrl } from './link-aliases.gen.ts';
 
 type Target = Pick<Link, 'code' | 'creatorId'>;
 
@@ -27,9 +27,28 @@ export async function listAliases(
 }
 
 /** Nodes before release 0.8 reject `withAliases`, and have no aliases. */
-export async function transferWithAliases(api: Methods, body: LinkTransfer): Promise<Link> {
-  return api.transferLink({ body: { ...body, withAliases: true } }).catch(async (error: unknown) => {
+export async function transferWithoutAliases(api: Methods, body: LinkTransfer): Promise<Link> {
+  return api.transferLink({ body: { ...body, withAliases: false } }).catch(async (error: unknown) => {
     if (isUnknownField(error, 'withAliases')) return api.transferLink({ body });
     throw error;
   });
+}
+
+/** The undo returns only what the transfer moved, and not the aliases that the recipient already owned. */
+export async function transferWithUndo(
+  api: Methods,
+  code: string,
+  from: string,
+  to: string,
+): Promise<{ readonly warnings: readonly string[]; readonly undo: () => Promise<undefined> }> {
+  const link = await api.transferLink({ body: { code, creatorId: to, ifCreatorId: from } });
+  const back = { creatorId: from, ifCreatorId: to };
+  const undo = async (): Promise<undefined> => {
+    const isAlias = isAliasUrl(link.url);
+    if (!isAlias) await transferWithoutAliases(api, { ...back, code });
+    // Without `withAliases: false`, a node accepts an alias that another undo of the selection has already returned.
+    for (const alias of isAlias ? [code] : (link.transferredAliases ?? []))
+      await api.transferLink({ body: { ...back, code: alias } });
+  };
+  return { warnings: link.warnings ?? [], undo };
 }

@@ -3,6 +3,7 @@
 // Each link moves atomically, so an interrupted run can simply be repeated.
 import type { Link, MatchingLink, Methods, TrashPage } from './api.gen.ts';
 import { isUnknownField } from './errors.ts';
+import { transferWithoutAliases } from './link-aliases.ts';
 import { examplesMax } from './link-examples.ts';
 
 export interface TransferProgress {
@@ -34,7 +35,8 @@ export async function transferLinks(
     if (reason === 'deleted') return void progress.removed.push(code);
     if (blocked === true) return void progress.blocked.push(code);
     try {
-      await api.transferLink({ body: { code, creatorId: to, ifCreatorId: from } });
+      // The owner's aliases are in the list too.
+      await transferWithoutAliases(api, { code, creatorId: to, ifCreatorId: from });
       progress.transferred++;
     } catch (error) {
       if (!isGone(error)) throw error;

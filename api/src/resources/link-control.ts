@@ -44,7 +44,7 @@ export const linkControlOperations = {
           .boolean()
           .optional()
           .describe(
-            'Also transfers the aliases that had the same owner, and names those that remain in `warnings`. Uses the search index.',
+            'Unless false, also transfers the aliases that had the same owner, and names those that remain in `warnings`. Uses the search index.',
           ),
       })
       .meta({ id: 'LinkTransfer' }),

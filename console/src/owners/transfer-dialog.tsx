@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
-import { transferWithAliases } from '@shortlink/client/link-aliases.ts';
+import { transferWithUndo } from '@shortlink/client/link-aliases.ts';
 import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { LinkExamples } from '../jobs/preview.tsx';
@@ -60,9 +60,9 @@ export function TransferDialog({ links, onStart, onClose, children }: TransferDi
 /** Fails if someone else has transferred the link since it was shown. */
 function transferStep(code: string, from: string, to: string): Step {
   const run: Step['run'] = async (warn) => {
-    const { warnings = [] } = await transferWithAliases(api, { code, creatorId: to, ifCreatorId: from });
+    const { warnings, undo } = await transferWithUndo(api, code, from, to);
     for (const warning of warnings) warn?.(warning);
-    return transferStep(code, to, from);
+    return { code, run: undo };
   };
   return { code, run };
 }

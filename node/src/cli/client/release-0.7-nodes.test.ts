@@ -45,6 +45,7 @@ test('a row of a missing domain does not update the link of the default domain',
 test('a strict import and a transfer are repeated without their newer fields', async () => {
   const { cli, report, get } = await startOlder();
   expect(await report(`code,url\nsale,${url}`, '--strict')).toMatchObject({ created: 1 });
-  await cli('link', 'transfer', 'sale', '--to=bob');
+  await cli('link', 'transfer', 'sale', '--to=kim');
+  await cli('link', 'transfer', '--from=kim', '--to=bob');
   expect((await get('sale')).body).toMatchObject({ creatorId: 'bob' });
 });

@@ -17,7 +17,7 @@ export const email = 'ann@example.com';
 export type People = Awaited<ReturnType<typeof startPeople>>;
 
 /** Returns a client that keeps its cookie, and never retries. */
-function clientOf(origin: string, given: Readonly<Record<string, string>>): Methods {
+export function clientOf(origin: string, given: Readonly<Record<string, string>>): Methods {
   const own: Record<string, string> = { 'x-shortlink-session': '1', ...given };
   return apiMethods(async ({ path, headers, ...init }) => {
     const response = await fetch(origin + path, { ...init, signal: null, headers: { ...headers, ...own } });

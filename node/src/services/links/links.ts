@@ -8,6 +8,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { expiredLinkLevel, recordLevel } from '@shortlink/common/levels.ts';
+import { linkAliasLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
@@ -60,6 +61,7 @@ export interface LinksService {
   readonly hostLists: HostLists | undefined;
   /** Returns a hint that routes a create to this node's home region, or undefined if no hint is needed. */
   routingHint(): string | undefined;
+  supportsAliases(): boolean;
   create(link: NewLink, options: MutationOptions): Promise<SavedLink>;
   /** Returns one outcome per link, in request order. Each link succeeds or fails independently. */
   createBatch(links: readonly NewLink[], options: MutationOptions): Promise<readonly CreateOutcome[]>;
@@ -126,6 +128,7 @@ export function newLinksService(
       return outcomesOf(createMany, requests, { deadlineMs });
     },
     routingHint: () => drawRoutingHint(dependencies),
+    supportsAliases: () => levelOf(shards.map()) >= linkAliasLevel,
     createMany,
     get: async (code, options) => getLink(dependencies, knownCode(code), options),
     getWithExpired: async (code, options) => getWithExpired(dependencies, knownCode(code), options),

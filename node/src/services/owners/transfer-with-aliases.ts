@@ -16,6 +16,12 @@ interface Services {
   readonly search: Pick<SearchService, 'links'>;
 }
 
+interface Transfer {
+  readonly link: Link;
+  readonly aliasCodes: readonly string[];
+  readonly warnings: readonly string[];
+}
+
 const aliasesMax = 100;
 
 /** @throws ServiceError if the link itself was not transferred */
@@ -24,14 +30,15 @@ export async function transferWithAliases(
   code: string,
   to: string,
   options: TransferOptions,
-): Promise<{ readonly link: Link; readonly warnings: readonly string[] }> {
+): Promise<Transfer> {
   const { deadlineMs, actor, ifCreator } = options;
   const before = ifCreator === undefined ? await currentLink(services, code, options) : undefined;
   const link = await transfer(services, code, to, options);
-  if (isAliasUrl(link.url)) return { link, warnings: [] };
+  if (isAliasUrl(link.url)) return { link, aliasCodes: [], warnings: [] };
   // A retry returns the stored result, although the link may have had other owners since.
   const from = before !== undefined && before.revision < link.revision ? before.creatorId : ifCreator;
   const { aliases, warnings } = await findAliases(services, link.code, { deadlineMs, ifCreator: actor?.owner && from });
+  const aliasCodes: string[] = [];
   const move = async (alias: Link): Promise<readonly string[]> => {
     const warning = `the alias ${alias.code} still belongs to ${alias.creatorId}`;
     if (alias.creatorId !== from) return [`${warning}, who can change it`];
@@ -42,13 +49,14 @@ export async function transferWithAliases(
         ifRevision: undefined,
         ifCreator: from,
       });
+      aliasCodes.push(alias.code);
       return [];
     } catch (error) {
       return [`${warning}: ${asServiceError(error).message}`];
     }
   };
   const remaining = await Promise.all(aliases.filter(({ creatorId }) => creatorId !== to).map(move));
-  return { link, warnings: [...remaining.flat(), ...warnings] };
+  return { link, aliasCodes: aliasCodes.toSorted(), warnings: [...remaining.flat(), ...warnings] };
 }
 
 /** A selection may contain both an alias and its target, so it is not an error if the alias has already moved. */

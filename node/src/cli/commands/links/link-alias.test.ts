@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+import { transferWithUndo } from '@shortlink/client/link-aliases.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
 import { adminToken } from '../../../servers/testing/api-fixture.ts';
+import { clientOf } from '../../../servers/testing/people-fixture.ts';
 import { start } from '../../testing/import-fixture.ts';
 
 const url = 'https://example.com/';
@@ -81,12 +83,25 @@ test('a transfer moves the aliases of the same owner, and names the others', asy
 test('a selection can transfer an alias that has already moved with its target', async () => {
   const { request } = await startWithAliases('mneu');
   const transfer = async (code: string, creatorId: string) => {
-    const body = { code, creatorId, ifCreatorId: 'ann', withAliases: true };
+    const body = { code, creatorId, ifCreatorId: 'ann' };
     return (await request('POST', '/api/v1/links:transfer', { token: adminToken, body })).status;
   };
   expect(await transfer('menu', 'bob')).toBe(200);
   expect(await transfer('mneu', 'kim')).toBe(404);
   expect(await transfer('mneu', 'bob')).toBe(200);
+});
+
+test('undoing a transfer leaves the aliases that the recipient already owned', async () => {
+  const { cli, get, origin } = await startWithAliases('mneu', 'own');
+  await cli('link', 'transfer', 'own', '--to=bob');
+  const client = clientOf(origin, { authorization: `Bearer ${adminToken}` });
+  const transfers = [];
+  for (const code of ['menu', 'mneu']) transfers.push(await transferWithUndo(client, code, 'ann', 'bob'));
+  for (const { undo } of transfers) {
+    await undo();
+    for (const [code, creatorId] of Object.entries({ menu: 'ann', mneu: 'ann', own: 'bob' }))
+      expect((await get(code)).body).toMatchObject({ creatorId });
+  }
 });
 
 test('a transfer succeeds with a warning if search is unavailable', async () => {

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Transfers, blocks and unblocks links (`shortlink link transfer|block|unblock`).
-import { transferWithAliases } from '@shortlink/client/link-aliases.ts';
 import type { TransferPreview } from '@shortlink/client/transfer-links.ts';
 import { previewTransfer, transferLinks } from '@shortlink/client/transfer-links.ts';
 import { command } from '@shortlink/common/cli/command.ts';
@@ -48,7 +47,7 @@ export const linkTransfer = command({
     const toName = (await ownerNames(client, [to]))(to);
     await checkOwners(apiOf(flags), io, [to]);
     if (code !== undefined) {
-      const link = await transferWithAliases(client, { code, creatorId: to });
+      const link = await client.transferLink({ body: { code, creatorId: to } });
       printResult(io, flags.output, link, () => `transferred ${link.code} to ${toName}`);
       printWarnings(io, link);
       return;

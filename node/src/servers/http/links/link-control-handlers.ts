@@ -14,17 +14,28 @@ import { memberOf } from '../../auth/team-principals.ts';
 import type { Handlers, RequestOptions } from '../request/handler.ts';
 import { linkJson } from './link-json.ts';
 
+interface Services {
+  readonly links: LinksService;
+  readonly search: SearchService;
+  readonly teams: Teams;
+}
+
 export function linkControlHandlers(
-  { links, search, teams }: { readonly links: LinksService; readonly search: SearchService; readonly teams: Teams },
+  { links, search, teams }: Services,
   shortUrls: ShortUrls,
 ): Handlers<typeof linkControlOperations> {
   return {
     transferLink: async ({ body: { code, creatorId, ifCreatorId, withAliases } }, { options, principal }) => {
       const transferFrom = async (ifCreator: string | undefined) => {
         const guarded = { ...options, ifCreator };
-        if (withAliases !== true) return linkJson(await links.transfer(code, creatorId, guarded), shortUrls);
-        const { link, warnings } = await transferWithAliases({ links, search }, code, creatorId, guarded);
-        return { ...linkJson(link, shortUrls), warnings: warnings.length === 0 ? undefined : warnings };
+        if (withAliases === false || !links.supportsAliases())
+          return linkJson(await links.transfer(code, creatorId, guarded), shortUrls);
+        const { link, aliasCodes, warnings } = await transferWithAliases({ links, search }, code, creatorId, guarded);
+        return {
+          ...linkJson(link, shortUrls),
+          transferredAliases: aliasCodes.length === 0 ? undefined : aliasCodes,
+          warnings: warnings.length === 0 ? undefined : warnings,
+        };
       };
       if (principal?.writeOwner === undefined) return transferFrom(ifCreatorId);
       if (!(await mayActAs(teams, principal, creatorId)))
