@@ -95,7 +95,7 @@ export const features = {
   rooms: { level: roomLevel, feature: 'rooms', page: 'rooms.md' },
   topics: { level: recordLevel, feature: 'topics', page: 'consumer-groups.md' },
   backups: { level: backupLevel, feature: 'backups', page: 'operations/backup.md' },
-  retentionWindows: { level: backupLevel, feature: 'point-in-time restores', page: 'operations/backup.md' },
+  retentionWindows: { level: backupLevel, feature: 'point-in-time restores', page: 'operations/restore.md' },
   resharding: { level: reshardingLevel, feature: 'splits and merges', page: 'operations/shards.md' },
   regions: { level: regionLevel, feature: 'regions', page: 'operations/regions.md' },
   machines: {

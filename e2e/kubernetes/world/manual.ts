@@ -8,7 +8,7 @@ import { root } from '../../harness/program.ts';
 import type { Fields } from './tested-cluster.ts';
 import type { World } from './world.ts';
 
-/** Runs the commands of a documentation page verbatim, in the scenario's namespace. */
+/** Runs the commands of documentation pages verbatim, in the scenario's namespace. */
 export class Manual implements Disposable {
   /** Maps the page's example values to the values that replace them. */
   readonly values = new Map<string, string>();
@@ -21,9 +21,9 @@ export class Manual implements Disposable {
   readonly #text: string;
   readonly #directory = mkdtempSync(join(tmpdir(), 'shortlink-manual-'));
 
-  constructor(world: World, page: string) {
+  constructor(world: World, ...pages: readonly string[]) {
     this.#world = world;
-    this.#text = readFileSync(join(root, 'docs', page), 'utf8');
+    this.#text = pages.map((page) => readFileSync(join(root, 'docs', page), 'utf8')).join('\n');
   }
 
   /** Parses the first YAML block under a heading. */
