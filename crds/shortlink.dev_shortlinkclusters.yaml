@@ -1175,6 +1175,23 @@ spec:
                       x-kubernetes-validations:
                         - rule: duration(self) >= duration('1s') && duration(self) <= duration('24h')
                           message: must be between 1s and 24h
+                    ignoreNetworks:
+                      type: array
+                      description: Networks whose visits are redirected but not counted. Behind an ingress controller, also set `spec.redirect.trustedProxies`. Requires release 0.8.
+                      default: []
+                      maxItems: 1000
+                      x-kubernetes-list-type: set
+                      items:
+                        type: string
+                        description: An IP address or a CIDR range, such as 10.0.0.0/8 or fd00::/8.
+                        maxLength: 43
+                        pattern: ^((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(\.(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}(/(3[0-2]|[12]?[0-9]))?|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){7}|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,2})?::([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,3})?|[0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){3,5}::([0-9a-fA-F]{1,4})?)(/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$
+                    ignoreParameter:
+                      type: string
+                      description: The name of a query parameter, such as nocount. Visits that have it are redirected but not counted. Requires release 0.8.
+                      default: ''
+                      maxLength: 64
+                      pattern: ^[A-Za-z0-9_.-]*$
                     keepDays:
                       type: integer
                       format: int32

@@ -9,6 +9,7 @@ export const routes = {
   deleteLink: { method: 'DELETE', path: '/api/v1/links/{code}', hasIdempotencyKey: true },
   linkHistory: { method: 'GET', path: '/api/v1/links:history', hasIdempotencyKey: false },
   restoreLink: { method: 'POST', path: '/api/v1/links:restore', hasIdempotencyKey: true },
+  resetClicks: { method: 'POST', path: '/api/v1/clicks:reset', hasIdempotencyKey: true },
   purgeLink: { method: 'POST', path: '/api/v1/links:purge', hasIdempotencyKey: false },
   getExpiryPolicy: { method: 'GET', path: '/api/v1/expiry-policy', hasIdempotencyKey: false },
   listTrash: { method: 'GET', path: '/api/v1/links:trash', hasIdempotencyKey: false },

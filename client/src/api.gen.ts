@@ -63,6 +63,13 @@ export interface Methods {
     readonly ack?: HeaderOptions['ack'];
     readonly body: Loose<LinkRestore>;
   }, options?: CallOptions) => Promise<Link>;
+  /** Reset the clicks of a link. Permanently erases the statistics and the imported total of a live or expired link. Later visits count again. The totals of its owner and of the cluster keep the counted clicks, and used visits still count towards `maxVisits`. */
+  readonly resetClicks: (input: {
+    readonly ifRevision?: HeaderOptions['ifRevision'];
+    readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
+    readonly ack?: HeaderOptions['ack'];
+    readonly body: Loose<ClickReset>;
+  }, options?: CallOptions) => Promise<Link>;
   /** Permanently erase a link. Erases a live, deleted or expired link with its history and clicks. Only its code remains. The request is safe to repeat. */
   readonly purgeLink: (input: {
     readonly ack?: HeaderOptions['ack'];
@@ -1581,6 +1588,10 @@ export interface ClickPeriod {
 export interface ClickPoint {
   readonly start: string;
   readonly clicks: number;
+}
+
+export interface ClickReset {
+  readonly code: string;
 }
 
 export interface ClickShare {

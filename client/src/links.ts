@@ -52,6 +52,11 @@ export class Links {
     return this.#api.transferLink({ body: { code, creatorId }, ifRevision, ack });
   }
 
+  /** Permanently erases the clicks of a link. Later visits count again, and used visits stay used. */
+  async resetClicks(code: string, { ifRevision, ack }: IfRevision & AckOption = {}): Promise<Link> {
+    return this.#api.resetClicks({ body: { code }, ifRevision, ack });
+  }
+
   /** Takes a link down, and rejects changes to it until it is unblocked. Requires an administrator. */
   async block(code: string, { ack }: AckOption = {}): Promise<void> {
     await this.#api.blockLink({ body: { code }, ack });

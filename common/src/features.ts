@@ -12,6 +12,7 @@ import {
   cacheLevel,
   campaignReportLevel,
   clickLevel,
+  clickResetLevel,
   clockLevel,
   coldExpiryLevel,
   divisionLevel,
@@ -209,6 +210,7 @@ export const features = {
     feature: 'separate codes for imported rows with a password or visit limit',
     page: 'import.md#restricted-links',
   },
+  clickResets: { level: clickResetLevel, feature: 'resets of clicks', page: 'analytics.md#reset-the-clicks-of-a-link' },
   attribution: {
     level: attributionLevel,
     feature: 'clicks by former destination',

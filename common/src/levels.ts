@@ -198,6 +198,9 @@ export const clickLevel = 6;
 /** From this level on, clicks can be folded at revisions of 2^41 and above. */
 export const widePositionLevel = 9;
 
+/** From this level on, the clicks of a link can be reset. */
+export const clickResetLevel = 9;
+
 /** From this level on, a node that shuts down may commit its counts to the space that is reserved for links. */
 export const reserveLevel = 8;
 

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The optional fields of a link. Storage, validation, history, API fields and CLI flags are derived from these tables.
-import { fitsUtf8, utf8 } from './bytes.ts';
+import { utf8 } from './bytes.ts';
 import {
   blockCauseLevel,
+  clickResetLevel,
   importMarkLevel,
   recordLevel,
   redirectSettingLevel,
@@ -10,7 +11,7 @@ import {
   teamLevel,
   visitOptionLevel,
 } from './levels.ts';
-import { hasPercent, normalizeRule, rulesBytes, rulesProblem } from './redirect-rules.ts';
+import { hasPercent, normalizeRule, rulesBytes } from './redirect-rules.ts';
 import type { RedirectRule } from './redirect-rules.ts';
 
 export interface AttributeSpec {
@@ -182,6 +183,14 @@ export const linkAttributes = {
   origin: { tag: 4, level: recordLevel, kind: 'line', maxBytes: 40 },
   /** See `import-mark.ts`. */
   importMark: { tag: 19, level: importMarkLevel, kind: 'number', max: 3 },
+  /** The revision at which the link's clicks were last reset. See `reset-clicks.ts`. */
+  resetRevision: {
+    tag: 20,
+    level: clickResetLevel,
+    kind: 'number',
+    max: 9_007_199_254_740_991,
+    apiName: 'clicksReset',
+  },
   ...optionAttributes,
   /** See `link-block.ts`. */
   block: { tag: 15, level: teamLevel, kind: 'number', max: 2, apiName: 'blocked' },
@@ -362,34 +371,4 @@ export function normalizeAttribute(name: LinkAttributeName, value: AttributeValu
   if (kind === 'rules') return (value as AttributeValues['rules']).map(normalizeRule);
   if (kind !== 'labels') return value;
   return [...new Set((value as AttributeValues['labels']).map(normalizeTag))].filter((label) => label !== '');
-}
-
-const forbidden = {
-  line: { pattern: /[^\P{Cc}\t]/u, what: 'line breaks or control characters' },
-  text: { pattern: /[^\P{Cc}\t\n]/u, what: 'control characters' },
-  labels: { pattern: /[\p{Cc},]/u, what: 'commas or control characters' },
-};
-
-/** Returns why a normalized value is invalid, or undefined. */
-export function attributeProblem(name: LinkAttributeName, value: AttributeValue): string | undefined {
-  if (name === 'redirectStatus') return value === 0 || isRedirectStatus(value) ? undefined : redirectStatusRule;
-  const spec = linkAttributes[name];
-  if (spec.kind === 'flag') return undefined;
-  if (spec.kind === 'rules') return rulesProblem(value as AttributeValues['rules']);
-  if (spec.kind === 'number') {
-    if (typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= spec.max) return undefined;
-    return name === 'validFromMs'
-      ? 'validFrom must be between the years 1970 and 9999'
-      : `${apiNameOf(name)} must be between 1 and ${spec.max}`;
-  }
-  const { kind, maxBytes } = spec;
-  const texts = typeof value === 'string' ? [value] : (value as AttributeValues['labels']);
-  if (texts.length > maxLabels) return `a link can have at most ${maxLabels} ${name}, got ${texts.length}`;
-  for (const text of texts) {
-    if (!fitsUtf8(text, maxBytes))
-      return `${name} must be at most ${maxBytes} bytes${kind === 'labels' ? ' each' : ''}`;
-    if (!text.isWellFormed()) return `${name} must be valid Unicode`;
-    if (forbidden[kind].pattern.test(text)) return `${name} must not contain ${forbidden[kind].what}`;
-  }
-  return undefined;
 }

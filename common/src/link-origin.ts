@@ -12,6 +12,7 @@ export interface LinkOrigin {
 interface StoredLink {
   readonly createdAtMs: number;
   readonly origin?: string | undefined;
+  readonly resetRevision?: number | undefined;
 }
 
 export function encodeOrigin({ createdAtMs, updatedAtMs, clicks = 0 }: LinkOrigin): string | undefined {
@@ -34,6 +35,8 @@ export function originalUpdateMs(link: StoredLink & { readonly updatedAtMs: numb
   return ageMs === undefined ? link.updatedAtMs : originalCreationMs(link) + Number(ageMs);
 }
 
-export function importedClicks(link: Pick<StoredLink, 'origin'>): number {
+/** A link has no imported total once its clicks were reset, so repeating its import does not undo the reset. */
+export function importedClicks(link: Pick<StoredLink, 'origin' | 'resetRevision'>): number {
+  if (link.resetRevision !== undefined) return 0;
   return Number(link.origin?.split(',')[1] ?? 0);
 }

@@ -28,6 +28,8 @@ beforeAll(async () => {
     'redirect.trustedProxies=127.0.0.1',
     'links.reuseDeadCodes=true',
     'clicks.foldMs=2s',
+    'clicks.ignoreNetworks=192.0.2.0/24',
+    'clicks.ignoreParameter=nocount',
   ];
   cluster = await TestCluster.start({ nodes: 3, shards: 2, data, set });
 });
@@ -217,3 +219,30 @@ test('clicks stay exact when their shard is split', async () => {
   const after = await apiOf(1).exportClicks({ rows: 'combinations', codes: ['outage', 'restart'] });
   expect(new Set(after.combinations)).toEqual(new Set(before.combinations));
 });
+
+test(
+  'test visits are ignored or reset on every node, and still use up a visit limit',
+  { tags: ['smoke'] },
+  async () => {
+    const everywhere = async (code: string) => Promise.all(cluster.nodes.map(async (node) => visit(node, code)));
+    await create('proof');
+    await apiOf(0).createLink({ body: { code: 'ticket', url: 'https://example.com/', maxVisits: 6 } });
+    for (const code of ['proof', 'ticket']) {
+      // These visits fill the caches, and are still buffered at the reset.
+      await everywhere(code);
+      await connect({ nodes: [cluster.node(1).api] }).links.resetClicks(code);
+      expect(await visit(cluster.node(2), `${code}?nocount`)).toBe(302);
+      expect(await visit(cluster.node(2), code, { headers: { 'x-forwarded-for': '192.0.2.9' } })).toBe(302);
+    }
+    expect([await visit(cluster.node(2), 'ticket'), await visit(cluster.node(2), 'ticket')]).toEqual([302, 410]);
+    await everywhere('proof?qr');
+    await everywhere('proof?qr');
+    await expect
+      .poll(async () => (await apiOf(0).getClicks({ code: 'proof' })).period, { timeout: 30_000 })
+      .toMatchObject({ clicks: 6, scans: 6 });
+    await expectTotal('ticket', 1);
+    await expect
+      .poll(async () => metric(cluster.node(2), 'shortlink_node_visits_ignored_total'), { timeout: 30_000 })
+      .toBe(4);
+  },
+);

@@ -71,6 +71,20 @@ export const linkHistoryOperations = {
     access: 'api',
     permissions: () => [write('links', 'all')],
   }),
+  resetClicks: operation({
+    method: 'POST',
+    path: '/api/v1/clicks:reset',
+    tag: 'links',
+    summary: 'Reset the clicks of a link',
+    description:
+      'Permanently erases the statistics and the imported total of a live or expired link. Later visits count again. The totals of its owner and of the cluster keep the counted clicks, and used visits still count towards `maxVisits`.',
+    headers: ['ifRevision', 'idempotencyKey', 'ack'],
+    body: z.strictObject({ code: linkCode }).meta({ id: 'ClickReset' }),
+    response: { status: 200, description: 'The link.', schema: link, headers: { ETag: 'The revision of the link.' } },
+    errors: ['notFound', 'gone', 'linkBlocked'],
+    access: 'api',
+    permissions: () => [write('links', 'all')],
+  }),
   purgeLink: operation({
     method: 'POST',
     path: '/api/v1/links:purge',

@@ -25,6 +25,7 @@ import type { MenuItem } from '../ui/menu.tsx';
 import { Time } from '../ui/time.tsx';
 import { tintOf } from '../ui/tint.ts';
 import { AliasDialog, AliasList } from './aliases.tsx';
+import { ResetClicksDialog } from './reset-clicks-dialog.tsx';
 
 export function LinkHeader({
   link,
@@ -137,6 +138,12 @@ function actionsOf(
     },
     duplicate,
     block,
+    !isAliasUrl(link.url) && {
+      label: 'Reset clicks',
+      icon: 'undo',
+      isDangerous: true,
+      onSelect: () => show(<ResetClicksDialog link={link} onClose={onClose} />),
+    },
     { label: 'Delete', icon: 'trash', isDangerous: true, onSelect: async () => deleteLinks([link]) },
     purge,
   ];

@@ -56,6 +56,7 @@ export function History({ link, isEditable }: { readonly link: Api.Link; readonl
 function titleOf(action: string, changed: readonly string[], { blocked }: Api.Link): string {
   if (action !== 'updated') return capitalize(action);
   if (changed.includes('blocked')) return blocked ? 'Blocked' : 'Unblocked';
+  if (changed.includes('clicksReset')) return 'Clicks reset';
   return changed.includes('creatorId') ? 'Transferred' : 'Updated';
 }
 

@@ -18,6 +18,7 @@ import { userMerge } from './commands/access/user-merge.ts';
 import { userDelete, userDisable, userEnable, userIntegrations } from './commands/access/user-offboarding.ts';
 import { userInvite, userList, userSignOut, userUpdate } from './commands/access/user.ts';
 import { linkExportClicks } from './commands/analytics/link-export-clicks.ts';
+import { linkResetClicks } from './commands/analytics/link-reset-clicks.ts';
 import { linkStats } from './commands/analytics/link-stats.ts';
 import { reportList, reportRevoke, reportShare, reportUpdate } from './commands/analytics/report.ts';
 import { seriesAdd, seriesConfigure, seriesGet } from './commands/analytics/series.ts';
@@ -111,6 +112,7 @@ export const shortlink: Program = {
     linkSearch,
     linkStats,
     linkExportClicks,
+    linkResetClicks,
     linkTags,
     linkQr,
     linkCheck,

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { checkAddressRange } from './addresses.ts';
 import { describeShare } from './memory-shares.ts';
 import type { NodeOptionTable } from './node-option-spec.ts';
 
@@ -20,6 +21,27 @@ export const clickOptions = {
     min: 1000,
     max: 86_400_000,
     help: 'Longest interval between folds, which move committed clicks into the rows of their links. It applies while many distinct links are visited; otherwise folds run every minute. A longer interval saves writes, but slows down statistics.',
+  },
+  'clicks.ignoreNetworks': {
+    since: '0.8',
+    field: 'spec.clicks.ignoreNetworks',
+    kind: 'list',
+    default: [],
+    maxItems: 1000,
+    unit: 'IP address or CIDR range',
+    check: checkAddressRange,
+    help: 'Networks whose visits are redirected but not counted. They still use up a visit limit. Behind a proxy, also set redirect.trustedProxies.',
+  },
+  'clicks.ignoreParameter': {
+    since: '0.8',
+    field: 'spec.clicks.ignoreParameter',
+    kind: 'string',
+    default: '',
+    check: (name) =>
+      /^[\w.-]{0,64}$/.test(name)
+        ? undefined
+        : 'must be a name of up to 64 letters, digits, dots, hyphens and underscores, without ? or a value',
+    help: 'The name of a query parameter, such as nocount. Visits that have it are redirected but not counted. They still use up a visit limit.',
   },
   'clicks.keepDays': {
     since: '0.4',

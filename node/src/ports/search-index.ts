@@ -56,6 +56,7 @@ export interface SearchHit extends Pick<Link, 'createdAtMs' | 'createRevision' |
   readonly isExact?: boolean | undefined;
 }
 
+/** The total of a click series, whose `createRevision` is the link's `resetRevision` if it has one. */
 export interface LinkClicks extends Pick<Link, 'createRevision' | 'code'> {
   readonly clicks: number;
 }

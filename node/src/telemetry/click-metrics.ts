@@ -8,6 +8,10 @@ export const clickMetrics = {
     labels: { result: ['person', 'bot', 'preview'] },
     help: 'Redirects that were classified for click analytics, by kind of visitor.',
   },
+  shortlink_node_visits_ignored_total: {
+    type: 'counter',
+    help: 'Redirects that were served but not counted, because of clicks.ignoreNetworks or clicks.ignoreParameter.',
+  },
   shortlink_node_visits_dropped_total: {
     type: 'counter',
     help: 'Redirects that were served but not counted, because clicks.queueBytes was exhausted.',

@@ -904,6 +904,23 @@ export const shortLinkClusterSchema: Schema = {
               "pattern": "^([0-9]+(ms|s|m|h))+$",
               "maxLength": 20
             },
+            "ignoreNetworks": {
+              "type": "array",
+              "default": [],
+              "maxItems": 1000,
+              "items": {
+                "type": "string",
+                "pattern": "^((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(\\.(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}(/(3[0-2]|[12]?[0-9]))?|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){7}|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,2})?::([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,3})?|[0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){3,5}::([0-9a-fA-F]{1,4})?)(/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$",
+                "maxLength": 43
+              },
+              "x-kubernetes-list-type": "set"
+            },
+            "ignoreParameter": {
+              "type": "string",
+              "default": "",
+              "pattern": "^[A-Za-z0-9_.-]*$",
+              "maxLength": 64
+            },
             "keepDays": {
               "type": "integer",
               "format": "int32",

@@ -642,6 +642,16 @@ export interface ClicksSpec {
    * writes, but slows down statistics. Requires release 0.5.
    */
   readonly foldInterval: string;
+  /**
+   * Networks whose visits are redirected but not counted. Behind an ingress controller, also set
+   * `spec.redirect.trustedProxies`. Requires release 0.8.
+   */
+  readonly ignoreNetworks: readonly string[];
+  /**
+   * The name of a query parameter, such as nocount. Visits that have it are redirected but not counted. Requires
+   * release 0.8.
+   */
+  readonly ignoreParameter: string;
   /** Number of days for which click counts and breakdowns are kept. 0 keeps them indefinitely. Requires release 0.4. */
   readonly keepDays: number;
   /**

@@ -5,7 +5,7 @@ export const deleteClicks = 'DELETE FROM clicks WHERE code = ?';
 
 /** Writes nothing if the total is unchanged, which is the case for most links. */
 export const upsertClicks = `
-  INSERT INTO clicks SELECT code, create_revision, ?, 0 FROM links WHERE code = ? AND create_revision = ?
+  INSERT INTO clicks SELECT code, create_revision, ?, 0 FROM links WHERE code = ? AND series_revision = ?
   ON CONFLICT DO UPDATE SET total = excluded.total + imported WHERE total < excluded.total + imported`;
 
 /**

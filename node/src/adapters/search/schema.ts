@@ -4,7 +4,7 @@ import { linkStatuses, liveStatuses } from '@shortlink/common/link-status.ts';
 import type { LinkStatus } from '@shortlink/common/link-status.ts';
 
 /** Increase this when the schema or terms.ts changes. Existing indexes are then rebuilt. */
-export const schemaVersion = 7;
+export const schemaVersion = 8;
 
 /**
  * A row ID consists of the link's creation time followed by a sequence number of this many bits. FTS5 returns matches
@@ -46,6 +46,7 @@ export const schema: string = `
     id INTEGER PRIMARY KEY,
     code TEXT NOT NULL UNIQUE,
     create_revision INTEGER NOT NULL,
+    series_revision INTEGER NOT NULL,
     status TEXT NOT NULL,
     until_ms INTEGER,
     creator TEXT NOT NULL,

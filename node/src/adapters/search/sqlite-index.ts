@@ -107,9 +107,8 @@ export class SqliteIndex implements SearchIndex {
       if (entry !== undefined) added.push(entry);
       if (row === undefined) continue;
       outdated.push(row);
-      // If the code now belongs to a new link, the clicks are those of the previous one.
-      if (entry === undefined || Number(row['create_revision']) !== link.createRevision)
-        this.#sql(deleteClicks).run(link.code);
+      // After a reset, or if the code now belongs to a new link, the clicks are those of another series.
+      if (entry === undefined || !hasSameSeries(row, link)) this.#sql(deleteClicks).run(link.code);
       else if (Number(row['imported']) > 0 && importedClicks(link) === 0) this.#clearImported(link);
     }
     // Process rows in ID order, because FTS5 starts a new segment whenever a row ID is lower than the previous one.
@@ -251,10 +250,11 @@ export class SqliteIndex implements SearchIndex {
     const { code, createdAtMs, createRevision, status, statusUntilMs = null, creatorId, tags = [] } = link;
     const id = this.#nextId(Math.min(createdAtMs, latestCreationMs));
     const imported = importedClicks(link);
-    this.#sql('INSERT INTO links VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)').run(
+    this.#sql('INSERT INTO links VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)').run(
       id,
       code,
       createRevision,
+      link.resetRevision ?? createRevision,
       status,
       statusUntilMs,
       creatorId,
@@ -373,9 +373,13 @@ function isUnchanged(row: Row, { link, terms }: Entry): boolean {
     row['terms'] === terms &&
     Number(row['imported']) === importedClicks(link) &&
     createdMsOf(row) === link.createdAtMs &&
-    Number(row['create_revision']) === link.createRevision &&
+    hasSameSeries(row, link) &&
     optionalNumber(row['until_ms']) === link.statusUntilMs
   );
+}
+
+function hasSameSeries(row: Row, { createRevision, resetRevision = createRevision }: IndexedLink): boolean {
+  return Number(row['series_revision']) === resetRevision;
 }
 
 function idOf(row: Row): bigint {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test, vi } from 'vitest';
 import { partitionOf, segmentKey } from '../../core/statemachine/rows/click-records.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
 import { createLink, dedup, updateLink } from '../../core/statemachine/testing/commands.ts';
 import { fallbackRevision } from '../../services/click-storage/click-series.ts';
 import { eraseClicks } from '../../services/click-storage/erase-clicks.ts';
@@ -11,6 +12,7 @@ import { newClickReader } from '../../services/clicks/query/click-reader.ts';
 import { periodOf } from '../../services/clicks/read/click-period.ts';
 import { recentTotals } from '../../services/clicks/read/read-series.ts';
 import { ClickRecorder } from '../../services/clicks/record/click-recorder.ts';
+import { resetClicks } from '../../services/links/retention/reset-clicks.ts';
 import { reportStore } from '../../services/shared-reports/storage/report-records.ts';
 import { linkSeries } from '../../services/shared/link-series.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
@@ -42,7 +44,12 @@ async function reportOn({ chunks, dependencies }: ReshardingCluster): Promise<un
   return (await chunks.atRest(reportStore(dependencies).get('id', linearizable)))?.value;
 }
 
-function clicksOn(cluster: ReshardingCluster) {
+async function resetOn({ chunks, dependencies }: ReshardingCluster): Promise<Link[]> {
+  return chunks.atRest(Promise.all(links.map(async ({ code }) => resetClicks(dependencies, code, timeout))));
+}
+
+function clicksOn(cluster: ReshardingCluster, visited = links) {
+  const ids = visited.map(linkSeries);
   const { chunks } = cluster;
   const tools = { ...cluster.dependencies, timers: cluster.node.context.timers, keepDays: 0, pace: async () => {} };
   const period = periodOf(
@@ -51,7 +58,7 @@ function clicksOn(cluster: ReshardingCluster) {
   );
   const visit = async (): Promise<void> => {
     const recorder = new ClickRecorder({ ...tools, metrics: noMetrics, flushMs: 10, maxFlushMs: 0, maxBytes: 2 ** 20 });
-    for (const link of links)
+    for (const link of visited)
       for (const createRevision of [link.createRevision, fallbackRevision])
         recorder.add(
           { ...link, createRevision, destinationId: 1, linkUrlId: 2 },
@@ -62,7 +69,7 @@ function clicksOn(cluster: ReshardingCluster) {
   };
   const fold = async (shard = 0) => chunks.atRest(foldPartitions(tools, shard, [partition]));
   const clicks = async () => {
-    const query = { series, period, filter: {}, firstDay: 0, includePrevious: false, mayBePartial: false };
+    const query = { series: ids, period, filter: {}, firstDay: 0, includePrevious: false, mayBePartial: false };
     const { bySeries, stats } = await chunks.atRest(newClickReader(tools).sum(query, timeout));
     expect(stats.fallbacks, 'one visit to the fallback URL per click').toBe(stats.clicks);
     for (const { clicks: count, targets } of bySeries.values())
@@ -70,12 +77,12 @@ function clicksOn(cluster: ReshardingCluster) {
         targets.find(({ name }) => name === '00000001/00000002')?.clicks ?? 0,
         'clicks with their link’s URL',
       ).toBe(count);
-    return series.map((one) => [bySeries.get(one)?.clicks, bySeries.get(one)?.allTime.clicks]).flat();
+    return ids.map((one) => [bySeries.get(one)?.clicks, bySeries.get(one)?.allTime.clicks]).flat();
   };
   const inSegments = async (shard: number) => {
     const found: string[] = [];
     for await (const totals of recentTotals(new StoredClicks(tools.shards, shard, () => foldOptions(tools.clock))))
-      found.push(...series.filter((one) => totals.has(one)));
+      found.push(...ids.filter((one) => totals.has(one)));
     return found;
   };
   return { tools, visit, fold, clicks, inSegments };
@@ -90,7 +97,7 @@ test('a restore keeps folded and unfolded clicks, and does not revive purged one
   await before.visit();
   await retire(chunks);
   await before.visit();
-  await chunks.atRest(eraseClicks(before.tools, links[0]?.code ?? '', 1, timeout));
+  await chunks.atRest(eraseClicks(before.tools, { code: links[0]?.code ?? '', latest: links[0] }, timeout));
   chunks.cluster.nowMs += 60_000;
   await checkpointed(chunks);
 
@@ -134,6 +141,36 @@ test.each([
   },
 );
 
+test('a reset erases clicks in chunks, and survives a restore and a split', { tags: ['integration'] }, async () => {
+  const source = await startWithLinks({ sealAfterBytes: 1e9, checkpointEveryMs: 60_000 });
+  const { chunks } = source;
+  const before = clicksOn(source);
+  await before.visit();
+  await before.fold(1);
+  await before.visit();
+  await retire(chunks);
+  const reset = await resetOn(source);
+  await clicksOn(source, reset).visit();
+  await retire(chunks);
+  chunks.cluster.nowMs += 60_000;
+  await checkpointed(chunks);
+
+  const { platters } = await rebuildInMemory(rebuildContext(chunks.bucket, chunks.cluster.nowMs), 1);
+  const restored = await ReshardingCluster.start({ bucket: chunks.bucket, platters });
+  await restored.complete(splitAt(1, 'm'));
+  for (const link of reset) expect(await restored.read({ type: 'link', code: link.code })).toMatchObject({ link });
+  const { visit, fold, clicks } = clicksOn(restored, reset);
+  await visit();
+  for (const shard of restored.ids) await fold(shard);
+  expect(await clicks()).toEqual([2, 2, 2, 2]);
+  expect(await clicksOn(restored).clicks()).toEqual([0, 0, 0, 0]);
+
+  const again = clicksOn(restored, await resetOn(restored));
+  await again.visit();
+  expect(await again.clicks()).toEqual([1, 1, 1, 1]);
+  expect(await clicks()).toEqual([0, 0, 0, 0]);
+});
+
 test('a segment that is folded while its chunk is being divided does not return', async () => {
   const cluster = await startWithLinks({ sealAfterBytes: 1e9, config: { maxHotBytes: 1 << 30 } });
   const { visit, fold, clicks } = clicksOn(cluster);
@@ -166,6 +203,7 @@ test('snapshots carry clicks, reports, former destinations, and the settings of 
   await chunks.cluster.stop(2);
   await cluster.write(createLink(code, { url, attributes: { redirectStatus: 308 } }));
   await cluster.write(updateLink(code, { url: 'https://example.com/second' }));
+  await cluster.write({ type: 'resetClicks', dedup: dedup(), code, ifRevision: undefined });
   const cause = { blockCause: 'owner:ada' };
   await cluster.write({ type: 'blockLink', dedup: dedup(), code, blocked: true, attributes: cause });
   await visit();
@@ -190,6 +228,8 @@ test('snapshots carry clicks, reports, former destinations, and the settings of 
   expect([await clicks(), await reportOn(cluster)]).toEqual([[1, 1, 1, 1], report]);
   const result = await cluster.read({ type: 'link', code });
   const found = await chunks.atRest(withFormerUrls(shards, result?.kind === 'link' ? [result.link] : [], linearizable));
-  expect(found).toMatchObject([{ ...cause, redirectStatus: 308, formerUrls: [url] }]);
+  expect(found).toMatchObject([
+    { ...cause, redirectStatus: 308, resetRevision: expect.any(Number), formerUrls: [url] },
+  ]);
   expect(machines().find((one) => one instanceof MetaMachine)?.state.map?.domains).toContainEqual(domain);
 });

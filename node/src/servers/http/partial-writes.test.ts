@@ -48,6 +48,7 @@ const requests: readonly [string, object | undefined][] = [
   ['PATCH series/s', { keepSeconds: 60 }],
   ['PATCH users/USER', { disabled: true }],
   ['DELETE users/USER', undefined],
+  ['POST clicks:reset', { code: 'a' }],
   ['POST links:purge', { code: 'a' }],
 ];
 

@@ -3,6 +3,7 @@
 // only copies bytes: it never parses a header, allocates or waits. If the ring is full, the visit is not counted.
 import type { LinkIdentity } from '../../core/statemachine/reads/resolution.ts';
 import { ruleIdOf } from '../../services/click-storage/combinations.ts';
+import { seriesRevision } from '../../services/shared/link-series.ts';
 
 /** The position of a request head within the bytes that its connection received. */
 export interface RequestHead {
@@ -20,6 +21,7 @@ export interface VisitedLink extends LinkIdentity {
   readonly linkUrl?: string | undefined;
 }
 
+/** Its `createRevision` is that of the link's click series. */
 export interface Visit extends LinkIdentity {
   /** 0 if no rule matched. */
   readonly ruleId: number;
@@ -86,7 +88,7 @@ export class VisitQueue {
     if (start + recordMaxBytes >= limit) return false;
 
     const view = this.#view;
-    view.setFloat64(start, link.createRevision, true);
+    view.setFloat64(start, seriesRevision(link), true);
     view.setUint32(start + 16, link.ruleUrl === undefined ? 0 : ruleIdOf(link.ruleUrl), true);
     view.setUint32(start + 20, ruleIdOf(link.url), true);
     view.setUint32(start + 24, link.linkUrl === undefined ? 0 : ruleIdOf(link.linkUrl), true);

@@ -178,6 +178,7 @@ export const linkOperations: readonly LinkOperation[] = [
   http('change', 'write', async (api, { code }) => api.change({ body: [{ updateLink: { code, url } }] })),
   http('change', 'write', async (api, { code }) => api.change({ body: [{ deleteLink: { code } }] })),
   http('restoreLink', 'write', async (api, { code }) => api.restoreLink({ body: { code } })),
+  http('resetClicks', 'write', async (api, { code }) => api.resetClicks({ body: { code } })),
   http('transferLink', 'transfer', async (api, { code, creatorId }) =>
     api.transferLink({ body: { code, creatorId: creatorId === 'ann' ? 'team:ops' : 'ann' } }),
   ),

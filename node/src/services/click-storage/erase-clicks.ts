@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Erases the click statistics of every link that has used a code. Nodes may still have buffered clicks that would
+// Erases the click statistics of a code after a purge or a reset. Nodes may still have buffered clicks that would
 // recreate a series, so each series head is first replaced by a marker that makes the shard ignore additions. The
 // marker never expires, because a backup of any age may hold segments with the link's clicks.
-import { assert } from '@shortlink/common/assert.ts';
+import { assert, defined } from '@shortlink/common/assert.ts';
 import { keyAfter } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { dropCommands } from '../../core/statemachine/commands/clicks/drop-clicks.ts';
@@ -16,6 +16,7 @@ import { erasureReadType } from '../shared/erasure-read.ts';
 import { currentMap, retryMoved, shardOfCode } from '../shared/find-shard.ts';
 import { requestDedup } from '../shared/idempotency-keys.ts';
 import { linkOfSeries, linkSeries, linkSeriesRange } from '../shared/link-series.ts';
+import type { SeriesLink } from '../shared/link-series.ts';
 import { failureOf } from '../shared/result-errors.ts';
 import { StoredClicks, storesSegments } from './stored-clicks.ts';
 
@@ -25,18 +26,30 @@ import { StoredClicks, storesSegments } from './stored-clicks.ts';
  */
 const recordsPerProposal = 100;
 
-/**
- * `createRevision` identifies the latest link with this code. That link's series gets a marker even if the series does
- * not exist yet, because the link's first clicks may still be buffered.
- * @throws ServiceError
- */
+interface ErasedSeries {
+  readonly code: string;
+  /** The latest series gets a marker even if it does not exist yet, because its first clicks may still be buffered. */
+  readonly latest: SeriesLink | undefined;
+  /** Selects series by their revision. By default, those of every link that has used the code are erased. */
+  readonly includes?: (revision: Revision) => boolean;
+}
+
+/** @throws ServiceError */
 export async function eraseClicks(
   dependencies: ServiceDependencies,
-  code: string,
-  createRevision: Revision | undefined,
+  { code, latest, includes = () => true }: ErasedSeries,
   options: CallOptions,
 ): Promise<void> {
   const { shards } = dependencies;
+  const isErased = (id: string): boolean => {
+    // The ID of a row or bucket continues after the two parts of its series ID.
+    const series = id.split('\0', 2).join('\0');
+    return includes(defined(linkOfSeries(series), 'the link of a series').createRevision);
+  };
+  async function* keysOf(kind: RecordKind): AsyncGenerator<readonly Uint8Array[]> {
+    for await (const ids of recordIds(dependencies, kind, code, options))
+      yield ids.filter(isErased).map((id) => recordSuffix(kind, id));
+  }
   const write = async (keys: readonly Uint8Array[], value?: Uint8Array): Promise<void> => {
     for (let at = 0; at < keys.length; at += recordsPerProposal) {
       const commands = keys.slice(at, at + recordsPerProposal).map((key) => {
@@ -47,14 +60,14 @@ export async function eraseClicks(
         if (result.kind !== 'kv') throw failureOf(result);
     }
   };
-  if (createRevision !== undefined) await write([seriesHeadKey(linkSeries({ code, createRevision }))], erasedHead);
-  // An earlier link with this code has no head yet if all of its clicks are in segments.
-  await write((await seriesInSegments(dependencies, code, options)).map(seriesHeadKey), erasedHead);
-  for await (const keys of keysOf(dependencies, 'seriesHead', code, options)) await write(keys, erasedHead);
-  for await (const keys of keysOf(dependencies, 'seriesBucket', code, options)) await write(keys);
+  if (latest !== undefined) await write([linkSeries(latest)].filter(isErased).map(seriesHeadKey), erasedHead);
+  // An earlier series has no head yet if all of its clicks are in segments.
+  await write((await seriesInSegments(dependencies, code, options)).filter(isErased).map(seriesHeadKey), erasedHead);
+  for await (const keys of keysOf('seriesHead')) await write(keys, erasedHead);
+  for await (const keys of keysOf('seriesBucket')) await write(keys);
   if (!storesSegments(shards)) return;
   // The marker also hides the link's entries in segments, which the next fold deletes.
-  for await (const keys of keysOf(dependencies, 'clickRow', code, options))
+  for await (const keys of keysOf('clickRow'))
     for (const command of dropCommands(keys))
       await retryMoved(async () => shards.write(shardOfCode(currentMap(shards), code), [command], options));
 }
@@ -75,12 +88,12 @@ async function seriesInSegments(
   return [...found];
 }
 
-async function* keysOf(
+async function* recordIds(
   { shards }: ServiceDependencies,
   kind: RecordKind,
   code: string,
   options: CallOptions,
-): AsyncGenerator<readonly Uint8Array[]> {
+): AsyncGenerator<readonly string[]> {
   const range = linkSeriesRange(code);
   const lt = recordSuffix(kind, range.lt);
   for (let gte = recordSuffix(kind, range.gte); ;) {
@@ -89,7 +102,7 @@ async function* keysOf(
       shards.read(shardOfCode(currentMap(shards), code), operations, { ...options, consistency: 'linearizable' }),
     );
     assert(page?.kind === 'records', 'a record read returns records');
-    yield page.records.map(({ id }) => recordSuffix(kind, id));
+    yield page.records.map(({ id }) => id);
     if (page.next === undefined) return;
     gte = keyAfter(recordSuffix(kind, page.next));
   }

@@ -225,7 +225,7 @@ test("a purge hides a link's segments at once, and the next fold deletes them an
   await fold();
   await click(3);
   await record([{ link: { ...link, createRevision: 0 }, visitor: person, atMs: nowMs }]);
-  await eraseClicks(tools, link.code, link.createRevision, options);
+  await eraseClicks(tools, { code: link.code, latest: link }, options);
   expect(await clicks()).toBe(0);
   await fold();
   const ids = [...(await records('clickRow')), ...(await records('clickSegment'))].map(({ id }) => id.split('\0')[0]);
@@ -236,7 +236,7 @@ test("a purge hides a link's segments at once, and the next fold deletes them an
 test('purged clicks stay erased if their fold is delayed for months', async () => {
   const { shards, tools, click, fold, clicks } = clickCluster();
   await click(3);
-  await eraseClicks(tools, link.code, link.createRevision, options);
+  await eraseClicks(tools, { code: link.code, latest: link }, options);
   shards.nowMs += 400 * dayMs;
   await click();
   await fold();
@@ -250,7 +250,7 @@ test('a fold renews the marker of a purge that completes just before the segment
   const spy = vi.spyOn(shards, 'write').mockImplementation(async (...args) => {
     if (args[1][0]?.type === 'dropClicks') {
       spy.mockRestore();
-      await eraseClicks(tools, link.code, link.createRevision, options);
+      await eraseClicks(tools, { code: link.code, latest: link }, options);
     }
     return write(...args);
   });

@@ -97,7 +97,11 @@ function compared(row: LiveRow, { code, link, removal }: KnownLink, options: Imp
     return { status: 'conflict', code, message: unchanged(all), differences: visible };
   // A restriction that was added here needs no attention.
   const noted = all.filter((name) => !lacksRestriction(row.link, name));
-  return { status: 'exists', code, message: noted.length > 0 ? unchanged(noted) : undefined };
+  return withNotes(
+    { status: 'exists', code },
+    noted.length > 0 ? unchanged(noted) : undefined,
+    ignoredTotal(row, link),
+  );
 }
 
 function lacksRestriction(link: Link, name: string): boolean {
@@ -122,6 +126,7 @@ function planUpdate(row: LiveRow, before: KnownLink, options: ImportOptions): Pl
     after.url === link.url ? undefined : `${after.url} replaces ${link.url}`,
     after.creatorId === link.creatorId ? undefined : `the owner ${after.creatorId} replaces ${link.creatorId}`,
     raisedClicks(importedClicks(link), importedClicks(after)),
+    ignoredTotal(row, link),
     remaining.length === 0 ? undefined : kept(remaining),
     after.creatorId === row.link.creatorId ? undefined : `the owner remains ${after.creatorId}`,
     ...(after.disabled === row.link.disabled ? row.warnings : []),
@@ -132,6 +137,11 @@ function planUpdate(row: LiveRow, before: KnownLink, options: ImportOptions): Pl
 function raisedClicks(before: number, after: number): string | undefined {
   if (after <= before) return undefined;
   return `the imported total rises from ${before} to ${after}, which counts clicks twice if it was exported from this cluster`;
+}
+
+function ignoredTotal({ given }: LiveRow, { resetRevision }: Link): string | undefined {
+  if (resetRevision === undefined || (given.clicks ?? 0) === 0 || given.source?.isExport === true) return undefined;
+  return 'the click total of the row is ignored, because the clicks of the link were reset';
 }
 
 function unchanged(fields: readonly string[]): string {

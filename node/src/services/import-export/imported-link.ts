@@ -28,7 +28,7 @@ import { asServiceError } from '../shared/result-errors.ts';
 import { fitDescriptions, truncated } from './fit-descriptions.ts';
 
 /** The fields that differ between the versions of a link. */
-export interface ImportedState extends Omit<LinkAttributeChanges, 'origin' | 'importMark' | 'block'> {
+export interface ImportedState extends Omit<LinkAttributeChanges, 'origin' | 'importMark' | 'resetRevision' | 'block'> {
   readonly url?: string | undefined;
   readonly expiresAtMs?: number | undefined;
   readonly disabled?: boolean | undefined;

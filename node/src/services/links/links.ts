@@ -7,8 +7,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import { expiredLinkLevel, recordLevel } from '@shortlink/common/levels.ts';
-import { linkAliasLevel } from '@shortlink/common/levels.ts';
+import { expiredLinkLevel, linkAliasLevel, recordLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
@@ -33,6 +32,8 @@ import { linkHistory, restoreLink } from './retention/link-history.ts';
 import type { HistoryEntry, RestoreOptions } from './retention/link-history.ts';
 import { purgeLink } from './retention/purge-link.ts';
 import type { Purged } from './retention/purge-link.ts';
+import { resetClicks } from './retention/reset-clicks.ts';
+import type { ResetOptions } from './retention/reset-clicks.ts';
 import { listTrash } from './retention/trash.ts';
 import type { TrashPage, TrashQuery } from './retention/trash.ts';
 import type { FinderDependencies } from './reuse/link-finder.ts';
@@ -84,6 +85,8 @@ export interface LinksService {
   transfer(code: string, creatorId: string, options: TransferOptions): Promise<Link>;
   /** Blocks or unblocks a live, deleted or expired link of any creator. Returns warnings. */
   setBlocked(code: string, blocked: boolean, options: MutationOptions): Promise<readonly string[]>;
+  /** Erases the clicks of a live or expired link. Later visits count again. */
+  resetClicks(code: string, options: ResetOptions): Promise<Link>;
   /** Erases a live, deleted or expired link of any creator. */
   purge(code: string, options: MutationOptions): Promise<Purged>;
   trash(query: TrashQuery, options: QueryOptions & OwnerRestriction): Promise<TrashPage>;
@@ -156,6 +159,7 @@ export function newLinksService(
     restore: async (code, options) => withWarnings(policy, await restoreLink(context, knownCode(code), options)),
     transfer: async (code, creatorId, options) => transferLink(context, knownCode(code), creatorId, options),
     setBlocked: async (code, blocked, options) => blockLink(context, knownCode(code), blocked, options),
+    resetClicks: async (code, options) => resetClicks(context, knownCode(code), options),
     purge: (code, options) => purgeLink(context, code, options),
     trash: (query, options) => listTrash(context, query, options),
     keptUntilMs: (latest) => keptUntilMs(currentMap(shards), policy, latest),

@@ -1,16 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 // Names the series that counts the clicks of a link.
+import type { Revision } from '@shortlink/common/ids.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import { internalSeries, internalSeriesParts } from '../../core/statemachine/rows/series-row.ts';
 
-type SeriesLink = Pick<Link, 'code' | 'createRevision'>;
+export type SeriesLink = Pick<Link, 'code' | 'createRevision' | 'resetRevision'>;
+
+/** Returns the revision at which the link's current series was created. */
+export function seriesRevision({ createRevision, resetRevision }: Omit<SeriesLink, 'code'>): Revision {
+  return resetRevision ?? createRevision;
+}
+
+/** Returns whether the series of this code and revision belonged to the link before a reset of its clicks. */
+export function wasReset(link: SeriesLink, revision: Revision): boolean {
+  return revision >= link.createRevision && revision < seriesRevision(link);
+}
 
 /**
- * Returns the ID of a link's click series. It includes the create revision, so that a new link does not inherit the
+ * Returns the ID of a link's click series. It includes a revision, so that a new link does not inherit the
  * clicks of an earlier link with the same code.
  */
-export function linkSeries({ code, createRevision }: SeriesLink): string {
-  return internalSeries(code, `c${createRevision}`);
+export function linkSeries(link: SeriesLink): string {
+  return internalSeries(link.code, `c${seriesRevision(link)}`);
 }
 
 /**
@@ -21,7 +32,7 @@ export function linkSeriesRange(code: string): { readonly gte: string; readonly 
   return { gte: internalSeries(code, 'c0'), lt: internalSeries(code, 'c:') };
 }
 
-/** Returns undefined if the series does not belong to a link. */
+/** Returns undefined if the series does not belong to a link. `createRevision` is that of the series. */
 export function linkOfSeries(series: string): SeriesLink | undefined {
   const parts = internalSeriesParts(series);
   if (parts === undefined || !/^c\d+$/.test(parts.qualifier)) return undefined;

@@ -87,7 +87,7 @@ function detached(text: string): string {
   return ` ${text}`.slice(1);
 }
 
-function fieldsOf(head: string) {
+export function fieldsOf(head: string) {
   const fields = { userAgent: '', languages: '', referrer: '', forwardedFor: '', isPrefetch: false };
   // Unlike `matchAll`, `test` allocates nothing. It leaves `lastIndex` after the colon, and resets it at the end.
   while (usedNames.test(head)) {

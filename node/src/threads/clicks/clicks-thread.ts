@@ -29,10 +29,12 @@ import { connectShards } from '../shared/connect-shards.ts';
 import type { ClicksThreadCommand, ClicksThreadData } from '../shared/messages.ts';
 import { portChannel, soon } from '../shared/port-channel.ts';
 import { ThreadRoot } from '../shared/thread-root.ts';
+import { ignoredVisits } from './ignored-visits.ts';
 
 const root = new ThreadRoot<ClicksThreadData, ClicksThreadCommand>('clicks');
 const { config, shares, visits } = root.data;
 const { parts, metrics, logger } = root;
+const isIgnored = ignoredVisits(config.clicks, config.redirect.trustedProxies);
 const reportIntervalMs = 1000;
 /** Limits the visits per event loop iteration, so that flushes still run under any load. */
 const batchMaxVisits = 1000;
@@ -74,6 +76,10 @@ function countBatch(queue: VisitQueue, classifier: VisitorClassifier, recorder: 
   for (; taken < batchMaxVisits; taken++) {
     const visit = queue.take();
     if (visit === undefined) break;
+    if (isIgnored(visit.head, visit.peerAddress)) {
+      metrics.add('shortlink_node_visits_ignored_total', 1);
+      continue;
+    }
     const visitor = classifier.classify(visit.head, visit.peerAddress);
     recorder.add(visit, visitor, atMs);
     if (visit.createRevision !== fallbackRevision) kinds[visitor.kind]++;

@@ -180,7 +180,7 @@ root.run(async () => {
     onVisit: captureVisits({
       queue: new VisitQueue(root.data.visits),
       metrics,
-      needsAddress: config.redirect.countryFile !== '',
+      needsAddress: config.clicks.ignoreNetworks.length > 0 || config.redirect.countryFile !== '',
       isCounting: () => isCounting,
     }),
     onError: (error) => root.logger.error({ err: error }, 'failed to resolve a redirect'),

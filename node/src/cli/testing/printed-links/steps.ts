@@ -45,6 +45,9 @@ const steps = {
   undo: async (world) => {
     await attempt(world, 'link', 'replace', '--undo', `${world.file.path}.undo`);
   },
+  resetClicks: async (world, code) => {
+    await attempt(world, 'link', 'reset-clicks', code, '--yes');
+  },
   disable: async (world, code) => {
     if (await attempt(world, 'link', 'update', code, '--disabled', 'true')) world.stopped.add(code);
   },
@@ -116,7 +119,7 @@ export function* randomSteps(world: World, random: () => number, count: number):
   const create = (): string => `create ${joinCode(path(), domain())}`;
   const choices = [
     create,
-    () => `edit ${code()}`,
+    () => `${pick(['edit', 'edit', 'resetClicks'])} ${code()}`,
     () => `${pick(['disable', 'delete'])} ${code()}`,
     () => `add ${host()} ${pick(['', host()])}`,
     () => `alias ${domain()} ${pick(['', host()])}`,

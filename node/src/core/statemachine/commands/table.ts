@@ -40,6 +40,7 @@ import { importLink } from './links/import-link.ts';
 import { noteOwners } from './links/note-owners.ts';
 import { purgeLink } from './links/purge-link.ts';
 import { replaceLink } from './links/replace-link.ts';
+import { resetClicks } from './links/reset-clicks.ts';
 import { restoreLink } from './links/restore-link.ts';
 import { retainExpired } from './links/retain-expired.ts';
 import { transferLink } from './links/transfer-link.ts';
@@ -104,6 +105,7 @@ const commands = {
   restoreLink,
   transferLink,
   blockLink,
+  resetClicks,
   importLink,
   replaceLink,
   purgeLink,

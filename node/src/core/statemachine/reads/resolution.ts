@@ -6,8 +6,8 @@ import type { LinkOptions } from '@shortlink/common/link-attributes.ts';
 import type { Link } from '../rows/link.ts';
 import type { ReadResult } from './reads.ts';
 
-/** The fields that attribute a visit to a link and its creator, even if the code is reused later. */
-export type LinkIdentity = Pick<Link, 'createRevision' | 'creatorId'>;
+/** The fields that attribute a visit to a link and its creator, even if the code is reused or the clicks are reset. */
+export type LinkIdentity = Pick<Link, 'createRevision' | 'resetRevision' | 'creatorId'>;
 
 interface Destination extends LinkIdentity {
   readonly url: string;
@@ -45,11 +45,11 @@ export function resolutionOf(result: ReadResult): LinkResolution {
   if (result.kind === 'gone') return result.reason === 'expired' ? expiredTo(result.expiredUrl) : deleted;
   if (result.kind !== 'link') return notFound;
   if (result.link.disabled) return result.link.block === undefined ? disabled : blocked;
-  const { url, expiresAtMs, createRevision, creatorId } = result.link;
+  const { url, expiresAtMs, createRevision, resetRevision, creatorId } = result.link;
   const options = optionsOf(result.link);
-  if (options === undefined) return { kind: 'found', url, expiresAtMs, createRevision, creatorId };
+  if (options === undefined) return { kind: 'found', url, expiresAtMs, createRevision, resetRevision, creatorId };
   const isEarly = result.isEarly === true;
-  return { kind: 'conditional', url, expiresAtMs, createRevision, creatorId, options, isEarly };
+  return { kind: 'conditional', url, expiresAtMs, createRevision, resetRevision, creatorId, options, isEarly };
 }
 
 function expiredTo(expiredUrl: string | undefined): LinkResolution {

@@ -32,6 +32,7 @@ export function linkHistoryHandlers(links: LinksService, shortUrls: ShortUrls): 
         await links.restore(code, { ...options, revision, ifRevision: ifRevision ?? options.ifRevision }),
         shortUrls,
       ),
+    resetClicks: async ({ body: { code } }, { options }) => linkJson(await links.resetClicks(code, options), shortUrls),
     purgeLink: async ({ body: { code } }, { options }) => {
       const { objectStoreUntilMs, backupsUntilMs } = await links.purge(code, options);
       return {

@@ -4,11 +4,11 @@
 // links are no longer kept.
 import { textOrUndefined, utf8 } from '@shortlink/common/bytes.ts';
 import { isLive } from '@shortlink/common/link-status.ts';
-import type { Link } from '../../../core/statemachine/rows/link.ts';
 import { withFormerUrls } from '../../click-storage/former-urls.ts';
 import { fromBase64Url, toBase64Url } from '../../shared/base64url.ts';
 import { linearizable } from '../../shared/dependencies.ts';
-import { linkOfSeries } from '../../shared/link-series.ts';
+import { linkOfSeries, seriesRevision, wasReset } from '../../shared/link-series.ts';
+import type { SeriesLink } from '../../shared/link-series.ts';
 import type { ClickReader } from '../query/click-reader.ts';
 import { invalidCursor, isHistory, isWholeCluster, listLinks, statusesOf } from '../query/link-selection.ts';
 import type { ClickOptions, LinkSelector, SelectedLink, SelectionDependencies } from '../query/link-selection.ts';
@@ -20,9 +20,7 @@ export interface LinksRequest extends SelectionDependencies {
   readonly options: ClickOptions;
 }
 
-type LinkId = Pick<Link, 'code' | 'createRevision'>;
-
-export interface ExportedLink extends LinkId {
+export interface ExportedLink extends SeriesLink {
   /** Undefined if the link is no longer kept. */
   readonly fields: SelectedLink | undefined;
 }
@@ -49,7 +47,7 @@ export async function exportedLinks(
 }
 
 /** Returns the link that a cursor names, unless the caller's permission may not cover it. @throws ServiceError */
-export async function continuedLink(request: LinksRequest, id: LinkId): Promise<ExportedLink> {
+export async function continuedLink(request: LinksRequest, id: SeriesLink): Promise<ExportedLink> {
   const { search, selector, options } = request;
   const candidates =
     (selector.code ?? selector.codes) === undefined
@@ -63,7 +61,7 @@ export async function continuedLink(request: LinksRequest, id: LinkId): Promise<
     ({ code, createRevision }) => code === id.code && createRevision === id.createRevision,
   );
   if (fields === undefined && !isWholeCluster(selector, options)) throw invalidCursor();
-  return { ...id, fields };
+  return { ...id, resetRevision: fields?.resetRevision, fields };
 }
 
 async function remainingLinks(request: LinksRequest, position: SeriesPosition, limit: number): Promise<ExportedPage> {
@@ -75,14 +73,15 @@ async function remainingLinks(request: LinksRequest, position: SeriesPosition, l
   const hasListedRemoved = statusesOf(request, 'also') !== undefined;
   const links = ids.flatMap((id) => {
     const link = kept.get(id.code);
-    if (link?.createRevision !== id.createRevision) return [{ ...id, fields: undefined }];
+    if (link !== undefined && wasReset(link, id.createRevision)) return [];
+    if (link === undefined || seriesRevision(link) !== id.createRevision) return [{ ...id, fields: undefined }];
     return hasListedRemoved || isLive(link.status ?? 'active') ? [] : [exported(link)];
   });
   return { links, nextCursor: next && cursorOf(next), complete: true };
 }
 
 function exported(link: SelectedLink): ExportedLink {
-  return { code: link.code, createRevision: link.createRevision, fields: link };
+  return { code: link.code, createRevision: link.createRevision, resetRevision: link.resetRevision, fields: link };
 }
 
 function cursorOf({ partition, after }: SeriesPosition): string {

@@ -9,7 +9,7 @@ import { combinationOf, destinationKey, quarterMs, withDestination } from '../..
 import type { CountedVisitor, DestinationKey } from '../../click-storage/combinations.ts';
 import { afterFlushDelay } from '../../click-storage/flush-delay.ts';
 import type { FlushTimes } from '../../click-storage/flush-delay.ts';
-import { linkSeries } from '../../shared/link-series.ts';
+import { linkSeries, seriesRevision } from '../../shared/link-series.ts';
 import type { ClickBuffer } from './click-buffer.ts';
 
 interface TallyOptions extends FlushTimes {
@@ -88,8 +88,10 @@ export class CombinationTally {
     buffer.flush();
   }
 
-  /** A code that was reused or transferred meanwhile gets a second entry. */
-  #tallied({ code, createRevision, creatorId }: CountedLink): Tallied {
+  /** A code that was reused, transferred or reset meanwhile gets a second entry. */
+  #tallied(counted: CountedLink): Tallied {
+    const { code, creatorId } = counted;
+    const createRevision = seriesRevision(counted);
     const known = this.#byCode.get(code);
     if (known?.createRevision === createRevision && known.creatorId === creatorId) return known;
     const link = { code, createRevision, creatorId, counts: new Map(), visits: 0 };

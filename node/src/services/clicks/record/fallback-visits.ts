@@ -74,8 +74,8 @@ export class FallbackVisits {
     const codes = new Set(visits.map(({ code }) => code));
     await retryMoved(async () => {
       // The visit belongs to the campaign of the link, not to that of the fallback URL.
-      for await (const { code, createRevision, creatorId, url } of this.#lastVersions(codes, deadlineMs))
-        links.set(code, { code, createRevision, creatorId, destinationId: ruleIdOf(url) });
+      for await (const { code, createRevision, resetRevision, creatorId, url } of this.#lastVersions(codes, deadlineMs))
+        links.set(code, { code, createRevision, resetRevision, creatorId, destinationId: ruleIdOf(url) });
     }).catch((error: unknown) => {
       asServiceError(error);
       const lost = visits.filter(({ code }) => !links.has(code));

@@ -25,15 +25,17 @@ export async function importVisits(
   options: MutationOptions,
 ): Promise<void> {
   if (visits.length === 0) return;
-  // The commands depend only on the request, so a retry yields the same ones. Destinations are added after the
-  // fingerprint is taken, because the link may be edited before a retry.
-  const commands = storesSegments(shards) ? asSegments(link, visits) : asDailySums(link, visits, keepDays);
+  // The commands depend only on the request, so a retry yields the same ones. Destinations and the current series are
+  // added after the fingerprint is taken, because the link may be edited or reset before a retry.
+  const original = { ...link, resetRevision: undefined };
+  const series = linkSeries(link);
+  const commands = storesSegments(shards) ? asSegments(original, visits) : asDailySums(link, visits, keepDays);
   const key = requestKey(options, random);
   for (const [i, command] of commands.entries()) {
     const dedup = rowDedup(sha256, key, i, encodeCommand(command));
     const slot = command.type === 'appendClicksOnce' && { slotMs: Math.floor(clock.nowMs()) };
-    const isOwn = command.type === 'appendClicksOnce' && command.series === linkSeries(link);
-    const attributed = isOwn && storesDestinations(shards) && { value: segmentOf(command.series, visits) };
+    const isOwn = command.type === 'appendClicksOnce' && command.series === linkSeries(original);
+    const attributed = isOwn && storesDestinations(shards) && { series, value: segmentOf(series, visits) };
     const result = await proposeCommand(shards, { ...command, ...slot, ...attributed, dedup }, options);
     if (result.kind !== 'nothing') throw failureOf(result);
   }

@@ -43,9 +43,9 @@ export async function purgeLink(context: CreateContext, given: string, options: 
     consistency: 'linearizable',
   });
   if (found?.kind === 'notFound') throw notFound();
-  const createRevision = found?.kind === 'linkHistory' ? found.versions[0]?.link.createRevision : undefined;
+  const latest = found?.kind === 'linkHistory' ? found.versions[0]?.link : undefined;
   try {
-    await eraseClicks(context, code, createRevision, options);
+    await eraseClicks(context, { code, latest }, options);
     await eraseReports(context, code, options);
     await redactEvents(context, code, Infinity, options);
     const dedup = requestDedup(context, undefined, utf8(code));

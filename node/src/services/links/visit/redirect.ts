@@ -164,7 +164,8 @@ async function resolveStale(
     if (link.kind === 'notFound' && link.reason === undefined && reportsMisses)
       return { kind: 'unavailable', missAgeMs: ageMs };
     if (link.kind !== 'found') return unavailable;
-    return { kind: 'stale', url: link.url, ageMs, createRevision: link.createRevision, creatorId: link.creatorId };
+    const { url, createRevision, resetRevision, creatorId } = link;
+    return { kind: 'stale', url, ageMs, createRevision, resetRevision, creatorId };
   });
 }
 

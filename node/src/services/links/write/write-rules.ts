@@ -80,7 +80,7 @@ interface Change {
 }
 
 /** @throws ServiceError forbidden if the caller is banned, or the owner who would receive a link */
-function checkWriter({ shards }: ServiceDependencies, actor: Caller | undefined, owner?: string): void {
+export function checkWriter({ shards }: ServiceDependencies, actor: Caller | undefined, owner?: string): void {
   const map = currentMap(shards);
   if (map.bans === undefined) return;
   // A person's name identifies them even in signed tokens and in keys that are bound to a team.

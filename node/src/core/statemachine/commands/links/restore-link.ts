@@ -86,11 +86,12 @@ function apply(context: ApplyContext, command: RestoreLink): CommandResult {
   const { timeMs } = context.state;
   // Do not restore an expiry time that is in the past, because the link would expire again immediately.
   const expiresAtMs = [wanted, latest.link].find((version) => !isExpired(version, timeMs))?.expiresAtMs;
-  // A restore undoes neither a transfer nor an unblock.
-  const { creatorId } = latest.link;
+  // A restore undoes no transfer, unblock or reset of clicks.
+  const { creatorId, resetRevision } = latest.link;
   const link = {
     ...asEdited(withBlock(wanted, false), latest.link),
     creatorId,
+    ...(resetRevision !== undefined && { resetRevision }),
     expiresAtMs,
     updatedAtMs: updateTimeMs(context, wanted),
     revision: nextRevision(context),

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// Resets the clicks of a link. One command makes the reset take effect, and the former series is then erased as in a purge.
+import { defined } from '@shortlink/common/assert.ts';
+import { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { features } from '@shortlink/common/features.ts';
+import type { Revision } from '@shortlink/common/ids.ts';
+import { aliasedPath, isAliasUrl } from '@shortlink/common/link-aliases.ts';
+import type { Link } from '../../../core/statemachine/rows/link.ts';
+import { eraseClicks } from '../../click-storage/erase-clicks.ts';
+import { checkRevision } from '../../shared/check-revision.ts';
+import { linearizable } from '../../shared/dependencies.ts';
+import type { MutationOptions, ServiceDependencies } from '../../shared/dependencies.ts';
+import { requestDedup, writeOptionalNumber } from '../../shared/idempotency-keys.ts';
+import { wasReset } from '../../shared/link-series.ts';
+import { proposeCommand } from '../../shared/propose-command.ts';
+import { requireLevel } from '../../shared/require-level.ts';
+import { failureOf, foreignLink } from '../../shared/result-errors.ts';
+import type { OwnerRestriction } from '../fields/link-fields.ts';
+import { checkWriter } from '../write/write-rules.ts';
+import { linkHistory } from './link-history.ts';
+
+export interface ResetOptions extends MutationOptions, OwnerRestriction {
+  readonly ifRevision?: Revision | undefined;
+}
+
+/** A retry with the same idempotency key completes the erasure, and keeps later clicks. @throws ServiceError */
+export async function resetClicks(
+  dependencies: ServiceDependencies,
+  code: string,
+  options: ResetOptions,
+): Promise<Link> {
+  const { ifRevision, ifCreator, actor } = options;
+  checkRevision(ifRevision);
+  checkWriter(dependencies, actor);
+  await requireLevel(dependencies, features.clickResets, options);
+  const [version] = await linkHistory(dependencies, code, { ...linearizable(options), ifCreator: actor?.owner });
+  const latest = defined(version, 'latest version').link;
+  if (isAliasUrl(latest.url)) {
+    const message = `an alias has no clicks of its own; reset those of its target, ${aliasedPath(latest.url)}`;
+    throw new ServiceError('invalid', message, { field: 'code' });
+  }
+  const canonical = writeOptionalNumber(new ByteWriter().text('resetClicks').text(code), ifRevision);
+  const dedup = requestDedup(dependencies, options, canonical.finish());
+  const result = await proposeCommand(
+    dependencies.shards,
+    { type: 'resetClicks', dedup, code, ifRevision, ifCreator },
+    options,
+  );
+  // The caller has just read the link, so it exists.
+  if (result.kind === 'notFound' && ifCreator !== undefined) throw foreignLink();
+  if (result.kind !== 'link') throw failureOf(result);
+  await eraseClicks(dependencies, { code, latest, includes: (revision) => wasReset(result.link, revision) }, options);
+  return result.link;
+}
