@@ -73,7 +73,7 @@ function connected(lookupMs = 0) {
     connection.sweep(nowMs);
     return flush();
   };
-  return { server, socket, send, sweepAt, dropped, seen, flush };
+  return { connection, server, socket, send, sweepAt, dropped, seen, flush };
 }
 
 test.each([
@@ -144,4 +144,31 @@ test('a client that stops reading is dropped and counted after the write timeout
   sweepAt(limits.writeTimeoutMs);
   expect(dropped).toEqual(['timeout']);
   expect(socket.destroyed).toBe(true);
+});
+
+test.each([
+  ['one at a time', 1],
+  ['in large chunks', 250],
+])('a client that sends 1,000 requests %s and reads slowly uses bounded memory', (_, perChunk) => {
+  const { connection, socket, send, flush } = connected();
+  let unsent = '';
+  vi.spyOn(socket, 'write').mockImplementation((out) => {
+    unsent += String(out);
+    return false;
+  });
+  vi.spyOn(socket, 'writableLength', 'get').mockImplementation(() => unsent.length);
+  const chunk = request.repeat(perChunk);
+  const responseMaxBytes = 512;
+  let sent = 0;
+  let responses = 0;
+  // Each round fills the connection until it stops reading. Only then does the client read its responses.
+  for (let round = 0; responses < 1000 && round < 1000; round++) {
+    for (; sent < 1000 && !socket.isPaused(); sent += perChunk) send(chunk);
+    expect(connection.bufferedBytes).toBeLessThan(chunk.length + limits.maxPipelined * responseMaxBytes);
+    responses += unsent.split('HTTP/1.1 410').length - 1;
+    unsent = '';
+    socket.emit('drain');
+    flush();
+  }
+  expect(responses).toBe(1000);
 });

@@ -222,7 +222,7 @@ describe('connections', () => {
     ]);
   });
 
-  test('serves 10,000 pipelined requests from a slow reader in bounded memory', async () => {
+  test('serves 10,000 pipelined requests from a slow reader in order', async () => {
     const { open } = await start();
     const socket = open();
     socket.pause();
