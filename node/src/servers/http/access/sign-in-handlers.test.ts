@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pipeline } from 'node:stream';
 import { hasOpenssl, makePair } from '@shortlink/common/testing/certificates.ts';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { startOidcProvider, testClient } from '../../../../../e2e/harness/oidc-provider.ts';
-import { freePort } from '../../../../../e2e/harness/ports.ts';
 import { SignInClient, target } from '../../../../../e2e/harness/sign-in-client.ts';
 import { SystemRandom } from '../../../adapters/system/system-random.ts';
 import type { Config } from '../../../config/options.ts';
@@ -28,8 +31,11 @@ function fileWith(name: string, text: string): string {
 
 /** Starts an OIDC provider and an API server that uses it. */
 async function start(change: (issuer: string) => Partial<Config['oidc']> = () => ({}), more = {}) {
-  const port = await freePort();
-  const publicUrl = `http://127.0.0.1:${port}`;
+  // The server needs its public URL before it has a port, so browsers reach it through a proxy.
+  const proxy = createServer({ noDelay: true }).listen(0, '127.0.0.1');
+  await once(proxy, 'listening');
+  onTestFinished(() => void proxy.close());
+  const publicUrl = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
   const email = { email: 'ann@example.com', email_verified: true };
   const accounts = {
     ann: { ...email, name: 'Ann', groups: ['viewers', 'editors'] },
@@ -74,7 +80,8 @@ async function start(change: (issuer: string) => Partial<Config['oidc']> = () =>
     idleTimeoutMs: 60_000,
     onError: (error) => expect.soft(error).toBeUndefined(),
   });
-  await server.listen({ host: '127.0.0.1', port });
+  const address = await server.listen({ host: '127.0.0.1', port: 0 });
+  proxy.on('connection', (socket) => pipeline(socket, connect({ ...address, noDelay: true }), socket, () => {}));
   onTestFinished(async () => void (await Promise.all([server.close(), provider[Symbol.asyncDispose]()])));
   return { ...services, provider, accounts, oidc, logger, logged, lines, browser: () => new SignInClient(publicUrl) };
 }
