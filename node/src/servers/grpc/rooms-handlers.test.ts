@@ -13,6 +13,7 @@ import type { Event, SubscribeResponse } from '@shortlink/proto/rooms.ts';
 import { expect, it, onTestFinished } from 'vitest';
 import { newAuthenticator } from '../auth/authenticator.ts';
 import { pageEntry, pageToken } from '../testing/api-fixture.ts';
+import { manualRechecks } from '../testing/manual-rechecks.ts';
 import { startGrpc, withToken } from './testing/grpc-fixture.ts';
 
 async function start() {
@@ -56,18 +57,16 @@ it('requires a grant for every room and pattern', async () => {
   expect(await subscribe({ rooms: ['chat.a'], patterns: ['*'] }).ended).toMatchObject(denied);
 });
 
-it(
-  "removes a member from a room when the member's token loses the grant for that room",
-  { tags: ['slow'] },
-  async () => {
-    const { fixture, setGrants, subscribe } = await start();
-    const { events, ended } = subscribe({ rooms: ['chat.a'], member: 'ann' });
-    await expect.poll(() => events).toHaveLength(1);
-    setGrants('read room=other');
-    expect(await ended).toMatchObject({ code: status.PERMISSION_DENIED });
-    await expect.poll(async () => (await fixture.rooms.members('chat.a', 1000)).members).toEqual([]);
-  },
-);
+it("removes a member from a room when the member's token loses the grant for that room", async () => {
+  const recheck = manualRechecks();
+  const { fixture, setGrants, subscribe } = await start();
+  const { events, ended } = subscribe({ rooms: ['chat.a'], member: 'ann' });
+  await expect.poll(() => events).toHaveLength(1);
+  setGrants('read room=other');
+  recheck();
+  expect(await ended).toMatchObject({ code: status.PERMISSION_DENIED });
+  await expect.poll(async () => (await fixture.rooms.members('chat.a', 1000)).members).toEqual([]);
+});
 
 it('closes subscriptions with UNAVAILABLE when the node shuts down', async () => {
   const { fixture, subscribe } = await start();

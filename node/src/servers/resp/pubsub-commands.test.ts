@@ -5,6 +5,7 @@ import { RespClient } from '../../../../e2e/harness/resp-client.ts';
 import { localRooms } from '../../services/rooms/testing/local-rooms.ts';
 import { newAuthenticator } from '../auth/authenticator.ts';
 import { apiToken, pageEntry, pageToken, testTokens } from '../testing/api-fixture.ts';
+import { manualRechecks } from '../testing/manual-rechecks.ts';
 import { connectionCommands } from './connection-commands.ts';
 import { pubsubCommands } from './pubsub-commands.ts';
 import { RespServer } from './resp-server.ts';
@@ -117,11 +118,13 @@ it('closes the slowest connections when the total buffered output exceeds the bu
   expect(await publisher.call('PING')).toBe('+PONG');
 });
 
-it('closes the connection of a subscriber whose grant is revoked', { tags: ['slow'] }, async () => {
+it('closes the connection of a subscriber whose grant is revoked', async () => {
+  const recheck = manualRechecks();
   const { setPageGrants, connect } = await start();
   using client = await connect(pageToken);
   await client.call('SUBSCRIBE chat.a');
   setPageGrants('read room=other');
+  recheck();
   await expect.poll(() => client.socket.closed).toBe(true);
 });
 

@@ -8,6 +8,7 @@ import { roomLimits } from '../../../services/rooms/room-limits.ts';
 import { localRooms, noRoomsObserver } from '../../../services/rooms/testing/local-rooms.ts';
 import { newAuthenticator } from '../../auth/authenticator.ts';
 import { pageEntry, pageToken } from '../../testing/api-fixture.ts';
+import { manualRechecks } from '../../testing/manual-rechecks.ts';
 import { LiveServer } from '../live-server.ts';
 import type { LiveServerOptions } from '../live-server.ts';
 import { EventReader } from '../testing/event-reader.ts';
@@ -110,11 +111,13 @@ it('at the subscriber limit, a new EventSource gets a retry hint, and any other 
   expect([browser.response.statusCode, browser.text]).toEqual([200, expect.stringContaining('retry: ')]);
 });
 
-it("removes a member from a room when the member's token loses access to the room", { tags: ['slow'] }, async () => {
+it("removes a member from a room when the member's token loses access to the room", async () => {
+  const recheck = manualRechecks();
   const { rooms, setGrants, open } = await start();
   using reader = await open('room=chat.a&member=ann');
   await reader.next();
   setGrants('read room=other');
+  recheck();
   expect(await reader.next()).toBeUndefined();
   await expect.poll(async () => (await rooms.members('chat.a', 1000)).members).toEqual([]);
 });

@@ -8,6 +8,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { systemClock } from '../../../adapters/system/system-clock.ts';
 import { systemTimers } from '../../../adapters/system/system-timers.ts';
 import { bodyOf } from '../../testing/body-of.ts';
+import { manualRechecks } from '../../testing/manual-rechecks.ts';
 import { serveStreams } from './testing/stream-server.ts';
 import type { StreamFixture } from './testing/stream-server.ts';
 
@@ -61,24 +62,22 @@ it('a browser that reconnects resumes after the last event', async () => {
   expect(eventsIn(await again.text()).map(([, data]) => data)[0]).toBe('two');
 });
 
-it(
-  "a live read ends when the stream is deleted, the reader's access is revoked, or the node stops",
-  { tags: ['slow'] },
-  async () => {
-    const deleted = await fixture.request('GET', 'a?offset=-1&live=sse');
-    await fixture.request('DELETE', 'a');
-    expect(await deleted.text()).toContain('one');
-    await fixture.request('PUT', 'a', { headers: text });
-    const forbidden = await fixture.request('GET', 'a?offset=now&live=sse');
-    fixture.forbid();
-    await fixture.request('POST', 'a', { headers: text, body: 'secret' });
-    expect(await forbidden.text()).not.toContain('secret');
-    const poll = fixture.request('GET', 'a?offset=now&live=long-poll');
-    fixture.route.drain();
-    expect((await poll).status).toBe(204);
-    expect(fixture.tails.size).toBe(0);
-  },
-);
+it("a live read ends when the stream is deleted, the reader's access is revoked, or the node stops", async () => {
+  const recheck = manualRechecks();
+  const deleted = await fixture.request('GET', 'a?offset=-1&live=sse');
+  await fixture.request('DELETE', 'a');
+  expect(await deleted.text()).toContain('one');
+  await fixture.request('PUT', 'a', { headers: text });
+  const forbidden = await fixture.request('GET', 'a?offset=now&live=sse');
+  fixture.forbid();
+  await fixture.request('POST', 'a', { headers: text, body: 'secret' });
+  recheck();
+  expect(await forbidden.text()).not.toContain('secret');
+  const poll = fixture.request('GET', 'a?offset=now&live=long-poll');
+  fixture.route.drain();
+  expect((await poll).status).toBe(204);
+  expect(fixture.tails.size).toBe(0);
+});
 
 it('a long-poll request returns when a message arrives, or returns 204 on timeout', async () => {
   const poll = fixture.request('GET', 'a?offset=now&live=long-poll');

@@ -3,6 +3,7 @@ import { assert } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { apiToken, pageEntry, pageToken, testTokens } from '../../testing/api-fixture.ts';
+import { manualRechecks } from '../../testing/manual-rechecks.ts';
 import { EventReader } from '../testing/event-reader.ts';
 import { startLive } from '../testing/live-fixture.ts';
 
@@ -191,18 +192,21 @@ describe('the event stream of a watch', () => {
   });
 });
 
-it('revoking a token closes the watch, and the client gets 401 when it reconnects', { tags: ['slow'] }, async () => {
+it('revoking a token closes the watch, and the client gets 401 when it reconnects', async () => {
+  const recheck = manualRechecks();
   let tokens = testTokens;
   await restart({ tokens: () => tokens });
   using reader = await live.watch('key=k');
   await reader.untilMark();
   tokens = [];
+  recheck();
   await put('k', '1');
   while ((await reader.next()) !== undefined);
   expect((await live.request('key=k')).status).toBe(401);
 });
 
-it('revoking a permission closes only the watch that needs it', { tags: ['slow'] }, async () => {
+it('revoking a permission closes only the watch that needs it', async () => {
+  const recheck = manualRechecks();
   const entries = (grants: string) => [pageEntry(grants), ...testTokens.slice(0, 2)];
   let tokens = entries('watch key=k');
   await restart({ tokens: () => tokens });
@@ -210,6 +214,7 @@ it('revoking a permission closes only the watch that needs it', { tags: ['slow']
   using other = await live.watch('key=k');
   await Promise.all([page.untilMark(), other.untilMark()]);
   tokens = entries('watch key=l');
+  recheck();
   while ((await page.next()) !== undefined);
   expect(page.text).toMatch(/: the token has expired or was revoked\nretry: \d+\n\n$/);
   await put('k', '1');
