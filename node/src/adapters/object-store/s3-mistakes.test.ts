@@ -171,6 +171,8 @@ function replacingStore(): StubResponder {
     const found = objects.get(request.path);
     if (request.method === 'PUT') objects.set(request.path, request.body);
     if (request.method === 'PUT') response.end();
+    // Multipart uploads get an error that is not retried.
+    else if (request.method === 'POST') errorResponse(400, 'InvalidArgument')(response, request);
     else if (request.query.has('list-type')) response.end('<ListBucketResult></ListBucketResult>');
     else if (found === undefined) errorResponse(404, 'NoSuchKey')(response, request);
     else response.writeHead(200, { 'content-length': found.length }).end(request.method === 'HEAD' ? undefined : found);

@@ -100,10 +100,11 @@ describe('a ring change (P-I2)', () => {
         const raised = { ...first, weight: Math.min(limits.nodeMaxWeight, first.weight * 2) };
         const before = buildRing(1, nodes);
         const after = buildRing(2, [raised, ...others]);
-        for (const id of chunkIds) {
-          const [had, has] = [place(before, id, copies), place(after, id, copies)];
-          expect(has.filter((node) => !had.includes(node) && node !== first.id)).toEqual([]);
-        }
+        const misplaced = chunkIds.filter((id) => {
+          const had = place(before, id, copies);
+          return place(after, id, copies).some((node) => !had.includes(node) && node !== first.id);
+        });
+        expect(misplaced).toEqual([]);
       }),
       { numRuns: 50 },
     );

@@ -61,12 +61,14 @@ export function buildRing(epoch: number, members: readonly RingMember[]): Ring {
     }
   });
   packed.sort();
-  return {
-    epoch,
-    members: sorted,
-    points: Uint32Array.from(packed, (value) => Math.floor(value / maxMembers)),
-    owners: Uint16Array.from(packed, (value) => value % maxMembers),
-  };
+  const points = new Uint32Array(packed.length);
+  const owners = new Uint16Array(packed.length);
+  packed.forEach((value, i) => {
+    const point = Math.floor(value / maxMembers);
+    points[i] = point;
+    owners[i] = value - point * maxMembers;
+  });
+  return { epoch, members: sorted, points, owners };
 }
 
 function virtualNodesOf({ id, weight }: RingMember): number {
