@@ -3,7 +3,7 @@ import { featuresOfLevel } from '@shortlink/common/features.ts';
 import { levelReleases } from '@shortlink/common/levels.ts';
 import { page, table } from './base/markdown.ts';
 
-const intro = `A feature is unavailable until the cluster reaches its level. [Upgrade](../operations/upgrade.md#feature-levels) explains how the level is raised.`;
+const intro = `A feature is unavailable until the cluster reaches its level. [Upgrade](../operations/upgrade.md#feature-levels) explains how the level is raised. Some features also [behave differently](../operations/upgraded-clusters.md) at lower levels.`;
 
 export function levelsPage(): string {
   const rows = Object.entries(levelReleases).map(([level, release]) => {

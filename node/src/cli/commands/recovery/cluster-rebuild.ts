@@ -71,7 +71,8 @@ export const clusterRebuildCommand = command({
     'With --at, the cluster is restored to a time in its retention window. With --backup, only the backup store ' +
       'is read, and the new cluster keeps its objects in DIR unless objectStore.url is set. Both options undo later ' +
       'deletions and revocations, and make the codes of links created later available again.',
-    'Unless you pass --copy, shut down the old cluster first. If the old cluster is still running, a marker that this command writes under its prefix stops that cluster from ' +
+    'Unless you pass --copy, shut down the old cluster first. If it is still running, the restore fails, unless you pass --take-over. ' +
+      'A marker that this command writes under its prefix then stops that cluster from ' +
       'uploading and deleting objects, but not from serving requests. Nothing else under that prefix changes. If the command ' +
       'is interrupted, run it again to resume.',
   ],
