@@ -3,43 +3,16 @@ import { defined } from '@shortlink/common/assert.ts';
 import { gatewayLeaseLevel } from '@shortlink/common/levels.ts';
 import { expect, it, vi } from 'vitest';
 import { leaseLengthMs } from '../core/lease/lease-times.ts';
-import type { LinkResolution } from '../core/statemachine/reads/resolution.ts';
-import { noColdTier } from '../ports/cold-tier.ts';
-import { LeasedResolver } from './client/link-cache/leased-resolver.ts';
-import { LinkCache } from './client/link-cache/link-cache.ts';
-import { ShardsClient } from './client/shards-client.ts';
 import type { EngineConfig } from './contract/engine-config.ts';
 import { LinkVersions } from './contract/link-versions.ts';
 import type { Engine } from './engine.ts';
 import { create, formedCluster, write } from './testing/engine-client.ts';
-import type { TestCluster } from './testing/test-cluster.ts';
+import { servingThread } from './testing/serving-thread.ts';
 
 const shard = 1;
 const old = 'https://a.example/old';
 const next = 'https://a.example/next';
 const tickMs = 100;
-const urlOf = (link: LinkResolution | undefined): string | undefined =>
-  link?.kind === 'found' ? link.url : link?.kind;
-
-function servingThread(cluster: TestCluster, engine: Engine) {
-  const { kv: reader, linkVersions: versions, leaseBoard: leases, clock } = engine.deps;
-  const cache = new LinkCache(versions, 100_000);
-  const shards = new ShardsClient({ ...engine.deps, engine, reader, coldTier: noColdTier, linkCache: cache });
-  const known = new LeasedResolver({ leases, versions, cache, clock, reader });
-  const follow = async (code: string): Promise<string | undefined> => {
-    let url: string | undefined;
-    void shards
-      .resolve(shard, [code], { consistency: 'linearizable', deadlineMs: Infinity })
-      .then(async ([link]) => (url = urlOf(await link)));
-    await cluster.until('a redirect', () => url !== undefined);
-    return url;
-  };
-  /** Visits the link `b` for long enough to find the leader and acquire the lease. */
-  const acquire = async (): Promise<void> => {
-    for (let i = 0; i < 30 && known.find(shard, 'b') === undefined; i++) await follow('b');
-  };
-  return { follow, acquire, cached: (code: string) => urlOf(known.find(shard, code)) };
-}
 
 /** Starts four nodes, and follows the links `a`, `b` and `c` through the one without a replica. */
 async function gatewayCluster(config: Partial<EngineConfig> = {}) {

@@ -23,6 +23,7 @@ import { basicStatusOf, statusOf } from './status.ts';
 import type { BasicStatus, Status } from './status.ts';
 import { step } from './step.ts';
 import { tick } from './tick.ts';
+import { isOnlyVoter } from './tracker/tracker.ts';
 
 /** One replica of a Raft group. */
 export class RawNode {
@@ -61,6 +62,10 @@ export class RawNode {
    */
   overrideElectionTimeout(ticks: number): void {
     this.#raft.randomizedElectionTicks = ticks;
+  }
+
+  get isOnlyVoter(): boolean {
+    return isOnlyVoter(this.#raft.tracker, this.#raft.id);
   }
 
   /** Starts an election on the next tick, unless a message from a leader arrives first. */
