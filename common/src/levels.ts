@@ -201,6 +201,9 @@ export const widePositionLevel = 9;
 /** From this level on, the clicks of a link can be reset. */
 export const clickResetLevel = 9;
 
+/** From this level on, a past day can have further rows of clicks that are not divided by hour. */
+export const overflowRowLevel = 9;
+
 /** From this level on, a node that shuts down may commit its counts to the space that is reserved for links. */
 export const reserveLevel = 8;
 

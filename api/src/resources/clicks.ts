@@ -35,6 +35,7 @@ const importedVisits = z
       .optional(),
   })
   .meta({ id: 'ImportedVisits' });
+export type ImportedEntry = z.output<typeof importedVisits>;
 
 const name = z.string().trim().min(1).max(256);
 const utm = (parameter: string) =>

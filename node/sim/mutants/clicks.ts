@@ -45,7 +45,7 @@ export const clickMutants: readonly Mutant[] = [
       {
         file: 'services/clicks/fold/fold-partitions.ts',
         from: '  const purged = heads.filter(',
-        to: '  await stored.scanSegments(floor, partitions, (one) => segments.push(one));\n  const purged = heads.filter(',
+        to: '  await stored.scanSegments(await stored.floor(), partitions, (one) => segments.push(one));\n  const purged = heads.filter(',
       },
     ],
     mutation: { profile },

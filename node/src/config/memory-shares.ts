@@ -54,6 +54,8 @@ export const internalShares = {
   snapshotBytes: { percent: 5, minMib: 8, maxMib: 32, withoutLimitMib: 32 },
   /** The click statistics that are being computed. */
   clickQueryBytes: { percent: 20, minMib: 32, maxMib: 4096, withoutLimitMib: 4096 },
+  /** The segments that a fold holds at a time. Once decoded, they can take ten times as much. */
+  clickSliceBytes: { percent: 1.25, minMib: 2, maxMib: 16, withoutLimitMib: 16 },
   /** The keys and values of all caches that the node owns. */
   cachesBytes: { percent: 40, minMib: 16, maxMib: unbounded, withoutLimitMib: unbounded },
   /** The watches of the live port, and its room subscribers. */

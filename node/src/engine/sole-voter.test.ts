@@ -45,26 +45,35 @@ it.for([
   { holder: 'gateway', change: undefined },
   { holder: 'learner', change: 'addLearnerNode' },
   { holder: 'removed voter', change: 'removeNode' },
-] as const)('a restarted sole voter acknowledges no change while a $holder has an earlier lease', { tags: ['integration'] }, async ({ change }) => {
-  const cluster = await formedCluster(3, { shardReplicas: change === undefined ? 1 : 3 });
-  await cluster.run(leaseLengthMs / testConfig.tickMs);
-  const leader = defined(cluster.engines.find(({ replicas }) => replicas.leads(shard)), 'the leader');
-  const others = cluster.engines.filter((engine) => engine !== leader);
-  const holder = defined(others[0], 'another node');
-  const { acquire, cached } = servingThread(cluster, holder);
-  await write(cluster, leader, create('b', old));
-  await acquire();
-  cluster.network.cut(holder.nodeId);
-  if (change !== undefined) {
-    const replica = replicaOf(leader);
-    replica.raw.proposeConfChange(confChangeV2(others.map((other) => ({ type: change, nodeId: replicaOf(other).replicaId }))));
-    leader.replicas.activate(replica);
-    await cluster.until('a sole voter', () => replica.raw.isOnlyVoter);
-  }
+] as const)(
+  'a restarted sole voter acknowledges no change while a $holder has an earlier lease',
+  { tags: ['integration'] },
+  async ({ change }) => {
+    const cluster = await formedCluster(3, { shardReplicas: change === undefined ? 1 : 3 });
+    await cluster.run(leaseLengthMs / testConfig.tickMs);
+    const leader = defined(
+      cluster.engines.find(({ replicas }) => replicas.leads(shard)),
+      'the leader',
+    );
+    const others = cluster.engines.filter((engine) => engine !== leader);
+    const holder = defined(others[0], 'another node');
+    const { acquire, cached } = servingThread(cluster, holder);
+    await write(cluster, leader, create('b', old));
+    await acquire();
+    cluster.network.cut(holder.nodeId);
+    if (change !== undefined) {
+      const replica = replicaOf(leader);
+      replica.raw.proposeConfChange(
+        confChangeV2(others.map((other) => ({ type: change, nodeId: replicaOf(other).replicaId }))),
+      );
+      leader.replicas.activate(replica);
+      await cluster.until('a sole voter', () => replica.raw.isOnlyVoter);
+    }
 
-  const restarted = await restart(cluster, leader);
-  expect([replicaOf(restarted).isLeader, cached('b')]).toEqual([true, old]);
-  const url = 'https://a.example/next';
-  expect(await write(cluster, restarted, updateLink('b', { url }))).toMatchObject({ link: { url } });
-  expect(cached('b')).toBeUndefined();
-});
+    const restarted = await restart(cluster, leader);
+    expect([replicaOf(restarted).isLeader, cached('b')]).toEqual([true, old]);
+    const url = 'https://a.example/next';
+    expect(await write(cluster, restarted, updateLink('b', { url }))).toMatchObject({ link: { url } });
+    expect(cached('b')).toBeUndefined();
+  },
+);

@@ -31,4 +31,3 @@ export function servingThread(cluster: TestCluster, engine: Engine) {
   };
   return { follow, acquire, cached: (code: string) => urlOf(known.find(shard, code)) };
 }
-

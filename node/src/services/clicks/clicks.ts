@@ -203,11 +203,12 @@ export class ClickService {
     const reading = { deadlineMs: options.deadlineMs, consistency: 'linearizable' } as const;
     const link = await links.get(code, reading);
     const known = new Set((await withFormerUrls(shards, [link], reading)).flatMap(urlsOf).map(ruleIdOf));
+    const urlId = ruleIdOf(link.url);
     // The ID of a rule that the link never had would lead to no UTM values.
-    const attributed = visits.map((one) => {
-      const id = one.ruleId ?? ruleIdOf(link.url);
-      const linkUrlId = (one.ruleId ?? link.rules) !== undefined && storesLinkUrls(shards) ? ruleIdOf(link.url) : 0;
-      return { ...one, destinationId: known.has(id) ? id : undefined, linkUrlId };
+    const attributed = visits.map(({ visitor, atMs, count, ruleId }) => {
+      const id = ruleId ?? urlId;
+      const linkUrlId = (ruleId ?? link.rules) !== undefined && storesLinkUrls(shards) ? urlId : 0;
+      return { visitor, atMs, count, ruleId, destinationId: known.has(id) ? id : undefined, linkUrlId };
     });
     await importVisits(this.#dependencies, { link, keepDays: this.#settings.keepDays }, attributed, options);
   }

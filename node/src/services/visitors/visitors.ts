@@ -68,7 +68,7 @@ export class VisitorClassifier {
 }
 
 /** Caches the results of a header parser that reads at most `maxLength` characters. */
-function memoize<T extends object>(parse: (header: string) => T, maxLength: number): (header: string) => T {
+export function memoize<T extends object>(parse: (header: string) => T, maxLength: number): (header: string) => T {
   const results = new Map<string, T>();
   return (header) => {
     let result = results.get(header.slice(0, maxLength));

@@ -88,7 +88,7 @@ function cellNumbering(dictionary: Dictionary): (quarter: number, ...positions: 
 function writeLists(writer: ByteWriter, [profiles, countries, referrers]: Dictionary): ByteWriter {
   const lists = new ByteWriter();
   for (const terms of [referrers, countries, profiles]) lists.text(terms.join(separator));
-  return writer.uint8(formatVersion).bytes(lists.view());
+  return writer.uint8(formatVersion).bytes(lists.finish());
 }
 
 function writeBlock(writer: ByteWriter, first: number, counts: ReadonlyMap<number, number>): ByteWriter {

@@ -79,6 +79,25 @@ export function encodeSegment(entries: readonly SegmentEntry[]): Uint8Array {
   );
   for (const { series, cells } of entries)
     writer.varint(tagOf(series)).bytes(writeBlock(entry.clear().text(series), cells).view());
+  // This returns the writer's buffer to the pool.
+  entry.finish();
+  return writer.finishOwned();
+}
+
+/** Returns a copy of a segment in which all entries belong to `series`, without encoding their cells again. */
+export function segmentForSeries(segment: Uint8Array, series: string): Uint8Array {
+  const reader = new ByteReader(segment);
+  skipDictionary(reader);
+  const writer = new ByteWriter().raw(segment.subarray(0, reader.offset));
+  const tag = tagOf(series);
+  const id = new ByteWriter().text(series).finish();
+  scanSegment({ value: segment, revision: 0 }, undefined, (_, { bytes }) => {
+    writer
+      .varint(tag)
+      .varint(id.length + bytes.length)
+      .raw(id)
+      .raw(bytes);
+  });
   return writer.finishOwned();
 }
 
@@ -149,7 +168,12 @@ export function decodeFloor(value: Uint8Array | undefined): SegmentFloor {
   return { lateBeforeMs: next(), startsMs: Array.from({ length: clickPartitions }, next) };
 }
 
-/** The rows of a series are in time order, and the row of a day precedes those of its hours. */
+/** Returns what an overflow row has instead of an hour. Each fold of a series starts from another revision of its head. */
+export function overflowNumber(headRevision: Revision): number {
+  return 100 + headRevision;
+}
+
+/** The rows of a series are ordered by day, and the row of a day precedes its further rows. */
 export function clickRowKey(series: string, day: number, hourOfDay?: number): Uint8Array {
   const hour = hourOfDay === undefined ? '' : String(hourOfDay).padStart(2, '0');
   return recordSuffix('clickRow', `${series}\0\0${String(day).padStart(dayDigits, '0')}${hour}`);

@@ -2,13 +2,11 @@
 import { read } from '@shortlink/api/permissions.ts';
 import type { clickOperations } from '@shortlink/api/resources/clicks.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
-import { ruleIdOf } from '../../../services/click-storage/combinations.ts';
 import type { ClickService, ClickStats } from '../../../services/clicks/clicks.ts';
 import { clickCsv } from '../../../services/clicks/export/click-csv.ts';
 import { withStoredNames } from '../../../services/clicks/query/filter-values.ts';
 import type { ClickOptions } from '../../../services/clicks/query/link-selection.ts';
 import type { ShortUrls } from '../../../services/domains/short-urls.ts';
-import { referrerHost } from '../../../services/visitors/referrer.ts';
 import { hasScope, missingPermission } from '../../auth/authorization.ts';
 import { withFilterWarnings } from '../links/filter-warnings.ts';
 import { JsonText, StreamedText } from '../request/handler.ts';
@@ -44,19 +42,8 @@ export function clickHandlers(clicks: ClickService, shortUrls: ShortUrls): Handl
     }),
     importClicks: async ({ body }, { options }) => {
       // Loaded on demand, because the parsers are large and this thread has no other use for them.
-      const { classifyUserAgent } = await import('../../../services/visitors/user-agent.ts');
-      const visits = body.visits.map(({ at, count, userAgent, referrer, country, scan, rule }) => ({
-        ruleId: rule === undefined ? undefined : ruleIdOf(URL.parse(rule)?.href ?? rule),
-        atMs: at.ms,
-        count,
-        visitor: {
-          ...classifyUserAgent(userAgent.trim()),
-          country: country?.toUpperCase().replace('UK', 'GB'),
-          isScan: scan,
-          hasReferrer: referrer.trim() !== '',
-          referrerHost: referrerHost(referrer.trim()),
-        },
-      }));
+      const { importedVisits } = await import('./imported-visits.ts');
+      const visits = body.visits.map(importedVisits);
       await clicks.import(body.code, visits, options);
       return { accepted: visits.length };
     },

@@ -72,10 +72,18 @@ test('a large partition is folded alone', { tags: ['integration'] }, async () =>
   expect(await records('clickSegment')).toEqual([]);
 });
 
-test.each(['failure', 'fold', 'visit', 'late visit'])(
-  'a fold of several partitions counts each visit once, whichever of its calls is followed by a %s',
+test.each(
+  ['failure', 'fold', 'visit', 'late visit'].flatMap(
+    (name) =>
+      [
+        [name, Infinity],
+        [name, 300],
+      ] as const,
+  ),
+)(
+  'a fold of several partitions counts each visit once, whichever of its calls is followed by a %s, in slices of %d bytes',
   { tags: ['integration'] },
-  async (interference) => {
+  async (interference, sliceBytes) => {
     const visits = visitsTo(6);
     const series = visits.map((visit) => linkSeries(visit.link));
     // The last series is left out, and its start in the floor must not move.
@@ -103,7 +111,8 @@ test.each(['failure', 'fold', 'visit', 'late visit'])(
         vi.spyOn(shards, 'write').mockImplementation(async (...args) => after(await write(...args))),
       ];
       // A failed fold has not reached its last call.
-      if ((await foldPartitions(tools, 1, partitions).catch(asServiceError)) instanceof ServiceError) calls++;
+      if ((await foldPartitions({ ...tools, sliceBytes }, 1, partitions).catch(asServiceError)) instanceof ServiceError)
+        calls++;
       for (const spy of spies) spy.mockRestore();
       expect(await reader.totals(series, options)).toEqual(series.map(() => expected));
       await fold();

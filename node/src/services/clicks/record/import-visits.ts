@@ -4,7 +4,7 @@ import { encodeCommand } from '../../../core/statemachine/command-codec.ts';
 import type { AppendClicksOnce } from '../../../core/statemachine/commands/clicks/append-clicks.ts';
 import { addCell } from '../../../core/statemachine/rows/click-cells.ts';
 import type { Cells } from '../../../core/statemachine/rows/click-cells.ts';
-import { encodeSegment } from '../../../core/statemachine/rows/click-records.ts';
+import { encodeSegment, segmentForSeries } from '../../../core/statemachine/rows/click-records.ts';
 import { hourMs, overviewSeries } from '../../click-storage/click-series.ts';
 import type { CountedLink, Visits } from '../../click-storage/click-series.ts';
 import { combinationOf, destinationKey, quarterMs, withDestination } from '../../click-storage/combinations.ts';
@@ -42,9 +42,12 @@ export async function importVisits(
 }
 
 function asSegments(link: CountedLink, visits: readonly Visits[]): AppendClicksOnce[] {
-  const plain = visits.map((one) => ({ ...one, destinationId: undefined }));
+  const plain = segmentOf(
+    linkSeries(link),
+    visits.map(({ visitor, atMs, count, ruleId }) => ({ visitor, atMs, count, ruleId })),
+  );
   return [linkSeries(link), overviewSeries(link.creatorId), overviewSeries(undefined)].map((series) => {
-    const value = segmentOf(series, plain);
+    const value = segmentForSeries(plain, series);
     return { type: 'appendClicksOnce', dedup: noDedup, slotMs: 0, series, value, coldLookups: [] };
   });
 }

@@ -31,7 +31,7 @@ import type { ColdLookups } from '../series/series-rows.ts';
 
 export interface FoldedRow {
   readonly day: number;
-  /** Undefined for the row of the whole day. */
+  /** Undefined for the row of the whole day. An overflow row has an `overflowNumber`. */
   readonly hourOfDay: number | undefined;
   readonly value: Uint8Array;
   readonly expiresAtMs: number | undefined;

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+// Classifies the entries of a click import like live visits.
+import type { ImportedEntry } from '@shortlink/api/resources/clicks.ts';
+import type { Visits } from '../../../services/click-storage/click-series.ts';
+import { ruleIdOf } from '../../../services/click-storage/combinations.ts';
+import { referrerHost } from '../../../services/visitors/referrer.ts';
+import { classifyUserAgent, userAgentMaxLength } from '../../../services/visitors/user-agent.ts';
+import { memoize } from '../../../services/visitors/visitors.ts';
+
+const agentOf = memoize(classifyUserAgent, userAgentMaxLength);
+
+export function importedVisits({ at, count, userAgent, referrer, country, scan, rule }: ImportedEntry): Visits {
+  const { kind, device, system, browser, app } = agentOf(userAgent.trim());
+  return {
+    ruleId: rule === undefined ? undefined : ruleIdOf(URL.parse(rule)?.href ?? rule),
+    atMs: at.ms,
+    count,
+    visitor: {
+      kind,
+      device,
+      system,
+      browser,
+      app,
+      country: country?.toUpperCase().replace('UK', 'GB'),
+      isScan: scan,
+      hasReferrer: referrer.trim() !== '',
+      referrerHost: referrerHost(referrer.trim()),
+    },
+  };
+}
