@@ -149,3 +149,11 @@ it('forgets that a link has expired once the time is corrected', () => {
   expect(cache.find('a', ahead)).toEqual(resolution);
   expect(cache.find('a', view)).toBeUndefined();
 });
+
+it('keeps the revision at which the clicks of a link were reset', () => {
+  const { cache, keep } = cached();
+  const link = { url: 'https://a.example/', expiresAtMs: undefined, createRevision: 1, creatorId: '' };
+  const resolution = { kind: 'found', ...link, resetRevision: 2 ** 50 } as const;
+  keep('a', resolution);
+  expect(cache.find('a', view)).toStrictEqual(resolution);
+});

@@ -7,37 +7,36 @@ import type { LinkResolution } from '../../../core/statemachine/reads/resolution
 
 /** A destination is stored field by field. Options and the other resolutions are rarer, and are stored as JSON. */
 const forms = { found: 0, conditional: 1, other: 2 } as const;
-/** Added to the form if the link has a `resetRevision`, which then takes no space in other links. */
-const resetFlag = 4;
+/** Precedes the form, with the `resetRevision` of a link that has one. */
+const resetPrefix = 3;
 
 export function writeResolution(writer: ByteWriter, resolution: LinkResolution): void {
   if (resolution.kind === 'gone' || resolution.kind === 'notFound') {
     writer.uint8(forms.other).text(JSON.stringify(resolution));
     return;
   }
-  const { kind, url, expiresAtMs = -1, createRevision, resetRevision, creatorId } = resolution;
-  writer
-    .uint8(forms[kind] | (resetRevision === undefined ? 0 : resetFlag))
-    .text(url)
-    .text(creatorId);
+  const { kind, url, expiresAtMs = -1, createRevision, creatorId } = resolution;
+  if (resolution.resetRevision !== undefined) writer.uint8(resetPrefix).varint(resolution.resetRevision);
+  writer.uint8(forms[kind]).text(url).text(creatorId);
   writer.varint(createRevision).varint(expiresAtMs + 1);
-  if (resetRevision !== undefined) writer.varint(resetRevision);
   if (resolution.kind === 'conditional')
     writer.uint8(Number(resolution.isEarly)).text(JSON.stringify(resolution.options));
 }
 
 export function readResolution(reader: ByteReader): LinkResolution {
   const form = reader.uint8();
+  if (form === resetPrefix) {
+    const resetRevision = reader.varint();
+    return Object.assign(readResolution(reader), { resetRevision });
+  }
   if (form === forms.other) return JSON.parse(reader.text()) as LinkResolution;
   const url = reader.text();
   const creatorId = reader.text();
   const createRevision = reader.varint();
   const expiry = reader.varint();
   const expiresAtMs = expiry === 0 ? undefined : expiry - 1;
-  const resetRevision = (form & resetFlag) === 0 ? undefined : reader.varint();
-  if ((form & ~resetFlag) === forms.found)
-    return { kind: 'found', url, expiresAtMs, createRevision, resetRevision, creatorId };
+  if (form === forms.found) return { kind: 'found', url, expiresAtMs, createRevision, creatorId };
   const isEarly = reader.uint8() === 1;
   const options = JSON.parse(reader.text()) as LinkOptions;
-  return { kind: 'conditional', url, expiresAtMs, createRevision, resetRevision, creatorId, options, isEarly };
+  return { kind: 'conditional', url, expiresAtMs, createRevision, creatorId, options, isEarly };
 }
