@@ -87,7 +87,7 @@ COPY --from=node-bundles /out ./
 COPY tools/image/shortlink /usr/local/bin/
 COPY tools/image/warm-node.sh /tmp/
 ENV NODE_COMPILE_CACHE=/opt/shortlink/.compile-cache
-RUN install -d -o 1000 -g 1000 .compile-cache /data
+RUN install -d -o 1000 -g 1000 .compile-cache /data /backups
 USER 1000:1000
 # Starting a node verifies the image and fills the compile cache. V8's cache is architecture-specific, so
 # cross-built images skip this step.
@@ -118,8 +118,10 @@ ENV NODE_COMPILE_CACHE=/opt/shortlink/.compile-cache SHORTLINK_API=http://127.0.
 COPY LICENSE ./
 COPY --from=rocksdb /out ./
 COPY --from=node-bundles /out ./
-COPY tools/image/shortlink /usr/local/bin/
+COPY tools/image/shortlink tools/image/shortlink-single /usr/local/bin/
 COPY --from=node-cache --chown=1000:1000 /data /data
+# A new volume takes the owner of its mount point.
+COPY --from=node-cache --chown=1000:1000 /backups /var/backups
 COPY --from=node-cache --chown=1000:1000 /opt/shortlink/.compile-cache .compile-cache
 COPY --from=revision /opt/shortlink/REVISION ./
 USER 1000:1000

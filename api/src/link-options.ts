@@ -20,7 +20,9 @@ const rule = z
   .strictObject({
     devices: values.optional().describe(`Any of: ${ruleDevices.join(', ')}.`),
     languages: values.optional().describe("Language tags, compared with the visitor's preferred language."),
-    countries: values.optional().describe('ISO 3166-1 alpha-2 codes. Requires redirect.countryFile.'),
+    countries: values
+      .optional()
+      .describe('ISO 3166-1 alpha-2 codes. Requires redirect.countryFile or redirect.countryHeader.'),
     percent: z
       .int()
       .meta({ minimum: 1, maximum: 100 })

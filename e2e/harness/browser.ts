@@ -8,7 +8,7 @@ import type { Browser, LaunchOptions } from 'playwright-core';
 import type { TestContext } from 'vitest';
 import { findOnPath, unpackPackage } from './debian-package.ts';
 
-const onlyThisMachine = '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1';
+const onlyThisMachine = 'MAP * ~NOTFOUND, EXCLUDE 127.0.0.1';
 
 async function findChromium(): Promise<LaunchOptions | { readonly why: string }> {
   const executablePath = process.env['CHROMIUM'] ?? findOnPath('chromium');
@@ -26,8 +26,15 @@ async function findChromium(): Promise<LaunchOptions | { readonly why: string }>
 // This runs when the module is imported, so that the download does not count toward a test's timeout.
 const found = await findChromium();
 
-/** Starts the browser, or skips the test if Chromium is unavailable. */
-export async function startBrowser(skip: TestContext['skip']): Promise<Browser> {
+/**
+ * Starts the browser, or skips the test if Chromium is unavailable.
+ * @param proxyPort a loopback port that receives the connections to port 443 of every host
+ */
+export async function startBrowser(skip: TestContext['skip'], proxyPort?: number): Promise<Browser> {
   if ('why' in found) return skip(found.why);
-  return chromium.launch({ ...found, args: [onlyThisMachine] });
+  const proxied = proxyPort === undefined ? '' : `MAP *:443 127.0.0.1:${proxyPort}, `;
+  return chromium.launch({
+    ...found,
+    args: ['--no-proxy-server', `--host-resolver-rules=${proxied}${onlyThisMachine}`],
+  });
 }

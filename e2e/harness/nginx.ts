@@ -6,13 +6,16 @@ import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { findOnPath, unpackPackage } from './debian-package.ts';
-import { freePort } from './ports.ts';
+import { freePorts } from './ports.ts';
 import { root } from './program.ts';
 import { eventually } from './wait.ts';
 
 export interface Nginx extends AsyncDisposable {
   /** The proxy's URL, including the path prefix. */
   readonly url: string;
+  /** The loopback ports that stand for 443 and 80. */
+  readonly port: number;
+  readonly httpPort: number;
   readonly accessLog: () => string;
   readonly errorLog: () => string;
 }
@@ -25,6 +28,8 @@ interface NginxOptions {
   readonly prefix: string;
   /** Uncomments the lines that serve the APIs of YOURLS and Shlink on the host of the links. */
   readonly hasCompatibility?: boolean;
+  /** An edited copy of the documented file. */
+  readonly edited?: string;
 }
 
 const documentedBasePort = 7400;
@@ -38,19 +43,20 @@ export async function findNginx(): Promise<{ readonly path: string } | { readonl
 
 export async function startNginx(
   program: string,
-  { folder: directory, basePort, prefix, hasCompatibility = false }: NginxOptions,
+  { folder: directory, basePort, prefix, hasCompatibility = false, edited }: NginxOptions,
 ): Promise<Nginx> {
   const work = mkdtempSync(join(directory, 'nginx-'));
-  const port = await freePort();
-  const site = readFileSync(join(root, 'docs/operations/nginx.conf'), 'utf8')
+  const [port = 0, httpPort = 0] = await freePorts(2);
+  const site = (edited ?? readFileSync(join(root, 'docs/operations/nginx.conf'), 'utf8'))
     .replaceAll(/(?<=server 127\.0\.0\.1:)\d+/g, (documented) =>
       String(Number(documented) - documentedBasePort + basePort),
     )
     .replaceAll('listen 443', `listen 127.0.0.1:${port}`)
+    .replaceAll('listen 80', `listen 127.0.0.1:${httpPort}`)
     .replaceAll('/etc/ssl', directory)
     .replaceAll('/var/log/nginx', work)
     .replaceAll('# "~', hasCompatibility ? '"~' : '$&')
-    .replace('location / {', `location ${prefix}/ {`)
+    .replace(/(?<=prefix "";\s+)location \//, `location ${prefix}/`)
     .replace('prefix "";', `prefix "${prefix}";`);
   const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${name};`);
   // If nginx starts as root, its workers must also run as root. By default, they switch to a user that cannot read the
@@ -72,6 +78,8 @@ export async function startNginx(
   });
   return {
     url: `https://127.0.0.1:${port}${prefix}`,
+    port,
+    httpPort,
     accessLog: () => readFileSync(join(work, 'shortlink.log'), 'utf8'),
     errorLog: () => errors,
     [Symbol.asyncDispose]: async () => {

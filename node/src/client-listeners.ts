@@ -7,7 +7,7 @@ import { flowControlWindowBytes, widenServerWindows } from './adapters/peers/ser
 import { dataDirPaths, removeSearchIndex } from './adapters/system/data-dir.ts';
 import { systemClock } from './adapters/system/system-clock.ts';
 import { systemTimers } from './adapters/system/system-timers.ts';
-import { countryFileCheck } from './adapters/visitors/country-file-check.ts';
+import { countrySourceCheck } from './adapters/visitors/country-file-check.ts';
 import { newApiServers } from './api-servers.ts';
 import type { ListeningApi } from './api-servers.ts';
 import { visitorConnections } from './config/component-limits.ts';
@@ -319,7 +319,7 @@ function grpcLimits(config: Config) {
 
 function newConsoleSite({ links, redirect }: Config, { domains }: Services): ConsoleSite {
   const urls = domains.shortUrls(shortUrlBase(links.publicUrl, redirect.address), shortUrlBase('', redirect.address));
-  const hasCountryDatabase = countryFileCheck(redirect.countryFile);
+  const hasCountryDatabase = countrySourceCheck(redirect);
   return new ConsoleSite(loadConsoleBundle, () => ({
     shortUrlBase: urls.base,
     historyDays: links.historyDays,

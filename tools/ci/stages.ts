@@ -34,7 +34,12 @@ const files = {
   largeExport: 'e2e/scenarios/static-export-size.e2e.ts',
 } as const;
 
-const composeTests = ['compose.platform.ts', 'compose-recovery.platform.ts', 'compose-tunnel.platform.ts'];
+const composeTests = [
+  'compose.platform.ts',
+  'compose-recovery.platform.ts',
+  'compose-tunnel.platform.ts',
+  'existing-proxy.platform.ts',
+];
 
 /** The Kubernetes scenarios of the integration tier. */
 const integrationScenarios = ['install', 'scale', 'upload'].map(

@@ -124,6 +124,8 @@ describe('CRD string patterns', () => {
     'spec.links.blockedDestinations',
     'spec.webhooks.allowedNetworks',
     'spec.redirect.trustedProxies',
+    'spec.redirect.countryHeader',
+    'spec.redirect.corsOrigin',
   ] as const)('every value of %s that the API server accepts is also valid for a node', (path) => {
     const schema = schemaAt(path);
     const { pattern = '', maxLength } = schema.items ?? schema;

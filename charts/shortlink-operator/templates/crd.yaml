@@ -911,6 +911,10 @@ spec:
                       description: Number of days for which an expired link without expiredUrl keeps its fields, tags and clicks. 0 keeps it indefinitely. If unset, new clusters use 0, and clusters created before release 0.5 use the period of historyDays. Requires release 0.5 or later.
                       minimum: 0
                       maximum: 36500
+                    rejectOwnPath:
+                      type: boolean
+                      description: Whether destinations under a `publicUrl` with a path are rejected to prevent redirect loops, instead of causing a warning. Requires release 0.8 or later.
+                      default: false
                     fetchTitles:
                       type: boolean
                       description: Whether nodes request each destination that is entered in the console, to suggest its title. Requires release 0.5 or later.
@@ -1265,9 +1269,9 @@ spec:
                   properties:
                     trustedProxies:
                       type: array
-                      description: Proxies, such as the pods of an ingress controller, whose X-Forwarded-For header identifies the visitor. Requires release 0.3 on the nodes.
+                      description: Proxies, such as the pods of an ingress controller, whose X-Forwarded-For header identifies the visitor. Requires release 0.3 on the nodes, or 0.8 for more than 64 entries.
                       default: []
-                      maxItems: 64
+                      maxItems: 1000
                       x-kubernetes-list-type: set
                       items:
                         type: string
@@ -1324,9 +1328,23 @@ spec:
                       default: 0
                       minimum: 0
                       maximum: 1000000
+                    noindex:
+                      type: boolean
+                      description: 'Whether redirects have the header `X-Robots-Tag: noindex`. Requires release 0.8 or later.'
+                      default: true
+                    corsOrigin:
+                      type: string
+                      description: Origin whose pages may fetch short links, such as `https://app.example.com`, or `*` for all. Requires release 0.8 or later.
+                      maxLength: 300
+                      pattern: ^(\*|https?://[A-Za-z0-9][A-Za-z0-9.-]*(:[0-9]{1,5})?/?)$
+                    countryHeader:
+                      type: string
+                      description: Request header in which a CDN reports the visitor's country, such as `CF-IPCountry`. It is accepted only from `trustedProxies`, and takes precedence over `countryDatabase`. Requires release 0.8 or later.
+                      maxLength: 64
+                      pattern: ^[A-Za-z0-9_-]+$
                     countryDatabase:
                       type: object
-                      description: An MMDB file that maps IP addresses to countries. Nodes reload it when it changes. If unset, countries are unknown. Requires release 0.3 on the nodes.
+                      description: An MMDB file that maps IP addresses to countries. Nodes reload it when it changes. Without it or `countryHeader`, countries are unknown. Requires release 0.3 on the nodes.
                       required: [volume, file]
                       properties:
                         volume:

@@ -53,7 +53,8 @@ export function addressWarning(code: string): string | undefined {
 export function codeOfShortUrl(text: string, domains: readonly Api.Domain[]): string {
   const bare = withoutScheme(text);
   const [host = '', ...segments] = bare.split('/');
-  const domain = findDomain(domains, host);
+  const isUnderPublicPath = shownHost().includes('/') && bare.startsWith(`${shownHost()}/`);
+  const domain = isUnderPublicPath ? undefined : findDomain(domains, host);
   const code = domain && segments.length > 0 ? joinCode(segments.join('/'), domain.name) : undefined;
   return percentDecoded(code ?? bare.replace(withoutScheme(shortUrl('')), ''));
 }

@@ -106,7 +106,8 @@ function stepsOf(hasLinks: boolean, hasBackup: boolean | undefined, hasPeople: b
     },
     {
       title: 'Count clicks by country',
-      advice: 'Set redirect.countryFile to an unpacked database in MMDB format.',
+      advice:
+        'Set redirect.countryFile to an unpacked database in MMDB format, or redirect.countryHeader behind a CDN.',
       isDone: nodeSettings.hasCountryDatabase,
       guideStep: 5,
     },

@@ -218,6 +218,7 @@ spec:
       - go.example.com
       - links.example.com:8443
     publicUrl: https://go.example.com
+    rejectOwnPath: true
     reuseDeadCodes: true
     schemes:
       - https
@@ -307,11 +308,13 @@ spec:
     accentColor: "#1d5fd1"
     cacheSize: 128Mi
     contactUrl: mailto:help@example.com
+    corsOrigin: https://app.example.com
     countryDatabase:
       file: GeoLite2-Country.mmdb
       volume:
         persistentVolumeClaim:
           claimName: geoip
+    countryHeader: CF-IPCountry
     goLinkDomains:
       - default
       - go.example.com
@@ -321,6 +324,7 @@ spec:
     maxAgeSeconds: 0
     maxConnections: 20000
     missesPerMinute: 60
+    noindex: false
     organization: Example Inc.
     serveWithoutQuorum: true
     status: 307

@@ -34,7 +34,7 @@ export async function visitThrough(
   return { status: response.resume().statusCode, location: response.headers.location };
 }
 
-/** Checks that the proxy serves the API, the live port and the console, and that it serves redirects on `linksHost`. */
+/** Checks that the proxy serves the API, the live port and the console, and that it serves redirects on `linksHost`, which may have a path. */
 export async function checkProxy(proxy: Proxy, linksHost: string): Promise<void> {
   const client = clientThrough(proxy);
   const api = `https://localhost:${proxy.port}`;

@@ -55,6 +55,7 @@ test.for([
   'create menu; publicUrl a.example; add go.example; create menu@go.example',
   'create menu; add a.example; create menu@a.example; remove a.example; add b.example a.example; create menu@b.example',
   'create 007; furtherCode 007 7; export; spreadsheet; rename default a.example; import update --keep-edits',
+  'create menu; add a.example; create menu@a.example; publicUrl a.example/go; export; import update; remove a.example',
   'create 007; create 7; export; spreadsheet; import update',
   'add a.example; create menu@a.example; export; create menu; remove a.example; release a.example; import update',
 ])('printed links survive: %s', { tags: ['integration'] }, async (steps) => {

@@ -20,7 +20,14 @@ export const linkOptions = {
     default: '',
     unit: 'URL',
     check: checkPublicUrl,
-    help: 'Base URL of short links as visitors see it, such as https://go.example.com. The console uses it for short URLs and QR codes. If empty, the console uses redirect.address.',
+    help: 'Base URL of short links as visitors see it, such as https://go.example.com. The console uses it for short URLs and QR codes. If empty, the console uses redirect.address. If it has a path, the proxy must remove that path from requests.',
+  },
+  'links.rejectOwnPath': {
+    since: '0.8',
+    field: 'spec.links.rejectOwnPath',
+    kind: 'bool',
+    default: false,
+    help: 'If links.publicUrl has a path, reject destinations under it to prevent redirect loops. Otherwise, they cause a warning.',
   },
   'links.ownHosts': {
     since: '0.1',

@@ -52,6 +52,25 @@ export const redirectOptions = {
     unit: 's',
     help: 'How long clients may cache a redirect (Cache-Control max-age), capped at the link’s expiry. 0 sends no-store.',
   },
+  'redirect.noindex': {
+    since: '0.8',
+    field: 'spec.redirect.noindex',
+    kind: 'bool',
+    default: true,
+    help: 'Send X-Robots-Tag: noindex with redirects. Error pages, forms and previews always have this header.',
+  },
+  'redirect.corsOrigin': {
+    since: '0.8',
+    field: 'spec.redirect.corsOrigin',
+    kind: 'string',
+    default: '',
+    unit: 'origin',
+    check: (text) =>
+      /^(?:\*|https?:\/\/[a-z\d][a-z\d.-]*(?::\d{1,5})?\/?)?$/i.test(text)
+        ? undefined
+        : 'not * or one ASCII origin without a path, such as https://app.example.com',
+    help: 'Origin whose pages may fetch short links, such as https://app.example.com, or `*` for all. If empty, no CORS header is sent.',
+  },
   'redirect.threads': {
     since: '0.1',
     field: 'spec.redirect.threads',
@@ -191,7 +210,16 @@ export const redirectOptions = {
     kind: 'string',
     default: '',
     path: true,
-    help: 'MMDB file that maps IP addresses to countries, such as GeoLite2 Country or DB-IP Lite. It is reloaded when it changes. If empty, countries are unknown.',
+    help: 'MMDB file that maps IP addresses to countries, such as GeoLite2 Country or DB-IP Lite. It is reloaded when it changes. Without it or redirect.countryHeader, countries are unknown.',
+  },
+  'redirect.countryHeader': {
+    since: '0.8',
+    field: 'spec.redirect.countryHeader',
+    kind: 'string',
+    default: '',
+    unit: 'header name',
+    check: (text) => (/^[\w-]{0,64}$/.test(text) ? undefined : 'not the name of a header, such as CF-IPCountry'),
+    help: 'Request header in which a CDN reports the visitor’s country, such as CF-IPCountry. It is accepted only from redirect.trustedProxies, and takes precedence over redirect.countryFile.',
   },
   'redirect.missesPerMinute': {
     since: '0.3',
@@ -207,7 +235,7 @@ export const redirectOptions = {
     field: 'spec.redirect.trustedProxies',
     kind: 'list',
     default: [],
-    maxItems: 64,
+    maxItems: 1000,
     unit: 'IP address or CIDR range',
     check: checkAddressRange,
     help: 'Proxies whose X-Forwarded-For header identifies the visitor. For all other peers, the address of the connection is used.',

@@ -631,6 +631,10 @@ export const shortLinkClusterSchema: Schema = {
               "minimum": 0,
               "maximum": 36500
             },
+            "rejectOwnPath": {
+              "type": "boolean",
+              "default": false
+            },
             "fetchTitles": {
               "type": "boolean",
               "default": false
@@ -982,7 +986,7 @@ export const shortLinkClusterSchema: Schema = {
             "trustedProxies": {
               "type": "array",
               "default": [],
-              "maxItems": 64,
+              "maxItems": 1000,
               "items": {
                 "type": "string",
                 "pattern": "^((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(\\.(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}(/(3[0-2]|[12]?[0-9]))?|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){7}|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,2})?::([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,3})?|[0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){3,5}::([0-9a-fA-F]{1,4})?)(/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$",
@@ -1039,6 +1043,20 @@ export const shortLinkClusterSchema: Schema = {
               "default": 0,
               "minimum": 0,
               "maximum": 1000000
+            },
+            "noindex": {
+              "type": "boolean",
+              "default": true
+            },
+            "corsOrigin": {
+              "type": "string",
+              "pattern": "^(\\*|https?://[A-Za-z0-9][A-Za-z0-9.-]*(:[0-9]{1,5})?/?)$",
+              "maxLength": 300
+            },
+            "countryHeader": {
+              "type": "string",
+              "pattern": "^[A-Za-z0-9_-]+$",
+              "maxLength": 64
             },
             "countryDatabase": {
               "type": "object",

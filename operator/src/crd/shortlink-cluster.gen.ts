@@ -527,6 +527,11 @@ export interface LinksSpec {
    */
   readonly keepExpiredDays?: number;
   /**
+   * Whether destinations under a `publicUrl` with a path are rejected to prevent redirect loops, instead of causing a
+   * warning. Requires release 0.8 or later.
+   */
+  readonly rejectOwnPath: boolean;
+  /**
    * Whether nodes request each destination that is entered in the console, to suggest its title. Requires release 0.5
    * or later.
    */
@@ -680,7 +685,7 @@ export interface CachesItemSpec {
 export interface RedirectSpec {
   /**
    * Proxies, such as the pods of an ingress controller, whose X-Forwarded-For header identifies the visitor. Requires
-   * release 0.3 on the nodes.
+   * release 0.3 on the nodes, or 0.8 for more than 64 entries.
    */
   readonly trustedProxies: readonly string[];
   /**
@@ -723,9 +728,21 @@ export interface RedirectSpec {
    * Requires release 0.3 on the nodes.
    */
   readonly missesPerMinute: number;
+  /** Whether redirects have the header `X-Robots-Tag: noindex`. Requires release 0.8 or later. */
+  readonly noindex: boolean;
   /**
-   * An MMDB file that maps IP addresses to countries. Nodes reload it when it changes. If unset, countries are unknown.
-   * Requires release 0.3 on the nodes.
+   * Origin whose pages may fetch short links, such as `https://app.example.com`, or `*` for all. Requires release 0.8
+   * or later.
+   */
+  readonly corsOrigin?: string;
+  /**
+   * Request header in which a CDN reports the visitor's country, such as `CF-IPCountry`. It is accepted only from
+   * `trustedProxies`, and takes precedence over `countryDatabase`. Requires release 0.8 or later.
+   */
+  readonly countryHeader?: string;
+  /**
+   * An MMDB file that maps IP addresses to countries. Nodes reload it when it changes. Without it or `countryHeader`,
+   * countries are unknown. Requires release 0.3 on the nodes.
    */
   readonly countryDatabase?: RedirectCountryDatabaseSpec;
   /** HTTP status of a redirect. Clients may cache 301 and 308 indefinitely, and then miss updates and deletions. */
@@ -758,8 +775,8 @@ export interface RedirectSpec {
 }
 
 /**
- * An MMDB file that maps IP addresses to countries. Nodes reload it when it changes. If unset, countries are unknown.
- * Requires release 0.3 on the nodes.
+ * An MMDB file that maps IP addresses to countries. Nodes reload it when it changes. Without it or `countryHeader`,
+ * countries are unknown. Requires release 0.3 on the nodes.
  */
 export interface RedirectCountryDatabaseSpec {
   /**

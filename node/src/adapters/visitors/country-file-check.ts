@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 import { readFileSync, statSync } from 'node:fs';
 import { CountryDatabase } from './country-database.ts';
+import type { GeolocatorOptions } from './file-geolocator.ts';
+
+/** Returns a function that reports whether a header or a database provides the countries of visitors. */
+export function countrySourceCheck({
+  countryFile,
+  countryHeader = '',
+  trustedProxies,
+}: GeolocatorOptions): () => boolean {
+  return countryHeader !== '' && trustedProxies.length > 0 ? () => true : countryFileCheck(countryFile);
+}
 
 /**
  * Returns a function that reports whether the country database is usable, without keeping it in memory. An invalid file

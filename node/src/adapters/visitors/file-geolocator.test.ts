@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -79,4 +79,24 @@ test('loads the country file when it appears, and keeps the last valid version i
   expect(countryAfter('half a download')).toBe('DE');
   expect(countryAfter(countryFile({ '192.0.0.0/16': 'FR' }))).toBe('FR');
   expect(errors).toEqual([expect.stringContaining('does not exist'), expect.stringContaining('not an MMDB file')]);
+});
+
+test.each([
+  ['10.0.0.1', 'CF-IPCountry: FR', 'FR'],
+  ['::ffff:10.3.231.1', 'cf-ipcountry:fr ', 'FR'],
+  ['10.0.0.1', 'CF-IPCountry: US\r\nCF-IPCountry: JP, FR', 'FR'],
+  ['10.0.0.1', 'CF-IPCountry: XX', 'DE'],
+  ['10.0.0.1', 'CF-IPCountry: T1', 'DE'],
+  ['10.0.0.1', 'CF-IPCountry: France', 'DE'],
+  ['10.0.0.1', 'X-CF-IPCountry: FR', 'DE'],
+  ['10.3.232.1', 'CF-IPCountry: FR', undefined],
+])('with 1,000 trusted ranges, a German address from the peer %s with %j is in %s', (peer, field, country) => {
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'shortlink-countries-'));
+  const path = join(directory.path, 'countries.mmdb');
+  writeFileSync(path, countryFile({ '192.0.2.0/24': 'DE' }));
+  const trustedProxies = Array.from({ length: 1000 }, (_, i) => `10.${i >> 8}.${i & 255}.0/24`);
+  const options = { countryFile: path, countryHeader: 'CF-IPCountry', trustedProxies };
+  const geolocator = new FileGeolocator(options, (error) => expect.fail(String(error)));
+  onTestFinished(() => geolocator.stop());
+  expect(geolocator.countryOf(peer, '192.0.2.1', `GET /a HTTP/1.1\r\n${field}\r\n\r\n`)).toBe(country);
 });

@@ -2,25 +2,33 @@
 import type { Geolocator } from '../../ports/geolocator.ts';
 import { WatchedFiles } from '../system/watched-files.ts';
 import { CountryDatabase } from './country-database.ts';
+import { countryHeaderReader } from './country-header.ts';
 import { TrustedProxies } from './trusted-proxies.ts';
 
 export interface GeolocatorOptions {
   /** The path of an MMDB file, or an empty string if there is no country database. */
   readonly countryFile: string;
+  readonly countryHeader?: string;
   readonly trustedProxies: readonly string[];
 }
 
 /**
  * Looks up countries in an MMDB file, which is reloaded when it changes. A missing or damaged file is reported but is
  * never fatal, because redirects must not depend on geolocation. The last valid version of the file stays in use.
+ * A country that a trusted proxy reports in `countryHeader` takes precedence.
  */
 export class FileGeolocator implements Geolocator {
   readonly #proxies: TrustedProxies;
+  readonly #readHeader: ((head: string) => string | undefined) | undefined;
   readonly #watched: WatchedFiles<void> | undefined;
   #database: CountryDatabase | undefined;
 
-  constructor({ countryFile, trustedProxies }: GeolocatorOptions, onError: (error: unknown) => void) {
+  constructor(
+    { countryFile, countryHeader = '', trustedProxies }: GeolocatorOptions,
+    onError: (error: unknown) => void,
+  ) {
     this.#proxies = new TrustedProxies(trustedProxies);
+    if (countryHeader !== '') this.#readHeader = countryHeaderReader(countryHeader);
     if (countryFile === '') return;
     const load = ([bytes]: readonly (Buffer | undefined)[]): void => {
       try {
@@ -37,7 +45,9 @@ export class FileGeolocator implements Geolocator {
     }
   }
 
-  countryOf(peerAddress: string, forwardedFor: string): string | undefined {
+  countryOf(peerAddress: string, forwardedFor: string, head = ''): string | undefined {
+    const reported = this.#readHeader?.(head);
+    if (reported !== undefined && this.#proxies.has(peerAddress)) return reported;
     if (this.#database === undefined) return undefined;
     const address = this.#proxies.clientAddress(peerAddress, forwardedFor);
     return address && this.#database.countryOf(address);

@@ -14,6 +14,11 @@ export class TrustedProxies {
     this.#isTrusted = ranges.length === 0 ? undefined : addressRanges(ranges);
   }
 
+  has(peerAddress: string): boolean {
+    const address = plainAddress(peerAddress);
+    return address !== undefined && this.#isTrusted?.(address) === true;
+  }
+
   /**
    * Returns the client's address: the last address in the chain that is not a trusted proxy. Each proxy appends the
    * address of its peer to X-Forwarded-For, but the client can forge any earlier entries. Returns undefined if the

@@ -63,6 +63,11 @@ export function isConsolePath(path: string): boolean {
   return path === '/console' || path.startsWith('/console/');
 }
 
+/** Whether a browser has opened the bare host. Other clients get the API's 404 there. */
+export function isRootVisit(path: string, { method, headers }: Pick<IncomingMessage, 'method' | 'headers'>): boolean {
+  return path === '/' && method === 'GET' && headers.accept?.includes('text/html') === true;
+}
+
 /** For a wildcard address, returns only `:PORT`; the page adds the host that the browser used. */
 export function shortUrlBase(publicUrl: string, redirectAddress: string): string {
   if (publicUrl !== '') return publicUrl;

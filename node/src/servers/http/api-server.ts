@@ -14,7 +14,7 @@ import { callWithin } from '../../ports/deadline.ts';
 import type { Acks } from '../../services/acks/acks.ts';
 import type { OnDropped } from '../../telemetry/overload-metrics.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
-import { isConsolePath } from '../console/console-site.ts';
+import { isConsolePath, isRootVisit } from '../console/console-site.ts';
 import type { ConsoleResponse, ConsoleSite } from '../console/console-site.ts';
 import { repairedLocation } from '../console/escaped-fragment.ts';
 import { UnsentResponses } from '../memory/unsent-responses.ts';
@@ -151,7 +151,7 @@ export class ApiServer {
     if (isPage && message.method === 'OPTIONS')
       return { status: 204, headers: preflightHeaders(methods, message.headers) };
     const { path, query } = requestTarget(message.url ?? '/');
-    const location = repairedLocation(path, query);
+    const location = isRootVisit(path, message) ? 'console/' : repairedLocation(path, query);
     if (location !== undefined) return { status: 302, headers: { location } };
     if (isConsolePath(path)) return this.#serveConsole(served, path);
     if (isScimPath(path)) return serveScim(this.#options, served);

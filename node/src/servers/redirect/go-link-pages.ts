@@ -82,7 +82,12 @@ export class GoLinks {
       (domain?.primaryHost ?? domain?.name ?? defaultDomain) === defaultDomain ? this.#options.linksUrl : '';
     const scheme = /\r\nx-forwarded-proto:\s*https/i.test(head) ? 'https' : 'http';
     const host = /\r\nhost:[ \t]*([\w.:[\]-]+)/i.exec(head)?.[1] ?? '';
-    const base = configured.replace(/\/+$/, '') || `${scheme}://${host}`;
+    // A proxy that serves the links under a path sends the name of the default domain instead of a host.
+    const origin =
+      host === defaultDomain && domain?.primaryHost !== undefined
+        ? `https://${domain.primaryHost}`
+        : `${scheme}://${host}`;
+    const base = configured.replace(/\/+$/, '') || origin;
     // OpenSearch limits the name to 16 characters.
     return { base: escapeMarkup(base), name: escapeMarkup((URL.parse(base)?.hostname ?? 'go').slice(0, 16)) };
   }

@@ -21,6 +21,7 @@ import type { ConnectionContext, ConnectionLimits } from './connection.ts';
 import type { DomainTable } from './domain-table.ts';
 import type { OnVisit, RedirectResult } from './responder.ts';
 import { Responses } from './responses.ts';
+import type { HeaderSettings } from './responses.ts';
 import { VisitorPages } from './visitor-pages.ts';
 import type { PageSettings } from './visitor-pages.ts';
 
@@ -36,6 +37,7 @@ export interface RedirectServerOptions extends Pick<
   readonly status: RedirectStatus;
   readonly statusWithQuery?: boolean;
   readonly maxAgeSeconds: number;
+  readonly headers?: HeaderSettings | undefined;
   readonly maxConnections: number;
   /** Whether other threads listen on the same address. */
   readonly sharesAddress?: boolean | undefined;

@@ -51,3 +51,23 @@ test('every valid destination URL produces a redirect', () => {
     { numRuns: 5000 },
   );
 });
+
+test.each([
+  [{}, true, undefined],
+  [{ noindex: false, corsOrigin: '*' }, false, '*'],
+  [{ corsOrigin: 'https://App.example.com:443/' }, true, 'https://app.example.com'],
+])('with %j, noindex on redirects is %s, and every response allows the origin %s', (headers, noindex, origin) => {
+  const configured = new Responses({ status: 301, maxAgeSeconds: 30, clock, headers });
+  const url = 'https://example.com/';
+  const request = { isHead: false, close: false };
+  const redirects = [
+    configured.redirect(url, undefined, false),
+    configured.redirect(url, 5000, false),
+    configured.temporaryRedirect(url, request),
+  ];
+  const pages = [configured.page(404, request), configured.form('askPassword', request)];
+  for (const response of redirects) expect(response?.includes('X-Robots-Tag: noindex')).toBe(noindex);
+  for (const response of pages) expect(response).toContain('X-Robots-Tag: noindex');
+  for (const response of [...redirects, ...pages])
+    expect(/^Access-Control-Allow-Origin: (.*)$/m.exec(String(response))?.[1]).toBe(origin);
+});

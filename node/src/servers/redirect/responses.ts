@@ -43,7 +43,14 @@ const pages: Readonly<
   505: { reason: 'HTTP Version Not Supported', text: 'Only HTTP/1.0 and HTTP/1.1 are supported.' },
 };
 
+/** The options `redirect.noindex` and `redirect.corsOrigin`. */
+export interface HeaderSettings {
+  readonly noindex?: boolean;
+  readonly corsOrigin?: string;
+}
+
 export interface ResponseOptions {
+  readonly headers?: HeaderSettings | undefined;
   readonly status: RedirectStatus;
   /** How long clients may cache a redirect. 0 disables caching (no-store). */
   readonly maxAgeSeconds: number;
@@ -74,6 +81,8 @@ const printableAscii = /^[!-~]+$/;
 export class Responses {
   readonly #options: ResponseOptions;
   readonly #redirectStart: string;
+  readonly #corsField: string;
+  readonly #redirectFields: string;
   #second = -1;
   #dateField = '';
   /** The text after the URL, for redirects that may be cached for `maxAgeSeconds`. */
@@ -82,6 +91,10 @@ export class Responses {
   constructor(options: ResponseOptions) {
     this.#options = options;
     this.#redirectStart = redirectStart(options.status);
+    const { noindex = true, corsOrigin = '' } = options.headers ?? {};
+    // Browsers compare the value with their serialized origin, which has no capitals, default port or trailing slash.
+    this.#corsField = corsOrigin && `Access-Control-Allow-Origin: ${URL.parse(corsOrigin)?.origin ?? corsOrigin}\r\n`;
+    this.#redirectFields = `${noindex ? 'X-Robots-Tag: noindex\r\n' : ''}${this.#corsField}Content-Length: 0\r\n`;
   }
 
   /**
@@ -93,7 +106,7 @@ export class Responses {
     const nowMs = this.#tick();
     const { maxAgeSeconds } = this.#options;
     const secondsLeft = expiresAtMs === undefined ? maxAgeSeconds : Math.floor((expiresAtMs - nowMs) / 1000);
-    const end = secondsLeft >= maxAgeSeconds ? this.#redirectEnd : redirectEnd(secondsLeft, this.#dateField);
+    const end = secondsLeft >= maxAgeSeconds ? this.#redirectEnd : this.#endWithMaxAge(secondsLeft);
     const start = status === undefined ? this.#redirectStart : redirectStart(status);
     return `${start}${location}${end}${close ? closeField : ''}\r\n`;
   }
@@ -112,7 +125,7 @@ export class Responses {
     if (location === undefined) return undefined;
     this.#tick();
     const age = ageMs === undefined ? '' : `Age: ${Math.ceil(ageMs / 1000)}\r\n`;
-    const fields = `${redirectEnd(0, this.#dateField)}${age}${close ? closeField : ''}`;
+    const fields = `${this.#endWithMaxAge(0)}${age}${close ? closeField : ''}`;
     return `HTTP/1.1 ${form === undefined ? '302 Found' : '303 See Other'}\r\nLocation: ${location}${fields}\r\n`;
   }
 
@@ -154,7 +167,12 @@ export class Responses {
   #uncached(start: string, fields: string, body: string, { isHead, close, retryAfterMs }: PageResponse): string {
     this.#tick();
     const end = `${this.#dateField}${retryField(retryAfterMs)}${close ? closeField : ''}\r\n${isHead ? '' : body}`;
-    return `HTTP/1.1 ${start}Content-Length: ${body.length}\r\nCache-Control: no-store\r\n${fields}${end}`;
+    return `HTTP/1.1 ${start}Content-Length: ${body.length}\r\nCache-Control: no-store\r\n${fields}${this.#corsField}${end}`;
+  }
+
+  #endWithMaxAge(seconds: number): string {
+    const cache = seconds > 0 ? `private, max-age=${seconds}` : 'private, no-store';
+    return `\r\nCache-Control: ${cache}\r\n${this.#redirectFields}${this.#dateField}`;
   }
 
   #tick(): number {
@@ -163,7 +181,7 @@ export class Responses {
     if (second !== this.#second) {
       this.#second = second;
       this.#dateField = `Date: ${new Date(second * 1000).toUTCString()}\r\n`;
-      this.#redirectEnd = redirectEnd(this.#options.maxAgeSeconds, this.#dateField);
+      this.#redirectEnd = this.#endWithMaxAge(this.#options.maxAgeSeconds);
     }
     return nowMs;
   }
@@ -177,11 +195,6 @@ function locationOf(url: string): string | undefined {
 
 function redirectStart(status: RedirectStatus): string {
   return `HTTP/1.1 ${status} ${redirectReasons[status]}\r\nLocation: `;
-}
-
-function redirectEnd(maxAgeSeconds: number, dateField: string): string {
-  const cache = maxAgeSeconds > 0 ? `private, max-age=${maxAgeSeconds}` : 'private, no-store';
-  return `\r\nCache-Control: ${cache}\r\nX-Robots-Tag: noindex\r\nContent-Length: 0\r\n${dateField}`;
 }
 
 function retryField(retryAfterMs: number | undefined): string {

@@ -11,6 +11,7 @@ import type { CallOptions, Shards } from '../../ports/shards.ts';
 import { hostMatcher } from '../bans/domain-destinations.ts';
 import type { DestinationPolicy } from '../links/fields/allowed-urls.ts';
 import { checkHost } from '../links/fields/link-domains.ts';
+import { loopWarnings } from '../links/fields/own-path.ts';
 import { changeMap, readMap } from '../shared/call-admin.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
@@ -89,6 +90,7 @@ export class DomainService {
     const after = findDomain(map.domains, domain.name) ?? stored;
     const warnings = [
       ...placeholderWarnings(given),
+      ...loopWarnings(this.#destinations.ownPath, [after.rootUrl, after.notFoundUrl]),
       ...(findDomain(before.domains, domain.name) === undefined ? retirementWarnings(map, after) : []),
       ...(await this.#hostWarnings(domain.name, before, map, options)),
     ];

@@ -9,8 +9,6 @@ import { exportMatches, exportPage } from './export-links.ts';
 import type { ExportPage } from './export-links.ts';
 import { newImportLinks } from './import-links.ts';
 import type { ImportLinks } from './import-links.ts';
-import type { ImportResult } from './import-plan.ts';
-import type { ImportedLink } from './imported-link.ts';
 
 /** Imports and exports links in bulk. */
 export interface ImportExportService {
@@ -27,22 +25,10 @@ export interface ImportExportService {
 }
 
 export function newImportExportService(dependencies: FinderDependencies, policy: LinkPolicy): ImportExportService {
-  const importLinks = newImportLinks({ ...dependencies, policy });
   return {
-    import: async (links, options) => {
-      const results = await importLinks(links, options);
-      if (policy.hasCountryDatabase?.() !== false) return results;
-      return results.map((result, i) => withCountryWarning(result, links[i]));
-    },
+    import: newImportLinks({ ...dependencies, policy }),
     export: async (after, options) => exportPage({ ...dependencies, policy }, after, options),
     exportMatches: async (search, query, options) => exportMatches(dependencies, search, query, options),
     usedVisits: async (links, options) => usedVisits(dependencies.shards, links, options),
   };
-}
-
-function withCountryWarning(result: ImportResult, link: ImportedLink | undefined): ImportResult {
-  const isWritten = ['created', 'renamed', 'updated', 'restored'].includes(result.status);
-  if (!isWritten || link?.rules?.some(({ countries = [] }) => countries.length > 0) !== true) return result;
-  const warning = 'rules with countries never match until an administrator sets redirect.countryFile';
-  return { ...result, message: result.message === undefined ? warning : `${result.message}; ${warning}` };
 }

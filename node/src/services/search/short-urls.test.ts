@@ -30,3 +30,8 @@ it('removes the path of a public URL whose host is also a former host', () => {
   const moved = [{ name: 'default', aliases: [], formerHosts: ['example.com'] }];
   expect(withCodes('example.com/s/lunch example.com/menu', bases, moved)).toBe('lunch menu');
 });
+
+it('keeps the path of the public URL in the default domain if another domain has its host', () => {
+  const shared = [{ name: 'example.com', aliases: [] }];
+  expect(withCodes('example.com/s/lunch example.com/menu', bases, shared)).toBe('lunch menu@example.com');
+});

@@ -22,9 +22,12 @@ function codeOf(word: string, { publicUrl, ownHosts }: ShortUrlBases, domains: r
   if (url === null || url.pathname === '/') return undefined;
   const { host, hostname, pathname } = url;
   const domain = domains.find((one) => hostsOf(one).includes(hostname));
-  if (domain !== undefined && domain.name !== defaultDomain) return joinCode(pathname.slice(1), domain.name);
   const base = URL.parse(publicUrl.replace(/\/*$/, '/'));
-  if (base?.host === host && pathname.startsWith(base.pathname))
-    return pathname.slice(base.pathname.length) || undefined;
-  return domain !== undefined || ownHosts.has(host) || ownHosts.has(hostname) ? pathname.slice(1) : undefined;
+  const isPublic = base?.host === host && pathname.startsWith(base.pathname);
+  // The path of the public URL belongs to the default domain, even if another domain has the rest of its host.
+  if (isPublic && base.pathname !== '/') return pathname.slice(base.pathname.length) || undefined;
+  if (domain !== undefined && domain.name !== defaultDomain) return joinCode(pathname.slice(1), domain.name);
+  return isPublic || domain !== undefined || ownHosts.has(host) || ownHosts.has(hostname)
+    ? pathname.slice(1)
+    : undefined;
 }

@@ -47,7 +47,7 @@ export class VisitorClassifier {
       browser,
       app,
       isAmbiguous,
-      country: this.#geolocator.countryOf(peerAddress, forwardedFor),
+      country: this.#geolocator.countryOf(peerAddress, forwardedFor, head),
       isScan: scanRequest.test(head),
       hasReferrer: referrer !== '',
       referrerHost: host && detached(host),
@@ -58,7 +58,7 @@ export class VisitorClassifier {
   traitsOf(head: string, peerAddress: string): VisitorTraits {
     const { userAgent, languages, forwardedFor } = fieldsOf(head);
     const { device, system } = this.#agentOf(userAgent);
-    const country = this.#geolocator.countryOf(peerAddress, forwardedFor);
+    const country = this.#geolocator.countryOf(peerAddress, forwardedFor, head);
     return {
       devices: [device, system].filter((value) => value !== undefined),
       languages: this.#languagesOf(languages),

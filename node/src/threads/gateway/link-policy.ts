@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Derives the rules for new links from a node's options and the cluster map.
 import { hostsOf } from '@shortlink/common/domains.ts';
-import { countryFileCheck } from '../../adapters/visitors/country-file-check.ts';
+import { countrySourceCheck } from '../../adapters/visitors/country-file-check.ts';
 import type { Config } from '../../config/options.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { Shards } from '../../ports/shards.ts';
@@ -9,6 +9,7 @@ import { ownHostSet, publicHosts } from '../../services/links/fields/allowed-url
 import { goLinkDomainSet } from '../../services/links/fields/link-domains.ts';
 import type { LinkPolicy } from '../../services/links/fields/link-fields.ts';
 import { retentionOf } from '../../services/links/fields/link-retention.ts';
+import { ownPathOf } from '../../services/links/fields/own-path.ts';
 import { withBannedHosts } from '../../services/links/write/brand-rules.ts';
 
 /** `onMap` must call its listener with the current map and with every update. */
@@ -34,10 +35,11 @@ export function linkPolicy(
   });
   const { allowedDestinations: allowed, blockedDestinations: blocked } = config.links;
   const schemes = new Set(config.links.schemes);
-  const destinations = withBannedHosts(shards, { schemes, ownHosts, domainHosts }, { allowed, blocked });
+  const ownPath = ownPathOf(config.links.publicUrl, config.links.rejectOwnPath);
+  const destinations = withBannedHosts(shards, { schemes, ownHosts, ownPath, domainHosts }, { allowed, blocked });
   return {
     destinations,
-    hasCountryDatabase: countryFileCheck(config.redirect.countryFile),
+    hasCountryDatabase: countrySourceCheck(config.redirect),
     codeLength: config.links.codeLength,
     caseInsensitiveDomains,
     ...retentionOf(config.links),

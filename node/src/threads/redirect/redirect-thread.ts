@@ -50,6 +50,9 @@ const reportIntervalMs = 1000;
 const proxies = new TrustedProxies(config.redirect.trustedProxies);
 const clientAddress = proxies.clientAddress.bind(proxies);
 
+if (config.redirect.countryHeader !== '' && config.redirect.trustedProxies.length === 0)
+  root.logger.warn({}, 'redirect.countryHeader has no effect until you set redirect.trustedProxies');
+
 function publishCache(cache: LinkCache, sink: MetricsSink): void {
   const { hits, misses, bytes } = cache.takeStats();
   sink.add('shortlink_node_link_cache_lookups_total', hits, { result: 'hit' });
@@ -174,13 +177,17 @@ root.run(async () => {
     status: config.redirect.status,
     statusWithQuery: config.redirect.statusWithQuery,
     maxAgeSeconds: config.redirect.maxAgeSeconds,
+    headers: config.redirect,
     maxConnections: config.redirect.maxConnections,
     limits: { idleTimeoutMs: config.connections.idleTimeoutMs },
     sharesAddress: config.redirect.threads > 1,
     onVisit: captureVisits({
       queue: new VisitQueue(root.data.visits),
       metrics,
-      needsAddress: config.clicks.ignoreNetworks.length > 0 || config.redirect.countryFile !== '',
+      needsAddress:
+        config.clicks.ignoreNetworks.length > 0 ||
+        config.redirect.countryFile !== '' ||
+        config.redirect.countryHeader !== '',
       isCounting: () => isCounting,
     }),
     onError: (error) => root.logger.error({ err: error }, 'failed to resolve a redirect'),

@@ -5,7 +5,10 @@ import { expect, test } from 'vitest';
 import { adminToken } from '../../../servers/testing/api-fixture.ts';
 import { start } from '../../testing/import-fixture.ts';
 
-const noDatabase = { message: 'rules with countries never match until an administrator sets redirect.countryFile' };
+const noDatabase = {
+  message:
+    'rules with countries never match until an administrator sets redirect.countryFile, or redirect.countryHeader and redirect.trustedProxies',
+};
 
 const csv = `short url,url,title,tags,notes,created,expires,clicks,password
 old.test/tea,https://example.com/tea,=1+1,a|b,"'-x\ny",2020-01-02,2040-01-01,7,

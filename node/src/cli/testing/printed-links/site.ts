@@ -71,10 +71,18 @@ export async function startSite(shards: FakeShards, publicUrl: string) {
   };
 }
 
+/** Returns what the node receives for a URL, if every host has the manual's route for links under the path /go. */
+export function proxied(url: string): { readonly host: string; readonly path: string } {
+  const { host, pathname } = new URL(url);
+  return pathname.startsWith('/go/')
+    ? { host: 'default', path: pathname.slice('/go/'.length) }
+    : { host, path: pathname.slice(1) };
+}
+
 /** Returns the redirect of each URL, if it has one. All requests go to the loopback port, on one connection. */
 async function visit(port: number, urls: readonly string[]): Promise<readonly (string | undefined)[]> {
   if (urls.length === 0) return [];
-  const requests = urls.map((url) => `GET ${new URL(url).pathname} HTTP/1.1\r\nHost: ${new URL(url).host}\r\n\r\n`);
+  const requests = urls.map(proxied).map(({ host, path }) => `GET /${path} HTTP/1.1\r\nHost: ${host}\r\n\r\n`);
   const output = await connect({ port, host: '127.0.0.1' }).end(requests.join('')).toArray();
   const responses = Buffer.concat(output).toString().split('HTTP/1.1 ').slice(1);
   return responses.map((response) => /^Location: (.*)$/m.exec(response)?.[1]);

@@ -5,7 +5,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { assert, defined } from '@shortlink/common/assert.ts';
 import { defaultDomain, findDomain, joinCode } from '@shortlink/common/domains.ts';
 import { expect } from 'vitest';
-import { startSite } from './site.ts';
+import { proxied, startSite } from './site.ts';
 import { checkPromise, domainOf, print, rowsOf, targetOf } from './world.ts';
 import type { World } from './world.ts';
 
@@ -87,7 +87,7 @@ const steps = {
     const [header = [], ...rows] = rowsOf(readFileSync(world.file.path, 'utf8'));
     for (const row of rows) {
       const url = row[header.indexOf('short_url')];
-      if (url) print(world, joinCode(new URL(url).pathname.slice(1), row[header.indexOf('domain')] || undefined), url);
+      if (url) print(world, joinCode(proxied(url).path, row[header.indexOf('domain')] || undefined), url);
     }
   },
   spreadsheet: ({ file }) => {
@@ -126,7 +126,7 @@ export function* randomSteps(world: World, random: () => number, count: number):
     () => `rename ${domain()} ${host()}`,
     () => `remove ${pick([domain(), host()])}`,
     () => `release ${host()}`,
-    () => `publicUrl ${host()}`,
+    () => `publicUrl ${host()}${pick(['', '/go'])}`,
     () => 'export',
     () => 'spreadsheet',
     () => `import ${pick(['skip', 'rename'])}`,

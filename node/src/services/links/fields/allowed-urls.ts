@@ -8,6 +8,8 @@ import { asServiceError } from '../../shared/result-errors.ts';
 import { describeCharacter } from './describe-character.ts';
 import type { HostLists } from './host-lists.ts';
 import { isCodePath, normalizeCode } from './link-codes.ts';
+import { isUnder } from './own-path.ts';
+import type { OwnPath } from './own-path.ts';
 
 export interface DestinationPolicy {
   /** Schemes without the colon, in lower case. */
@@ -19,6 +21,7 @@ export interface DestinationPolicy {
    * redirect loop.
    */
   readonly domainHosts?: ReadonlySet<string> | undefined;
+  readonly ownPath?: OwnPath | undefined;
   readonly hostLists?: HostLists | undefined;
 }
 
@@ -86,6 +89,8 @@ export function parseDestination(input: string, policy: DestinationPolicy): Dest
   if (parsed.username !== '' || parsed.password !== '') return rejected('must not contain a user name or password');
   if (isOwnHost(parsed, policy))
     return { ok: false, reason: `must not point to this service itself (${parsed.host})`, isOwnHost: true };
+  if (policy.ownPath?.isRejected === true && isUnder(policy.ownPath, parsed.href))
+    return { ok: false, reason: `must not point to this service itself (${policy.ownPath.prefix})`, isOwnHost: true };
   const listed = policy.hostLists?.rejection(parsed.hostname);
   if (listed !== undefined) return rejected(`points to ${listed}`);
   const url = parsed.href;

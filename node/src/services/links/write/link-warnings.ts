@@ -6,6 +6,8 @@ import { joinCode, splitCode } from '@shortlink/common/domains.ts';
 import { acceptsRemainder } from '@shortlink/common/url-template.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import type { LinkPolicy } from '../fields/link-fields.ts';
+import { loopWarnings } from '../fields/own-path.ts';
+import { countryWarnings } from './country-warnings.ts';
 import { matchesOneCase } from './path-owners.ts';
 
 export interface SavedLink extends Link {
@@ -28,6 +30,7 @@ export function withWarnings(policy: LinkPolicy, link: Link, isNewCode = false):
     warnings.push(`${field} has no effect, because the code contains a slash; use a code such as "${other}"`);
   }
   const destinations = [link.url, link.expiredUrl ?? '', ...rules.map(({ url }) => url)];
+  warnings.push(...loopWarnings(policy.destinations.ownPath, [...destinations, urlTemplate]));
   const literal = destinations.map((url) => placeholder.exec(url)?.[0]).find((found) => found !== undefined);
   if (literal !== undefined) {
     const text = literal.replace('%7B', '{').replace('%7D', '}');
@@ -38,6 +41,7 @@ export function withWarnings(policy: LinkPolicy, link: Link, isNewCode = false):
     warnings.push(`"$${group}" in urlTemplate is sent as it is; write {${group}} for a segment of the path, or {path}`);
   const split = link.rules && splitWarning(link.rules);
   if (split !== undefined) warnings.push(split);
+  if (rules.length > 0) warnings.push(...countryWarnings(policy, rules));
   if (isNewCode && matchesOneCase(policy, code))
     warnings.push('a code with capitals matches only in that spelling; a lower-case code would match in any case');
   return warnings.length === 0 ? link : { ...link, warnings };

@@ -327,7 +327,7 @@ function settleAll(units: readonly Unit[], outcome: CreateOutcome, settle: Settl
 function settleUnit(context: CreateContext, unit: Unit, result: CommandResult, settle: Settle): Unit[] {
   const { command, links } = unit;
   if (command.type === 'createLinks' && result.kind === 'linksCreated') {
-    const redraw = settleLinks(links, result.created, settle);
+    const redraw = settleLinks(context, links, result.created, settle);
     if (isKeyedBatch(command)) return separateUnits(redraw);
     // The shard has stored this failure under the old idempotency key. The retry therefore uses a new key, which may
     // select another shard.
@@ -341,7 +341,12 @@ function settleUnit(context: CreateContext, unit: Unit, result: CommandResult, s
 }
 
 /** Settles the links of a `createLinks` result, and returns those that must be proposed again. */
-function settleLinks(links: readonly CheckedRequest[], created: CreatedLinks, settle: Settle): CheckedRequest[] {
+function settleLinks(
+  { policy }: CreateContext,
+  links: readonly CheckedRequest[],
+  created: CreatedLinks,
+  settle: Settle,
+): CheckedRequest[] {
   const redraw: CheckedRequest[] = [];
   const failed = created.notCreated.values();
   let failure = failed.next().value;
@@ -349,7 +354,9 @@ function settleLinks(links: readonly CheckedRequest[], created: CreatedLinks, se
   for (const [position, requested] of links.entries()) {
     const { index } = requested;
     if (failure?.row !== position) {
-      settle(index, { ok: true, link: createdLink(requested.link, created, { position, revision: revision++ }) });
+      const link = createdLink(requested.link, created, { position, revision: revision++ });
+      // Bulk creates skip the warnings for speed, unless a destination can form a loop.
+      settle(index, { ok: true, link: policy.destinations.ownPath === undefined ? link : withWarnings(policy, link) });
       continue;
     }
     if (failure.reason !== 'exhausted') redraw.push(requested);

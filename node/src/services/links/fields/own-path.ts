@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// Recognizes destinations under a public URL with a path, such as https://example.org/go. They are short URLs and can
+// form a redirect loop, whereas the rest of that host is an ordinary website.
+
+export interface OwnPath {
+  /** The host and the path, such as `example.org/go/`. */
+  readonly prefix: string;
+  /** The option `links.rejectOwnPath`. Released clients can store such destinations, so the default is a warning. */
+  readonly isRejected: boolean;
+}
+
+/** Returns undefined unless the public URL has a path. */
+export function ownPathOf(publicUrl: string, isRejected: boolean): OwnPath | undefined {
+  const url = URL.parse(publicUrl);
+  return url === null || url.pathname === '/' ? undefined : { prefix: routeOf(url), isRejected };
+}
+
+export function isUnder({ prefix }: OwnPath, destination: string): boolean {
+  const url = URL.parse(destination);
+  return url !== null && /^https?:$/.test(url.protocol) && routeOf(url).startsWith(prefix);
+}
+
+export function loopWarnings(ownPath: OwnPath | undefined, destinations: readonly (string | undefined)[]): string[] {
+  if (ownPath === undefined || !destinations.some((url) => url !== undefined && isUnder(ownPath, url))) return [];
+  return [`a destination under ${ownPath.prefix} is itself a short URL, and can form a redirect loop`];
+}
+
+/** Proxies redirect HTTP to HTTPS, and may decode the path and merge its slashes before they choose a route. */
+function routeOf({ hostname, port, pathname }: URL): string {
+  const path = `${pathname}/`.replaceAll(/%[2-7][\da-f]/gi, (escape) => decodeURIComponent(escape));
+  return `${hostname.replace(/\.$/, '')}${port && `:${port}`}${path.replaceAll(/\/+/g, '/')}`;
+}
