@@ -70,6 +70,8 @@ export function podTemplate(cluster: ClusterInput, facts: Pick<Facts, 'formed'>)
   const { podTemplate: overlay } = cluster.pod;
   const inherited = podMetadata(cluster);
   const customized = withUsableNodeContainer(mergePod(defaultSpec(cluster), overlay?.spec ?? {}));
+  const spec = mergePod(customized, fixedSpec(cluster));
+  const restoreArguments = facts.formed ? undefined : rebuildArguments(cluster);
   return {
     metadata: {
       labels: { ...inherited.labels, ...overlay?.labels, ...objectLabels(cluster.name) },
@@ -81,7 +83,10 @@ export function podTemplate(cluster: ClusterInput, facts: Pick<Facts, 'formed'>)
         [podHashAnnotation]: podHash(cluster.pod),
       },
     },
-    spec: mergePod(mergePod(customized, fixedSpec(cluster)), facts.formed ? {} : rebuildSpec(cluster)),
+    spec:
+      restoreArguments === undefined
+        ? withoutRebuild(spec)
+        : mergePod(mergePod(spec, customRebuildSpec(cluster)), rebuildSpec(cluster, restoreArguments)),
   };
 }
 
@@ -255,10 +260,8 @@ function identityFlags(cluster: ClusterInput): readonly string[] {
  * container moves aside any data that a salvaged cluster left on the volume. The container does nothing once the
  * cluster has formed.
  */
-function rebuildSpec(cluster: ClusterInput): Fields {
+function rebuildSpec(cluster: ClusterInput, args: readonly string[]): Fields {
   const { pod } = cluster;
-  const args = rebuildArguments(cluster);
-  if (args === undefined) return {};
   return {
     initContainers: [
       {
@@ -276,6 +279,34 @@ function rebuildSpec(cluster: ClusterInput): Fields {
       },
     ],
   };
+}
+
+/**
+ * Gives the init container the variables and mounts that the user added to the node, such as a proxy or a private CA.
+ * The user's settings for the init container itself take precedence.
+ */
+function customRebuildSpec({ pod }: ClusterInput): Fields {
+  const overlay = withUsableNodeContainer(pod.podTemplate?.spec ?? {});
+  const node = containerNamed(overlay['containers'], nodeContainer) ?? {};
+  const own = containerNamed(overlay['initContainers'], rebuildContainer) ?? {};
+  const lists = ['env', 'envFrom', 'volumeMounts'].filter((field) => listOf(node[field]).length > 0);
+  const inherited = Object.fromEntries(lists.map((field) => [field, node[field]]));
+  return { initContainers: [mergePod({ name: rebuildContainer, ...inherited }, own)] };
+}
+
+/** Removes the user's settings for the init container, unless they have an image and so are a container of their own. */
+function withoutRebuild(spec: Fields): Fields {
+  const settings = containerNamed(spec['initContainers'], rebuildContainer);
+  if (settings === undefined || typeof settings['image'] === 'string') return spec;
+  const { initContainers, ...rest } = spec;
+  const others = listOf(initContainers).filter((container) => container !== settings);
+  return others.length === 0 ? rest : { ...rest, initContainers: others };
+}
+
+function containerNamed(containers: unknown, name: string): Fields | undefined {
+  return listOf(containers)
+    .filter(isFields)
+    .find((container) => container['name'] === name);
 }
 
 /** Returns the arguments of the init container, or undefined if the cluster starts empty. */
