@@ -68,6 +68,13 @@ export const healthStates = {
     meaning: 'A node has not reached a leader of a shard for three election timeouts.',
     todo: 'See [quorum loss](../operations/node-failure.md#quorum-loss).',
   },
+  PeersDisconnected: {
+    severity: 'warning',
+    affects: [],
+    alert: 'ShortLinkNodesCutOff',
+    meaning: 'Two running nodes cannot reach each other, so stopping a third can cost a shard its quorum.',
+    todo: 'Check the [network between them](../operations/runbooks/ShortLinkNodesCutOff.md).',
+  },
   ChunkUnreadable: {
     severity: 'warning',
     affects: ['uploads'],

@@ -107,7 +107,8 @@ test.each(healthReasons)('%s is shown everywhere, and does not affect readiness'
   const text = 'Node node-1: the cause.';
   const status = severity === 'unknown' ? 'Unknown' : 'False';
   for (const work of affects) expect(resource.condition(conditionOf[work])).toMatchObject({ status, message: text });
-  expect(resource.condition('Degraded')?.status).toBe(severity === 'critical' ? 'True' : 'False');
+  const isDegraded = severity === 'critical' || reason === 'PeersDisconnected';
+  expect(resource.condition('Degraded')?.status).toBe(isDegraded ? 'True' : 'False');
   expect(resource.condition('Ready')?.status).toBe('True');
   expect(resource.summary).not.toBe('Healthy');
   expect(resource).toMatchObject({ problems: [reason], events: [{ reason, note: text }], laterEvents: [] });

@@ -40,6 +40,8 @@ export class ClusterModel {
   regions: RegionPolicy | undefined;
   /** Operator epochs of all regions but the first. */
   readonly regionEpochs = new Map<string, number>();
+  /** The pairs of nodes that cannot reach each other. */
+  partitions: readonly (readonly string[])[] = [];
   mapEpoch = 0;
   operatorEpoch = 0;
   uploads = 0;
@@ -154,8 +156,15 @@ export class ClusterModel {
     return isChanged;
   }
 
-  hasQuorum(shard: ModelShard): boolean {
-    return this.#alive(shard).length > shard.replicas.length / 2;
+  disconnectedFrom(id: string): readonly string[] {
+    return this.partitions.filter((pair) => pair.includes(id)).flatMap((pair) => pair.filter((peer) => peer !== id));
+  }
+
+  /** Returns whether some voter reaches a majority, optionally without one node. */
+  hasQuorum(shard: ModelShard, without?: string): boolean {
+    const alive = this.#alive(shard).filter((id) => id !== without);
+    const reachedBy = (id: string) => alive.filter((peer) => !this.disconnectedFrom(id).includes(peer));
+    return alive.some((id) => reachedBy(id).length > shard.replicas.length / 2);
   }
 
   #alive({ replicas }: ModelShard): string[] {

@@ -1,24 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides whether a pod can be restarted, replaced or removed without any shard losing its quorum (K-I9).
+// Decides when the operator may restart, replace or remove a pod (K-I9).
 //
-// A disruption is allowed only if everything else is healthy: all other pods are ready, their nodes are alive and
-// connected, every shard has a leader and caught-up voters, and no split or merge is running. Each check returns what
+// `stopProblem` decides whether the pod's node can stop. The operator also makes only one change at a time, so it first
+// waits until the other pods are ready and no membership change or election is in progress. Each function returns what
 // the operator is waiting for, worded to follow "Waiting for".
+import { shardName } from '@shortlink/common/shard-name.ts';
+import { disconnectedPairs, stopProblem } from '@shortlink/common/stop-check.ts';
 import { podName } from '../desired/names.ts';
 import type { Intent } from './intent.ts';
 import type { Members } from './nodes-of-pods.ts';
 import { hasLeft, neverJoined, nodeOf, nodesNamed, podOf } from './nodes-of-pods.ts';
-import type { ClusterNode, ClusterReplica, ClusterShard, ClusterState, Observed, PodState } from './observed.ts';
+import type { ClusterNode, ClusterShard, ClusterState, Observed, PodState } from './observed.ts';
 
-/** The maximum lag at which a replica counts as caught up. Under load, some entries are always in flight. */
-const maxLagEntries = 1000;
-
-/**
- * Returns why the pod with this ordinal must not be disrupted now, or undefined if it is safe. All other pods, nodes
- * and shards must be healthy, because a shard would lose its quorum if two of its replicas were down (K-I9).
- */
+/** Returns why the pod with this ordinal must not be disrupted now, or undefined if it is safe. */
 export function disruptionProblem(observed: Observed, intent: Intent, ordinal: number): string | undefined {
-  return problemOf(observed, intent, ordinal, healthProblem);
+  return problemOf(observed, intent, ordinal, pendingChange);
 }
 
 /**
@@ -27,7 +23,9 @@ export function disruptionProblem(observed: Observed, intent: Intent, ordinal: n
  */
 export function restartProblem(observed: Observed, intent: Intent, ordinal: number): string | undefined {
   return problemOf(observed, intent, ordinal, (clusterState, node) =>
-    node !== undefined && isDown(node) ? quorumProblem(clusterState, node) : healthProblem(clusterState, node),
+    node !== undefined && isDown(node)
+      ? undefined
+      : (pendingChange(clusterState, node) ?? peerHostProblem(observed, intent, node)),
   );
 }
 
@@ -39,7 +37,7 @@ function problemOf(
   observed: Observed,
   intent: Intent,
   ordinal: number,
-  clusterProblem: (clusterState: ClusterState, node: ClusterNode | undefined) => string | undefined,
+  reasonToWait: (clusterState: ClusterState, node: ClusterNode | undefined) => string | undefined,
 ): string | undefined {
   const { statefulSet, clusterState } = observed;
   if (statefulSet === undefined || !statefulSet.isObserved)
@@ -50,40 +48,29 @@ function problemOf(
   const pods = unreadyPod(observed, intent, others);
   if (pods !== undefined) return pods;
   if (clusterState === undefined) return 'a node to report the cluster state';
-  return clusterProblem(clusterState, nodeOf(observed, intent.name, ordinal));
+  const node = nodeOf(observed, intent.name, ordinal);
+  const checked = { ...clusterState, wantedVoters: wantedVoters(clusterState) };
+  return reasonToWait(clusterState, node) ?? (node && stopProblem(checked, node));
 }
 
-function healthProblem(clusterState: ClusterState, node: ClusterNode | undefined): string | undefined {
-  return nodesProblem(clusterState, node) ?? shardsProblem(clusterState, node) ?? reshardingProblem(clusterState);
-}
-
-/**
- * Checks that every shard with a voter on the node `down` has a quorum without that node. A node that sends no
- * heartbeats may still reach a shard's leader, and so be part of the shard's quorum.
- */
-function quorumProblem({ nodes, shards }: ClusterState, down: ClusterNode): string | undefined {
-  const dependent = shards.find((shard) => {
-    const voters = shard.replicas.filter(({ isLearner }) => !isLearner);
-    const working = workingVoters(shard, nodes);
-    return voters.some(({ nodeId }) => nodeId === down.id) && working.length * 2 <= voters.length;
-  });
-  return dependent && `${shardName(dependent.id)} to have a quorum without node ${down.name}`;
-}
-
-/** Returns the shard's caught-up voters on those of `nodes` that are alive. */
-export function workingVoters({ replicas }: ClusterShard, nodes: readonly ClusterNode[]): readonly ClusterReplica[] {
-  const alive = new Set(nodes.filter(({ liveness }) => liveness === 'alive').map(({ id }) => id));
-  return replicas.filter(
-    ({ nodeId, isLearner, lagEntries = Infinity }) => !isLearner && alive.has(nodeId) && lagEntries <= maxLagEntries,
-  );
+function wantedVoters({ shardReplicas, nodes }: ClusterState): number {
+  return Math.min(shardReplicas, nodes.filter(({ isDraining }) => !isDraining).length);
 }
 
 /**
- * Blocks disruptions during a split or merge. A drain would abort the split or merge, and the other checks do not cover
- * the new shards' replicas.
+ * Halts the rollout of a wrong `spec.region.peerHost`. At first it breaks only some connections of the updated pods,
+ * which stay ready. The stop check alone would let it spread through a region that has no voters.
  */
-export function reshardingProblem({ isResharding = false }: ClusterState): string | undefined {
-  return isResharding ? 'the running split or merge to finish (kubectl shortlink shard cancel abandons it)' : undefined;
+function peerHostProblem(
+  { clusterState, pods }: Observed,
+  { templateHash }: Intent,
+  except: ClusterNode | undefined,
+): string | undefined {
+  if (clusterState?.regions === undefined) return undefined;
+  const updated = new Set(pods.filter((pod) => pod.templateHash === templateHash).map(({ name }) => name));
+  const others = clusterState.nodes.filter(({ id }) => id !== except?.id);
+  const broken = disconnectedPairs(others).find((pair) => pair.some(({ name }) => updated.has(name)));
+  return broken && `node ${broken[0].name} to connect to node ${broken[1].name}`;
 }
 
 /**
@@ -130,58 +117,28 @@ export function unreadyPod(observed: Observed, intent: Intent, ordinals: readonl
   return undefined;
 }
 
-function nodesProblem({ nodes }: ClusterState, except: ClusterNode | undefined): string | undefined {
-  const others = nodes.filter((node) => node.id !== except?.id);
+function pendingChange(clusterState: ClusterState, except: ClusterNode | undefined): string | undefined {
+  const others = clusterState.nodes.filter((node) => node.id !== except?.id);
   const gone = others.filter((node) => node.liveness !== 'alive');
   if (gone.length > 0)
     return `${gone.map(({ name, id, liveness }) => `node ${name} (${id}), which is ${liveness},`).join(' and ')} to recover`;
   const draining = others.find((node) => node.isDraining);
   if (draining !== undefined) return `node ${draining.name} (${draining.id}) to be drained`;
-  // Also check the connections between nodes. At first, a wrong `spec.region.peerHost` breaks only some connections,
-  // and all nodes may still be alive and ready.
-  for (const node of others) {
-    const peer = others.find(({ id }) => node.disconnectedFrom?.includes(id) === true);
-    if (peer !== undefined) return `node ${node.name} to connect to node ${peer.name}`;
-  }
-  return undefined;
+  return clusterState.shards.map((shard) => pendingShardChange(shard, clusterState)).find((one) => one !== undefined);
 }
 
-function shardsProblem(clusterState: ClusterState, except: ClusterNode | undefined): string | undefined {
-  for (const shard of clusterState.shards) {
-    const problem = shardProblem(shard, clusterState, except);
-    if (problem !== undefined) return problem;
-  }
-  return undefined;
-}
-
-/**
- * Checks that the shard can tolerate losing the node `except`. Returns what the operator must wait for, or undefined if
- * the check passes.
- */
-function shardProblem(
-  { id: shardId, replicas, leaderNodeId }: ClusterShard,
-  { shardReplicas, nodes, regions }: ClusterState,
-  except: ClusterNode | undefined,
+function pendingShardChange(
+  { id, replicas, leaderNodeId }: ClusterShard,
+  clusterState: ClusterState,
 ): string | undefined {
-  const shard = shardName(shardId);
+  const shard = shardName(id);
   if (leaderNodeId === undefined) return `${shard} to elect a leader`;
   if (replicas.some(({ isLearner }) => isLearner)) return `the learner of ${shard} to catch up`;
-  const staying = nodes.filter((node) => !node.isDraining).length;
-  const wanted = Math.min(shardReplicas, staying);
+  const wanted = wantedVoters(clusterState);
   if (replicas.length < wanted) return `${shard} to have ${wanted} voters (it has ${replicas.length})`;
-  for (const { nodeId, lagEntries } of replicas) {
-    if (nodeId === except?.id) continue;
-    const name = nodes.find(({ id }) => id === nodeId)?.name;
-    // This voter is in another region, whose operator may be restarting it.
-    if (name === undefined && regions !== undefined) return `${shard} to finish moving between regions`;
-    if (lagEntries === undefined) return `node ${name ?? nodeId} to report the state of its replica of ${shard}`;
-    if (lagEntries > maxLagEntries) return `the replica of ${shard} on node ${name ?? nodeId} to catch up`;
-  }
-  return undefined;
-}
-
-export function shardName(id: number): string {
-  return id === 0 ? 'the meta group' : `shard ${id}`;
+  // The operator of another region may be restarting a voter there.
+  const isLocal = replicas.every(({ nodeId }) => clusterState.nodes.some((node) => node.id === nodeId));
+  return isLocal || clusterState.regions === undefined ? undefined : `${shard} to finish moving between regions`;
 }
 
 /** Describes the wait for an unready pod, including any reason from the kubelet or the node. */

@@ -10,13 +10,17 @@ const stale = { isReady: false, isProbeReady: true };
 const threePods = [pod(0), pod(1), pod(2)];
 
 it.each([
-  ['a voter lags', observe(3, {}, lagging(0, 0, 5000)), 'shard 1 to have 3 caught-up voters (it has 2)'],
-  ['a lost voter has no replacement yet', observe(3, {}, lagging(0, 0)), '3 caught-up voters (it has 2)'],
-  ['a restored shard has one voter', observe(3, {}, lagging(0)), '2 caught-up voters (it has 1)'],
-  ['two of five voters lag', observe(5, {}, lagging(0, 0, 0, 5000, 5000)), '4 caught-up voters (it has 3)'],
-  ['a pod is terminating', observe(3, { pods: threePods.with(2, pod(2, { isDeleting: true })) }), 'it has 2'],
-  ['a voter is in another region', observe(3, {}, { nodes: [node(0), node(1)] }), 'it has 2'],
-  ['all pods serve stale redirects', observe(3, { pods: [0, 1, 2].map((i) => pod(i, stale)) }), 'it has 0'],
+  ['a voter lags', observe(3, {}, lagging(0, 0, 5000)), 'links-2 has yet to catch up'],
+  ['a lost voter has no replacement yet', observe(3, {}, lagging(0, 0)), 'it has only 2 voters'],
+  ['a restored shard has one voter', observe(3, {}, lagging(0)), 'it has only 1 voter'],
+  ['two of five voters lag', observe(5, {}, lagging(0, 0, 0, 5000, 5000)), 'links-4 has yet to catch up'],
+  [
+    'a pod is terminating',
+    observe(3, { pods: threePods.with(2, pod(2, { isDeleting: true })) }),
+    'links-2 is unavailable',
+  ],
+  ['a voter is in another region', observe(3, {}, { nodes: [node(0), node(1)] }), 'n2 is in another region'],
+  ['all pods serve stale redirects', observe(3, { pods: [0, 1, 2].map((i) => pod(i, stale)) }), 'is unavailable'],
   ['a split is running', observe(3, {}, { isResharding: true }), 'split or merge'],
   ['the state is unknown', observe(3, { clusterState: undefined }), 'a node to report'],
 ])('blocks evictions if %s', (_, observed, reason) => {
@@ -44,4 +48,10 @@ it('protects the unready pod of a draining voter while another voter is down', (
   const pods = [pod(0), pod(1, { isReady: false }), pod(2, { isReady: false }), pod(3)];
   const nodes = [node(0), node(1, { isDraining: true }), node(2, { liveness: 'down' }), node(3)];
   expect(policyOf(observe(4, { pods }, { nodes }))).toMatchObject({ downPods: ['links-2'], needsUnreadyPod: true });
+});
+
+it('protects two unready voters although either could stop', () => {
+  const pods = [pod(0), pod(1, { isReady: false }), pod(2, { isReady: false })];
+  const nodes = [node(0), node(1, { disconnectedFrom: ['n2'] }), node(2)];
+  expect(policyOf(observe(3, { pods }, { nodes })).needsUnreadyPod).toBe(true);
 });

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which evictions the PodDisruptionBudget allows (K-I17).
 //
-// Kubernetes counts ready pods, but a ready pod may hold only learners or lagging replicas. The operator therefore counts
-// each shard's caught-up voters, and blocks evictions unless every shard can lose one. It does so as soon as a voter
-// stops, so the budget is already closed when that pod becomes ready again. Unlike the operator's own restarts,
-// evictions do not wait for every pod, because a pod that stays down would then block all drains.
+// Kubernetes counts ready pods, but a ready pod may hold only learners or lagging replicas, or lack a peer connection.
+// A budget cannot choose which pod is evicted, so the operator closes it unless every node passes the stop check. It does
+// so as soon as a voter stops, so the budget is already closed when that pod becomes ready again. Unlike the operator's
+// own restarts, evictions do not wait for every pod, because a pod that stays down would then block all drains.
+import { stopProblem } from '@shortlink/common/stop-check.ts';
 import type { EvictionPolicy } from '../desired/cluster-input.ts';
 import { podName } from '../desired/names.ts';
-import { isDispensable, isDown, reshardingProblem, shardName, workingVoters } from './disruption-check.ts';
+import { isDispensable, isDown } from './disruption-check.ts';
 import type { Intent } from './intent.ts';
 import { nodesNamed, podOf } from './nodes-of-pods.ts';
 import type { Members } from './nodes-of-pods.ts';
-import type { ClusterShard, ClusterState, PodState } from './observed.ts';
+import type { PodState } from './observed.ts';
 
 /** Returns the policy of a cluster that has formed. */
 export function evictionPolicy(observed: Members, intent: Pick<Intent, 'name' | 'replicas'>): EvictionPolicy {
@@ -19,22 +20,26 @@ export function evictionPolicy(observed: Members, intent: Pick<Intent, 'name' | 
   if (clusterState === undefined) return { waitingFor: 'a node to report the cluster state' };
   const ordinals = Array.from({ length: statefulSet?.replicas ?? 0 }, (_, ordinal) => ordinal);
   const down = ordinals.filter((ordinal) => isOutOfService(observed, intent.name, ordinal));
-  const running = clusterState.nodes.filter(({ name }) => pods.some((pod) => pod.name === name && mayVote(pod)));
-  const unready = running.filter(({ name }) => pods.some((pod) => pod.name === name && !pod.isReady));
-  const wanted = Math.min(clusterState.shardReplicas, ordinals.length);
-  const fragile = clusterState.shards
-    .map((shard) => ({ shard, working: workingVoters(shard, running), needed: votersNeeded(shard, wanted) }))
-    .filter(({ shard, working, needed }) => working.length < needed && !isEntirelyDown(shard, clusterState));
-  const [first] = fragile;
+  const nodes = clusterState.nodes.map((node) =>
+    isDown(node) || pods.some((pod) => pod.name === node.name && mayVote(pod))
+      ? node
+      : { ...node, liveness: 'unavailable' },
+  );
+  const checked = { ...clusterState, nodes, wantedVoters: Math.min(clusterState.shardReplicas, ordinals.length) };
+  const problems = clusterState.nodes
+    .filter((node) => !isDown(node))
+    .flatMap((node) => stopProblem(checked, node) ?? []);
+  const unready = nodes.filter(
+    ({ name, liveness }) => liveness === 'alive' && pods.some((pod) => pod.name === name && !pod.isReady),
+  );
   return {
-    waitingFor:
-      first === undefined
-        ? reshardingProblem(clusterState)
-        : `${shardName(first.shard.id)} to have ${first.needed} caught-up voters (it has ${first.working.length})`,
+    waitingFor: problems[0],
     downPods: down.map((ordinal) => podName(intent.name, ordinal)),
     // A pod beyond `spec.replicas` is not counted, because the StatefulSet can shrink before the budget is updated.
     expectedDown: down.filter((ordinal) => ordinal < intent.replicas).length,
-    needsUnreadyPod: fragile.some(({ shard }) => workingVoters(shard, unready).length > 0),
+    // Kubernetes would evict all unready pods at once, but the check covers only one.
+    needsUnreadyPod:
+      (unready.length > 1 && problems.length > 0) || unready.some((node) => stopProblem(checked, node) !== undefined),
   };
 }
 
@@ -43,23 +48,8 @@ function mayVote({ isDeleting, isReady, isProbeReady }: PodState): boolean {
   return !isDeleting && (isReady || isProbeReady !== true);
 }
 
-/** No eviction can harm such a shard. */
-function isEntirelyDown({ replicas }: ClusterShard, { nodes }: ClusterState): boolean {
-  return replicas.every(({ nodeId }) => nodes.some((node) => node.id === nodeId && isDown(node)));
-}
-
 function isOutOfService(observed: Members, cluster: string, ordinal: number): boolean {
   const pod = podOf(observed, ordinal);
   if (pod !== undefined) return isDispensable(observed, pod);
   return nodesNamed(observed, podName(cluster, ordinal)).every(({ liveness }) => liveness !== 'alive');
-}
-
-/**
- * Returns a quorum plus one. A shard that is configured with fewer than three replicas can never have that many, and
- * needs all of them instead.
- */
-function votersNeeded({ replicas }: ClusterShard, wanted: number): number {
-  const voters = replicas.filter(({ isLearner }) => !isLearner).length;
-  const quorum = Math.floor(voters / 2) + 1;
-  return Math.min(quorum + 1, Math.max(voters, wanted));
 }

@@ -132,7 +132,7 @@ describe('a rolling update', () => {
       'a replica is behind',
       { pods: outdated },
       { shards: [shard(0, 'n0', [0, 5000, 0])] },
-      'the replica of the meta group on node links-1 to catch up',
+      'the meta group to have a quorum without node links-2 (links-1 has yet to catch up)',
     ],
     ['a shard has no leader', { pods: outdated }, { shards: [shard(4, undefined)] }, 'shard 4 to elect a leader'],
     [

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks whether nodes can leave the cluster, for a scale-down or `spec.drainedNodes`, and drains them.
 import { counted } from '@shortlink/common/plural.ts';
+import { shardName } from '@shortlink/common/shard-name.ts';
 import { sizeText } from '@shortlink/common/size-text.ts';
-import { disruptionProblem, shardName } from './disruption-check.ts';
+import { disruptionProblem } from './disruption-check.ts';
 import type { Intent } from './intent.ts';
 import { claimOf, isSuperseded, ordinalOf } from './nodes-of-pods.ts';
 import type { ClusterNode, ClusterState, Observed } from './observed.ts';

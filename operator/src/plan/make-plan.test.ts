@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
 import { describe, expect, it } from 'vitest';
+import { evictionPolicy } from './eviction-policy.ts';
 import type { Intent } from './intent.ts';
 import { makePlan } from './make-plan.ts';
 import type { Plan, Step } from './step.ts';
@@ -225,6 +226,87 @@ describe('plans executed to completion', { tags: ['slow'] }, () => {
       world.cluster.assertQuorums('with one bad pod');
       settle(world, base, chance);
       expectConverged(world, base);
+    },
+  );
+});
+
+/** Disconnects random pairs of nodes, as long as every shard keeps its quorum. */
+function partition({ cluster }: World, chance: () => number): void {
+  for (let attempt = 0; attempt < 4; attempt++) {
+    const ids = cluster.nodes.map(({ id }) => id);
+    const takeOne = () => ids.splice(Math.floor(chance() * ids.length), 1);
+    const before = cluster.partitions;
+    cluster.partitions = [...before, [...takeOne(), ...takeOne()]];
+    if (!cluster.shards.every((shard) => cluster.hasQuorum(shard))) cluster.partitions = before;
+  }
+}
+
+function assertSafeBudget(world: World, intent: Intent): void {
+  const { cluster } = world;
+  if (evictionPolicy(world.observe(), intent).waitingFor !== undefined) return;
+  for (const shard of cluster.shards.filter((one) => cluster.hasQuorum(one))) {
+    for (const id of shard.replicas)
+      assert(cluster.hasQuorum(shard, id), `K-I17: shard ${shard.id} has no quorum after the eviction of ${id}`);
+  }
+}
+
+/** Starts three to five nodes, spreads the shards over them, and disconnects some pairs. */
+function partitioned(seed: number) {
+  const chance = generator(seed);
+  const intent = { ...base, replicas: 3 + (seed % 3) };
+  const world = new World(intent, chance);
+  settle(world, intent, chance);
+  const ids = world.cluster.nodes.map(({ id }) => id);
+  for (const shard of world.cluster.shards) {
+    shard.replicas = [...ids, ...ids].slice(shard.id, shard.id + 3);
+    shard.leader = shard.replicas[0];
+  }
+  partition(world, chance);
+  return { world, intent, chance };
+}
+
+describe('partial partitions', { tags: ['slow'] }, () => {
+  const seeds = Array.from({ length: 60 }, (_, i) => i + 1);
+
+  it.each(seeds)('no step and no allowed eviction breaks a quorum: seed %i', (seed) => {
+    const { world, chance } = partitioned(seed);
+    let intent = base;
+    for (const templateHash of ['a', 'b', 'c', 'b']) {
+      intent = { ...base, replicas: 3 + Math.floor(chance() * 3), templateHash };
+      world.template = templateHash;
+      for (let round = 0; round < 100; round++) {
+        runRandomSteps(world, intent, { rounds: 1, chance });
+        assertSafeBudget(world, intent);
+      }
+      world.cluster.partitions = [];
+      partition(world, chance);
+    }
+    world.cluster.partitions = [];
+    settle(world, intent, chance);
+    expectConverged(world, intent);
+  });
+
+  it.each(seeds)('a bad template is rolled back while the partition lasts: seed %i', (seed) => {
+    const { world, intent, chance } = partitioned(seed);
+    world.bad.add('bad');
+    world.template = 'bad';
+    runRandomSteps(world, { ...intent, templateHash: 'bad' }, { rounds: 100, chance });
+    settle(world, intent, chance);
+    expectConverged(world, intent);
+  });
+
+  it.each(seeds)(
+    'a restart that repairs connections proceeds while any disconnected node can stop: seed %i',
+    (seed) => {
+      const { world, intent, chance } = partitioned(seed);
+      const { cluster } = world;
+      world.restartsHeal = true;
+      world.template = 'b';
+      runRandomSteps(world, { ...intent, templateHash: 'b' }, { rounds: 600, chance });
+      const stoppable = cluster.partitions
+        .flat()
+        .filter((id) => cluster.shards.every((shard) => cluster.hasQuorum(shard, id)));
+      expect(stoppable).toEqual([]);
     },
   );
 });

@@ -139,7 +139,7 @@ export interface ClusterNode {
   readonly diskFreeBytes: number | undefined;
   /** Why the node's uploads to the object store fail; undefined if they succeed. */
   readonly objectStoreProblem: string | undefined;
-  /** Running nodes in the same region to which this node is not connected. Undefined in a cluster without regions. */
+  /** Running nodes in the same region to which this node is not connected. */
   readonly disconnectedFrom?: readonly string[] | undefined;
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import { shardName } from '@shortlink/common/shard-name.ts';
 import { peerNameProblem } from './certificate-renewal.ts';
-import { isDispensable, isDown, readinessOf, restartProblem, shardName } from './disruption-check.ts';
+import { isDispensable, isDown, readinessOf, restartProblem } from './disruption-check.ts';
 import type { Intent } from './intent.ts';
 import { hasLeft, nodeOf, ordinalOf, podOf } from './nodes-of-pods.ts';
 import type { Observed, PodState, ClusterNode, ClusterShard, ClusterState } from './observed.ts';
@@ -25,15 +26,24 @@ export function planRollingUpdate(observed: Observed, intent: Intent): PlanPart 
   const terminating = outdated.find((pod) => pod.isDeleting);
   if (terminating !== undefined && !replacesBrokenPodNext(observed, intent))
     return { steps: [], waitingFor: `pod ${terminating.name} to terminate` };
-  const [next] = outdated
+  const queue = outdated
     .filter((pod) => !pod.isDeleting)
     .toSorted((a, b) => updateOrder(observed, intent, a) - updateOrder(observed, intent, b) || b.ordinal - a.ordinal);
-  if (next === undefined) return awaitLastPod(observed, intent);
-  const problem =
+  const [first] = queue;
+  if (first === undefined) return awaitLastPod(observed, intent);
+  const problemOf = (pod: PodState): string | undefined =>
     peerNameProblem(observed, intent) ??
-    (isReplaceableBrokenPod(observed, intent, next) ? undefined : restartProblem(observed, intent, next.ordinal));
-  if (problem !== undefined) return { steps: [], waitingFor: `${problem}, before pod ${next.name} is replaced` };
-  return { steps: replacePod(observed, intent, next) };
+    (isReplaceableBrokenPod(observed, intent, pod) ? undefined : restartProblem(observed, intent, pod.ordinal));
+  const problem = problemOf(first);
+  if (problem === undefined) return { steps: replacePod(observed, intent, first) };
+  // Replacing a disconnected pod may restore the connection that the first pod is waiting for.
+  const other = queue.find((pod) => brokenConnections(observed, intent, pod) > 0 && problemOf(pod) === undefined);
+  if (other !== undefined) return { steps: replacePod(observed, intent, other) };
+  return { steps: [], waitingFor: `${problem}, before pod ${first.name} is replaced` };
+}
+
+function brokenConnections(observed: Observed, { name }: Intent, { ordinal }: PodState): number {
+  return nodeOf(observed, name, ordinal)?.disconnectedFrom?.length ?? 0;
 }
 
 /**
@@ -95,13 +105,13 @@ function awaitLastPod(observed: Observed, intent: Intent): PlanPart {
   return unready === undefined ? { steps: [] } : { steps: [], waitingFor: readinessOf(unready) };
 }
 
-function updateOrder(observed: Observed, { name }: Intent, pod: PodState): number {
+function updateOrder(observed: Observed, intent: Intent, pod: PodState): number {
   if (!pod.isReady) return Number.MIN_SAFE_INTEGER + (isDispensable(observed, pod) ? 0 : 1);
-  const node = nodeOf(observed, name, pod.ordinal);
+  const node = nodeOf(observed, intent.name, pod.ordinal);
   // If a pod's node is down, replace the pod early. The new template may fix its peer address, and no healthy pod can
   // restart until the node recovers.
   if (node !== undefined && isDown(node)) return Number.MIN_SAFE_INTEGER + 2;
-  const broken = node?.disconnectedFrom?.length ?? 0;
+  const broken = brokenConnections(observed, intent, pod);
   if (broken > 0) return -broken;
   const led = observed.clusterState?.shards.filter(({ leaderNodeId }) => leaderNodeId === node?.id) ?? [];
   return led.some(({ id }) => id === 0) ? Number.MAX_SAFE_INTEGER : led.length;
@@ -137,7 +147,7 @@ function handOver(clusterState: ClusterState, node: ClusterNode): Step[] {
   });
 }
 
-/** Picks the new leader: the live voter that leads the fewest shards, with ties broken by the lowest lag. */
+/** Picks the new leader: the best-connected live voter that leads the fewest shards, and then has the lowest lag. */
 function chooseNewLeader(
   { nodes, shards }: ClusterState,
   shard: ClusterShard,
@@ -148,9 +158,10 @@ function chooseNewLeader(
     const node = nodes.find(({ id }) => id === nodeId);
     const isEligible =
       node !== undefined && node.id !== from.id && !isLearner && node.liveness === 'alive' && !node.isDraining;
-    return isEligible ? [{ node, lag: lagEntries ?? Number.MAX_SAFE_INTEGER }] : [];
+    if (!isEligible) return [];
+    return [{ node, broken: node.disconnectedFrom?.length ?? 0, lag: lagEntries ?? Number.MAX_SAFE_INTEGER }];
   });
-  const [best] = candidates.toSorted((a, b) => led(a.node.id) - led(b.node.id) || a.lag - b.lag);
+  const [best] = candidates.toSorted((a, b) => a.broken - b.broken || led(a.node.id) - led(b.node.id) || a.lag - b.lag);
   return best?.node;
 }
 

@@ -5,7 +5,8 @@
 // empty volume. Otherwise the volume is replaced like a lost one, and the new node copies the other replicas.
 import type { HealthReason } from '@shortlink/common/health-states.ts';
 import { counted } from '@shortlink/common/plural.ts';
-import { disruptionProblem, shardName, unreadyPod } from './disruption-check.ts';
+import { shardName } from '@shortlink/common/shard-name.ts';
+import { disruptionProblem, unreadyPod } from './disruption-check.ts';
 import type { Intent } from './intent.ts';
 import { drainWhenSafe, leaveRejection } from './leaving-nodes.ts';
 import { recreate } from './lost-nodes.ts';

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
+import { defined } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
 import { resources } from '../desired/resources.ts';
 import type { MapShard, NodeReport } from '../ports/cluster-api.ts';
@@ -40,7 +41,7 @@ it('blocks evictions while a ready pod is only a learner, and says why', async (
   await reportWith(({ map, ...rest }) => ({ ...rest, map: map && { ...map, shards: map.shards.map(withLearner) } }));
   await expect(evict('links-2')).rejects.toMatchObject(blocked);
   expect((await budget())?.metadata.annotations).toMatchObject({
-    'shortlink.dev/waiting-for': 'shard 1 to have 3 caught-up voters (it has 2)',
+    'shortlink.dev/waiting-for': expect.stringMatching(/^shard 1 to have a quorum .*links-1 is still a learner/),
   });
 
   await reportWith((report) => report);
@@ -72,4 +73,16 @@ it('allows one eviction once no shard depends on a pod that stays down', async (
   await evict('links-0');
   await expect(evict('links-2')).rejects.toMatchObject(blocked);
   await evict('links-1');
+});
+
+it('blocks evictions while two voters are disconnected, even if one is too old to report that', async () => {
+  const { idOf, evict, reportWith } = await running();
+  const unreachable = [defined(idOf('links-2'), 'the ID of links-2')];
+  await reportWith((report) => ({
+    ...report,
+    unreachableNodeIds: report.name === 'links-1' ? unreachable : undefined,
+  }));
+  await expect(evict('links-0')).rejects.toMatchObject(blocked);
+  await reportWith((report) => ({ ...report, unreachableNodeIds: undefined }));
+  await evict('links-0');
 });

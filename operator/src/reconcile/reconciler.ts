@@ -171,6 +171,7 @@ export class Reconciler {
       cluster,
       observed,
       plan,
+      templateHash: wanted.templateHash,
       tls,
       failure: done.failure,
       image,

@@ -31,7 +31,10 @@ export async function readCluster(api: Api): Promise<ClusterView> {
 }
 
 /** Finds a node by its id or its name. @throws CliError */
-export function findNode(cluster: ClusterView, idOrName: string): Node {
+export function findNode<T extends Pick<Node, 'id' | 'name'>>(
+  cluster: { readonly nodes: readonly T[] },
+  idOrName: string,
+): T {
   const found = cluster.nodes.filter((node) => node.id === idOrName || node.name === idOrName);
   const [node] = found;
   if (node === undefined) {

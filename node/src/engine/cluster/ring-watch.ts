@@ -99,8 +99,17 @@ export class RingWatch {
    * connected.
    */
   isSilent(node: NodeId): boolean {
+    return this.#hasRecentReport() && this.#reported.silent.has(node);
+  }
+
+  /** Returns true if the meta group leader is reachable, and does not report the node as unresponsive. */
+  isResponsive(node: NodeId): boolean {
+    return this.#hasRecentReport() && !this.#reported.silent.has(node);
+  }
+
+  #hasRecentReport(): boolean {
     const { clock, settings } = this.#options;
-    return clock.monotonicMs() - this.#reported.atMs < settings.downAfterMs && this.#reported.silent.has(node);
+    return clock.monotonicMs() - this.#reported.atMs < settings.downAfterMs;
   }
 
   /** Restarts failure detection after a stall of this thread, during which heartbeats may have gone unprocessed. */

@@ -50,6 +50,7 @@ import { engineConfig } from './engine-settings.ts';
 import { formationGuard } from './formation-guard.ts';
 import { MemberMonitor } from './member-monitor.ts';
 import { openKv } from './open-kv.ts';
+import { PartitionDetector } from './partition-detector.ts';
 import { Ticker } from './ticker.ts';
 import { ZoneFile } from './zone-file.ts';
 
@@ -160,8 +161,10 @@ function newTransport(nodeId: string, open: OpenParts, observer: PeersObserver, 
 
 /** Reports the engine's health to the main thread whenever it changes. */
 function reportHealth(engine: Engine): void {
+  const partitions = new PartitionDetector(engine, { name: config.node.name, downAfterMs: config.ring.downAfterMs });
   let reported = '';
   const poll = (): void => {
+    engine.member.problems.report('engine', partitions.sample());
     const health = engine.health();
     const text = JSON.stringify(health);
     if (text !== reported) root.report({ type: 'health', health });

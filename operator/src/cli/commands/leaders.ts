@@ -2,7 +2,7 @@
 // The `transfer` and `promote` commands, which move the leadership of one shard or of many shards to a node.
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { shardName } from '../../plan/disruption-check.ts';
+import { shardName } from '@shortlink/common/shard-name.ts';
 import { findCluster } from '../cluster/find-cluster.ts';
 import { findCandidate, shardToMove, transferLeaderships, votesFor } from '../cluster/move-leaders.ts';
 import { clusterOfNode, nodeArgument } from '../cluster/node-names.ts';

@@ -14,7 +14,7 @@ const byName = new Intl.Collator('en', { numeric: true });
  * problem. All other conditions indicate a problem unless they are true.
  */
 const badWhenTrue = ['Degraded', 'Stalled'];
-const informational = ['Progressing', 'Scaling', 'Upgrading', 'StorageResizing', 'Paused', 'Suspended'];
+const informational = ['Progressing', 'Reconciling', 'Scaling', 'Upgrading', 'StorageResizing', 'Paused', 'Suspended'];
 
 /** Summarizes a cluster from the status that the operator wrote and the current state of its pods. */
 export function statusView(cluster: ShortLinkCluster, pods: readonly PodObject[] | undefined) {

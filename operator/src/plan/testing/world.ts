@@ -21,6 +21,8 @@ export class World {
   readonly bad = new Set<string>();
   /** Whether containers occasionally crash and restart in place. */
   crashes = false;
+  /** Whether replacing a pod restores its connections. */
+  restartsHeal = false;
   #ids = 0;
   readonly #name: string;
   readonly #chance: () => number;
@@ -70,7 +72,7 @@ export class World {
       ringEpoch: 1,
       operatorEpoch: 1,
       shardReplicas,
-      nodes: nodes.map((node) => ({ ...node, ...facts })),
+      nodes: nodes.map((node) => ({ ...node, ...facts, disconnectedFrom: this.cluster.disconnectedFrom(node.id) })),
       shards: shards.map(({ id, replicas, leader }) => {
         const voters = replicas.map((nodeId) => ({ nodeId, isLearner: false, lagEntries: 0 }));
         return { id, leaderNodeId: leader, replicas: voters };
@@ -133,6 +135,9 @@ export class World {
   }
 
   #terminatePod(pod: Pod): void {
+    const id = this.claims.get(pod.ordinal)?.data;
+    if (this.restartsHeal && id !== undefined)
+      this.cluster.partitions = this.cluster.partitions.filter((pair) => !pair.includes(id));
     pod.isDeleting = true;
     pod.isReady = false;
     this.#markNodeDown(pod);

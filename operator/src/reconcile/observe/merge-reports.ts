@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { onePerState } from '@shortlink/common/health-states.ts';
+import { replicaLag } from '@shortlink/common/stop-check.ts';
 import type { ClusterNode, ClusterReplica, ClusterShard, ClusterState } from '../../plan/observed.ts';
 import type { ClusterMapReport, MapNode, MapShard, NodeReport, RingReport } from '../../ports/cluster-api.ts';
 import { inOwnRegion } from './own-region.ts';
@@ -25,6 +26,7 @@ export function mergeReports(
   const map = newest(reports.flatMap((report) => report.map ?? []));
   if (ring === undefined || map === undefined || map.epoch < (mapEpochs.get(map.clusterId) ?? 0)) return undefined;
   const health = reports.flatMap((report) => (report.ring && report.problems ? [report.problems] : []));
+  const members = reports.filter(({ nodeId }) => map.nodes.some(({ id }) => id === nodeId));
   const whole: ClusterState = {
     mapEpoch: map.epoch,
     clusterId: map.clusterId,
@@ -32,7 +34,10 @@ export function mergeReports(
     caches: map.caches,
     nodes: map.nodes.map((node) => {
       const version = reports.find(({ nodeId }) => nodeId === node.id)?.version;
-      return clusterNode(node, version === '' ? undefined : version, ring);
+      return {
+        ...clusterNode(node, version === '' ? undefined : version, ring),
+        disconnectedFrom: disconnectedFrom(node.id, members),
+      };
     }),
     shards: map.shards.map((shard) => clusterShard(shard, map, reports)),
     ...(map.isResharding === true ? { isResharding: true } : {}),
@@ -45,6 +50,19 @@ export function mergeReports(
     ...(health.length > 0 && { problems: onePerState(health.flat()) }),
   };
   return inOwnRegion(whole, map, ring, reports);
+}
+
+/**
+ * Returns the peers that a node cannot reach, according to either side. Only peers that also sent a report count, because
+ * a stopped node is no evidence of a network problem.
+ */
+function disconnectedFrom(id: string, reports: readonly NodeReport[]): readonly string[] {
+  const own = reports.find(({ nodeId }) => nodeId === id);
+  if (own === undefined) return [];
+  return reports.flatMap(({ nodeId, unreachableNodeIds = [] }) => {
+    if (nodeId === undefined) return [];
+    return unreachableNodeIds.includes(id) || own.unreachableNodeIds?.includes(nodeId) === true ? [nodeId] : [];
+  });
 }
 
 function newest<T extends { readonly epoch: number }>(all: readonly T[]): T | undefined {
@@ -82,16 +100,15 @@ function clusterShard(
     const replica = report?.replicas.find(({ shard }) => shard === id);
     return replica === undefined ? [] : [{ nodeId, ...replica }];
   });
-  const committed = Math.max(0, ...ofNodes.map(({ commitIndex }) => commitIndex));
   return {
     id,
     leaderNodeId: leaderOf(id, reports),
     ...(home === undefined ? {} : { home, readers }),
-    replicas: replicas.map(({ nodeId, isLearner }): ClusterReplica => {
-      const own = ofNodes.find((one) => one.nodeId === nodeId);
-      const isKnown = own?.isHealthy === true;
-      return { nodeId, isLearner, lagEntries: isKnown ? committed - own.appliedIndex : undefined };
-    }),
+    replicas: replicas.map(({ nodeId, isLearner }): ClusterReplica => ({
+      nodeId,
+      isLearner,
+      lagEntries: replicaLag(ofNodes, nodeId),
+    })),
   };
 }
 

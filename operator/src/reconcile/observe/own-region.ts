@@ -14,15 +14,6 @@ function ownRegion(map: ClusterMapReport, reports: readonly NodeReport[]): strin
   return member?.region ?? reports[0]?.region ?? '';
 }
 
-/**
- * Returns the peers that a node cannot reach. Only peers that also sent a report count, because a stopped node is no
- * evidence of a network problem.
- */
-function disconnectedFrom(id: string, reports: readonly NodeReport[]): readonly string[] {
-  const unreachable = reports.find(({ nodeId }) => nodeId === id)?.unreachableNodeIds ?? [];
-  return unreachable.filter((peer) => reports.some(({ nodeId }) => nodeId === peer));
-}
-
 /** Reduces the state of the whole cluster to the region of the nodes that sent `reports`. */
 export function inOwnRegion(
   whole: ClusterState,
@@ -36,9 +27,7 @@ export function inOwnRegion(
   const { homes } = map.regions;
   const all = [...new Set([...homes, ...[...regionOf.values()].toSorted()])].map((name): RegionState => {
     const lags = (ring.readers ?? []).filter(({ nodeId }) => regionOf.get(nodeId) === name).map(({ lagMs }) => lagMs);
-    const nodes = whole.nodes
-      .filter(({ id }) => regionOf.get(id) === name)
-      .map((node) => ({ ...node, disconnectedFrom: disconnectedFrom(node.id, reports) }));
+    const nodes = whole.nodes.filter(({ id }) => regionOf.get(id) === name);
     return { name, nodes, lagMs: lags.length === 0 ? undefined : Math.max(...lags) };
   });
   const shards = whole.shards.filter(({ replicas }) => replicas.some(({ nodeId }) => regionOf.get(nodeId) === own));

@@ -7,7 +7,7 @@ import { eventTable } from './event-table.ts';
 
 const operator = dirname(dirname(dirname(import.meta.dirname)));
 const crd = join(dirname(operator), 'crds', 'shortlink.dev_shortlinkclusters.yaml');
-const tables = ['condition-table.ts', 'event-table.ts'];
+const tables = ['condition-table.ts', 'rollout-table.ts', 'event-table.ts'];
 
 /**
  * The source code that sets conditions and plans actions. The compiler already rejects any name in this code that is

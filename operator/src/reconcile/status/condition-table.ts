@@ -1,33 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { off, on, unknown } from './condition-text.ts';
 import type { ConditionText } from './condition-text.ts';
-
-const progressTexts = {
-  Creating: on("The cluster's objects, pods and volumes are being created.", ''),
-  Scaling: on(
-    'Nodes are joining, or are being drained and removed.',
-    'If `status.plan.waitingFor` stops changing, see [scaling](../operations/scaling.md).',
-  ),
-  Upgrading: on(
-    'The pod template has changed, and pods are being replaced one at a time.',
-    'If `Degraded` names a pod, [roll back](../operations/upgrade.md#roll-back).',
-  ),
-  Resizing: on(
-    'Volumes are being expanded.',
-    'If this persists, see [volume expansion](../operations/scaling.md#expand-volumes).',
-  ),
-  Replacing: on(
-    'A lost node or a volume of the previous storage class is being replaced, or a node is being drained.',
-    'If `status.plan.waitingFor` requires action, see [node failure](../operations/node-failure.md).',
-  ),
-  Recovering: on(
-    'A member is unavailable because its pod is restarting or its machine is unreachable.',
-    'If this persists, see [node failure](../operations/node-failure.md).',
-  ),
-  Suspending: on('The pods are being deleted. Volumes are retained.', ''),
-  Resuming: on('The pods of a suspended cluster are starting.', ''),
-  Updating: on('Objects such as Services are being updated to match the spec.', ''),
-} as const;
+import { progressTexts, rolloutConditions } from './rollout-table.ts';
 
 const quorumLost = [
   'A shard or the meta group has lost the majority of its voters. The message names the unavailable pods, the lost volumes and the volumes to keep.',
@@ -117,6 +91,10 @@ export const conditionTable = {
       ),
       RegionProblem: on('The regions are misconfigured, or this region cannot reach another.', 'See `RegionsHealthy`.'),
       Left: off('The region has left the cluster.', ''),
+      PeersDisconnected: on(
+        'Two running nodes cannot reach each other. Evictions and restarts that would cost a shard its quorum are blocked.',
+        'Check the [network between them](../operations/runbooks/ShortLinkNodesCutOff.md).',
+      ),
       NodeNotAlive: on(
         'Nodes send no heartbeats, and are SUSPECT, DOWN or OUT. Other reasons take precedence, but their messages also name these nodes.',
         'Unless the node is restarting, see [node failure](../operations/node-failure.md).',
@@ -362,14 +340,7 @@ export const conditionTable = {
       Pending: unknown('The current spec has not been applied yet.', 'If this persists, see `Ready`.'),
     },
   },
-  Stalled: {
-    meaning:
-      'The spec cannot be applied, so Flux and `helm --wait` (from 4.1.1) fail early. The condition is otherwise absent.',
-    reasons: {
-      Refused: on('The operator rejected a change, and has no other work to do.', 'See `Degraded`.'),
-      DomainRejected: on('The nodes rejected an entry of `spec.domains`.', 'See `DomainsSynced`.'),
-    },
-  },
+  ...rolloutConditions,
   Paused: {
     meaning: 'The operator updates the status but changes nothing else.',
     reasons: {

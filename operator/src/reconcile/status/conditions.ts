@@ -2,8 +2,8 @@
 // Computes a cluster's conditions, such as Ready, Degraded and Progressing, with their reasons and messages.
 import { behindGenerations } from '@shortlink/common/health-states.ts';
 import { counted } from '@shortlink/common/plural.ts';
+import { shardName } from '@shortlink/common/shard-name.ts';
 import type { ConditionsItemStatus, ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
-import { shardName } from '../../plan/disruption-check.ts';
 import type { TlsIntent } from '../../plan/intent.ts';
 import { noZone } from '../../plan/observed.ts';
 import type { Observed, PodState } from '../../plan/observed.ts';
@@ -18,11 +18,12 @@ import { backupVerdicts } from './backup-status.ts';
 import { certificatesVerdict } from './certificates-verdict.ts';
 import type { ConditionType, ReasonOf } from './condition-table.ts';
 import { actionText } from './event-text.ts';
-import { jobsRunning, withHealth } from './health-status.ts';
+import { jobsRunning, partitionVerdict, withHealth } from './health-status.ts';
 import { quorumLossText, sharedMachineText } from './outage-text.ts';
 import { readyPodCount } from './ready-pods.ts';
 import { regionsVerdict } from './region-status.ts';
 import { lossSentences, ringVerdict } from './ring-status.ts';
+import { rolloutVerdicts } from './rollout-status.ts';
 import { sentence } from './sentence.ts';
 import { verdict } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
@@ -36,6 +37,8 @@ export interface Situation {
   readonly cluster: ShortLinkCluster;
   readonly observed: Observed;
   readonly plan: Plan;
+  /** The hash of the pod template that the spec requires. */
+  readonly templateHash?: string | undefined;
   /** Undefined if traffic between nodes is not encrypted. */
   readonly tls: TlsIntent | undefined;
   /** Why the last step failed, if it did, worded to follow "The operator". */
@@ -102,7 +105,7 @@ function verdicts(situation: Situation): Verdict[] {
     sizeAdvised(situation),
     ...monitored(situation),
     ...(situation.domains === undefined ? [] : [situation.domains]),
-    ...stalled(situation),
+    ...rolloutVerdicts(situation, activityText(cluster, situation.plan)),
     cluster.spec.paused
       ? verdict('Paused', 'SpecPaused', pausedText)
       : verdict('Paused', 'NotPaused', 'Reconciliation is active.'),
@@ -203,7 +206,7 @@ function degraded(situation: Situation, regions: Verdict | undefined): Verdict {
   if (cause?.status === 'True') return { ...cause, message: [cause.message, ...losses].join(' ') };
   if (cause !== undefined) return cause;
   return losses.length === 0
-    ? verdict('Degraded', 'Whole', 'Every node is alive.')
+    ? (partitionVerdict(situation.observed) ?? verdict('Degraded', 'Whole', 'Every node is alive.'))
     : verdict('Degraded', 'NodeNotAlive', losses.join(' '));
 }
 
@@ -316,16 +319,6 @@ function monitored({ cluster, podMonitorProblem: problem }: Situation): Verdict[
           `The PodMonitor cannot be created: ${problem}. Check that the Prometheus operator is installed.`,
         ),
   ];
-}
-
-/** Flux and Helm stop waiting for a resource that is Stalled. By the kstatus convention, it is absent unless true. */
-function stalled({ cluster, domains, plan: { rejections, steps, waitingFor } }: Situation): Verdict[] {
-  const [rejection] = rejections;
-  // Work in progress can lift a rejection, as an upgrade does for a field that the old release lacks.
-  const isIdle = steps.length === 0 && waitingFor === undefined && !cluster.spec.paused;
-  if (!isIdle) return [];
-  if (rejection !== undefined) return [verdict('Stalled', 'Refused', rejection)];
-  return domains?.reason === 'Rejected' ? [verdict('Stalled', 'DomainRejected', domains.message)] : [];
 }
 
 function sizeAdvised({ cluster: { spec }, observed }: Situation): Verdict {

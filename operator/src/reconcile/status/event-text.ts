@@ -2,9 +2,9 @@
 // Describes the operator's steps, in events and in the status.
 import { unreachable } from '@shortlink/common/assert.ts';
 import { counted } from '@shortlink/common/plural.ts';
+import { shardName } from '@shortlink/common/shard-name.ts';
 import { quantityText } from '../../crd/quantity.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
-import { shardName } from '../../plan/disruption-check.ts';
 import { actionName } from '../../plan/step.ts';
 import type { Action, Step } from '../../plan/step.ts';
 import { eventReason, failedEventReason } from './event-table.ts';

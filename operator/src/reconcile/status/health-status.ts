@@ -30,6 +30,11 @@ export const jobsRunning: Verdict = verdict(
   'Clicks are committed, and retention is applied.',
 );
 
+export function partitionVerdict(observed: Observed): Verdict | undefined {
+  const problem = problemsOf(observed).find(({ reason }) => reason === 'PeersDisconnected');
+  return problem && verdict('Degraded', 'PeersDisconnected', textOf(problem));
+}
+
 /** Replaces a verdict with the most severe problem that affects its condition, unless the verdict is as bad already. */
 export function withHealth(own: Verdict, observed: Observed): Verdict {
   if (own.reason === 'NoObjectStore' || own.reason === 'QuorumLost') return own;

@@ -15,6 +15,7 @@ const causes: Readonly<Record<string, string>> = {
   PodNotReady: 'pod not ready',
   RegionProblem: 'region problem',
   NodeNotAlive: 'node unresponsive',
+  PeersDisconnected: 'nodes disconnected',
   Superseded: 'superseded',
   HistoryDiverged: 'history diverged',
 } satisfies Partial<Record<ReasonOf<'Degraded'> | HealthReason, string>>;

@@ -86,10 +86,18 @@ test('the saved key is not sent to the addresses that nodes advertise', async ()
   const other = await apiWith({ status: 401 });
   const addresses = { api: new URL(other.url).host };
   const nodes = ['1', '2'].map((id) => ({ id, name: id, addresses }));
-  const saved = await apiWithBodies(session, { clusterId: 'c', self: { nodeId: '1' }, nodes, meta: [], shards: [] });
+  const saved = await apiWithBodies(session, {
+    clusterId: 'c',
+    self: { nodeId: '1' },
+    nodes,
+    meta: [],
+    shards: [],
+    ring: null,
+  });
   await run(`login ${saved.url} --token key --grpc ${new URL(saved.url).host}`);
   expect(await run('ping')).toMatchObject({ exitCode: 0, err: '' });
   expect((await run('remove-node 1 --timeout 200ms')).exitCode).toBe(5);
+  expect((await run('check-stop 1')).exitCode).not.toBe(0);
   expect((await run('cluster salvage --lost 1')).err).toContain('only to saved addresses');
   expect(other.seen.map(({ headers }) => headers['authorization'])).toEqual([undefined, undefined]);
 });

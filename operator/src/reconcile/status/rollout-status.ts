@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reports the rollout of a spec change in the conditions of kstatus, which Helm 4 and Flux use to wait for a resource.
+//
+// Once `observedGeneration` is current, kstatus takes the first true condition of the types Reconciling (in progress) and
+// Stalled (failed), and otherwise follows Ready (`checkGenericProperties` in github.com/fluxcd/cli-utils). At most one of
+// the two is therefore present. Helm never resumes waiting after Stalled, so a transient failure must not set it.
+import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
+import type { Observed, PodState } from '../../plan/observed.ts';
+import type { Plan } from '../../plan/step.ts';
+import { isTrue } from '../kube/kube-views.ts';
+import { verdict } from './verdict.ts';
+import type { Verdict } from './verdict.ts';
+
+interface Rollout {
+  readonly cluster: ShortLinkCluster;
+  readonly observed: Observed;
+  readonly plan: Plan;
+  readonly templateHash?: string | undefined;
+  readonly domains?: Verdict | undefined;
+}
+
+/** Long enough for the kubelet to retry a pull or a start three times. */
+const retryMs = 120_000;
+/** The kubelet's reasons that no retry resolves. */
+const permanentReasons = ['ErrImageNeverPull', 'InvalidImageName'];
+
+export function rolloutVerdicts(rollout: Rollout, activity: string): Verdict[] {
+  const { cluster, plan, domains } = rollout;
+  if (cluster.spec.paused) return [];
+  const failure = rejectedChange(rollout) ?? failedUpdate(rollout);
+  if (failure !== undefined) return [failure];
+  if (wasRolledOut(cluster)) return [];
+  if (plan.progress !== undefined || plan.steps.length > 0) return [verdict('Reconciling', 'RollingOut', activity)];
+  return domains?.reason === 'Pending' ? [verdict('Reconciling', 'RollingOut', domains.message)] : [];
+}
+
+/** Later work on the same generation, such as a repair, is not a rollout. */
+function wasRolledOut({ metadata, status }: ShortLinkCluster): boolean {
+  const isUnfinished = isTrue(status?.conditions, 'Reconciling') || isTrue(status?.conditions, 'Stalled');
+  return status?.observedGeneration === metadata.generation && !isUnfinished;
+}
+
+function rejectedChange({ domains, plan: { rejections, steps, waitingFor } }: Rollout): Verdict | undefined {
+  // Work in progress can lift a rejection, as an upgrade does for a field that the old release lacks.
+  if (steps.length > 0 || waitingFor !== undefined) return undefined;
+  const [rejection] = rejections;
+  if (rejection !== undefined) return verdict('Stalled', 'Refused', rejection);
+  return domains?.reason === 'Rejected' ? verdict('Stalled', 'DomainRejected', domains.message) : undefined;
+}
+
+/** Ignores the pods of other templates, because a rollback begins while the broken pod still exists. */
+function failedUpdate({ cluster, observed, templateHash }: Rollout): Verdict | undefined {
+  if (!isTrue(cluster.status?.conditions, 'Upgrading')) return undefined;
+  const failed = observed.pods.find((pod) => pod.templateHash === templateHash && hasFailed(pod, observed.nowMs));
+  if (failed?.problem === undefined) return undefined;
+  return verdict('Stalled', 'PodFailed', `Pod ${failed.name} does not start: ${failed.problem}`);
+}
+
+function hasFailed({ isStopped, isDeleting, isFenced, problem, unreadySinceMs }: PodState, nowMs: number): boolean {
+  if (!isStopped || isDeleting || isFenced) return false;
+  if (permanentReasons.some((reason) => problem?.includes(reason) === true)) return true;
+  return unreadySinceMs !== undefined && nowMs - unreadySinceMs > retryMs;
+}
