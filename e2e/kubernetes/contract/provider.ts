@@ -94,6 +94,8 @@ export interface Machines {
   /** Disconnects a running machine from the control plane and all other machines. */
   disconnect(machine: string): Promise<void>;
   reconnect(machine: string): Promise<void>;
+  /** Drops the packets between a pod on the machine and a pod elsewhere, until the result is disposed of. */
+  separate(machine: string, podIp: string, otherIp: string): Promise<AsyncDisposable>;
 }
 
 /**

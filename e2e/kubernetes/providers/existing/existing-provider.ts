@@ -21,7 +21,13 @@ function existingPlatform({ namespace, objectStore }: Installed, objects: Object
   };
   return {
     name: 'existing',
-    machines: { off: unsupported, on: unsupported, disconnect: unsupported, reconnect: unsupported },
+    machines: {
+      off: unsupported,
+      on: unsupported,
+      disconnect: unsupported,
+      reconnect: unsupported,
+      separate: unsupported,
+    },
     apiServer: { stop: unsupported, start: unsupported },
     objectStore: objectStore === undefined ? undefined : { ...objectStore, stop: unsupported, start: unsupported },
     route: async (nodePort) => routeTo(objects, nodePort),

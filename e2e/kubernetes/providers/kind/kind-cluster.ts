@@ -52,6 +52,7 @@ export class KindCluster {
       limitMs: createLimitMs,
     });
     for (const machine of await cluster.#machines()) await enableForwarding(machine);
+    await cluster.#reserveProxyCpu();
     return cluster;
   }
 
@@ -74,6 +75,16 @@ export class KindCluster {
   async delete(): Promise<void> {
     await runWithOutput('kind', ['delete', 'cluster', '--name', this.name, '--kubeconfig', this.kubeconfig]);
     this.forget();
+  }
+
+  /**
+   * Without a CPU request, kube-proxy takes many seconds on a busy host to remove a stopping pod from a Service, and
+   * connections fail.
+   */
+  async #reserveProxyCpu(): Promise<void> {
+    const flags = ['--kubeconfig', this.kubeconfig, '--namespace', 'kube-system'];
+    await run('kubectl', [...flags, 'set', 'resources', 'daemonset/kube-proxy', '--requests', 'cpu=200m']);
+    await run('kubectl', [...flags, 'rollout', 'status', 'daemonset/kube-proxy'], { limitMs: createLimitMs });
   }
 
   async #machines(): Promise<readonly string[]> {

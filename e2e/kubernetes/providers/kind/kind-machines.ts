@@ -28,6 +28,15 @@ export function kindMachines(objects: Objects): Machines {
       await enableForwarding(machine);
       await untilReady(machine);
     },
+    separate: async (machine, podIp, otherIp) => {
+      const change = async (action: '--insert' | '--delete'): Promise<void> => {
+        const iptables = ['exec', machine, 'iptables', '--wait', action, 'FORWARD', '--jump', 'DROP'];
+        await docker(...iptables, '--source', podIp, '--destination', otherIp);
+        await docker(...iptables, '--source', otherIp, '--destination', podIp);
+      };
+      await change('--insert');
+      return { [Symbol.asyncDispose]: async () => change('--delete') };
+    },
     disconnect: async (machine) => void (await docker('network', 'disconnect', network, machine)),
     reconnect: async (machine) => {
       await docker('network', 'connect', network, machine);

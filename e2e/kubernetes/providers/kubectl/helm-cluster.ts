@@ -4,7 +4,8 @@ import type { ClusterChart, ClusterName } from '../../contract/provider.ts';
 import { run } from './run.ts';
 
 const chart = join('charts', 'shortlink-cluster');
-const limitMs = 240_000;
+/** Longer than Helm's default timeout, so that Helm can report what it was waiting for. */
+const limitMs = 360_000;
 
 /** Installs clusters with the Helm chart, as users do. */
 export class HelmCluster implements ClusterChart {

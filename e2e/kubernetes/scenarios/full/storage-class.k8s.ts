@@ -8,8 +8,8 @@ import { condition, isConverged } from '../../world/tested-cluster.ts';
 const limitMs = 180_000;
 
 scenario(
-  'labels change without a restart, and the volumes move to another storage class under load without losing a link',
-  { limitMs: 1_200_000, needs: ['namespaces'] },
+  'labels change without a restart, and the volumes move to another storage class without a failed request',
+  { limitMs: 1_200_000, needs: ['namespaces'], isExclusive: true },
   async (world) => {
     const { objects, namespace } = world;
     const cluster = await world.cluster({ inheritedMetadata: { labels: { old: 'yes' } } });
@@ -52,5 +52,6 @@ scenario(
     await load.waitForProgress();
     expect(await load.verdict()).toEqual([]);
     world.measure('load', load.summary);
+    expect(load.failures).toEqual([]);
   },
 );
