@@ -63,6 +63,8 @@ export interface PodState extends ObjectVersion {
   readonly isFenced: boolean;
   /** Whether the node container fails to start or has exited, which suggests a faulty pod template. */
   readonly isStopped: boolean;
+  /** Whether an image name is invalid, or an image is missing and may not be pulled. */
+  readonly hasUnusableImage?: boolean | undefined;
   /**
    * Whether all containers are waiting, for example for a volume to attach. This does not imply a faulty pod template.
    */

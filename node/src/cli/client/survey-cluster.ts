@@ -52,7 +52,7 @@ async function queryAll(api: Api, endpoints: ReadonlySet<string>) {
       responses.push({ endpoint, view: await readCluster({ ...api, endpoints: [endpoint], timeoutMs }) });
     } catch (error) {
       if (!(error instanceof CliError)) throw error;
-      failures.push(error.message.includes(endpoint) ? error.message : `${endpoint}: ${error.message}`);
+      failures.push(`${endpoint}: ${error.message}`);
     }
   };
   await Promise.all([...endpoints].map(query));

@@ -17,3 +17,9 @@ export function missingImage({ spec }: PodObject, { name, state }: ContainerStat
     : 'set spec.imagePullPolicy to IfNotPresent';
   return `${reason}: image ${image} is not on machine ${spec?.nodeName ?? ''}: load it there, or ${otherwise}`;
 }
+
+/** Unlike a failed pull, these problems are not resolved by a retry. */
+export function hasUnusableImage({ state }: ContainerStatusView): boolean {
+  const reason = state?.waiting?.reason;
+  return reason === 'ErrImageNeverPull' || reason === 'InvalidImageName';
+}

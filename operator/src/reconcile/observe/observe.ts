@@ -28,7 +28,7 @@ import type {
   TerminationView,
 } from '../kube/kube-views.ts';
 import { isTrue } from '../kube/kube-views.ts';
-import { missingImage } from './missing-image.ts';
+import { hasUnusableImage, missingImage } from './missing-image.ts';
 import { hasTlsPorts } from './query-nodes.ts';
 import type { ClusterView } from './view-cluster.ts';
 import type { Warnings } from './warnings.ts';
@@ -142,6 +142,7 @@ function podState(
     zone: annotations?.[zoneAnnotation],
     isFenced,
     isStopped: isStopped(pod),
+    hasUnusableImage: containersOf(pod).some(hasUnusableImage),
     isWaiting: isWaiting(pod),
     problem: isFenced ? 'it is fenced' : problems.filter((one) => one !== undefined).join('; ') || undefined,
     waitsFor: waitingFor === '' ? undefined : waitingFor,

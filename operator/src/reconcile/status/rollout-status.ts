@@ -21,8 +21,6 @@ interface Rollout {
 
 /** Long enough for the kubelet to retry a pull or a start three times. */
 const retryMs = 120_000;
-/** The kubelet's reasons that no retry resolves. */
-const permanentReasons = ['ErrImageNeverPull', 'InvalidImageName'];
 
 export function rolloutVerdicts(rollout: Rollout, activity: string): Verdict[] {
   const { cluster, plan, domains } = rollout;
@@ -56,8 +54,11 @@ function failedUpdate({ cluster, observed, templateHash }: Rollout): Verdict | u
   return verdict('Stalled', 'PodFailed', `Pod ${failed.name} does not start: ${failed.problem}`);
 }
 
-function hasFailed({ isStopped, isDeleting, isFenced, problem, unreadySinceMs }: PodState, nowMs: number): boolean {
+function hasFailed(
+  { isStopped, isDeleting, isFenced, hasUnusableImage, unreadySinceMs }: PodState,
+  nowMs: number,
+): boolean {
   if (!isStopped || isDeleting || isFenced) return false;
-  if (permanentReasons.some((reason) => problem?.includes(reason) === true)) return true;
+  if (hasUnusableImage === true) return true;
   return unreadySinceMs !== undefined && nowMs - unreadySinceMs > retryMs;
 }
