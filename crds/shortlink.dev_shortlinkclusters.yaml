@@ -935,6 +935,10 @@ spec:
                       default: 8
                       minimum: 4
                       maximum: 64
+                    unambiguousCodes:
+                      type: boolean
+                      description: Whether generated codes omit the characters 0, o, 1 and l. Requires release 0.8 or later.
+                      default: false
                     reuseDeadCodes:
                       type: boolean
                       description: >-

@@ -39,6 +39,7 @@ import {
   linkAliasLevel,
   reportUpdateLevel,
   reuseLevel,
+  unambiguousCodeLevel,
   creationOrderLevel,
   rulePercentLevel,
   scimGroupLevel,
@@ -205,6 +206,11 @@ export const features = {
     page: 'import.md#correct-an-import',
   },
   linkAliases: { level: linkAliasLevel, feature: 'aliases of links', page: 'links.md#aliases' },
+  unambiguousCodes: {
+    level: unambiguousCodeLevel,
+    feature: 'unambiguous codes',
+    page: 'reference/links.md#unambiguous-codes',
+  },
   secretImportCodes: {
     level: importUpdateLevel,
     feature: 'separate codes for imported rows with a password or visit limit',

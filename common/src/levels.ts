@@ -192,6 +192,9 @@ export const importMarkLevel = 9;
 /** From this level on, a link can be an alias of another. */
 export const linkAliasLevel = 9;
 
+/** From this level on, generated codes can omit look-alike characters, and a create can be declined. */
+export const unambiguousCodeLevel = 9;
+
 /** From this level on, clicks are stored as combinations, in segments and rows (docs/spec/clicks.md). */
 export const clickLevel = 6;
 

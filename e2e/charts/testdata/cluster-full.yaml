@@ -224,6 +224,7 @@ spec:
       - https
     titleNetworks:
       - 10.1.0.0/16
+    unambiguousCodes: true
   logLevel: debug
   logSlowRequestsAfter: 500ms
   monitoring:

@@ -49,6 +49,13 @@ export const linkOptions = {
     unit: 'characters',
     help: 'Length of generated codes.',
   },
+  'links.unambiguousCodes': {
+    since: '0.8',
+    field: 'spec.links.unambiguousCodes',
+    kind: 'bool',
+    default: false,
+    help: 'Generate codes without 0, o, 1 and l, which look alike in print. Takes effect at feature level 9.',
+  },
   'links.reuseDeadCodes': {
     since: '0.1',
     field: 'spec.links.reuseDeadCodes',

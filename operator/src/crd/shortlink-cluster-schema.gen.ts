@@ -657,6 +657,10 @@ export const shortLinkClusterSchema: Schema = {
               "minimum": 4,
               "maximum": 64
             },
+            "unambiguousCodes": {
+              "type": "boolean",
+              "default": false
+            },
             "reuseDeadCodes": {
               "type": "boolean",
               "default": false

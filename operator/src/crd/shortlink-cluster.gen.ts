@@ -543,6 +543,8 @@ export interface LinksSpec {
   readonly titleNetworks: readonly string[];
   /** Length of generated codes. */
   readonly codeLength: number;
+  /** Whether generated codes omit the characters 0, o, 1 and l. Requires release 0.8 or later. */
+  readonly unambiguousCodes: boolean;
   /** Whether the code of a deleted or expired link can be reused. Fixed when the cluster forms. */
   readonly reuseDeadCodes: boolean;
   /** Allowed URL schemes for link targets. */

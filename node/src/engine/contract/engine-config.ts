@@ -62,6 +62,8 @@ export interface EngineConfig {
   readonly stateHashIntervalEntries: number;
   /** How long link history is kept; 0 disables it. */
   readonly historyMs: number;
+  /** Whether the codes that this node generates as a leader omit look-alike characters. */
+  readonly unambiguousCodes?: boolean | undefined;
   /** How long the audit log keeps events. 0 disables it. */
   readonly eventsKeepMs: number;
   /** The interval between background tasks, in ticks: formation, membership, map refresh and state hash comparison. */

@@ -24,7 +24,12 @@ export interface MachineOptions {
   readonly diskSpace: { of(shard: ShardId): Shortage | undefined };
   readonly settings: Pick<
     EngineConfig,
-    'idempotencyWindowMs' | 'historyMs' | 'eventsKeepMs' | 'stateHashIntervalEntries' | 'maxHotBytes'
+    | 'idempotencyWindowMs'
+    | 'historyMs'
+    | 'unambiguousCodes'
+    | 'eventsKeepMs'
+    | 'stateHashIntervalEntries'
+    | 'maxHotBytes'
   >;
   readonly map: () => ClusterMap | undefined;
   /** Defers a callback, so that the batch from `apply` is written before the notifications from `apply` are handled. */
@@ -60,6 +65,7 @@ export function machineOpener(options: MachineOptions): OpenMachine {
       level: () => levelOf(options.map()),
       idempotencyWindowMs: settings.idempotencyWindowMs,
       historyMs: settings.historyMs,
+      unambiguousCodes: settings.unambiguousCodes,
       eventsKeepMs: settings.eventsKeepMs,
       stateHashIntervalEntries: settings.stateHashIntervalEntries,
       maxHotBytes: settings.maxHotBytes,

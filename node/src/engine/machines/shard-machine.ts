@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
-import { attributionLevel, leaseLevel, recordLevel } from '@shortlink/common/levels.ts';
+import { attributionLevel, leaseLevel, recordLevel, unambiguousCodeLevel } from '@shortlink/common/levels.ts';
 import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
 import type { ShardSize } from '../../core/cluster/shard-load.ts';
 import type { ConfState } from '../../core/raft/model/types.ts';
@@ -78,6 +78,8 @@ export interface ShardMachineOptions {
   readonly idempotencyWindowMs: number;
   readonly stateHashIntervalEntries: number;
   readonly historyMs: number;
+  /** Whether the codes that this node generates as a leader omit look-alike characters. */
+  readonly unambiguousCodes?: boolean | undefined;
   readonly eventsKeepMs: number;
   /** The hot tier size above which writes are rejected. Undefined without an object store. */
   readonly maxHotBytes: number | undefined;
@@ -344,9 +346,11 @@ export class ShardMachine implements Machine {
     const level = Math.max(this.level, this.#options.level());
     const keepsDestinations = level >= attributionLevel;
     const historyMs = level >= recordLevel ? this.#options.historyMs : 0;
+    const unambiguousCodes = level >= unambiguousCodeLevel && this.#options.unambiguousCodes;
+    const settings = { historyMs, keepsDestinations, unambiguousCodes };
     return shardRange === undefined
       ? undefined
-      : { reader: this.#reader, state: this.#state, scope, shardRange, random, historyMs, keepsDestinations };
+      : { reader: this.#reader, state: this.#state, scope, shardRange, random, ...settings };
   }
 
   /** Returns the view that a serving thread needs to read the rows directly. */

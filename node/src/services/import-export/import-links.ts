@@ -34,7 +34,7 @@ const roundsMax = 3;
 const rowErrors = new Set(['forbidden', 'invalid', 'preconditionFailed']);
 
 export function newImportLinks(dependencies: CreateContext & FinderDependencies): ImportLinks {
-  const context = { ...dependencies, finder: new LinkFinder(dependencies, dependencies.policy.codeLength) };
+  const context = { ...dependencies, finder: new LinkFinder(dependencies, dependencies.policy) };
   return async (links, options) => {
     if (options.keepEdits === true && options.onConflict !== 'update')
       throw new ServiceError('invalid', 'keepEdits requires onConflict update', { field: 'keepEdits' });

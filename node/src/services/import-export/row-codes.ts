@@ -4,6 +4,8 @@
 import { concatBytes, utf8 } from '@shortlink/common/bytes.ts';
 import { joinCode, splitCode } from '@shortlink/common/domains.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import type { Alphabet } from '../../core/statemachine/codes/code-space.ts';
+import { inAlphabet } from '../links/fields/code-alphabets.ts';
 import { anonymousCreatorId } from '../links/fields/link-fields.ts';
 import { derivedCodesMax } from '../links/reuse/link-finder.ts';
 import { derivedCode, exclusiveOption } from '../links/reuse/link-identity.ts';
@@ -43,7 +45,7 @@ export function* contentCodes(
   { sha256, policy }: CreateContext,
   row: LiveRow,
   creatorId: string,
-  key?: Uint8Array,
+  { key, alphabet }: { readonly key?: Uint8Array | undefined; readonly alphabet: Alphabet },
 ): Generator<string> {
   const { link, domain, given } = row;
   const { prefix = '', codeLength = policy.codeLength } = wantedOf(row);
@@ -57,7 +59,7 @@ export function* contentCodes(
     if (key !== undefined)
       hash = sha256(concatBytes(key, hash, sha256(utf8(JSON.stringify([domain, prefix, given.source?.key])))));
     const letters = Array.from(hash.subarray(0, codeLength), (byte) => (byte % 36).toString(36)).join('');
-    yield joinCode(prefix + letters, domain);
+    yield joinCode(prefix + inAlphabet(sha256, letters, alphabet), domain);
   }
 }
 
@@ -66,9 +68,9 @@ export function* reuseCodes(
   { sha256, policy }: CreateContext,
   row: LiveRow,
   creatorId: string,
-  key: Uint8Array,
+  { key, alphabet }: { readonly key: Uint8Array; readonly alphabet: Alphabet },
 ): Generator<string> {
   const { codeLength = policy.codeLength, ...wanted } = wantedOf({ ...row, link: { ...row.link, creatorId } });
   for (let position = 0; position < derivedCodesMax; position++)
-    yield derivedCode(sha256, key, { ...wanted, codeLength }, position);
+    yield derivedCode(sha256, key, { ...wanted, codeLength, alphabet }, position);
 }

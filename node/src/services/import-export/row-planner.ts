@@ -7,7 +7,9 @@
 import { assert, defined } from '@shortlink/common/assert.ts';
 import { features, levelTooLow } from '@shortlink/common/features.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
+import type { Alphabet } from '../../core/statemachine/codes/code-space.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
+import { alphabetsOf } from '../links/fields/code-alphabets.ts';
 import { exclusiveOption, hasWantedPlace } from '../links/reuse/link-identity.ts';
 import type { Holder } from '../links/write/code-holders.ts';
 import type { CreateContext } from '../links/write/new-links.ts';
@@ -117,7 +119,12 @@ export class RowPlanner {
   /** New links use the first sequence. */
   #contentSequences(row: LiveRow): readonly Probed[] {
     const probe = (key?: Uint8Array): readonly Probed[] =>
-      ownersOf(row, this.#options).map((owner) => this.#probe(contentCodes(this.#context, row, owner, key)));
+      ownersOf(row, this.#options).map((owner) => {
+        const codesIn = (alphabet: Alphabet): Iterable<string> =>
+          contentCodes(this.#context, row, owner, { key, alphabet });
+        // Only earlier releases gave unkeyed codes to such a row.
+        return isExclusive(row) && key === undefined ? this.#probe(codesIn('full')) : this.#probeAlphabets(codesIn);
+      });
     if (!isExclusive(row)) return probe();
     const { key } = this.#known;
     this.lacksKey = key === undefined;
@@ -141,7 +148,8 @@ export class RowPlanner {
   /** Returns the links that `reuse` adds, and the code that a create with `reuse` would take, unless another row has it. */
   #reusable(row: LiveRow, hasOwnLink: boolean): Probed {
     const key = defined(this.#known.key, 'key of derived codes');
-    const probe = (owner: string): Probed => this.#probe(reuseCodes(this.#context, row, owner, key));
+    const probe = (owner: string): Probed =>
+      this.#probeAlphabets((alphabet) => reuseCodes(this.#context, row, owner, { key, alphabet }));
     const { used, unused } = probe(row.link.creatorId);
     const similar = (this.#known.similar.get(row) ?? []).flatMap((code) => this.#at(code) ?? []);
     const matching = similar.filter(
@@ -193,7 +201,7 @@ export class RowPlanner {
   #mayBeForged(row: LiveRow, { code, link }: UsedCode): boolean {
     const owners = ownersOf(row, this.#options);
     if (!isExclusive(row) || link === undefined || owners.includes(link.creatorId)) return false;
-    return owners.some((owner) => [...contentCodes(this.#context, row, owner)].includes(code));
+    return owners.some((owner) => [...contentCodes(this.#context, row, owner, { alphabet: 'full' })].includes(code));
   }
 
   #create(row: Candidate, code: string, note?: string): Plan {
@@ -201,6 +209,13 @@ export class RowPlanner {
     this.#claims.set(code, { row, holder: { link, removal: removal?.reason, isBlocked: link?.block !== undefined } });
     const status = row.code === undefined || code === row.code ? 'created' : 'renamed';
     return withNotes({ status, code, create: row }, note, ...row.warnings);
+  }
+
+  /** An earlier import may have used the other alphabet. */
+  #probeAlphabets(codesIn: (alphabet: Alphabet) => Iterable<string>): Probed {
+    const { shards, policy } = this.#context;
+    const all = alphabetsOf(shards, policy).map((alphabet) => this.#probe(codesIn(alphabet)));
+    return { used: all.flatMap(({ used }) => used), unused: all[0]?.unused };
   }
 
   #probe(codes: Iterable<string>): Probed {

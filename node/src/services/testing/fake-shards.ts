@@ -85,6 +85,8 @@ export class FakeShards implements Shards {
   keepsExpiredLinks = true;
   /** The feature level of the cluster. */
   level = newestLevel;
+  /** The leaders' setting of `links.unambiguousCodes`. */
+  unambiguousCodes = false;
   /** How long events are kept. 0 disables the audit log. */
   eventsKeepMs = 0;
   /** If false, this node has no replicas, so it must fetch changes from other nodes. */
@@ -120,7 +122,11 @@ export class FakeShards implements Shards {
     const random = { bytes: (length: number) => this.#bytes(length) };
     state.level = this.level;
     const historyMs = this.level >= recordLevel ? 30 * 24 * 3_600_000 : 0;
-    const kept = { historyMs, keepsDestinations: this.level >= attributionLevel };
+    const kept = {
+      historyMs,
+      keepsDestinations: this.level >= attributionLevel,
+      unambiguousCodes: this.unambiguousCodes,
+    };
     const prepared = prepareCommands(commands, { reader: rows, scope, state, shardRange: info, random, ...kept });
     if (prepared.kind !== 'prepared') throw new ServiceError('invalid', JSON.stringify(prepared));
     const tier = { reader: rows, scope, generations: state.generations };

@@ -57,6 +57,7 @@ export function engineConfig(config: Config): EngineConfig {
     supportedLevel: newestLevel,
     levelSoakMs: config.cluster.levelSoakMs,
     tickMs: raft.tickMs,
+    unambiguousCodes: config.links.unambiguousCodes,
     historyMs: config.links.historyDays * 24 * 3_600_000,
     eventsKeepMs: config.events.keepDays * 24 * 3_600_000,
     stateHashIntervalEntries: config.stateHash.intervalEntries,

@@ -41,6 +41,7 @@ export function linkPolicy(
     destinations,
     hasCountryDatabase: countrySourceCheck(config.redirect),
     codeLength: config.links.codeLength,
+    unambiguousCodes: config.links.unambiguousCodes,
     caseInsensitiveDomains,
     ...retentionOf(config.links),
     eraseWithinMs: config.objectStore.url === '' ? undefined : config.streams.eraseWithinMs,

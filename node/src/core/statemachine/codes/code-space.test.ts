@@ -39,6 +39,17 @@ describe('the codes in a key range', () => {
     );
   });
 
+  it('are counted and drawn without look-alike characters in the unambiguous alphabet', () => {
+    fc.assert(
+      fc.property(range, fc.uint8Array(), (within, random) => {
+        const expected = allOfTwo.filter((code) => !/[01lo]/.test(code) && inRange(within, utf8(code)));
+        const space = codeSpace(within, 2, 'unambiguous');
+        expect(space.count).toBe(BigInt(expected.length));
+        if (expected.length > 0) expect(expected).toContain(drawCode(space, sequence(random)));
+      }),
+    );
+  });
+
   it('include every code that drawCode generates for that range', () => {
     const bytes = fc.uint8Array({ minLength: 1, maxLength: 40 });
     fc.assert(

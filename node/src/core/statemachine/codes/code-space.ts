@@ -1,10 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-// Generates random link codes within a shard's key range. Codes are base-36 numbers whose numeric order matches their
+// Generates random link codes within a shard's key range. Codes are numbers whose numeric order matches their
 // byte order, so the codes of one length in a key range form an interval of integers.
-import { compareBytes, toHex, utf8 } from '@shortlink/common/bytes.ts';
+import { compareBytes, emptyBytes, toHex, utf8 } from '@shortlink/common/bytes.ts';
 
-/** Codes use the digits 0-9 and a-z, like BigInt's radix 36. Their numeric order matches their byte order. */
-const radix = 36n;
+/** The digits of generated codes, in byte order. */
+export const alphabets = {
+  full: '0123456789abcdefghijklmnopqrstuvwxyz',
+  unambiguous: '23456789abcdefghijkmnpqrstuvwxyz',
+} as const;
+export type Alphabet = keyof typeof alphabets;
+
+const digitBytes = { full: utf8(alphabets.full), unambiguous: utf8(alphabets.unambiguous) };
+/** Unambiguous codes may be at most this many times denser in one shard than in the whole cluster. */
+const crowdingMax = 4n;
 
 /** A range [start, end) of routing keys. If `end` is undefined, the range has no upper bound. */
 export interface CodeRange {
@@ -14,6 +22,7 @@ export interface CodeRange {
 
 /** The generated codes of one length within a key range, as the integer interval [first, first + count). */
 export interface CodeSpace {
+  readonly alphabet: Alphabet;
   readonly length: number;
   readonly first: bigint;
   readonly count: bigint;
@@ -32,13 +41,25 @@ export function inRange(range: CodeRange, key: Uint8Array): boolean {
   return compareBytes(range.start, key) <= 0 && (range.end === undefined || compareBytes(key, range.end) < 0);
 }
 
-export function codeSpace(range: CodeRange, length: number): CodeSpace {
-  const first = codesBelow(range.start, length);
-  const all = radix ** BigInt(length);
-  const last = range.end === undefined ? all : codesBelow(range.end, length);
+export function codeSpace(range: CodeRange, length: number, alphabet: Alphabet = 'full'): CodeSpace {
+  const digits = digitBytes[alphabet];
+  const first = codesBelow(range.start, length, digits);
+  const all = BigInt(digits.length) ** BigInt(length);
+  const last = range.end === undefined ? all : codesBelow(range.end, length, digits);
   const count = last > first ? last - first : 0n;
   const small = all > Number.MAX_SAFE_INTEGER ? undefined : { first: Number(first), count: Number(count) };
-  return { length, first, count, small };
+  return { alphabet, length, first, count, small };
+}
+
+/**
+ * Whether the range has too few unambiguous codes for its share of the creates. It may have none, and a few would soon
+ * be used up, and easy to guess.
+ */
+export function lacksUnambiguousCodes(range: CodeRange, length: number): boolean {
+  const everyKey = { start: emptyBytes, end: undefined };
+  const count = (keys: CodeRange, alphabet: Alphabet): bigint => codeSpace(keys, length, alphabet).count;
+  const fairCount = (count(everyKey, 'unambiguous') * count(range, 'full')) / count(everyKey, 'full');
+  return count(range, 'unambiguous') * crowdingMax <= fairCount;
 }
 
 /**
@@ -54,32 +75,22 @@ export function middleCode(range: CodeRange): Uint8Array | undefined {
 }
 
 /** Counts the codes of `length` digits that sort before `bound`. */
-function codesBelow(bound: Uint8Array, length: number): bigint {
+function codesBelow(bound: Uint8Array, length: number, digits: Uint8Array): bigint {
+  const radix = BigInt(digits.length);
   let below = 0n;
   let weight = radix ** BigInt(length);
   for (const byte of bound.subarray(0, length)) {
     weight /= radix;
-    below += BigInt(digitsBelow(byte)) * weight;
-    if (!isDigit(byte)) return below;
+    below += BigInt(digits.findLastIndex((digit) => digit < byte) + 1) * weight;
+    if (!digits.includes(byte)) return below;
   }
   // Exactly one code equals the first `length` bytes of the bound. That code sorts before the bound only if the bound
   // is longer.
   return bound.length > length ? below + 1n : below;
 }
 
-function isDigit(byte: number): boolean {
-  return (byte >= 0x30 && byte <= 0x39) || (byte >= 0x61 && byte <= 0x7a);
-}
-
-function digitsBelow(byte: number): number {
-  if (byte <= 0x30) return 0;
-  if (byte <= 0x39) return byte - 0x30;
-  if (byte <= 0x61) return 10;
-  return Math.min(byte - 0x61 + 10, 36);
-}
-
-function codeOf(length: number, value: bigint): string {
-  return value.toString(36).padStart(length, '0');
+function codeOf(length: number, value: bigint, radix = 36): string {
+  return value.toString(radix).padStart(length, '0');
 }
 
 const halfDigits = 5;
@@ -100,11 +111,14 @@ function bytesToBigInt(bytes: Uint8Array): bigint {
 }
 
 /** Returns a uniformly random code from the space, which must not be empty. */
-export function drawCode({ length, first, count, small }: CodeSpace, random: RandomBytes): string {
-  if (small !== undefined) return smallCodeOf(length, small.first + drawBelow(small.count, random));
+export function drawCode({ alphabet, length, first, count, small }: CodeSpace, random: RandomBytes): string {
+  if (alphabet === 'full' && small !== undefined)
+    return smallCodeOf(length, small.first + drawBelow(small.count, random));
   // 64 extra bits keep the modulo bias below 2^-64.
   const bytes = Math.ceil(count.toString(16).length / 2) + 8;
-  return codeOf(length, first + (bytesToBigInt(random.bytes(bytes)) % count));
+  const digits = alphabets[alphabet];
+  const code = codeOf(length, first + (bytesToBigInt(random.bytes(bytes)) % count), digits.length);
+  return alphabet === 'full' ? code : code.replaceAll(/./g, (digit) => digits.charAt(Number.parseInt(digit, 36)));
 }
 
 /** Returns a uniformly random integer in [0, bound), using rejection sampling to avoid modulo bias. */

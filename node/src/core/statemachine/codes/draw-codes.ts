@@ -6,7 +6,7 @@ import type { ShardScope } from '../rows/keys.ts';
 import { hotGetMany } from '../state/generations.ts';
 import type { ShardState } from '../state/shard-state.ts';
 import type { StateReader } from '../state/state-reader.ts';
-import { codeSpace, drawCode, inRange } from './code-space.ts';
+import { codeSpace, drawCode, inRange, lacksUnambiguousCodes } from './code-space.ts';
 import type { CodeRange, CodeSpace, RandomBytes } from './code-space.ts';
 
 export interface DrawContext {
@@ -16,6 +16,7 @@ export interface DrawContext {
   readonly shardRange: CodeRange;
   /** Must be cryptographically secure, so that codes are hard to guess. */
   readonly random: RandomBytes;
+  readonly unambiguousCodes?: boolean | undefined;
 }
 
 /** A draw is a request to generate one code for a proposal. */
@@ -64,10 +65,16 @@ export function drawCodes(draws: readonly Draw[], used: Set<string>, context: Dr
   }
 }
 
-function spaceOf(length: number, spaces: Map<number, CodeSpace>, { shardRange }: DrawContext): CodeSpace {
+function spaceOf(
+  length: number,
+  spaces: Map<number, CodeSpace>,
+  { shardRange, unambiguousCodes }: DrawContext,
+): CodeSpace {
   const known = spaces.get(length);
   if (known !== undefined) return known;
-  const space = codeSpace(shardRange, length);
+  // Nodes with the option route their creates around a shard that lacks such codes, but other nodes do not.
+  const isUnambiguous = unambiguousCodes === true && !lacksUnambiguousCodes(shardRange, length);
+  const space = codeSpace(shardRange, length, isUnambiguous ? 'unambiguous' : 'full');
   spaces.set(length, space);
   return space;
 }

@@ -79,6 +79,7 @@ const plainCommand: fc.Arbitrary<Command> = fc.oneof(
   creates,
   fc.record({ ...create, code, generated: fc.boolean() }),
   fc.record({ ...create, code, generated: fc.constant(true), domain: fc.constant('go.example') }),
+  fc.record({ ...create, code, generated: fc.constant(true), declined: fc.constant(true as const) }),
   fc.record({
     type: fc.constant('updateLink' as const),
     dedup,

@@ -40,6 +40,8 @@ export interface NewLink extends LinkAttributeChanges, PasswordChange, Compatibl
 export interface LinkPolicy extends LinkRetention {
   readonly destinations: DestinationPolicy;
   readonly codeLength: number;
+  /** Whether generated codes omit look-alike characters. */
+  readonly unambiguousCodes?: boolean | undefined;
   /** The domains on which lower-case codes match in any case. */
   readonly caseInsensitiveDomains?: ReadonlySet<string> | undefined;
   /** Whether rules with countries can match. */

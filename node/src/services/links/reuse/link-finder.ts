@@ -8,6 +8,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { defaultDomain } from '@shortlink/common/domains.ts';
 import type { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
+import type { Alphabet } from '../../../core/statemachine/codes/code-space.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import { remainingMs, shortened } from '../../../ports/deadline.ts';
 import type { LinkFilter } from '../../../ports/search-index.ts';
@@ -20,6 +21,8 @@ import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
 import { requireLevel } from '../../shared/require-level.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
+import { alphabetsOf } from '../fields/code-alphabets.ts';
+import type { LinkPolicy } from '../fields/link-fields.ts';
 import { derivedCode, isReusable } from './link-identity.ts';
 import type { WantedLink } from './link-identity.ts';
 
@@ -55,12 +58,12 @@ const keyRecords: RecordType<Uint8Array> = {
 
 export class LinkFinder {
   readonly #dependencies: FinderDependencies;
-  readonly #codeLength: number;
+  readonly #policy: LinkPolicy;
   #key: Uint8Array | undefined;
 
-  constructor(dependencies: FinderDependencies, defaultCodeLength: number) {
+  constructor(dependencies: FinderDependencies, policy: LinkPolicy) {
     this.#dependencies = dependencies;
-    this.#codeLength = defaultCodeLength;
+    this.#policy = policy;
   }
 
   /** Returns one finding per link. An unavailable shard fails only the links whose codes it holds. */
@@ -71,19 +74,19 @@ export class LinkFinder {
     } catch (error) {
       return all.map(() => ({ kind: 'failed', error: asServiceError(error) }));
     }
-    const sequence: Sequence = (wanted, position) => {
-      if (wanted.code !== undefined) return position === 0 ? wanted.code : undefined;
-      if (position === derivedCodesMax) return undefined;
-      const { codeLength = this.#codeLength } = wanted;
-      return derivedCode(this.#dependencies.sha256, key, { ...wanted, codeLength }, position);
-    };
-    const findings = await this.#probe(all, sequence, options);
-    const missing = all.filter(
-      (wanted) =>
-        wanted.code === undefined &&
-        wanted.skipsSearch !== true &&
-        (findings.get(wanted)?.kind ?? 'unused') === 'unused',
-    );
+    const { shards, clock } = this.#dependencies;
+    const [alphabet, other] = alphabetsOf(shards, this.#policy);
+    const findings = new Map(await this.#probe(all, this.#sequence(key, alphabet), options));
+    const isMissing = (wanted: WantedLink): boolean =>
+      wanted.code === undefined && (findings.get(wanted)?.kind ?? 'unused') === 'unused';
+    if (other !== undefined) {
+      // A cluster that never had unambiguous codes must not depend on their shards.
+      const isRequired = other === 'full';
+      const call = isRequired ? options : shortened(clock, options, { share: 0.25 });
+      for (const [wanted, finding] of await this.#probe(all.filter(isMissing), this.#sequence(key, other), call))
+        if (finding.kind === 'found' || (isRequired && finding.kind === 'failed')) findings.set(wanted, finding);
+    }
+    const missing = all.filter((wanted) => isMissing(wanted) && wanted.skipsSearch !== true);
     const older = await this.#search(missing, options);
     return all.map((wanted) => older.get(wanted) ?? findings.get(wanted) ?? { kind: 'exhausted' });
   }
@@ -124,6 +127,15 @@ export class LinkFinder {
       found.push(...lists.map((codes) => codes.toReversed()));
     }
     return found;
+  }
+
+  #sequence(key: Uint8Array, alphabet: Alphabet): Sequence {
+    return (wanted, position) => {
+      if (wanted.code !== undefined) return position === 0 ? wanted.code : undefined;
+      if (position === derivedCodesMax) return undefined;
+      const { codeLength = this.#policy.codeLength } = wanted;
+      return derivedCode(this.#dependencies.sha256, key, { ...wanted, codeLength, alphabet }, position);
+    };
   }
 
   /** Returns the links that were found before the deadline or the first failure. */

@@ -6,10 +6,12 @@ import { concatBytes, equalBytes, toHex } from '@shortlink/common/bytes.ts';
 import { defaultDomain, joinCode, splitCode } from '@shortlink/common/domains.ts';
 import { apiNameOf, optionNames, optionsOf } from '@shortlink/common/link-attributes.ts';
 import type { LinkOptions } from '@shortlink/common/link-attributes.ts';
+import type { Alphabet } from '../../../core/statemachine/codes/code-space.ts';
 import { encodeAttributes } from '../../../core/statemachine/rows/attribute-block.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import type { Sha256 } from '../../shared/dependencies.ts';
 import { writeOptionalNumber } from '../../shared/idempotency-keys.ts';
+import { inAlphabet } from '../fields/code-alphabets.ts';
 
 export interface WantedLink {
   readonly link: Pick<Link, 'url' | 'creatorId' | 'expiresAtMs'> & LinkOptions;
@@ -91,10 +93,10 @@ function identityOf({ link, domain = defaultDomain }: WantedLink): Uint8Array {
 export function derivedCode(
   sha256: Sha256,
   key: Uint8Array,
-  wanted: WantedLink & { readonly codeLength: number },
+  wanted: WantedLink & { readonly codeLength: number; readonly alphabet?: Alphabet },
   position: number,
 ): string {
-  const { prefix = '', codeLength, domain, tags = [] } = wanted;
+  const { prefix = '', codeLength, domain, tags = [], alphabet = 'full' } = wanted;
   const input = new ByteWriter().raw(identityOf(wanted)).text(prefix).uint8(codeLength);
   // All sets of tags share the first code, where requests without tags meet them. Sharing more would exhaust the sequence.
   if (position > 0) for (const tag of tags.toSorted()) input.text(tag);
@@ -102,5 +104,5 @@ export function derivedCode(
   // The longest code needs more bits than one hash has.
   const halves = [0, 1].map((half) => toHex(sha256(concatBytes(key, digest, Uint8Array.of(position, half)))));
   const digits = BigInt(`0x${halves.join('')}`).toString(36);
-  return joinCode(prefix + digits.padStart(codeLength, '0').slice(-codeLength), domain);
+  return joinCode(prefix + inAlphabet(sha256, digits.padStart(codeLength, '0').slice(-codeLength), alphabet), domain);
 }

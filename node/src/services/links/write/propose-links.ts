@@ -41,13 +41,13 @@ import type {
   LinkWithCommand,
   Settle,
 } from './create-request.ts';
+import { rerouted, routedByKey, routedFreely } from './create-routing.ts';
 import { withWarnings } from './link-warnings.ts';
 import { checkNewLink, createLinkCommand, createLinksCommand } from './new-links.ts';
 import type { CheckedLink, CreateContext } from './new-links.ts';
 import { spellingWarnings, withSpellingWarning } from './other-spellings.ts';
 import { reuseOrCreate } from './reuse-links.ts';
 import type { ReuseContext } from './reuse-links.ts';
-import { drawRoutingHint, routedTo } from './routing-hint.ts';
 import { creationErrors } from './write-rules.ts';
 
 /**
@@ -70,7 +70,7 @@ const redrawsMax = 8;
 const codeLengthSpan = 256;
 
 export function newCreateMany(dependencies: FinderDependencies, policy: LinkPolicy): CreateMany {
-  const context = { ...dependencies, policy, finder: new LinkFinder(dependencies, policy.codeLength) };
+  const context = { ...dependencies, policy, finder: new LinkFinder(dependencies, policy) };
   return async (requests, { deadlineMs }, settle) => {
     const all = [...requests.entries()];
     // Password hashing is slow, so each link with a password is proposed separately and does not delay the other links.
@@ -153,10 +153,10 @@ function checkRequests(context: CreateContext, requests: IndexedRequests, settle
         checked.push({ index, link, actor });
       } else {
         const key = requestKey({ idempotencyKey, actor }, context.random);
-        const create = createLinkCommand(context, link, key, row);
-        const hint = idempotencyKey === undefined ? drawRoutingHint(context) : near;
-        const dedup = create.generated ? routedTo(hint, create.dedup) : create.dedup;
-        const command = { ...create, dedup, actors: actorsOf([actor]) };
+        let create = createLinkCommand(context, link, key, row);
+        if (create.generated)
+          create = idempotencyKey === undefined ? routedFreely(context, create) : routedByKey(context, create, near);
+        const command = { ...create, actors: actorsOf([actor]) };
         checked.push({ index, link, actor, command });
       }
     } catch (error) {
@@ -197,8 +197,8 @@ function groupLinks(context: CreateContext, links: readonly CheckedRequest[]): U
   if (individual.length === 0) return groupCombined(context, combinable);
   const map = currentMap(context.shards);
   const canBatch = levelOf(map) >= keyedBatchLevel;
-  const { keyed = [], other = [] } = Object.groupBy(individual, ({ link }) =>
-    canBatch && isPlain(link) ? 'keyed' : 'other',
+  const { keyed = [], other = [] } = Object.groupBy(individual, ({ link, command }) =>
+    canBatch && isPlain(link) && !command.declined ? 'keyed' : 'other',
   );
   return [
     ...groupCombined(context, combinable),
@@ -268,7 +268,7 @@ function unitOf(context: CreateContext, links: readonly IndexedLink[], codeLengt
   const all = links.map(({ link }) => link);
   const actors = actorsOf(links.map(({ actor }) => actor));
   const command = createLinksCommand(context, all, codeLength);
-  return { command: { ...command, dedup: routedTo(drawRoutingHint(context), command.dedup), actors }, links };
+  return { command: { ...routedFreely(context, command), actors }, links };
 }
 
 interface Proposal {
@@ -334,6 +334,8 @@ function settleUnit(context: CreateContext, unit: Unit, result: CommandResult, s
     return redraw.length === 0 ? [] : [unitOf(context, redraw, command.codeLength)];
   }
   if (command.type === 'createLink' && result.kind === 'redraw') return [unit];
+  if (command.type === 'createLink' && command.generated && result.kind === 'taken')
+    return [{ command: rerouted(context, command), links }];
   const isCustom = command.type === 'createLink' && !command.generated;
   const link = result.kind === 'link' ? withWarnings(context.policy, result.link, isCustom) : undefined;
   settleAll([unit], link === undefined ? { ok: false, error: failureOf(result) } : { ok: true, link }, settle);

@@ -2,6 +2,7 @@
 // Creates a link with a chosen or generated code, and decides whether the code of a deleted or expired link may be used
 // again (`links.reuseDeadCodes`).
 import { assert, defined } from '@shortlink/common/assert.ts';
+import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
@@ -40,6 +41,8 @@ export interface CreateLink extends Pick<LinkExtension, 'attributes'> {
   /** Undefined until the leader has generated a code. `generated` stays true after this field is set. */
   readonly code: string | undefined;
   readonly generated: boolean;
+  /** Creates nothing, but stores the result `taken`, which sends the request and its retries to another shard. */
+  readonly declined?: true;
   /** The length of the code to generate. Used only while `code` is undefined. */
   readonly codeLength: number;
   /** The domain of a generated code. */
@@ -103,12 +106,19 @@ const compactResult: CompactResult<CreateLink, Extract<CommandResult, { readonly
   },
 };
 
+const declinedOrigin = 2;
+
+function originOf(byte: number): Pick<CreateLink, 'generated' | 'declined'> {
+  if (byte > declinedOrigin) throw new DecodeError(`unknown origin ${byte} of a code`);
+  return byte === declinedOrigin ? { generated: true, declined: true } : { generated: byte === 1 };
+}
+
 export const createLink: CommandSpec<CreateLink> = {
   number: 1,
   write(writer, command) {
     writeDedup(writer, command.dedup);
     writeOptional(writer, command.code, (code) => writer.text(code));
-    writeFlag(writer, command.generated);
+    writer.uint8(command.declined ? declinedOrigin : Number(command.generated));
     writer.varint(command.codeLength).text(command.url).text(command.creatorId);
     writeOptionalNumber(writer, command.expiresAtMs);
     writeFlag(writer, command.reuseDeadCodes);
@@ -118,7 +128,7 @@ export const createLink: CommandSpec<CreateLink> = {
     type: 'createLink',
     dedup: readDedup(reader),
     code: readOptional(reader, () => reader.text()),
-    generated: readFlag(reader),
+    ...originOf(reader.uint8()),
     codeLength: reader.varint(),
     url: reader.text(),
     creatorId: reader.text(),
@@ -172,6 +182,7 @@ function createdCodeProblem({ code, generated, codeLength, domain }: CreateLink)
 function apply(context: ApplyContext, command: CreateLink): CommandResult {
   const { code, url, creatorId, expiresAtMs } = command;
   assert(code !== undefined, 'createLink was applied without a code');
+  if (command.declined) return { kind: 'taken', dead: false };
   const found = findLink(context, code, command.cold);
   if (found.kind === 'lookAgain') return found;
   const isFree =
