@@ -2,6 +2,7 @@
 import { apiMethods } from './api-client.ts';
 import type { Holdings, MergeResult, Methods, User } from './api.gen.ts';
 import { isUnknownField } from './errors.ts';
+import { warningOf } from './response-warning.ts';
 import type { Transport } from './transport.ts';
 
 export { creatorIdOf as ownerIdOf } from './user-ids.gen.ts';
@@ -49,7 +50,7 @@ export async function withdrawAccess(
 ): Promise<string | undefined> {
   let warning: string | undefined;
   const api = apiMethods(async (request) => {
-    warning = (await transport.ask(request)).headers.get('x-shortlink-warning') ?? undefined;
+    warning = warningOf((await transport.ask(request)).headers);
   });
   await api[operation]({ id });
   return warning;

@@ -6,6 +6,7 @@ import { apiMethods } from '@shortlink/client/api-client.ts';
 import type { ApiRequest } from '@shortlink/client/api-client.ts';
 import type { Methods } from '@shortlink/client/api.gen.ts';
 import { ShortlinkError } from '@shortlink/client/errors.ts';
+import { warningOf } from '@shortlink/client/response-warning.ts';
 import { nearHeader, RoutingHints } from '@shortlink/client/routing-hint.ts';
 import type { HintedAttempt } from '@shortlink/client/routing-hint.ts';
 import type { AckLevel } from '@shortlink/common/ack-level.ts';
@@ -237,8 +238,8 @@ function reportHeaders({ onAge, onShortUrl, onWarning }: Api, headers: Headers):
   if (age !== null) onAge?.(Number(age) * 1000);
   const shortUrl = /<([^>]+)>; rel="shortlink"/.exec(headers.get('link') ?? '')?.[1];
   if (shortUrl !== undefined) onShortUrl?.(shortUrl);
-  const warning = headers.get('x-shortlink-warning');
-  if (warning !== null) onWarning?.(warning);
+  const warning = warningOf(headers);
+  if (warning !== undefined) onWarning?.(warning);
 }
 
 function hasType(problem: JsonRecord | undefined, name: string): boolean {

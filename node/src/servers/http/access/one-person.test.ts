@@ -21,7 +21,8 @@ describe.each([8, 9])('at level %i', (level) => {
     const { api, admin, invite, singleSignOn } = await startPeople();
     api.shards.level = level;
     const { userId: id } = await invite();
-    const { userId: other = '' } = await (await singleSignOn({ email_verified: undefined })).getSession();
+    const name = 'Zoë 李 100%41';
+    const { userId: other = '' } = await (await singleSignOn({ name, email_verified: undefined })).getSession();
     const named = [{ kind: 'user', id: other }];
     await admin.setTeam({ name: 'sales', body: { members: [id, other] } });
     expect((await admin.setTeam({ name: 'sales', body: { members: [other] } })).warnings?.join()).toContain(other);
@@ -29,8 +30,11 @@ describe.each([8, 9])('at level %i', (level) => {
     for (const body of [{ removeTeams: ['sales'] }, { role: 'viewer' as const }, { disabled: true }])
       expect((await admin.updateUser({ id, body })).remainingAccess).toMatchObject(named);
     const transport = new Transport({ nodes: [api.origin], token: adminToken });
-    for (const operation of ['revokeUserSessions', 'deleteUser'] as const)
-      expect(await withdrawAccess(transport, operation, id)).toContain(other);
+    for (const operation of ['revokeUserSessions', 'deleteUser'] as const) {
+      const warning = await withdrawAccess(transport, operation, id);
+      expect(warning).toContain(other);
+      expect(warning).toContain(name);
+    }
     expect(await withdrawAccess(transport, 'deleteUser', other)).toBeUndefined();
   });
 
