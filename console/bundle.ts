@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'rolldown';
-import type { PreRenderedChunk } from 'rolldown';
+import type { Plugin, PreRenderedChunk } from 'rolldown';
 import { renderGuide } from './guide.ts';
 import { pictureModules, readPictures } from './pictures.ts';
 
@@ -13,6 +13,25 @@ interface BundledConsole {
   readonly modules: readonly string[];
 }
 
+const copySuffix = '?console';
+
+/** Gives the console its own copy of fflate, because the script of the workbook parser must import no other script. */
+const separateZipWriter: Plugin = {
+  name: 'separate-zip-writer',
+  resolveId: {
+    filter: { id: /^fflate$/ },
+    async handler(source, importer) {
+      if (importer?.startsWith(join(import.meta.dirname, 'src')) !== true) return null;
+      const resolved = await this.resolve(source, importer);
+      return resolved && resolved.id + copySuffix;
+    },
+  },
+  load: {
+    filter: { id: /\?console$/ },
+    handler: (id) => readFileSync(id.slice(0, -copySuffix.length), 'utf8'),
+  },
+};
+
 export async function bundleConsole(): Promise<BundledConsole> {
   const { output } = await build({
     cwd: import.meta.dirname,
@@ -20,6 +39,7 @@ export async function bundleConsole(): Promise<BundledConsole> {
     platform: 'browser',
     tsconfig: 'tsconfig.json',
     write: false,
+    plugins: [separateZipWriter],
     output: { format: 'esm', minify: true, entryFileNames: 'console.js', chunkFileNames },
   });
   const scripts = output.filter((file) => file.type === 'chunk');

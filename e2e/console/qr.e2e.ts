@@ -159,7 +159,12 @@ test('a design with an SVG logo, no background and a print width can be shared w
     false,
   ]);
   const chunk = png.subarray(png.indexOf('pHYs'));
-  expect([chunk.readUInt32BE(4), chunk.readUInt32BE(13)]).toEqual([32_000, crc32(chunk.subarray(0, 13))]);
+  expect([chunk.readUInt32BE(4), chunk.readUInt32BE(13)]).toEqual([11_811, crc32(chunk.subarray(0, 13))]);
+  expect(png.readUInt32BE(16)).toBe(378);
+  await field(other, 'Print width (mm)').fill('300');
+  expect((await fileOf('PNG')).readUInt32BE(16)).toBe(3543);
+  await field(other, 'Print width (mm)').fill('2000');
+  await expectText(other, 'a PNG image has only 104 dpi');
 });
 
 test('the images of the API decode to the same URL', async () => {

@@ -62,3 +62,8 @@ export function codeOfShortUrl(text: string, domains: readonly Api.Domain[]): st
 export function withoutScheme(url: string): string {
   return url.replace(/^https?:\/\//, '');
 }
+
+/** `?qr` makes a visit count as a scan. Scanners disagree about the encoding of bytes beyond ASCII. */
+export function scannedUrl(code: string): string {
+  return `${shortUrl(code).replaceAll(/\P{ASCII}+/gu, encodeURIComponent)}?qr`;
+}

@@ -11,6 +11,7 @@ import { ExpiryDialog } from '../link/expiry-dialog.tsx';
 import { deleteLinks, setDisabled, updateLinks } from '../link/link-actions.ts';
 import { TagsField } from '../link/tags-field.tsx';
 import { TransferDialog } from '../owners/transfer-dialog.tsx';
+import { QrSelectionDialog } from '../qr/qr-dialog.tsx';
 import { plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
@@ -68,6 +69,13 @@ export function BulkActions({ selection }: { readonly selection: Selection }): V
   return (
     <>
       <CompareButton links={links} />
+      <Button
+        icon="qr"
+        label="Download QR codes"
+        onClick={() => setDialog(<QrSelectionDialog links={links} onClose={close} />)}
+      >
+        QR codes
+      </Button>
       {editable.length > 0 && <EditButtons all={links} editable={editable} onStart={clear} show={setDialog} />}
       {button(
         'Disable',

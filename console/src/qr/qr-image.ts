@@ -5,6 +5,7 @@ import { encode } from 'uqr';
 import { withResolution } from './png-resolution.ts';
 
 export type QrDesign = Api.QrDesign;
+export type QrFormat = 'png' | 'svg';
 
 export const plainDesign: QrDesign = {
   color: '#000000',
@@ -33,6 +34,10 @@ const logoFileMaxBytes = 20 * 1024 * 1024;
 const sharedLogoMaxLength = 60_000;
 /** Phones scan smaller modules unreliably. */
 const moduleMinMillimeters = 0.4;
+const printDpi = 300;
+const millimetersPerInch = 25.4;
+/** A canvas with this side takes 256 MiB. */
+const pixelsMax = 8192;
 
 export function layoutOf(url: string, { correction, logo }: QrDesign): Layout {
   const { size, data } = encode(url, { ecc: logo === '' ? correction : 'H', border });
@@ -49,7 +54,7 @@ export function pathOf({ dark }: Layout): string {
   return dark.map(([x, y]) => `M${x} ${y}h1v1h-1z`).join('');
 }
 
-export function svgOf(url: string, design: QrDesign): string {
+function svgOf(url: string, design: QrDesign): string {
   const layout = layoutOf(url, design);
   const { size, logo } = layout;
   const { pixels, millimeters, color, background, transparent } = design;
@@ -65,13 +70,13 @@ export function svgOf(url: string, design: QrDesign): string {
   return parts.join('');
 }
 
-export async function canvasOf(url: string, design: QrDesign): Promise<HTMLCanvasElement> {
+export async function canvasOf(url: string, design: QrDesign, pixels: number): Promise<HTMLCanvasElement> {
   const { size, dark, logo } = layoutOf(url, design);
-  const context = newContext(design.pixels);
+  const context = newContext(pixels);
   // Modules end on whole pixels, so they have no blurred edges at any size.
-  const pixel = (at: number): number => Math.round((at * design.pixels) / size);
+  const pixel = (at: number): number => Math.round((at * pixels) / size);
   context.fillStyle = design.background;
-  if (!design.transparent) context.fillRect(0, 0, design.pixels, design.pixels);
+  if (!design.transparent) context.fillRect(0, 0, pixels, pixels);
   context.fillStyle = design.color;
   for (const [x, y] of dark) context.fillRect(pixel(x), pixel(y), pixel(x + 1) - pixel(x), pixel(y + 1) - pixel(y));
   if (design.logo !== '') {
@@ -81,9 +86,28 @@ export async function canvasOf(url: string, design: QrDesign): Promise<HTMLCanva
   return context.canvas;
 }
 
-export async function pngOf(url: string, design: QrDesign): Promise<Uint8Array<ArrayBuffer>> {
-  const bytes = bytesOf(base64Of(await canvasOf(url, design)));
-  return design.millimeters > 0 ? withResolution(bytes, (design.pixels * 1000) / design.millimeters) : bytes;
+/** The side of a PNG image. A print width takes precedence over the chosen size. */
+export function pixelsOf({ pixels, millimeters }: QrDesign): number {
+  return millimeters > 0 ? Math.round(millimeters * pixelsPerMillimeter(millimeters)) : pixels;
+}
+
+function pixelsPerMillimeter(millimeters: number): number {
+  return Math.min(printDpi / millimetersPerInch, pixelsMax / millimeters);
+}
+
+export function resolutionWarning({ millimeters }: QrDesign): string | undefined {
+  const dpi = Math.round(pixelsPerMillimeter(millimeters) * millimetersPerInch);
+  return dpi < printDpi ? `At this width, a PNG image has only ${dpi} dpi. SVG is sharp at any size.` : undefined;
+}
+
+export async function qrFileOf(url: string, design: QrDesign, format: QrFormat): Promise<Uint8Array<ArrayBuffer>> {
+  if (format === 'svg') return new TextEncoder().encode(svgOf(url, design));
+  const canvas = await canvasOf(url, design, pixelsOf(design));
+  const bytes = bytesOf(base64Of(canvas));
+  // Frees the bitmap now, because a selection can need gigabytes before the next garbage collection.
+  canvas.width = 0;
+  if (bytes.length === 0) throw new Error('this browser cannot draw such a large image; download SVG instead');
+  return design.millimeters > 0 ? withResolution(bytes, 1000 * pixelsPerMillimeter(design.millimeters)) : bytes;
 }
 
 /** Converts an image file for `QrDesign.logo`. Only its pixels are kept, so no markup of an SVG file is passed on. */

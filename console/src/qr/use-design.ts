@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The design of QR codes: the shared one, unless the user has changed it in this browser.
 import { useState } from 'preact/hooks';
-import { api } from '../state/api.ts';
+import { api, hasStatus } from '../state/api.ts';
 import { recall, remember } from '../state/storage.ts';
 import { Store, useStore } from '../state/store.ts';
 import { refreshQueries, useQuery } from '../state/use-query.ts';
@@ -12,6 +12,8 @@ export interface DesignState {
   readonly design: QrDesign;
   /** True until the shared design is known, if it is the one to use. */
   readonly isLoading: boolean;
+  /** True if the shared design is the one to use, but could not be loaded. */
+  readonly isUnknown: boolean;
   /** Whether this browser has a design of its own. */
   readonly isOwn: boolean;
   /** Set if a design is shared. `team` is undefined if everyone shares it. */
@@ -26,7 +28,7 @@ own.subscribe((design) => remember('qr', JSON.stringify(design)));
 
 export function useDesign(): DesignState {
   const changed = useStore(own);
-  const { data: polled, isLoading } = useQuery('qr', async (options) => api.getQrDesign({}, options));
+  const { data: polled, isLoading, error } = useQuery('qr', async (options) => api.getQrDesign({}, options));
   // Sharing returns before the next poll, and a download meanwhile must not get the previous design.
   const [saved, setSaved] = useState<{ before: typeof polled; after: typeof polled }>();
   const data = saved !== undefined && saved.before === polled ? saved.after : polled;
@@ -34,6 +36,8 @@ export function useDesign(): DesignState {
   return {
     design,
     isLoading: isLoading && changed === null,
+    // 412 means that the cluster's feature level has no shared designs.
+    isUnknown: changed === null && data === undefined && error !== undefined && !hasStatus(error, 412),
     isOwn: changed !== null,
     shared: data?.design && data,
     change: (changes) => own.set({ ...design, ...own.value, ...changes }),
