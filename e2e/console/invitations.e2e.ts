@@ -87,6 +87,7 @@ test(
     await expectText(phone, 'Your session has ended');
 
     await choose(admin, 'Actions for Ann Lee', 'Edit');
+    await press(admin, 'More roles');
     await admin.getByRole('radio', { name: 'Contributor' }).check();
     for (const name of ['sales', 'Save']) await press(admin, name);
     await admin.getByRole('row', { name: 'Contributor marketing sales' }).waitFor();

@@ -64,7 +64,7 @@ test('if a field in a collapsed section is invalid, the form expands the section
   await page
     .locator('.field', { has: field(page, 'Fallback URL') })
     .getByRole('alert')
-    .getByText('This has the scheme ftp')
+    .getByText('“Fallback URL” has the scheme ftp')
     .waitFor();
   await field(page, 'Fallback URL').fill('');
   expect(await page.getByRole('alert').count()).toBe(0);

@@ -97,7 +97,6 @@ test('the link list, analytics and link screens pass the accessibility checks', 
   await field(page, 'Campaign').fill('launch');
   await saveForManual(page, 'link-desktop-dark', 1060);
   await page.getByText('Access and schedule').click();
-  await page.getByText('Paths and templates').click();
   await page.getByText('Rules and A/B tests').click();
   await field(page, 'Visit limit').fill('500');
   await press(page, 'Add rule');

@@ -70,6 +70,8 @@ export interface ImportSummary {
   editedHere?: SomeCodes;
   /** The links that the reports name as `leftBehind`, if any. */
   leftBehind?: SomeCodes;
+  /** The number of conflicts in which the existing link differs from its row, if any. */
+  differing?: number;
   /** The number of created links whose rows name no owner. */
   unowned: number;
   /** Whether `onConflict: 'fail'` stopped the import. */
@@ -296,6 +298,7 @@ function tally(summary: ImportSummary, { link }: LinkRow, result: ImportResult):
   const { status, code, reason, leftBehind, differences = [] } = result;
   const { counts, changes } = summary;
   counts[status]++;
+  if (status === 'conflict' && differences.length > 0) summary.differing = (summary.differing ?? 0) + 1;
   if (reason === 'editedHere' && code !== undefined) summary.editedHere = withCode(summary.editedHere, code);
   if (leftBehind !== undefined) summary.leftBehind = withCode(summary.leftBehind, leftBehind);
   if ((status === 'created' || status === 'renamed') && link?.creatorId === undefined) summary.unowned++;

@@ -3,8 +3,8 @@
 import type { Api } from '@shortlink/client';
 import { Fragment } from 'preact';
 import type { VNode } from 'preact';
-import { fieldLabels } from '../link/draft.ts';
 import { ActorName, OwnerName } from '../owners/owner-name.tsx';
+import { fieldLabels } from '../text/field-labels.ts';
 import { capitalize, formatTime } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
 import { readableUrl } from '../text/readable-url.ts';

@@ -4,8 +4,6 @@ import type { Api } from '@shortlink/client';
 import { firstVariantOf } from '@shortlink/client/ab-tests.gen.ts';
 import type { VNode } from 'preact';
 import { variantsOf } from '../link/variants.ts';
-import { nodeSettings } from '../state/node-settings.ts';
-import { session } from '../state/session.ts';
 import { plural } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
 import { filters } from './filters.ts';
@@ -40,11 +38,6 @@ export function visitBreakdown(stats: Stats, filter: keyof typeof visitFields): 
   const notes = [
     intervalNote(stats, sumOf(all)),
     lacking && `This detail was not recorded for ${plural(lacking, 'click')}.`,
-    filter === 'country' &&
-      session.value.user !== undefined &&
-      !nodeSettings.hasCountryDatabase &&
-      all.some(({ value }) => value === 'unknown') &&
-      'Countries need a database. An administrator can set it with redirect.countryFile.',
   ];
   const { rows = [], remainders = [] } = Object.groupBy(all, ({ value }) => (value ? 'rows' : 'remainders'));
   return { title, filter, rows, remainders, note: notes.filter(Boolean).join(' ') };

@@ -5,14 +5,10 @@ import { downloadCsv } from '../state/api.ts';
 import { route } from '../state/route.ts';
 import { Icon } from '../ui/icon.tsx';
 import { Menu } from '../ui/menu.tsx';
+import { forSpreadsheet } from './links-csv.ts';
 import { periodOf } from './periods.ts';
 
 export type Selection = Omit<NonNullable<Parameters<Api.Methods['exportClicks']>[0]>, 'rows' | 'format' | 'cursor'>;
-
-/** Beside the clicks of a period, the API's name for this column reads like their sum. */
-function withPlainHeadings(csv: string): string {
-  return csv.replace(/^(code,.*),total\b/, '$1,allTimeClicksUnfiltered');
-}
 
 /** Offers the displayed links, visits and period as files and on paper. */
 export function ExportMenu({ selection }: { readonly selection: Selection }): VNode {
@@ -22,9 +18,8 @@ export function ExportMenu({ selection }: { readonly selection: Selection }): VN
     const pairs = Object.entries(query).flatMap(([name, values = []]) =>
       [values].flat().map((value) => [name, String(value)]),
     );
-    await downloadCsv(
-      `api/v1/clicks${kind === 'links' ? ':export' : ''}?${new URLSearchParams(pairs)}`,
-      withPlainHeadings,
+    await downloadCsv(`api/v1/clicks${kind === 'links' ? ':export' : ''}?${new URLSearchParams(pairs)}`, (csv) =>
+      kind === 'links' ? forSpreadsheet(csv) : csv,
     );
   };
   return (

@@ -98,11 +98,15 @@ function sourcesCard(stats: Api.ClickStats): BreakdownCard {
   return { breakdowns: [visitBreakdown(stats, 'source')], footer };
 }
 
+const cardLayouts = {
+  withCountries: { 3: [['country'], ['device', 'browser', 'os']], 4: [['country'], ['device', 'os'], ['browser']] },
+  withoutCountries: { 3: [['device', 'os'], ['browser']], 4: [['device'], ['os'], ['browser']] },
+} as const;
+
 /** Returns three cards, or four to fill a grid that has no card of links. */
 export function visitCards(stats: Api.ClickStats, count: 3 | 4): readonly BreakdownCard[] {
-  const technology =
-    count === 3 ? ([['device', 'browser', 'os']] as const) : ([['device', 'os'], ['browser']] as const);
-  const others = ([['country'], ...technology] as const).map((names) => ({
+  const hasCountries = stats.countries?.some(({ name }) => name !== 'unknown') === true;
+  const others = cardLayouts[hasCountries ? 'withCountries' : 'withoutCountries'][count].map((names) => ({
     breakdowns: names.map((name) => visitBreakdown(stats, name)),
   }));
   return [sourcesCard(stats), ...others];

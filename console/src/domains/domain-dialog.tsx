@@ -6,6 +6,7 @@ import { useState } from 'preact/hooks';
 import { shownHost } from '../addresses/short-url.ts';
 import { completeUrl } from '../link/typed-urls.ts';
 import { api } from '../state/api.ts';
+import { withFieldLabels } from '../text/field-labels.ts';
 import { plural } from '../text/format.ts';
 import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
@@ -60,7 +61,7 @@ export function DomainDialog({ domain, suggestedName = '', onSaved, onClose }: D
       ...(notFoundUrl.trim() && { notFoundUrl: completeUrl(notFoundUrl) }),
     };
     const saved = await api.putDomain({ domain: host, body });
-    if (saved.warnings !== undefined) showToast({ text: `Saved, but ${saved.warnings.join('; ')}.` });
+    if (saved.warnings !== undefined) showToast({ text: `Saved, but ${withFieldLabels(saved.warnings.join('; '))}.` });
     onSaved?.(saved);
   };
   const [title, label] = domain ? [`Edit ${shownHost(domain.name)}`, 'Save'] : ['New domain', 'Add domain'];

@@ -1,11 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
+import { labelOfField, withFieldLabels } from '../text/field-labels.ts';
 import { capitalize } from '../text/format.ts';
 
-/** Messages name the flags of the CLI, which are settings here. */
+const fieldList =
+  /(?<=(?:differs in|the row changes|keeps its|the row lacks:|of existing links:) )\w+(?: \(\d+\))?(?:, \w+(?: \(\d+\))?)*/g;
+
+/** Messages name the flags of the CLI and the fields of the API, which have labels here. */
 export function forConsole(message: string): string {
+  return noticeForConsole(withFieldLabels(withListLabels(message)));
+}
+
+function withListLabels(message: string): string {
+  return message.replaceAll(fieldList, (list) => list.replaceAll(/\w+/g, labelOfField));
+}
+
+/** A notice about the whole file can name its headings, which keep their spelling. */
+export function noticeForConsole(message: string): string {
   const setting = (_: string, flag: string): string =>
     `set the ${flag.replace('-url', ' URL').replace('-', ' ')} under More settings`;
-  const text = message
+  const text = withListLabels(message)
     .replaceAll(/pass --columns \w+= to ignore the column/g, 'set the column to None')
     .replaceAll(
       /pass --columns (code|shortUrl)=[^,;]*/g,

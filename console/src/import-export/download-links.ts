@@ -27,8 +27,7 @@ export async function downloadLinks(
     `Exported ${plural(links, 'link')}.`,
     omitted > 0 && `Omitted ${plural(omitted, 'link')}, which Shlink would make public or alter.`,
     simplified > 0 && `The rules, template or forwarding of ${plural(simplified, 'link')} were left out.`,
-    withoutHash > 0 &&
-      `Only an administrator can export passwords, so an import will disable ${plural(withoutHash, 'link')}.`,
+    withoutHash > 0 && `The file omits ${plural(withoutHash, 'password')}, which only an administrator can export.`,
   ]
     .filter(Boolean)
     .join(' ');

@@ -7,7 +7,7 @@ import { capitalize, plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Table } from '../ui/layout.tsx';
 import { ErrorNotice, Notice } from '../ui/states.tsx';
-import { forConsole } from './console-wording.ts';
+import { forConsole, noticeForConsole } from './console-wording.ts';
 import { downloadRejected, downloadShortUrls } from './files.ts';
 import { ImportAnswers } from './import-answers.tsx';
 import { DomainOffer, ImportPlacement } from './import-placement.tsx';
@@ -51,7 +51,7 @@ export function ImportForm({ session }: Props): VNode {
         <Notice tone="warn">
           <ul class="import-notices">
             {Array.from(notices, (notice) => (
-              <li key={notice}>{forConsole(notice).replace(/\.?$/, '.')}</li>
+              <li key={notice}>{noticeForConsole(notice).replace(/\.?$/, '.')}</li>
             ))}
           </ul>
         </Notice>
@@ -64,6 +64,7 @@ export function ImportForm({ session }: Props): VNode {
           {setting === 'columns' ? 'Choose the column of each field above.' : `Set the ${setting} under More settings.`}
         </p>
       )}
+      <UpdateOffer session={session} />
       <div class="import-outcome">
         <div class="grow" role="status" aria-busy={run.state === 'running'}>
           <Outcome session={session} />
@@ -76,7 +77,24 @@ export function ImportForm({ session }: Props): VNode {
   );
 }
 
-function Outcome({ session: { run, rows = 0 } }: Props): VNode {
+/** The number of rows that were skipped only because the import does not update links. */
+function updatable({ onConflict, run }: ImportSession): number {
+  return onConflict === 'skip' && run.state === 'done' ? (run.differing ?? 0) : 0;
+}
+
+function UpdateOffer({ session }: Props): VNode | null {
+  const count = updatable(session);
+  if (count === 0) return null;
+  const preview = (): void => changeImport({ onConflict: 'update', overwritesEdits: false });
+  return (
+    <Notice tone="warn" action={<Button onClick={preview}>Preview an update</Button>}>
+      The file differs from {plural(count, 'existing link')}.
+    </Notice>
+  );
+}
+
+function Outcome({ session }: Props): VNode {
+  const { run, rows = 0 } = session;
   const { state, isDryRun, counts, progress } = run;
   const links = plural(written(counts), 'link');
   if (state === 'running')
@@ -90,13 +108,14 @@ function Outcome({ session: { run, rows = 0 } }: Props): VNode {
       </>
     );
   if (isDryRun && state === 'failed') return <strong>The file could not be checked</strong>;
-  const [problems, remaining] = [rejected(counts), Math.max(0, rows - processed(counts))];
+  const problems = rejected(counts) - updatable(session);
+  const remaining = Math.max(0, rows - processed(counts));
   const details = [
     // A single row needs no total above its report.
     problems > 0 &&
       run.reports.length > 1 &&
       `${plural(problems, 'row')} ${problems === 1 ? 'needs' : 'need'} attention.`,
-    Math.max(problems, isDryRun ? 0 : written(counts) + counts.exists) > keptMax &&
+    Math.max(rejected(counts), isDryRun ? 0 : written(counts) + counts.exists) > keptMax &&
       `A download has only the first ${plural(keptMax, 'row')}.`,
     ...changesOf(run),
     counts.exists > 0 && `Already present: ${plural(counts.exists, 'link')}.`,

@@ -7,6 +7,7 @@ import { ImportOwners } from '@shortlink/client/import-export/import-owners.ts';
 import type { ReadOptions } from '@shortlink/client/import-export/model/source.ts';
 import type { OpenImport } from '@shortlink/client/import-export/open-import.ts';
 import { isRejected } from '@shortlink/client/import-export/rejected-rows.ts';
+import { fixedQueryWarning } from '@shortlink/client/import-export/rows/link-rows.ts';
 import type { LinkRow } from '@shortlink/client/import-export/rows/link-rows.ts';
 import { changeNotices, hostNotices, noCounts, runImport } from '@shortlink/client/import-export/run-import.ts';
 import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/client/import-export/run-import.ts';
@@ -40,6 +41,8 @@ export interface ImportRun {
   /** `conflict` means that the user chose to stop at the first code that is in use. */
   readonly state: 'running' | 'done' | 'stopped' | 'conflict' | 'failed';
   readonly counts: Counts;
+  /** The conflicts in which the existing link differs from its row. */
+  readonly differing?: number | undefined;
   /** From 0 to 1. */
   readonly progress: number;
   readonly reports: readonly RowReport[];
@@ -154,11 +157,13 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
   // The import keeps the owners that the dry run has shown, even if a person has changed their name since.
   const owners = (dryRun ? undefined : session.owners) ?? new ImportOwners(api, 'all');
   if (dryRun) update({}, { owners, preview: await previewOf(owners.resolve(opened.links())) });
+  let fixedQueries = 0;
   const noticesOf = (summary: ImportSummary): readonly string[] => [
     ...opened.notices(),
     ...owners.notices(),
     ...changeNotices(summary, keepEdits),
     ...hostNotices(summary, domain),
+    ...(fixedQueries > 0 ? [`for ${plural(fixedQueries, 'link')}, ${fixedQueryWarning}`] : []),
   ];
   let [bytes, warnings] = [0, 0];
   const reports: RowReport[] = [];
@@ -174,6 +179,7 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
     const progress = dryRun || rows === undefined ? bytes / file.size : processed(summary.counts) / rows;
     update({
       counts: { ...summary.counts },
+      differing: summary.differing,
       progress,
       reports,
       notices: noticesOf(summary),
@@ -181,7 +187,7 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
       links: imported,
     });
   };
-  const links = owners.resolve(opened.links((read) => (bytes = read)));
+  const links = withoutQueryWarnings(owners.resolve(opened.links((read) => (bytes = read))), () => fixedQueries++);
   const summary = await runImport(api, links, {
     onConflict,
     keepEdits,
@@ -199,6 +205,19 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
   const isComplete = !summary.isStopped || (isStopRequested && processed(summary.counts) === rows);
   const state = isComplete ? 'done' : isStopRequested ? 'stopped' : 'conflict';
   update({ state, notices: noticesOf(summary) }, dryRun ? { rows: processed(summary.counts) } : {});
+}
+
+/** Removes a warning that can apply to every row of a file, so that one notice can replace it. */
+async function* withoutQueryWarnings(
+  batches: AsyncIterable<readonly LinkRow[]>,
+  onRemoved: () => void,
+): AsyncGenerator<readonly LinkRow[]> {
+  for await (const rows of batches)
+    yield rows.map((row) => {
+      if (row.link === undefined || !row.warnings.includes(fixedQueryWarning)) return row;
+      onRemoved();
+      return { ...row, warnings: row.warnings.filter((warning) => warning !== fixedQueryWarning) };
+    });
 }
 
 /** A generated or reused code is no cause for a warning here, because the result lists the short URLs. */

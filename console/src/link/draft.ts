@@ -1,30 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Converts between links and the text of their form fields, and detects conflicting edits.
 import type { Api } from '@shortlink/client';
-import { booleanOptionNames, booleanOptions, mapBooleanOptions } from '@shortlink/client/boolean-options.gen.ts';
+import { booleanOptionNames, mapBooleanOptions } from '@shortlink/client/boolean-options.gen.ts';
 import type { settableOptionNames } from '@shortlink/client/boolean-options.gen.ts';
+import { fieldLabels } from '../text/field-labels.ts';
 import { formatTime, fromLocalInput, toLocalInput } from '../text/format.ts';
 import { readableUrl } from '../text/readable-url.ts';
 import { destinationFields, destinationsOf, withoutOwnCampaign } from './campaign.ts';
 import { describeRules, rulesText } from './rule-rows.ts';
 import { campaignOf } from './utm.ts';
 
-export const fieldLabels = {
-  url: 'Destination',
-  utm: 'UTM parameters',
-  title: 'Title',
-  tags: 'Tags',
-  expiresAt: 'Expires',
-  notes: 'Notes',
-  validFrom: 'Starts',
-  expiredUrl: 'Fallback URL',
-  password: 'Password',
-  maxVisits: 'Visit limit',
-  ...mapBooleanOptions((name) => booleanOptions[name].label),
-  urlTemplate: 'URL template',
-  rules: 'Rules',
-  redirectStatus: 'Redirect status',
-} as const;
 export type DraftField = keyof typeof fieldLabels;
 export type Draft = Readonly<Record<DraftField, string>>;
 

@@ -5,10 +5,11 @@ import { ActorName } from '../owners/owner-name.tsx';
 import { useOwnerNames } from '../owners/owner-names.ts';
 import { api } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
+import { fieldLabels } from '../text/field-labels.ts';
 import { capitalize } from '../text/format.ts';
 import { Loaded } from '../ui/states.tsx';
 import { Time } from '../ui/time.tsx';
-import { displayValue, draftFields, draftOf, fieldLabels } from './draft.ts';
+import { displayValue, draftFields, draftOf } from './draft.ts';
 import { RestoreVersion } from './restore-version.tsx';
 
 /** Lists who changed what and when, newest first. */

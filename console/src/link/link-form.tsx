@@ -7,6 +7,7 @@ import { session } from '../state/session.ts';
 import { Store, useStore } from '../state/store.ts';
 import { useFieldErrors } from '../state/use-field-errors.ts';
 import { useSubmit } from '../state/use-submit.ts';
+import { fieldLabels } from '../text/field-labels.ts';
 import { Button } from '../ui/button.tsx';
 import { Disclosure } from '../ui/disclosure.tsx';
 import { Field } from '../ui/field.tsx';
@@ -21,7 +22,6 @@ import {
   draftFields,
   editableDraft,
   editedDraft,
-  fieldLabels,
   removedProtections,
   withEdit,
 } from './draft.ts';

@@ -36,7 +36,7 @@ export function OptionFields(props: OptionProps): VNode {
         <VariantFields bind={bind} canEnd={link !== undefined && variantsOf(link).length > 0} />
       </RuleFields>
       <AccessFields {...props} />
-      <PathFields bind={bind} code={code} isNew={link === undefined}>
+      <PathFields bind={bind} code={code}>
         <BooleanOption {...bind('forwardPath')} hint={booleanOptions.forwardPath.description} />
       </PathFields>
     </>

@@ -14,8 +14,6 @@ interface PathProps {
   readonly bind: (name: 'url' | 'forwardPath' | 'urlTemplate') => FieldProps;
   /** The full code that the example shows. */
   readonly code: string;
-  /** The form for a new link offers these options only on a go-link domain, or if they are set. */
-  readonly isNew: boolean;
   /** The checkbox for `forwardPath`. */
   readonly children: ComponentChildren;
 }
@@ -25,15 +23,15 @@ function ignoreEnter(event: KeyboardEvent): void {
   if (event.key === 'Enter') event.preventDefault();
 }
 
-/** The options for a path after the code, with an example that follows every keystroke. */
-export function PathFields({ bind, code, isNew, children }: PathProps): VNode | null {
+/** The options for a path after the code, with a live example. They appear on a go-link domain, or if they are set. */
+export function PathFields({ bind, code, children }: PathProps): VNode | null {
   const [path, setPath] = useState('ABC-1');
   const template = bind('urlTemplate');
   const isOn = bind('forwardPath').value !== '' || template.value.trim() !== '';
   // Clearing the template must not remove the field that has the focus.
   const wasOn = useRef(false);
   wasOn.current ||= isOn;
-  if (isNew && !wasOn.current && !isGoLinkDomain(splitCode(code).domain ?? defaultDomain)) return null;
+  if (!wasOn.current && !isGoLinkDomain(splitCode(code).domain ?? defaultDomain)) return null;
   const example = pathExample({ url: bind('url').value, urlTemplate: template.value }, path);
   return (
     <Disclosure title="Paths and templates" hint="Pass on a path after the code, as in /jira/ABC-1" startsOpen={isOn}>

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { VNode } from 'preact';
+import { fieldLabels } from '../text/field-labels.ts';
 import type { FieldProps } from '../ui/field.tsx';
 import { Select } from '../ui/select.tsx';
-import { draftFields, fieldLabels } from './draft.ts';
+import { draftFields } from './draft.ts';
 
 const statuses = [
   ['', 'Default'],

@@ -4,6 +4,7 @@
 import type { Api } from '@shortlink/client';
 import { firstVariantOf, restOf, sharesOfRules, splitWarning } from '@shortlink/client/ab-tests.gen.ts';
 import { parameterOf, withParameter } from '@shortlink/client/url-parameters.ts';
+import { withFieldLabels } from '../text/field-labels.ts';
 
 interface Variant {
   readonly name: string;
@@ -43,5 +44,7 @@ export function withVariantTag(url: string, index: number | undefined): string {
 
 /** Omits the warning about percents, because the console shows and accepts effective shares. */
 export function warningsOf({ warnings = [], rules }: Api.Link): readonly string[] {
-  return warnings.filter((warning) => warning !== splitWarning(rules?.slice(firstVariantOf(rules))));
+  return warnings
+    .filter((warning) => warning !== splitWarning(rules?.slice(firstVariantOf(rules))))
+    .map(withFieldLabels);
 }

@@ -22,6 +22,7 @@ import { WrappingInput } from '../ui/wrapping-input.tsx';
 import { CampaignPanel } from './campaign-panel.tsx';
 import { blank, codeOf, plannedLinks } from './create-links.ts';
 import { CreatedLinks } from './created-links.tsx';
+import { DuplicateOffer } from './duplicate-offer.tsx';
 import { isFormRequested } from './duplicate.ts';
 import { LinkPreview } from './link-preview.tsx';
 import { RestoreOffer } from './restore-offer.tsx';
@@ -87,6 +88,7 @@ export function ShortenForm({ domains }: { readonly domains: readonly Api.Domain
         </div>
       )}
       <ErrorNotice error={form.error} />
+      {form.isOwnUrl && <DuplicateOffer form={form} domains={domains} />}
       {!form.isBusy && <ReuseOffer links={plannedLinks(values)} domain={form.domain} />}
       {form.created && <CreatedLinks {...form.created} />}
     </form>

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ShortlinkError } from '@shortlink/client';
 import type { Api } from '@shortlink/client';
 import { defaultDomain, joinCode } from '@shortlink/client/codes.ts';
 import type { RefObject } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { withUrl } from '../link/campaign.ts';
-import { draftFields, fieldLabels } from '../link/draft.ts';
+import { draftFields } from '../link/draft.ts';
 import type { DraftField } from '../link/draft.ts';
 import { addTitles, useFetchedTitle } from '../link/fetch-title.ts';
 import { ignoresCase } from '../link/go-link-domains.ts';
@@ -16,6 +17,7 @@ import { useFieldErrors } from '../state/use-field-errors.ts';
 import { refreshQueries } from '../state/use-query.ts';
 import { useSubmit } from '../state/use-submit.ts';
 import { invalidField } from '../text/error-text.ts';
+import { fieldLabels } from '../text/field-labels.ts';
 import type { FieldProps } from '../ui/field.tsx';
 import { blank, codeOf, createLinks, newLinkDraft, valuesOf } from './create-links.ts';
 import type { Planned, Typed, Values } from './create-links.ts';
@@ -39,6 +41,8 @@ export interface NewLinkForm {
   readonly error: unknown;
   /** The full code, if the last submission found it taken. */
   readonly takenCode: string | undefined;
+  /** Whether the last submission was rejected because its URL points to this service. */
+  readonly isOwnUrl: boolean;
   readonly created: Created | undefined;
   /** Reports a link that was restored instead of created. */
   readonly onRestored: (link: Api.Link) => Promise<void>;
@@ -101,6 +105,7 @@ export function useNewLink(domains: readonly Api.Domain[], onCleared: () => void
     invalidField: invalidField(error),
     error: errors.general,
     takenCode: isTaken ? joinCode(codeOf(values), domain) : undefined,
+    isOwnUrl: error instanceof ShortlinkError && error.reason === 'ownHost' && errors.of('url') !== undefined,
     created,
     onRestored: async (link) => {
       errors.onEdit('code');

@@ -31,18 +31,10 @@ export function useFieldErrors(
     return () => clearTimeout(timer);
   }, [error]);
   return {
-    of: (field) => (field === invalid && error !== corrected ? messageOf(error) : undefined),
+    of: (field) => (field === invalid && error !== corrected ? errorText(error) : undefined),
     general: invalid === undefined ? error : undefined,
     onEdit: (field) => {
       if (field === invalid) setCorrected(error);
     },
   };
-}
-
-/** The server names a field as the API does. Under the field itself, a pronoun is clearer. */
-function messageOf(error: unknown): string {
-  return errorText(error)
-    .replace(/^Rules\[(\d+)\]\.url/, (_, index: string) => `The URL of rule ${Number(index) + 1}`)
-    .replace(/^[A-Z][a-z]+[A-Z]\w+ (?=must|has|is)/, 'This ')
-    .replace(/\bexpiresAt\b/, 'the expiry');
 }

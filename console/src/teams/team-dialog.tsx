@@ -7,7 +7,9 @@ import { teamNameOf } from '../owners/owner-names.ts';
 import { useOwners } from '../owners/use-owners.ts';
 import { useTypedOwners } from '../owners/use-typed-owners.ts';
 import { api, hasStatus } from '../state/api.ts';
+import { session } from '../state/session.ts';
 import { Dialog } from '../ui/dialog.tsx';
+import { Disclosure } from '../ui/disclosure.tsx';
 import { Field } from '../ui/field.tsx';
 import { Icon } from '../ui/icon.tsx';
 import { Select } from '../ui/select.tsx';
@@ -55,25 +57,30 @@ export function TeamDialog({
       });
     if (warnings !== undefined) showToast({ text: `Saved the team, but ${warnings.join('; ')}`, isError: true });
   };
+  const hasGroups = session.value.methods?.oidc !== undefined || oldGroups.length > 0;
   const label = team ? 'Save' : adopt ? 'Create and adopt them' : 'Create team';
   return (
     <Dialog title={team ? `Edit ${team.name}` : 'New team'} action={{ label, run }} onClose={onClose}>
       {!team && <Field label="Name" placeholder="marketing" required value={name} onChange={setName} />}
-      <Field
-        label="Provider groups"
-        type="multiline"
-        hint="One per line. Everyone in these groups is a member."
-        value={groups}
-        onChange={setGroups}
-      />
+      {hasGroups && (
+        <Field
+          label="Provider groups"
+          type="multiline"
+          hint="One per line. Everyone in these groups is a member."
+          value={groups}
+          onChange={setGroups}
+        />
+      )}
       <People people={people} onChange={setPeople} />
-      <Field
-        label="API keys"
-        type="multiline"
-        hint="The names or creator IDs of keys, one per line."
-        value={keys}
-        onChange={setKeys}
-      />
+      <Disclosure title="Programs" hint="API keys that act for the team" startsOpen={keys !== ''}>
+        <Field
+          label="API keys"
+          type="multiline"
+          hint="The names or creator IDs of keys, one per line."
+          value={keys}
+          onChange={setKeys}
+        />
+      </Disclosure>
     </Dialog>
   );
 }

@@ -46,13 +46,14 @@ export function TeamsPage(): VNode {
       ]}
     />
   );
+  const hasGroups = query.data?.some(({ groups = [] }) => groups.length > 0) === true;
   const columns = {
     Team: ({ name, creatorId }: Api.Team) => (
       <a href={`#/?${new URLSearchParams({ creator: creatorId })}`}>
         <strong>{name}</strong>
       </a>
     ),
-    Groups: ({ groups = [] }: Api.Team) => <Badges items={groups} />,
+    ...(hasGroups && { Groups: ({ groups = [] }: Api.Team) => <Badges items={groups} /> }),
     Members: ({ everyone }: { readonly everyone: readonly string[] }) => <Badges items={everyone} />,
     ...(canAdminister() && { Actions: actions }),
   };

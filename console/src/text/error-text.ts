@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ShortlinkError } from '@shortlink/client';
 import { hasKind } from './error-kind.ts';
+import { withFieldLabels } from './field-labels.ts';
 import { capitalize } from './format.ts';
 
 /** Input that the console rejects before it sends a request. */
@@ -30,7 +31,7 @@ function causeOf(error: unknown): string {
     return 'This is unavailable while too few nodes are reachable. Try again later.';
   if (!(error instanceof Error) || error.name === 'TypeError' || error.name === 'TimeoutError')
     return 'The server is not responding. Check your connection and try again.';
-  return capitalize(error.message)
+  return capitalize(withFieldLabels(error.message))
     .replace(/^Url\b/, 'URL')
     .replace(/\.?$/, '.');
 }

@@ -60,6 +60,8 @@ type LinkFields = { -readonly [Name in keyof ImportedLink]?: ImportedLink[Name] 
 
 /** As in the console's form, an end date lasts until 23:59. */
 const endOfDayMs = (23 * 60 + 59) * 60_000;
+export const fixedQueryWarning =
+  "a visitor cannot override the destination's query parameters, although the source may have allowed it";
 const dateOrderHint = 'could be day/month or month/day; pass --date-order dmy or mdy';
 
 export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[] {
@@ -86,8 +88,7 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
   link.redirectStatus ??= keptStatus(row, link, context, warn);
   const isInherited =
     context.forwardQuery === undefined && context.isOwnExport !== true && link.urlTemplate === undefined;
-  if (isInherited && link.forwardQuery === true && /^[^?#]*\?[^#]/.test(link.url ?? ''))
-    warn("a visitor cannot override the destination's query parameters, although the source may have allowed it");
+  if (isInherited && link.forwardQuery === true && /^[^?#]*\?[^#]/.test(link.url ?? '')) warn(fixedQueryWarning);
   return names.map(({ code, host, path = '' }, i): LinkRow => {
     if (code === '') return { line, status: 'skipped', message: 'the short URL is the root of its domain' };
     if (code?.includes('@') === true)

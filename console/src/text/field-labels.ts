@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// The labels of form fields. Messages from the server name fields as the API does, and are shown with these instead.
+import { booleanOptions, mapBooleanOptions } from '@shortlink/client/boolean-options.gen.ts';
+
+/** The fields of a link's form. */
+export const fieldLabels = {
+  url: 'Destination',
+  utm: 'UTM parameters',
+  title: 'Title',
+  tags: 'Tags',
+  expiresAt: 'Expires',
+  notes: 'Notes',
+  validFrom: 'Starts',
+  expiredUrl: 'Fallback URL',
+  password: 'Password',
+  maxVisits: 'Visit limit',
+  ...mapBooleanOptions((name) => booleanOptions[name].label),
+  urlTemplate: 'URL template',
+  rules: 'Rules',
+  redirectStatus: 'Redirect status',
+} as const;
+
+const labels: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    ...fieldLabels,
+    blocked: 'Blocked',
+    clicks: 'Clicks',
+    createdAt: 'Created',
+    creatorId: 'Owner',
+    disabled: 'Status',
+    owner: 'Owner',
+    passwordHash: 'Password',
+    shortUrl: 'Short URL',
+    usedVisits: 'Used visits',
+    rootUrl: 'Home page',
+    notFoundUrl: 'Unknown codes',
+  }),
+);
+
+/** Matches quotations too, so that users' text is skipped. A name inside a URL or an option is not a separate word. */
+const quotationOrName =
+  /"[^"]*"|“[^”]*”|(?<![^\s(])(?:rules\[(\d+)\](?:\.(\w+))?(?:\[\d+\])?|[a-z]+[A-Z]\w*)(?=[,;:.)]?(?:\s|$))/g;
+
+export function labelOfField(name: string): string {
+  return labels.get(name) ?? name;
+}
+
+/** Replaces names such as `expiredUrl`. Those that are ordinary words, such as `title`, need no label in a sentence. */
+export function withFieldLabels(message: string): string {
+  return message.replaceAll(quotationOrName, (text, index: string | undefined, part: string | undefined) => {
+    if (index === undefined) return labels.has(text) ? `“${labelOfField(text)}”` : text;
+    const rule = `rule ${Number(index) + 1}`;
+    return part === undefined ? rule : `the ${part === 'url' ? 'URL' : part} of ${rule}`;
+  });
+}
