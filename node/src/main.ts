@@ -44,7 +44,7 @@ const secondMs = 1000;
 
 /** Runs a storage node until it receives a stop signal or is fenced. A fatal error exits the process with code 1. */
 export async function runNode(given: Config, awaitPeers: RunningNode['awaitPeers']): Promise<void> {
-  const logger = newLogger({ level: given.log.level, node: given.node.name, thread: 'main' });
+  const logger = newLogger({ ...given.log, node: given.node.name, thread: 'main' });
   tuneHeaps(memorySizes(given));
   const limits = measureLimits();
   const { config, warnings } = fitToComponents(given, limits);

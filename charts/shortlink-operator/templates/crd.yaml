@@ -1603,6 +1603,11 @@ spec:
                   description: Minimum severity of the messages that nodes log.
                   enum: [trace, debug, info, warn, error, fatal, silent]
                   default: info
+                logLevelFormat:
+                  type: string
+                  description: Whether nodes log the severity as a number, or as a name that log collectors recognize.
+                  enum: [number, name]
+                  default: number
                 logSlowRequestsAfter:
                   type: string
                   description: API requests that take at least this long are logged. With 0s, only server errors are. Requires release 0.7 or later.

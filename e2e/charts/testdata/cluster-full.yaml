@@ -226,6 +226,7 @@ spec:
       - 10.1.0.0/16
     unambiguousCodes: true
   logLevel: debug
+  logLevelFormat: name
   logSlowRequestsAfter: 500ms
   monitoring:
     podMonitor:

@@ -317,6 +317,14 @@ export const options = {
     default: 'info',
     help: 'Minimum log level.',
   },
+  'log.levelFormat': {
+    kind: 'enum',
+    since: '0.8',
+    field: 'spec.logLevelFormat',
+    values: ['number', 'name'],
+    default: 'number',
+    help: 'Format of the level field in the log: a number such as 40, or a name such as warn, which log collectors recognize.',
+  },
   'log.slowRequestMs': {
     since: '0.7',
     field: 'spec.logSlowRequestsAfter',

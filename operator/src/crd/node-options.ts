@@ -127,6 +127,7 @@ export const nodeOptions = {
   'spec.shutdown.lameDuck': 'shutdown.lameDuckMs',
   'spec.shutdown.timeout': 'shutdown.timeoutMs',
   'spec.logLevel': 'log.level',
+  'spec.logLevelFormat': 'log.levelFormat',
   'spec.logSlowRequestsAfter': 'log.slowRequestMs',
   'spec.limits.storeCacheSize': 'rocksdb.cacheBytes',
   'spec.limits.memtableSize': 'rocksdb.memtableBytes',
@@ -241,5 +242,6 @@ export const optionReleases: Readonly<Partial<Record<string, string>>> = {
   'links.titleNetworks': '0.5',
   'webhooks.allowedNetworks': '0.4',
   'connections.idleTimeoutMs': '0.2',
+  'log.levelFormat': '0.8',
   'log.slowRequestMs': '0.7',
 };

@@ -1259,6 +1259,14 @@ export const shortLinkClusterSchema: Schema = {
             "silent"
           ]
         },
+        "logLevelFormat": {
+          "type": "string",
+          "default": "number",
+          "enum": [
+            "number",
+            "name"
+          ]
+        },
         "logSlowRequestsAfter": {
           "type": "string",
           "default": "1s",

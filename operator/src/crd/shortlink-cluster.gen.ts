@@ -104,6 +104,8 @@ export interface ShortLinkClusterSpec {
   readonly level: number | string;
   /** Minimum severity of the messages that nodes log. */
   readonly logLevel: 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent';
+  /** Whether nodes log the severity as a number, or as a name that log collectors recognize. */
+  readonly logLevelFormat: 'number' | 'name';
   /**
    * API requests that take at least this long are logged. With 0s, only server errors are. Requires release 0.7 or
    * later.

@@ -28,3 +28,12 @@ test.skipIf(!existsSync('/dev/full'))(
     expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ msg: 'written' });
   },
 );
+
+test('writes the level as a number or as a name', () => {
+  const program = `
+    import { newLogger } from ${JSON.stringify(new URL('logger.ts', import.meta.url).href)};
+    for (const levelFormat of ['number', 'name'])
+      newLogger({ level: 'info', levelFormat, node: 'a', thread: 'main' }).warn({}, 'message');`;
+  const { stdout } = spawnSync(process.execPath, ['--input-type=module', '--eval', program], { encoding: 'utf8' });
+  expect(stdout.match(/(?<="level":)[^,]+/g)).toEqual(['40', '"warn"']);
+});

@@ -2,13 +2,23 @@
 import { destination, pino } from 'pino';
 import type { DestinationStream, Logger } from 'pino';
 
+export interface LoggerOptions {
+  readonly level: string;
+  readonly levelFormat?: 'number' | 'name';
+  readonly node: string;
+  readonly thread: string;
+}
+
 /**
  * Creates a thread's logger, which writes JSON lines to standard output. Writes are synchronous, so no line is lost on
  * exit.
  */
-export function newLogger(options: { readonly level: string; readonly node: string; readonly thread: string }): Logger {
-  const { level, node, thread } = options;
-  return pino({ level, base: { node, thread }, timestamp: pino.stdTimeFunctions.isoTime }, standardOutput());
+export function newLogger({ level, levelFormat, node, thread }: LoggerOptions): Logger {
+  const formatters = levelFormat === 'name' ? { level: (name: string) => ({ level: name }) } : {};
+  return pino(
+    { level, formatters, base: { node, thread }, timestamp: pino.stdTimeFunctions.isoTime },
+    standardOutput(),
+  );
 }
 
 /**

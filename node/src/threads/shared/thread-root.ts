@@ -41,7 +41,7 @@ export class ThreadRoot<Data extends { readonly config: Config }, Order, Report 
     startCollector({ thread: name, limitBytes: node.memoryBytes }, this.metrics);
     this.#name = name;
     this.#needsNoStack = needsNoStack;
-    this.logger = newLogger({ level: log.level, node: node.name, thread: name });
+    this.logger = newLogger({ ...log, node: node.name, thread: name });
   }
 
   /** Sends a thread-specific report to the main thread. */
