@@ -5,16 +5,16 @@ import type { AddressInfo } from 'node:net';
 import { create } from '@bufbuild/protobuf';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import type { ServerUnaryCall } from '@grpc/grpc-js';
+import { nodePki } from '@shortlink/common/adapters/node-pki.ts';
+import type { KeyedCertificate } from '@shortlink/common/pki.ts';
 import { AdminService, GetStatusResponseSchema } from '@shortlink/proto/admin.ts';
 import { addService } from '@shortlink/proto/grpc-service.ts';
 import type { ServiceHandlers } from '@shortlink/proto/grpc-service.ts';
 import { afterEach, describe, expect, it } from 'vitest';
 import { GrpcClusterApi } from './adapters/grpc-cluster-api.ts';
-import { nodePki } from './adapters/node-pki.ts';
 import type { ShortLinkCluster } from './crd/shortlink-cluster.gen.ts';
 import { certificateNames } from './desired/certificate-secrets.ts';
 import { routeTo } from './node-routes.ts';
-import type { KeyedCertificate } from './ports/pki.ts';
 
 const { signal } = new AbortController();
 const hourMs = 3_600_000;

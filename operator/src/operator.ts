@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import { nodePki } from '@shortlink/common/adapters/node-pki.ts';
 import type { Clock, Timers } from '@shortlink/common/clock.ts';
 import type { Random } from '@shortlink/common/random.ts';
 import { GrpcClusterApi } from './adapters/grpc-cluster-api.ts';
-import { nodePki } from './adapters/node-pki.ts';
 import { sha256 } from './adapters/sha256.ts';
 import { adminToken } from './admin-token.ts';
 import { ClusterConnections } from './cluster-connections.ts';

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { KubeConfig } from '@kubernetes/client-node';
+import { nodePki } from '@shortlink/common/adapters/node-pki.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { checkedHostPort } from '@shortlink/common/host-port.ts';
 import { GrpcClusterApi } from './adapters/grpc-cluster-api.ts';
@@ -7,7 +8,6 @@ import { connectKube } from './adapters/kube/connect.ts';
 import type { Kube } from './adapters/kube/connect.ts';
 import { loadKubeconfig } from './adapters/kube/kubeconfig.ts';
 import { restMetrics } from './adapters/kube/rest-metrics.ts';
-import { nodePki } from './adapters/node-pki.ts';
 import { PromMetrics } from './adapters/prom-metrics.ts';
 import { sha256 } from './adapters/sha256.ts';
 import { systemClock } from './adapters/system-clock.ts';

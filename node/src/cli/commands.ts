@@ -29,6 +29,7 @@ import { chunkScrubCommand } from './commands/chunks/chunk-scrub.ts';
 import { objectStoreCheckCommand } from './commands/chunks/object-store.ts';
 import { shardUploadCommand } from './commands/chunks/shard-upload.ts';
 import { addNodeCommand } from './commands/cluster/add-node.ts';
+import { certificateIssue, certificateRenew } from './commands/cluster/certificate.ts';
 import { checkStopCommand } from './commands/cluster/check-stop.ts';
 import { clockConfirm, clockCorrect } from './commands/cluster/clock.ts';
 import { infoCommand, pingCommand, transferCommand } from './commands/cluster/cluster.ts';
@@ -223,6 +224,8 @@ export const shortlink: Program = {
     ringHold,
     ringRelease,
     ringHasten,
+    certificateIssue,
+    certificateRenew,
     nodeCommand,
     dev,
     completionCommand(() => shortlink),

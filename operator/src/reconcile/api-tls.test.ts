@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
+import { nodePki } from '@shortlink/common/adapters/node-pki.ts';
 import { describe, expect, it } from 'vitest';
-import { nodePki } from '../adapters/node-pki.ts';
 import { resources } from '../desired/resources.ts';
 import { secretText } from './certificates/secret-states.ts';
 import type { PodObject, SecretObject } from './kube/kube-views.ts';

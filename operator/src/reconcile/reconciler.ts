@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Clock } from '@shortlink/common/clock.ts';
+import type { Pki } from '@shortlink/common/pki.ts';
 import type { Random } from '@shortlink/common/random.ts';
 import { clipped } from '../crd/clipped.ts';
 import { storedCluster } from '../crd/read-cluster.ts';
@@ -12,7 +13,6 @@ import type { ClusterApi } from '../ports/cluster-api.ts';
 import { ClusterError } from '../ports/cluster-api.ts';
 import { isNamespaceTerminating, KubeError } from '../ports/kube-api.ts';
 import type { Logger } from '../ports/logger.ts';
-import type { Pki } from '../ports/pki.ts';
 import { keyOfObject, keyText } from '../ports/resource-key.ts';
 import type { ReconcileResult } from '../runtime/controller/controller.ts';
 import type { Applier } from '../runtime/writes/applier.ts';

@@ -31,8 +31,8 @@ export interface Materials {
 
 /** For each program, the workspaces whose dependencies are in its bundle. */
 export const bundledWorkspaces: Readonly<Record<string, readonly string[]>> = {
-  node: ['api', 'console', 'node', 'proto'],
-  operator: ['operator', 'proto'],
+  node: ['api', 'common', 'console', 'node', 'proto'],
+  operator: ['common', 'operator', 'proto'],
 };
 
 /** Returns the SBOM of a whole release: npm's SBOM, extended with Node.js, the native libraries and the images. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import { nodePki } from '@shortlink/common/adapters/node-pki.ts';
+import type { KeyedCertificate } from '@shortlink/common/pki.ts';
 import { expect } from 'vitest';
-import { nodePki } from '../../../../operator/src/adapters/node-pki.ts';
-import type { KeyedCertificate } from '../../../../operator/src/ports/pki.ts';
 import { secretText } from '../../../../operator/src/reconcile/certificates/secret-states.ts';
 import { createLink, follow, visitWithRetry } from '../../../harness/links-api.ts';
 import type { LinksTarget } from '../../../harness/links-api.ts';

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Clock, Timers } from '@shortlink/common/clock.ts';
+import type { Pki } from '@shortlink/common/pki.ts';
 import type { Random } from '@shortlink/common/random.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import type { ClusterApi } from '../../ports/cluster-api.ts';
 import type { Digest } from '../../ports/digest.ts';
 import type { KubeApi } from '../../ports/kube-api.ts';
-import type { Pki } from '../../ports/pki.ts';
 import type { PodAccess } from '../../ports/pod-access.ts';
 import type { RecoveryApi } from '../../ports/recovery-api.ts';
 import type { PodObject } from '../../reconcile/kube/kube-views.ts';

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+import { nodePki } from '@shortlink/common/adapters/node-pki.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { runProgram } from '@shortlink/common/cli/run.ts';
 import { kubeApiWith } from '../../../testing/kube-api-with.ts';
 import { SeededRandom } from '../../../testing/seeded-random.ts';
-import { nodePki } from '../../adapters/node-pki.ts';
 import { sha256 } from '../../adapters/sha256.ts';
 import { systemClock } from '../../adapters/system-clock.ts';
 import type { ClusterApi } from '../../ports/cluster-api.ts';

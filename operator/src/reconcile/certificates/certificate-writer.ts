@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
+import type { KeyedCertificate, Pki, Validity } from '@shortlink/common/pki.ts';
 import { authoritySecret, certificateOwner, nodesTlsSecret } from '../../desired/certificate-secrets.ts';
 import type { ClusterInput } from '../../desired/cluster-input.ts';
 import type { Secret } from '../../desired/configuration.ts';
@@ -7,7 +8,6 @@ import { issuedAtAnnotation, objectNames, trustedSinceAnnotation } from '../../d
 import { resources } from '../../desired/resources.ts';
 import type { TlsIntent } from '../../plan/intent.ts';
 import type { KubeApi } from '../../ports/kube-api.ts';
-import type { KeyedCertificate, Pki, Validity } from '../../ports/pki.ts';
 import { keyOfObject } from '../../ports/resource-key.ts';
 import type { CachedReads } from '../kube/cached-reads.ts';
 import type { SecretObject } from '../kube/kube-views.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
+import { nodePki } from '@shortlink/common/adapters/node-pki.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { describe, expect, it } from 'vitest';
-import { nodePki } from '../../adapters/node-pki.ts';
 import { resources } from '../../desired/resources.ts';
 import type { KubeObject } from '../../ports/kube-api.ts';
 import { KubeError } from '../../ports/kube-api.ts';

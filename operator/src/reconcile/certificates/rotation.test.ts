@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
+import { nodePki } from '@shortlink/common/adapters/node-pki.ts';
 import { assert } from '@shortlink/common/assert.ts';
 import { describe, expect, it } from 'vitest';
 import { allCrashPoints, CrashedError, CrashPoints } from '../../../testing/gateway/crash-points.ts';
 import type { CrashPoint } from '../../../testing/gateway/crash-points.ts';
 import { Gateway } from '../../../testing/gateway/gateway.ts';
 import { KubeDouble } from '../../../testing/kube-double.ts';
-import { nodePki } from '../../adapters/node-pki.ts';
 import { resources } from '../../desired/resources.ts';
 import { minimalCluster } from '../../desired/testing/inputs.ts';
 import { planCertificates } from '../../plan/certificate-renewal.ts';

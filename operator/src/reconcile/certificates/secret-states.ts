@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { CertificateFacts, Pki } from '@shortlink/common/pki.ts';
 import { clusterUidAnnotation, issuedAtAnnotation, objectLabels, trustedSinceAnnotation } from '../../desired/names.ts';
 import type { AuthorityState, CertificateState, SecretState } from '../../plan/observed.ts';
 import type { ObjectMeta } from '../../ports/kube-api.ts';
-import type { CertificateFacts, Pki } from '../../ports/pki.ts';
 import type { SecretObject } from '../kube/kube-views.ts';
 
 /** Returns the decoded value of a Secret's key, or '' if it is missing. */

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import { nodePki } from '@shortlink/common/adapters/node-pki.ts';
 import { authorized } from '../../../testing/authorized.ts';
 import type { ClusterDouble } from '../../../testing/cluster-double.ts';
 import type { CrashPoints } from '../../../testing/gateway/crash-points.ts';
 import { Gateway } from '../../../testing/gateway/gateway.ts';
 import type { KubeDouble } from '../../../testing/kube-double.ts';
 import { SeededRandom } from '../../../testing/seeded-random.ts';
-import { nodePki } from '../../adapters/node-pki.ts';
 import { sha256 } from '../../adapters/sha256.ts';
 import { adminToken } from '../../admin-token.ts';
 import { appliedAnnotation, clusterLabel } from '../../desired/names.ts';

@@ -14,6 +14,7 @@ export interface CertificateFacts {
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
   readonly dnsNames: readonly string[];
+  readonly ipAddresses: readonly string[];
   readonly isAuthority: boolean;
 }
 
@@ -27,8 +28,8 @@ export interface Validity {
 export interface Pki {
   /** Creates a self-signed CA with a new key. `name` is the subject's common name. */
   newAuthority(name: string, validity: Validity): KeyedCertificate;
-  /** Issues a certificate with a new key, valid for both server and client authentication. */
-  issue(authority: KeyedCertificate, name: string, dnsNames: readonly string[], validity: Validity): KeyedCertificate;
+  /** Issues a server and client certificate with a new key. `hosts` are DNS names or IP addresses. */
+  issue(authority: KeyedCertificate, name: string, hosts: readonly string[], validity: Validity): KeyedCertificate;
   /** @returns the certificates in order, or undefined if `pem` contains none or any is malformed */
   read(pem: string): readonly CertificateFacts[] | undefined;
   /** Returns whether the private key matches the certificate. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createHash, createPrivateKey, generateKeyPairSync, randomBytes, sign, X509Certificate } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
+import { isIP } from 'node:net';
 import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
 import {
   AlgorithmIdentifier,
@@ -33,7 +34,7 @@ import {
   Validity as AsnValidity,
   Version,
 } from '@peculiar/asn1-x509';
-import type { CertificateFacts, KeyedCertificate, Pki, Validity } from '../ports/pki.ts';
+import type { CertificateFacts, KeyedCertificate, Pki, Validity } from '../pki.ts';
 
 const commonName = '2.5.4.3';
 const ecdsaWithSha256 = '1.2.840.10045.4.3.2';
@@ -63,7 +64,7 @@ export const nodePki: Pki = {
     return certify(signer, { ...pair, subject, validity, extensions });
   },
 
-  issue(authority, name, dnsNames, validity) {
+  issue(authority, name, hosts, validity) {
     const pair = generateKeyPairSync('ec', { namedCurve: 'P-256' });
     const { subject: signerName, subjectPublicKeyInfo } = tbsOf(authority.certificate);
     const signer: Signer = {
@@ -71,7 +72,7 @@ export const nodePki: Pki = {
       name: signerName,
       keyId: sha1(subjectPublicKeyInfo.subjectPublicKey),
     };
-    const names = dnsNames.map((dNSName) => new GeneralName({ dNSName }));
+    const names = hosts.map((host) => new GeneralName(isIP(host) === 0 ? { dNSName: host } : { iPAddress: host }));
     const extensions = [
       extension(id_ce_basicConstraints, new BasicConstraints({ cA: false }), true),
       extension(id_ce_keyUsage, new KeyUsage(KeyUsageFlags.digitalSignature), true),
@@ -151,12 +152,16 @@ function certify(
 function factsOf(pem: string): CertificateFacts {
   const certificate = new X509Certificate(pem);
   const names = certificate.subjectAltName?.split(', ') ?? [];
+  const namesAfter = (prefix: string): string[] =>
+    names.flatMap((name) => (name.startsWith(prefix) ? [name.slice(prefix.length)] : []));
   return {
     fingerprint: createHash('sha256').update(certificate.raw).digest('hex'),
     pem: certificate.toString(),
-    notBeforeMs: certificate.validFromDate.getTime(),
-    notAfterMs: certificate.validToDate.getTime(),
-    dnsNames: names.flatMap((name) => (name.startsWith('DNS:') ? [name.slice('DNS:'.length)] : [])),
+    // The CLI also runs on Node.js 20, which lacks `validFromDate` and `validToDate`.
+    notBeforeMs: Date.parse(certificate.validFrom),
+    notAfterMs: Date.parse(certificate.validTo),
+    dnsNames: namesAfter('DNS:'),
+    ipAddresses: namesAfter('IP Address:'),
     isAuthority: certificate.ca,
   };
 }

@@ -2,9 +2,9 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:tls';
 import type { TLSSocket } from 'node:tls';
-import { defined } from '@shortlink/common/assert.ts';
 import { describe, expect, it } from 'vitest';
-import type { KeyedCertificate, Validity } from '../ports/pki.ts';
+import { defined } from '../assert.ts';
+import type { KeyedCertificate, Validity } from '../pki.ts';
 import { nodePki } from './node-pki.ts';
 
 const dayMs = 86_400_000;
