@@ -54,6 +54,14 @@ export const healthStates = {
     meaning: 'A node’s clock differs from that of the majority, so the node cannot lead.',
     todo: 'Fix the [time synchronization](../operations/runbooks/ShortLinkClockOff.md) of its machine.',
   },
+  CertificateInvalid: {
+    severity: 'warning',
+    affects: [],
+    alert: 'ShortLinkWorkStopped',
+    meaning:
+      'A node’s peer certificate, peer CA or API certificate has expired or is not yet valid, so new connections fail.',
+    todo: 'Check the node’s clock, and [renew the certificate](../operations/runbooks/ShortLinkCertificateExpires.md).',
+  },
   ShardTimeAhead: {
     severity: 'warning',
     affects: ['retention'],

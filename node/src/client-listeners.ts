@@ -42,6 +42,7 @@ import type { EngineWorker } from './threads/engine/engine-worker.ts';
 import type { ClientAccess } from './threads/gateway/client-access.ts';
 import { newServices } from './threads/gateway/services.ts';
 import type { Services } from './threads/gateway/services.ts';
+import { certificateProbe } from './threads/health/certificate-probe.ts';
 import { droppedCountsProbe } from './threads/health/dropped-counts.ts';
 import { JobProblems } from './threads/health/job-problems.ts';
 import { ProblemReporter } from './threads/health/problem-reporter.ts';
@@ -329,10 +330,12 @@ function newConsoleSite({ links, redirect }: Config, { domains }: Services): Con
   }));
 }
 
-function startJobs({ links }: Config, services: Services, { engine, metrics, hub, onError }: ListenerDependencies) {
+function startJobs({ links }: Config, services: Services, dependencies: ListenerDependencies) {
+  const { access, engine, metrics, hub, onError } = dependencies;
   const jobs = new JobProblems(metrics);
   const problems = new ProblemReporter('main', new RemoteEngine(portChannel(engine.connect()), atOnce));
   problems.watch(() => [...jobs.all, ...problemIf('AdditionsHeld', services.counts.whyHeld)]);
+  problems.watch(certificateProbe('tls.api.certFile', () => access.tlsCertificate?.tls.cert, systemClock));
   problems.watch(droppedCountsProbe(hub, systemClock));
   problems.watch(() => problemIf('PublicUrlCaptured', captureProblem(links.publicUrl, services.shards.map())));
   return [

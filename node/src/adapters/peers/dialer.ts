@@ -5,6 +5,7 @@ import type { NodeId } from '@shortlink/common/ids.ts';
 import type { CancelTimer, Timers } from '../../ports/clock.ts';
 import type { Random } from '../../ports/random.ts';
 import type { Channels } from './channels.ts';
+import { connectionFailure } from './connection-failure.ts';
 import { exchangeMethod } from './exchange-call.ts';
 import { decodeHello, encodeHello, rejectionOf, senderOf } from './hello.ts';
 import type { Self } from './hello.ts';
@@ -70,7 +71,9 @@ export class Dialer {
     this.#hangUp = () => attempt.hangUp();
     this.#cancelTimer = timers.after(helloTimeoutMs, () => attempt.over('no response'));
     call.on('data', (bytes: Buffer) => attempt.received(bytes, call));
-    call.on('error', (error: ServiceError) => attempt.over(error.details === '' ? error.message : error.details));
+    call.on('error', (error: ServiceError) =>
+      attempt.over(connectionFailure(error.details === '' ? error.message : error.details)),
+    );
     call.on('end', () => attempt.over('the peer closed the stream'));
     call.write(encodeHello(clusterId, self, peer));
   }

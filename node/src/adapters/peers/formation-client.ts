@@ -8,6 +8,7 @@ import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { FormationRequestSchema, Peer } from '@shortlink/proto/peer.ts';
 import type { CancelTimer, Timers } from '../../ports/clock.ts';
 import type { Channels } from './channels.ts';
+import { connectionFailure } from './connection-failure.ts';
 
 const maxChannels = 64;
 /**
@@ -79,14 +80,8 @@ export class FormationClient {
   }
 }
 
-/** Extracts the cause from a grpc-js error. Timestamps are omitted, so that a repeated failure has the same message. */
 function reasonOf(error: unknown): string {
   if (error instanceof Error && 'code' in error && error.code === status.DEADLINE_EXCEEDED)
     return 'the request timed out';
-  const message = error instanceof Error ? error.message : String(error);
-  const cause = /Last error: (?:Error: )?(.*?)\s*\. Resolution note/s.exec(message)?.[1] ?? message;
-  // With TLS 1.3, a server rejects a client certificate only after the client has completed its handshake.
-  return cause.startsWith('Failed to connect (')
-    ? 'the peer closed the connection, probably because it does not trust the certificate of this node'
-    : cause;
+  return connectionFailure(error instanceof Error ? error.message : String(error));
 }

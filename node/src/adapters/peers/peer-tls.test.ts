@@ -142,6 +142,14 @@ describe.skipIf(!hasOpenssl())('mutual TLS between nodes (needs openssl)', () =>
     expect(a.peers.isConnected('node-b') || b.peers.isConnected('node-a')).toBe(false);
   });
 
+  it('does not log every attempt of a node whose certificate is rejected', async () => {
+    const { a, b } = await nodes({ a: { ...theirs, ca: ours.ca }, b: ours });
+    await fixture.until(() => b.dropped.length >= 3);
+    const lines = a.observer.lines.map((line) => line.replaceAll(/\d/g, ''));
+    expect(lines).toContainEqual(expect.stringContaining('does not trust the certificate of this node'));
+    expect(lines.filter((line, i) => line === lines[i - 1])).toEqual([]);
+  });
+
   it.each(['no TLS', 'a certificate from another CA', 'TLS on a plaintext port'])(
     'counts a caller with %s',
     async (kind) => {

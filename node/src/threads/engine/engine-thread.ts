@@ -24,6 +24,7 @@ import { RemoteColdTier } from '../../engine/client/remote-cold-tier.ts';
 import { delayedPeers } from '../../engine/cluster/delayed-peers.ts';
 import { zoneOf } from '../../engine/cluster/own-description.ts';
 import { ForeignVolumeError, Volume } from '../../engine/cluster/volume.ts';
+import type { EngineHealth } from '../../engine/contract/engine-api.ts';
 import { LeaseBoard } from '../../engine/contract/lease-board.ts';
 import { LinkVersions } from '../../engine/contract/link-versions.ts';
 import { ShardSignal } from '../../engine/contract/shard-signal.ts';
@@ -35,7 +36,9 @@ import { StoreCorruptError, StoreFailedError } from '../../ports/kv-engine.ts';
 import type { PeerHandler, Peers } from '../../ports/peers.ts';
 import type { SearchEndpoint } from '../../ports/search-index.ts';
 import { publicKeyText } from '../../servers/auth/signed-token.ts';
+import { certificateProbe } from '../health/certificate-probe.ts';
 import { problemPublisher, problemsToPublish } from '../health/problem-publisher.ts';
+import type { Probe } from '../health/problem-reporter.ts';
 import { http2Connections, newRequestMemory } from '../memory/request-limiter.ts';
 import { connectSearch } from '../search/connect-search.ts';
 import { limitPeerConnections, limitPeerMemory, reportDrops } from '../shared/connection-budget.ts';
@@ -71,6 +74,8 @@ const healthIntervalMs = 500;
 let coldTier: ColdTier = noColdTier;
 /** Set if this node keeps a search index. */
 let search: SearchEndpoint | undefined;
+/** Empty without mutual TLS. */
+const certificateProbes: Probe[] = [];
 
 /** Loads and watches the certificates for mutual TLS between nodes. Returns undefined if none are configured. */
 function peerCertificates(): PeerCertificates | undefined {
@@ -94,6 +99,10 @@ function peerCertificates(): PeerCertificates | undefined {
   });
   const certificates = new PeerCertificates(files.value);
   publishValidity(files.value.cert);
+  certificateProbes.push(
+    certificateProbe('tls.peer.caFile', () => files.value.ca, systemClock),
+    certificateProbe('tls.peer.certFile', () => files.value.cert, systemClock),
+  );
   return certificates;
 }
 
@@ -164,14 +173,21 @@ function reportHealth(engine: Engine): void {
   const partitions = new PartitionDetector(engine, { name: config.node.name, downAfterMs: config.ring.downAfterMs });
   let reported = '';
   const poll = (): void => {
-    engine.member.problems.report('engine', partitions.sample());
-    const health = engine.health();
+    const problems = certificateProbes.flatMap((probe) => probe());
+    engine.member.problems.report('engine', [...problems, ...partitions.sample()]);
+    const health = withCause(engine.health(), problems[0]?.message);
     const text = JSON.stringify(health);
     if (text !== reported) root.report({ type: 'health', health });
     reported = text;
   };
   const timer = setInterval(poll, healthIntervalMs);
   parts.defer(() => clearInterval(timer));
+}
+
+/** Adds the probable cause to the report of a node that is not ready. */
+function withCause(health: EngineHealth, cause: string | undefined): EngineHealth {
+  if (cause === undefined || health.waitingFor === undefined) return health;
+  return { ...health, waitingFor: `${health.waitingFor} (${cause})` };
 }
 
 /** Samples the engine and its volume periodically, for the metrics and the log. */

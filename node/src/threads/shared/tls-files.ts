@@ -122,7 +122,7 @@ function checkTls({ ca, cert, key }: Readonly<Partial<Record<TlsPart, Buffer>>>,
 }
 
 /** @throws Error if a certificate is malformed */
-function certificatesIn(pem: Buffer): readonly X509Certificate[] {
+export function certificatesIn(pem: Buffer): readonly X509Certificate[] {
   return pem
     .toString('latin1')
     .split(certificateStart)

@@ -58,6 +58,7 @@ export function summaryOf(status: ShortLinkClusterStatus): string {
 /** Summarizes the problems that no condition reports as a failure. */
 function healthSummary({ problems }: ShortLinkClusterStatus): string {
   if (problems === undefined) return 'Healthy';
+  if (problems.includes('CertificateInvalid')) return 'Serving: certificates invalid';
   return problems.includes('PublicUrlCaptured') ? 'Serving: public URL captured' : 'Serving: health unknown';
 }
 
