@@ -7,7 +7,7 @@ SHELL := /bin/sh
 stage = $(if $(findstring command,$(origin STAGE)),$(STAGE)) $(if $(findstring command,$(origin RESUME)),--resume)
 
 .DEFAULT_GOAL := help
-.PHONY: help binding up lint test test-changed test-integration test-full test-extended verify fix e2e processes sim conformance-data docs images package krew release clean
+.PHONY: help binding up lint test test-changed test-integration test-full test-extended verify fix e2e processes sim conformance-data docs images package krew release release-preflight release-check sbom clean
 
 help: ## List the targets
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-17s %s\n", $$1, $$2 }'
@@ -78,6 +78,17 @@ package: binding ## Build dist/shortlink-platform-VERSION.tgz for npm; PLATFORMS
 # URL is where the archives will be published. Without it, the manifest works only with `kubectl krew install --archive`.
 krew: $(STAMP) ## Build the krew archives and manifest of kubectl-shortlink in dist/; PLATFORMS, URL=https://…
 	@$(NODE) tools/krew.ts $(if $(PLATFORMS),--platforms '$(PLATFORMS)') $(if $(URL),--url '$(URL)')
+
+release-preflight: $(STAMP) ## Check the version, changelog and Node.js pins before a release; RELEASE_TAG=vVERSION
+	@$(NODE) tools/release.ts preflight $(if $(RELEASE_TAG),'$(RELEASE_TAG)')
+
+release-check: $(STAMP) ## Verify the release artifacts in dist/, and rehearse npm publish
+	@$(NODE) tools/release.ts check
+	@for file in dist/shortlink-platform-*.tgz dist/shortlink-client-*.tgz; do \
+	  npm publish --dry-run --offline --tag dry-run --loglevel warn "./$$file" || exit; done
+
+sbom: $(STAMP) ## Write the SBOM of the bundled npm packages and Node.js to .reports/source.cdx.json
+	@$(NODE) tools/release.ts sbom
 
 release: $(STAMP) ## Build all release artifacts in dist/; see docs/releasing.md
 	@$(NODE) tools/release.ts build $(if $(BINDINGS),--bindings '$(BINDINGS)') \

@@ -5,6 +5,10 @@ on:
     - cron: '17 2 * * *'
   workflow_dispatch:
   workflow_call:
+    inputs:
+      release:
+        description: Use the fixed seeds and omit the soak tests, so that the result is repeatable
+        type: boolean
 permissions:
   contents: read
 jobs:
@@ -31,33 +35,32 @@ jobs:
           ]
         tier: [full]
         include:
-          - { tier: extended, stage: source-build }
           - { tier: extended, stage: arm64 }
           - { tier: extended, stage: release }
-          - { tier: extended, stage: large-export }
-          - { tier: extended, stage: soak-sim }
-          - { tier: extended, stage: soak-faults }
-          - { tier: extended, stage: soak-partition }
     steps:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # The compatibility tests check out earlier releases.
           persist-credentials: false
-      - uses: ./.github/actions/setup
-      - if: matrix.stage == 'source-build'
-        run: sudo apt-get update && sudo apt-get install --yes libzstd-dev
-      - if: matrix.stage == 'processes'
-        run: sudo apt-get install --yes redis-server tcl
-      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - name: Choose new seeds
-        run: |
-          echo "FIRST_SEED=$((GITHUB_RUN_NUMBER * 1000 + 1))" | tee -a "$GITHUB_ENV"
-          echo "PROPERTY_SEED=$GITHUB_RUN_NUMBER" | tee -a "$GITHUB_ENV"
-      # Some tests create memory cgroups, network namespaces and small file systems.
-      - run: sudo --preserve-env env "PATH=$PATH" make test-${{ matrix.tier }} STAGE=${{ matrix.stage }}
-      - uses: actions/upload-artifact@v7
-        if: failure()
+      - uses: ./.github/actions/stage
         with:
-          name: reports-${{ matrix.stage }}
-          path: .reports
-          include-hidden-files: true
+          tier: ${{ matrix.tier }}
+          stage: ${{ matrix.stage }}
+          new-seeds: ${{ !inputs.release }}
+  test-extended:
+    if: ${{ !inputs.release }}
+    runs-on: ubuntu-24.04
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [source-build, large-export, soak-sim, soak-faults, soak-partition]
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0 # The compatibility tests check out earlier releases.
+          persist-credentials: false
+      - uses: ./.github/actions/stage
+        with:
+          tier: extended
+          stage: ${{ matrix.stage }}
+          new-seeds: true

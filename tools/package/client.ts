@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { listingFields, packagedReadme } from './listing.ts';
 
 /** Packs the client into `dist`, and returns a line with the archive's path and the size of its JavaScript. */
 export function packClient(root: string): string {
@@ -21,6 +22,7 @@ export function packClient(root: string): string {
       version,
       description: 'Links, keys, watches and streams of a Shortlink cluster, for browsers and Node.js',
       license,
+      ...listingFields(),
       type: 'module',
       // For `moduleResolution: node10`, which ignores `exports`.
       main: './lib/index.js',
@@ -31,12 +33,7 @@ export function packClient(root: string): string {
     };
     writeFileSync(join(directory, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
     cpSync(join(root, 'LICENSE'), join(directory, 'LICENSE'));
-    // The manual is not part of the package, so the README's links to the manual are replaced with plain text.
-    const readme = readFileSync(join(root, 'client', 'README.md'), 'utf8');
-    writeFileSync(
-      join(directory, 'README.md'),
-      readme.replaceAll(/\[([^\]]+)\]\(\.\.\/([^)#]+)[^)]*\)/g, '$1 (`$2` in the repository)'),
-    );
+    writeFileSync(join(directory, 'README.md'), packagedReadme(root, 'client/README.md'));
     const size = sizeOf(join(directory, 'lib'));
     const pack = ['pack', '--silent', '--pack-destination', dist];
     const file = execFileSync('npm', pack, {

@@ -4,6 +4,7 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildLibrary } from './library.ts';
 import type { NativeParts } from './library.ts';
+import { listingFields, packagedReadme } from './listing.ts';
 
 interface Packed {
   readonly filename: string;
@@ -22,7 +23,8 @@ export async function writePackage(root: string, directory: string, parts: Nativ
   await buildLibrary(root, join(directory, 'lib'), parts);
   for (const name of ['bin', 'LICENSE']) cpSync(join(root, name), join(directory, name), { recursive: true });
   const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as Record<string, unknown>;
-  const published = Object.fromEntries(kept.map((name) => [name, manifest[name]]));
+  const published = { ...Object.fromEntries(kept.map((name) => [name, manifest[name]])), ...listingFields() };
+  writeFileSync(join(directory, 'README.md'), packagedReadme(root, 'tools/package/npm-readme.md'));
   writeFileSync(join(directory, 'package.json'), `${JSON.stringify(published, undefined, 2)}\n`);
 }
 

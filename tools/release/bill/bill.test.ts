@@ -13,6 +13,7 @@ const root = dirname(dirname(dirname(import.meta.dirname)));
 const status = `Package: libc6
 Status: install ok installed
 Architecture: arm64
+Source: glibc
 Version: 2.36-9+deb12u10
 Description: library
  Package: no field
@@ -37,11 +38,16 @@ test('lists every npm package that a workspace needs at run time, and omits dev 
   expect(names).not.toContain('vitest');
 });
 
+test('describes Node.js and the workspaces so that scanners identify them correctly', () => {
+  expect(nodeProgram(process.versions).type).toBe('application');
+  expect(npm.components.map(({ name }) => name)).toContain('@shortlink/node');
+});
+
 test('lists each installed Debian package with a package URL (purl) that scanners recognize', () => {
   const [libc, ...others] = debianPackages(status, '12');
   expect(others).toEqual([]);
   expect(libc).toMatchObject({ name: 'libc6', version: '2.36-9+deb12u10' });
-  expect(libc?.purl).toBe('pkg:deb/debian/libc6@2.36-9%2Bdeb12u10?arch=arm64&distro=debian-12');
+  expect(libc?.purl).toBe('pkg:deb/debian/libc6@2.36-9%2Bdeb12u10?arch=arm64&distro=debian-12&upstream=glibc');
 });
 
 test('the SBOM of a release lists its packages, its images and every component inside them', () => {

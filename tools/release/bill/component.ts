@@ -3,7 +3,7 @@
 /** A CycloneDX 1.5 component, limited to the fields that this project uses. */
 export interface Component {
   readonly 'bom-ref': string;
-  readonly type: 'application' | 'container' | 'library' | 'platform';
+  readonly type: 'application' | 'container' | 'library';
   readonly name: string;
   readonly version: string;
   readonly purl?: string;

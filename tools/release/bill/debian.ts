@@ -12,7 +12,10 @@ export function debianPackages(status: string, release: string): Component[] {
       if (name === undefined || version === undefined || architecture === undefined) return [];
       // A removed package stays listed while its configuration files remain.
       if (fields['Status']?.endsWith(' installed') !== true) return [];
-      const purl = `pkg:deb/debian/${encodeURIComponent(name)}@${purlVersion(version)}?arch=${architecture}&distro=debian-${release}`;
+      // Debian's advisories name the source package, which the status file gives as `glibc` or `glibc (2.36-9)`.
+      const source = fields['Source']?.replace(/ \((.*)\)$/, '@$1');
+      const upstream = source === undefined ? '' : `&upstream=${encodeURIComponent(source)}`;
+      const purl = `pkg:deb/debian/${encodeURIComponent(name)}@${purlVersion(version)}?arch=${architecture}&distro=debian-${release}${upstream}`;
       return [{ 'bom-ref': purl, type: 'library', name, version, purl }];
     });
 }

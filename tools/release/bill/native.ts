@@ -38,7 +38,8 @@ export function nodeProgram(versions: Readonly<Record<string, string | undefined
   const purl = `pkg:generic/node@${version}`;
   return {
     'bom-ref': purl,
-    type: 'platform',
+    // Syft and Grype ignore components of the type `platform`.
+    type: 'application',
     name: 'Node.js',
     version,
     purl,

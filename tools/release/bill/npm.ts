@@ -16,7 +16,14 @@ export function npmBill(root: string): Bill {
     ...workspaces.map((one) => `--workspace=${one}`),
   ];
   const output = execFileSync('npm', args, { cwd: root, encoding: 'utf8', maxBuffer: maxOutputBytes });
-  return withoutDevelopment(JSON.parse(output) as Bill);
+  const bill = withoutDevelopment(JSON.parse(output) as Bill);
+  return { ...bill, components: bill.components.map(withWorkspaceName) };
+}
+
+/** npm names a workspace after its directory, such as `node`, which scanners mistake for the public package. */
+function withWorkspaceName(component: Component): Component {
+  const name = /^pkg:npm\/%40shortlink\/([^@]+)@/.exec(component.purl ?? '')?.[1];
+  return name === undefined ? component : { ...component, name: `@shortlink/${name}` };
 }
 
 /**
