@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tests the steps of "Versioned and locked buckets" in docs/operations/backup.md with a real node and MinIO.
+// Tests the steps of "Versioned and locked buckets" in docs/operations/deleted-backups.md with a real node and MinIO.
 import { execFile, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
