@@ -44,6 +44,7 @@ describe('npm archive', () => {
   test('contains bundles and licenses, but no sources or tests', () => {
     const files = execFileSync('tar', ['-tzf', archive], { encoding: 'utf8' }).trim().split('\n');
     expect(files).toContain('package/lib/node/engine-thread.mjs');
+    expect(files).toContain('package/README.md');
     expect(files).toContain('package/lib/LICENSES-npm');
     expect(files.filter((file) => /\.ts$|\.test\.|\/testing\//.test(file))).toEqual([]);
     expect(statSync(archive).size).toBeLessThan(archiveMaxBytes);
@@ -69,7 +70,7 @@ test("the manual's systemd unit starts a node from the installed package, which 
     defined(line.exec(page)?.[1], `${line.source} in the manual`)
       .split(' ')
       .map((word) => (word.endsWith('.tgz') ? archive : word.replace(/^\/(?:opt|etc)\/shortlink/, folder)));
-  await installation.install(...wordsOf(/^npm install (.*)$/m));
+  await installation.install(...wordsOf(/^ +npm install (.*\.tgz)$/m));
 
   const [peer, redirect, api, grpc, ops] = (await freePorts(5)).map((port) => ({ address: `127.0.0.1:${port}` }));
   const cluster = { initialNodes: [`a=${peer?.address}`] };
