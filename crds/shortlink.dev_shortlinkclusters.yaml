@@ -1055,7 +1055,7 @@ spec:
                   x-kubernetes-list-map-keys: [name]
                   items:
                     type: object
-                    description: A domain. An omitted setting is cleared.
+                    description: A domain. An omitted setting is cleared, except for `site`.
                     required: [name]
                     properties:
                       name:
@@ -1111,6 +1111,40 @@ spec:
                       previewPage:
                         type: boolean
                         description: Whether `/CODE+` shows the destination of an unrestricted link.
+                      site:
+                        type: object
+                        description: >-
+                          The domain's visitor pages and app links. If it is omitted, the stored settings are kept, and can be
+                          edited in the console. Otherwise it replaces all of them. Requires feature level 9.
+                        properties:
+                          organization:
+                            type: string
+                            description: The name on visitor pages. With it, the domain inherits no logo, color or contact from `spec.redirect`.
+                            maxLength: 100
+                          logo:
+                            type: string
+                            description: A PNG, JPEG, GIF, WebP or SVG image as a data URL, such as `data:image/png;base64,iVBOR`.
+                            maxLength: 65536
+                          accentColor:
+                            type: string
+                            description: The color of buttons and links, such as `"#1d5fd1"`.
+                            maxLength: 7
+                          contactUrl:
+                            type: string
+                            description: The target of the contact link, as an email address or an http, https or mailto URL.
+                            maxLength: 2000
+                          texts:
+                            type: string
+                            description: 'One line such as `it.continue: Continua` for each text, in any language.'
+                            maxLength: 32768
+                          appleAppSiteAssociation:
+                            type: string
+                            description: The JSON text of `/.well-known/apple-app-site-association`.
+                            maxLength: 128000
+                          assetLinks:
+                            type: string
+                            description: The JSON text of `/.well-known/assetlinks.json`.
+                            maxLength: 128000
                 webhooks:
                   type: object
                   description: Delivery of events to webhooks. Requires release 0.4 on the nodes.

@@ -75,8 +75,8 @@ export interface Operation<
   readonly allowsAuditors?: true;
   /** Marks an operation that a node admits even under overload, unless its body is large. */
   readonly isEssential?: true;
-  /** Marks a change of access that the audit log records although it needs no administrator. */
-  readonly isAudited?: true;
+  /** True for a change of access that needs no administrator. False for an administrator's POST that changes nothing. */
+  readonly isAudited?: boolean;
   /** Marks a POST that is safe to repeat without an idempotency key. */
   readonly isIdempotent?: true;
   /** An idempotency key changes the behaviour, so clients do not generate one, and do not retry without one. */

@@ -185,6 +185,21 @@ export interface Methods {
     /** A host name. */
     readonly host: string;
   }, options?: CallOptions) => Promise<ReleasedHost>;
+  /** Get a domain’s visitor pages and app links. */
+  readonly getDomainSite: (input: {
+    /** Any host of the domain, or default. */
+    readonly domain: string;
+  }, options?: CallOptions) => Promise<DomainSite>;
+  /** Change a domain’s visitor pages and app links. An omitted setting keeps its value, and an empty string removes it. */
+  readonly updateDomainSite: (input: {
+    /** Any host of the domain, or default. */
+    readonly domain: string;
+    readonly body: Loose<DomainSiteChanges>;
+  }, options?: CallOptions) => Promise<DomainSite>;
+  /** Preview a visitor page. Renders the page of a domain that has exactly these settings. Nothing is stored. */
+  readonly previewVisitorPage: (input: {
+    readonly body: Loose<VisitorPageRequest>;
+  }, options?: CallOptions) => Promise<VisitorPage>;
   /** List UTM presets. */
   readonly listUtmPresets: (input?: Record<string, never>, options?: CallOptions) => Promise<UtmPresetList>;
   /** Create or replace a UTM preset. Applies to the team that the request acts for. Without a team it applies to everyone, which requires permission to change all links. */
@@ -1932,6 +1947,40 @@ export interface DomainSettings {
   readonly previewPage?: boolean;
   /** Side effects of the write that returned the domain. Ignored in requests. */
   readonly warnings?: ReadonlyArray<string>;
+}
+
+export interface DomainSite {
+  /** The name on visitor pages. With it, the domain inherits no logo, color or contact from the node options. */
+  readonly organization?: string;
+  /** A PNG, JPEG, GIF, WebP or SVG image as a Base64 data URL, of up to 65,536 characters. */
+  readonly logo?: string;
+  /** The color of buttons and links, such as `#1d5fd1`. */
+  readonly accentColor?: string;
+  /** The target of the contact link: an email address, or an http, https or mailto URL. */
+  readonly contactUrl?: string;
+  /** One line such as `it.continue: Continua` for each text, in any language. */
+  readonly texts?: string;
+  /** The JSON text of `/.well-known/apple-app-site-association`. */
+  readonly appleAppSiteAssociation?: string;
+  /** The JSON text of `/.well-known/assetlinks.json`. */
+  readonly assetLinks?: string;
+}
+
+export interface DomainSiteChanges {
+  /** The name on visitor pages. With it, the domain inherits no logo, color or contact from the node options. */
+  readonly organization?: string;
+  /** A PNG, JPEG, GIF, WebP or SVG image as a Base64 data URL, of up to 65,536 characters. */
+  readonly logo?: string;
+  /** The color of buttons and links, such as `#1d5fd1`. */
+  readonly accentColor?: string;
+  /** The target of the contact link: an email address, or an http, https or mailto URL. */
+  readonly contactUrl?: string;
+  /** One line such as `it.continue: Continua` for each text, in any language. */
+  readonly texts?: string;
+  /** The JSON text of `/.well-known/apple-app-site-association`. */
+  readonly appleAppSiteAssociation?: string;
+  /** The JSON text of `/.well-known/assetlinks.json`. */
+  readonly assetLinks?: string;
 }
 
 export interface DomainUsage {
@@ -3945,6 +3994,24 @@ export interface UtmValues {
   readonly campaign?: string;
   readonly term?: string;
   readonly content?: string;
+}
+
+export interface VisitorPage {
+  readonly html: string;
+  /** The color in effect, which may be inherited. */
+  readonly accentColor: string;
+  /** The texts on the page, in order. */
+  readonly texts: ReadonlyArray<{
+    readonly name: string;
+    readonly text: string;
+  }>;
+}
+
+export interface VisitorPageRequest {
+  readonly site: DomainSiteChanges;
+  readonly page: "askPassword" | "wrongPassword" | "tooManyAttempts" | "confirm" | "notFound" | "scheduled" | "expired" | "usedUp" | "deleted" | "blocked" | "unavailable" | "rateLimited" | "badRequest" | "preview" | "previewSeveral" | "goLinks" | "unknownGoLink";
+  /** A language tag, such as `it` or `pt-BR`. */
+  readonly language: string;
 }
 
 export interface Webhook {

@@ -17,6 +17,7 @@ import {
   coldExpiryLevel,
   divisionLevel,
   domainHostLevel,
+  domainSiteLevel,
   domainLevel,
   eventLevel,
   expiredLinkLevel,
@@ -226,6 +227,11 @@ export const features = {
     level: domainHostLevel,
     feature: 'renamed domains and retired hosts',
     page: 'domains.md#rename-a-domain',
+  },
+  domainSites: {
+    level: domainSiteLevel,
+    feature: 'visitor pages and app links per domain',
+    page: 'visitor-pages.md',
   },
   domainSwitches: {
     level: redirectSettingLevel,

@@ -19,6 +19,7 @@ const domain = {
   caseInsensitive: true,
   previewPage: true,
 };
+const site = { organization: 'Apps', texts: 'it.continue: Continua', assetLinks: '[]' };
 const link = { code: 'moved@apps.example', url: 'https://example.com/moved', redirectStatus: 308 };
 const reusable = { domain: domain.name, url: link.url, redirectStatus: link.redirectStatus, reuse: true };
 const timeoutMs = 60_000;
@@ -46,7 +47,10 @@ export class ManagedData {
   static async write(node: TestNode, adminToken: string, regions: readonly string[] = ['']): Promise<ManagedData> {
     const data = new ManagedData(adminToken);
     await data.#call(node, async (service, options) => {
-      const { rejected } = await service.syncDomains(create(method.syncDomains.input, { domains: [domain] }), options);
+      const { rejected } = await service.syncDomains(
+        create(method.syncDomains.input, { domains: [{ ...domain, site }] }),
+        options,
+      );
       assert.deepEqual(rejected, []);
       for (const region of regions) {
         const request = { region, creatorId: 'k8s-key:web/shop', settings: { role: 'viewer' } };
@@ -75,6 +79,7 @@ export class ManagedData {
       domains.find(({ name }) => name === domain.name),
       { ...domain, managed: true },
     );
+    assert.deepEqual(await apiAs(this.#adminToken).getDomainSite({ domain: domain.name }), site);
     assert.partialDeepStrictEqual(await apiAs(this.#adminToken).getLink({ code: link.code }), link);
     const { code, reused } = await apiAs(this.#adminToken).createLink({ body: reusable });
     assert.deepEqual({ code, reused }, { code: this.#derivedCode, reused: true });

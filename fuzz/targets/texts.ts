@@ -24,6 +24,8 @@ import { messagesOf } from '../../node/src/servers/live/streams/messages.ts';
 import { RequestReader } from '../../node/src/servers/redirect/request-reader.ts';
 import { contentTypeOf } from '../../node/src/servers/shared/content-type.ts';
 import { decodeChunkCursor, encodeChunkCursor } from '../../node/src/services/admin/chunk-cursor.ts';
+import { checkSite } from '../../node/src/services/domains/site/check-site.ts';
+import { sampleSite } from '../../node/src/services/domains/site/testing/sample-site.ts';
 import { decodeCursor, encodeCursor, unreadRanges } from '../../node/src/services/events/event-cursor.ts';
 import { parseDestination } from '../../node/src/services/links/fields/allowed-urls.ts';
 import { decodeListCursor, encodeListCursor } from '../../node/src/services/links/list-cursor.ts';
@@ -96,6 +98,12 @@ const ofNode: readonly Target[] = [
     'html-title',
     ['<meta charset="sjis"><!-- a --><svg/><script>b</script><title>c &amp; &#100;</title>'],
     (html) => titleOf({ type: 'text/html', bytes: utf8(html) }),
+  ),
+  textTarget(
+    'domain-site',
+    Object.entries(sampleSite).map((setting) => setting.join('=')),
+    (text) => checkSite({ [text.slice(0, text.indexOf('='))]: text.slice(text.indexOf('=') + 1) }),
+    ['ServiceError'],
   ),
   textTarget(
     'visitor',

@@ -10,6 +10,7 @@ import { clickOperations } from './clicks.ts';
 import { clusterOperations } from './cluster.ts';
 import { destinationPolicyOperations } from './destination-policy.ts';
 import { discoveryOperations } from './discovery.ts';
+import { domainSiteOperations } from './domain-sites.ts';
 import { domainOperations } from './domains.ts';
 import { eventOperations } from './events.ts';
 import { importExportOperations } from './import-export.ts';
@@ -43,6 +44,7 @@ export const operations = {
   ...destinationPolicyOperations,
   ...titleOperations,
   ...domainOperations,
+  ...domainSiteOperations,
   ...presetOperations,
   ...searchOperations,
   ...clickOperations,

@@ -145,6 +145,7 @@ function Details({ entries }: { readonly entries: readonly (readonly [string, un
 function Value({ name, value }: { readonly name: string; readonly value: unknown }): VNode {
   const text = String(value);
   if (typeof value === 'boolean') return <>{value ? 'yes' : 'no'}</>;
+  if (value === '') return <>none</>;
   if (name === 'expiresAt') return <>{formatTime(text)}</>;
   // Other text, such as a person's own name, may only look like an ID.
   if (/(?:members|users?|creators|creatorId)$/i.test(name)) return <Party id={text} />;

@@ -14,6 +14,7 @@ const phrases: Readonly<Record<string, string>> = {
   deleteBan: 'lift the ban on {value}',
   blockMatchingLinks: 'block the links of {target}',
   putDomain: 'save the domain {domain}',
+  updateDomainSite: 'customize the domain {domain}',
   renameDomain: 'rename the domain {domain}',
   releaseHost: 'release the host {host}',
   deleteDomain: 'remove the domain {domain}',

@@ -15,11 +15,14 @@ import { Button } from '../ui/button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { PageHeader, Table } from '../ui/layout.tsx';
 import { Menu } from '../ui/menu.tsx';
+import { onDemand } from '../ui/on-demand.tsx';
 import { Loaded, Notice } from '../ui/states.tsx';
 import { DnsDialog } from './dns-dialog.tsx';
 import { DomainDialog, ManagedDomainNotice } from './domain-dialog.tsx';
 import { FormerHosts } from './former-hosts.tsx';
 import { RenameDialog } from './rename-dialog.tsx';
+
+const SiteDialog = onDemand(async () => (await import('../domain-site/site-dialog.tsx')).SiteDialog);
 
 /** Returns undefined if search is unavailable. */
 async function countLinks(domain: string, options: { signal: AbortSignal }): Promise<number | undefined> {
@@ -38,36 +41,6 @@ export function DomainsPage(): VNode {
       <DomainDialog onSaved={(domain) => (added = domain)} onClose={() => (added ? showDns(added) : close())} />,
     );
   };
-  const actions = (domain: Api.Domain): VNode => (
-    <div class="actions">
-      <Button
-        label={`Edit ${domain.primaryHost ?? domain.name}`}
-        onClick={() => setDialog(<DomainDialog domain={domain} onClose={close} />)}
-      >
-        Edit
-      </Button>
-      <Menu
-        label={`Actions for ${domain.primaryHost ?? domain.name}`}
-        items={[
-          {
-            label: 'Rename',
-            icon: 'edit',
-            onSelect: () => setDialog(<RenameDialog domain={domain} onClose={close} />),
-          },
-          domain.name !== defaultDomain && { label: 'DNS records', icon: 'globe', onSelect: () => showDns(domain) },
-          domain.name !== defaultDomain && {
-            label: 'Remove',
-            icon: 'trash',
-            isDangerous: true,
-            onSelect: async () => {
-              const usage = await api.getDomainUsage({ domain: domain.name });
-              setDialog(<RemoveDialog domain={domain} {...usage} onClose={close} />);
-            },
-          },
-        ]}
-      />
-    </div>
-  );
   return (
     <>
       <PageHeader title="Domains" subtitle="Serve short links under your own names. Each domain has its own codes.">
@@ -85,7 +58,7 @@ export function DomainsPage(): VNode {
                 'Home page': ({ rootUrl, notFoundUrl }) => destination(rootUrl ?? notFoundUrl),
                 'Unknown codes': ({ notFoundUrl }) => destination(notFoundUrl),
                 Links: ({ name }) => <LinkCount name={name} />,
-                Actions: actions,
+                Actions: (domain) => <Actions domain={domain} setDialog={setDialog} />,
               }}
             />
           </div>
@@ -95,6 +68,45 @@ export function DomainsPage(): VNode {
       <AddressWarning code="" />
       {dialog}
     </>
+  );
+}
+
+interface ActionsProps {
+  readonly domain: Api.Domain;
+  readonly setDialog: (dialog: VNode | undefined) => void;
+}
+
+function Actions({ domain, setDialog }: ActionsProps): VNode {
+  const { name, primaryHost = name } = domain;
+  const props = { domain, onClose: () => setDialog(undefined) };
+  const showSite = async (part: 'pages' | 'apps'): Promise<void> =>
+    setDialog(<SiteDialog {...props} part={part} stored={await api.getDomainSite({ domain: name })} />);
+  return (
+    <div class="actions">
+      <Button label={`Edit ${primaryHost}`} onClick={() => setDialog(<DomainDialog {...props} />)}>
+        Edit
+      </Button>
+      <Menu
+        label={`Actions for ${primaryHost}`}
+        items={[
+          { label: 'Visitor pages', icon: 'theme', onSelect: async () => showSite('pages') },
+          { label: 'App links', icon: 'device', onSelect: async () => showSite('apps') },
+          { label: 'Rename', icon: 'edit', onSelect: () => setDialog(<RenameDialog {...props} />) },
+          name !== defaultDomain && {
+            label: 'DNS records',
+            icon: 'globe',
+            onSelect: () => setDialog(<DnsDialog {...props} />),
+          },
+          name !== defaultDomain && {
+            label: 'Remove',
+            icon: 'trash',
+            isDangerous: true,
+            onSelect: async () =>
+              setDialog(<RemoveDialog {...props} {...await api.getDomainUsage({ domain: name })} />),
+          },
+        ]}
+      />
+    </div>
   );
 }
 
@@ -144,7 +156,7 @@ function RemoveDialog({ domain, links, retiresHosts, onClose }: RemoveProps): VN
         </Notice>
       )}
       <p class="muted">
-        Its links are kept, and work again if you add {name} again. Its hosts will{' '}
+        Its settings are deleted. Its links are kept, and work again if you add {name} again. Its hosts will{' '}
         {retiresHosts ? 'return 404 until you release them' : 'serve the default domain'}.
       </p>
     </Dialog>

@@ -2,14 +2,14 @@
 // Edits and previews the design of QR codes, and offers their formats.
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
-import { useEffect, useId, useRef, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { AddressWarning } from '../addresses/address-warning.tsx';
 import { scannedUrl } from '../addresses/short-url.ts';
 import { audienceOf, canShare, sharingTeam } from '../owners/sharing.ts';
-import { errorText } from '../text/error-text.ts';
 import { Button } from '../ui/button.tsx';
 import { ColorField } from '../ui/color-field.tsx';
-import { Field, FieldNote } from '../ui/field.tsx';
+import { Field } from '../ui/field.tsx';
+import { LogoField } from '../ui/logo-field.tsx';
 import { Select } from '../ui/select.tsx';
 import { ErrorNotice, Notice } from '../ui/states.tsx';
 import { canvasOf, logoOf, pixelsOf, resolutionWarning, scanWarning } from './qr-image.ts';
@@ -114,7 +114,7 @@ function Controls({ design, change }: DesignState): VNode {
         readOnly={hasLogo}
         onChange={(correction) => change({ correction })}
       />
-      <LogoField hasLogo={hasLogo} onChange={(logo) => change({ logo })} />
+      <LogoField read={logoOf} hasLogo={hasLogo} onChange={(logo) => change({ logo })} />
     </div>
   );
 }
@@ -159,48 +159,5 @@ function Preview({ url, design }: { readonly url: string; readonly design: QrDes
   }, [url, JSON.stringify(design)]);
   return (
     <canvas ref={canvas} width={previewPixels} height={previewPixels} role="img" aria-label={`QR code for ${url}`} />
-  );
-}
-
-function LogoField({
-  hasLogo,
-  onChange,
-}: {
-  readonly hasLogo: boolean;
-  readonly onChange: (logo: string) => void;
-}): VNode {
-  const id = useId();
-  const input = useRef<HTMLInputElement>(null);
-  const [error, setError] = useState<string>();
-  const load = async (picker: HTMLInputElement): Promise<void> => {
-    const file = picker.files?.[0];
-    // Choosing the same file again must fire another event.
-    picker.value = '';
-    setError(undefined);
-    if (file !== undefined) onChange(await logoOf(file));
-  };
-  return (
-    <div class="field">
-      <label for={id}>Logo</label>
-      <input
-        ref={input}
-        id={id}
-        type="file"
-        accept="image/svg+xml,image/png,image/jpeg,image/webp"
-        hidden
-        onChange={(event) => void load(event.currentTarget).catch((cause: unknown) => setError(errorText(cause)))}
-      />
-      <div class="badges">
-        <Button
-          {...(!hasLogo && { icon: 'upload' })}
-          label={hasLogo ? 'Replace logo' : 'Choose a logo'}
-          onClick={() => input.current?.click()}
-        >
-          {hasLogo ? 'Replace' : 'Choose'}
-        </Button>
-        {hasLogo && <Button icon="trash" label="Remove logo" onClick={() => onChange('')} />}
-      </div>
-      <FieldNote hint="SVG, PNG, JPEG or WebP" error={error} />
-    </div>
   );
 }

@@ -128,7 +128,7 @@ export async function sharedLogoOf(logo: string): Promise<string> {
 }
 
 /** `createImageBitmap` cannot decode SVG. */
-async function imageOf(blob: Blob): Promise<HTMLImageElement> {
+export async function imageOf(blob: Blob): Promise<HTMLImageElement> {
   const image = Object.assign(new Image(), { src: URL.createObjectURL(blob) });
   await image.decode().finally(() => URL.revokeObjectURL(image.src));
   return image;

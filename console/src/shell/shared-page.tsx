@@ -2,7 +2,6 @@
 import { ShortlinkError } from '@shortlink/client';
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
 import type { BreakdownCard } from '../clicks/breakdown-cards.tsx';
 import { linkBreakdown, utmBreakdowns } from '../clicks/breakdowns.tsx';
 import { chosenIn, queryOf, utmFilters, visitFilters } from '../clicks/filters.ts';
@@ -15,6 +14,7 @@ import { useStore } from '../state/store.ts';
 import { linkName } from '../text/link-name.ts';
 import { addPrimaryHosts } from '../text/primary-hosts.ts';
 import { Button } from '../ui/button.tsx';
+import { DataImage } from '../ui/data-image.tsx';
 import { PageHeader } from '../ui/layout.tsx';
 import { Empty } from '../ui/states.tsx';
 import { switchTheme } from './theme.ts';
@@ -86,33 +86,10 @@ function Brand({ logo, organization }: Api.SharedStats): VNode {
     );
   return (
     <>
-      {logo && <Logo dataUrl={logo} />}
+      {logo && <DataImage class="own-logo" dataUrl={logo} />}
       {organization}
     </>
   );
-}
-
-/** The content security policy allows images from blobs, but not from data URLs. */
-function Logo({ dataUrl }: { readonly dataUrl: string }): VNode | null {
-  const [url, setUrl] = useState<string>();
-  useEffect(() => {
-    const blob = blobOf(dataUrl);
-    if (blob === undefined) return undefined;
-    const created = URL.createObjectURL(blob);
-    setUrl(created);
-    return () => URL.revokeObjectURL(created);
-  }, [dataUrl]);
-  return url === undefined ? null : <img class="own-logo" src={url} alt="" />;
-}
-
-/** Returns undefined for malformed Base64, which must not hide the report. */
-function blobOf(dataUrl: string): Blob | undefined {
-  const [type = '', encoded = ''] = dataUrl.slice('data:'.length).split(';base64,');
-  try {
-    return new Blob([Uint8Array.from(atob(encoded), (character) => character.charCodeAt(0))], { type });
-  } catch {
-    return undefined;
-  }
 }
 
 function subtitleOf({ code, tag, utmCampaign, isOfOneOwner }: Api.SharedStats): string {

@@ -34,6 +34,10 @@ const labels: ReadonlyMap<string, string> = new Map(
     usedVisits: 'Used visits',
     rootUrl: 'Home page',
     notFoundUrl: 'Unknown codes',
+    accentColor: 'Color',
+    contactUrl: 'Contact',
+    appleAppSiteAssociation: 'Apple association file',
+    assetLinks: 'Android association file',
   }),
 );
 

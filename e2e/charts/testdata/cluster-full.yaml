@@ -161,6 +161,14 @@ spec:
       reservedCodes:
         - login
       rootUrl: https://example.com/
+      site:
+        accentColor: "#7a1fa2"
+        appleAppSiteAssociation: '{"applinks":{"details":[]}}'
+        assetLinks: "[]"
+        contactUrl: help@brand.example
+        logo: data:image/png;base64,iVBORw0KGgo=
+        organization: Brand
+        texts: "it.continue: Continua"
   drainedNodes:
     - links-2
   events:

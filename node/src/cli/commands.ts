@@ -46,6 +46,7 @@ import { webhookCommands } from './commands/events/webhook.ts';
 import { exportCommand } from './commands/import-export/export.ts';
 import { importCommand } from './commands/import-export/import.ts';
 import { banAdd, banList, banRemove } from './commands/links/ban.ts';
+import { domainCustomize } from './commands/links/domain-customize.ts';
 import {
   domainAdd,
   domainList,
@@ -124,6 +125,7 @@ export const shortlink: Program = {
     reportRevoke,
     domainAdd,
     domainUpdate,
+    domainCustomize,
     domainList,
     domainRename,
     domainRemove,

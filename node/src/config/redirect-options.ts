@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { brandChecks, siteLimits } from '@shortlink/common/domain-site.ts';
 import { domainLimits } from '@shortlink/common/domains.ts';
 import { checkAddressRange, checkListenAddress, checkReachableAddress } from './addresses.ts';
 import { describeShare } from './memory-shares.ts';
@@ -149,7 +150,7 @@ export const redirectOptions = {
     field: 'spec.redirect.organization',
     kind: 'string',
     default: '',
-    check: (text) => (/^\P{Cc}{0,100}$/u.test(text) ? undefined : 'not one line of at most 100 characters'),
+    check: brandChecks.organization,
     help: 'Name shown on the pages that visitors see, such as the password form.',
   },
   'redirect.contactUrl': {
@@ -158,10 +159,7 @@ export const redirectOptions = {
     kind: 'string',
     default: '',
     unit: 'URL',
-    check: (text) =>
-      /^(?:(?:https?:\/\/|mailto:)[!-~]{1,2000})?$/.test(text)
-        ? undefined
-        : 'not an ASCII http, https or mailto URL, such as mailto:help@example.com',
+    check: brandChecks.contactUrl,
     help: 'Target of a contact link on the pages that visitors see, such as mailto:help@example.com.',
   },
   'redirect.logo': {
@@ -170,11 +168,8 @@ export const redirectOptions = {
     kind: 'string',
     default: '',
     unit: 'data URL',
-    maxLength: 65_536,
-    check: (text) =>
-      /^(?:data:image\/(?:png|jpeg|gif|webp|svg\+xml);base64,[\sA-Za-z\d+/=]+)?$/.test(text)
-        ? undefined
-        : 'not a PNG, JPEG, GIF, WebP or SVG image as a data URL, such as data:image/png;base64,iVBOR…',
+    maxLength: siteLimits.logoMaxLength,
+    check: brandChecks.logo,
     help: 'Logo on the pages that visitors see: `data:image/png;base64,…` or another image type, up to 65,536 characters.',
   },
   'redirect.accentColor': {
@@ -184,8 +179,7 @@ export const redirectOptions = {
     default: '',
     unit: 'color',
     keepsDigits: true,
-    check: (text) =>
-      /^(?:#?(?:[\da-f]{3}){1,2})?$/i.test(text) ? undefined : 'not a hexadecimal color such as "#1d5fd1"',
+    check: brandChecks.accentColor,
     help: 'Color of buttons and links on the pages that visitors see, such as `"#1d5fd1"`. Links are darkened or lightened for contrast.',
   },
   'redirect.texts': {
@@ -193,9 +187,9 @@ export const redirectOptions = {
     field: 'spec.redirect.texts',
     kind: 'string',
     default: '',
-    maxLength: 32_768,
+    maxLength: siteLimits.textsMaxLength,
     acceptsMapping: true,
-    help: 'Replaces texts of the pages that visitors see, with one line such as `de.continue: Los` for each, or with a mapping in the configuration file. Other lines are logged and ignored.',
+    help: 'Sets texts of the pages that visitors see, in any language, with one line such as `de.continue: Los` for each, or with a mapping in the configuration file. Other lines are logged and ignored.',
   },
   'redirect.hideScheduledLinks': {
     since: '0.5',

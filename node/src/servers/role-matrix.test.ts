@@ -192,6 +192,7 @@ const forAuditors = new Set([
   'listApiKeys',
   'getApiKey',
   'listBans',
+  'getDomainSite',
   'getCluster',
 ]);
 const forEveryone = new Set(['getDestinationPolicy', 'getExpiryPolicy', 'LinksService.GetRoutingHint']);

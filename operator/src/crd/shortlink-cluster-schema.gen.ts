@@ -833,6 +833,39 @@ export const shortLinkClusterSchema: Schema = {
               },
               "previewPage": {
                 "type": "boolean"
+              },
+              "site": {
+                "type": "object",
+                "properties": {
+                  "organization": {
+                    "type": "string",
+                    "maxLength": 100
+                  },
+                  "logo": {
+                    "type": "string",
+                    "maxLength": 65536
+                  },
+                  "accentColor": {
+                    "type": "string",
+                    "maxLength": 7
+                  },
+                  "contactUrl": {
+                    "type": "string",
+                    "maxLength": 2000
+                  },
+                  "texts": {
+                    "type": "string",
+                    "maxLength": 32768
+                  },
+                  "appleAppSiteAssociation": {
+                    "type": "string",
+                    "maxLength": 128000
+                  },
+                  "assetLinks": {
+                    "type": "string",
+                    "maxLength": 128000
+                  }
+                }
               }
             }
           },

@@ -587,7 +587,7 @@ export interface KeyResourcesNamespacesItemSpec {
   readonly roles: readonly ('viewer' | 'member' | 'contributor' | 'editor' | 'auditor')[];
 }
 
-/** A domain. An omitted setting is cleared. */
+/** A domain. An omitted setting is cleared, except for `site`. */
 export interface DomainsItemSpec {
   /** A host name, or `default` for the domain of all other hosts. */
   readonly name: string;
@@ -610,6 +610,32 @@ export interface DomainsItemSpec {
   readonly caseInsensitive?: boolean;
   /** Whether `/CODE+` shows the destination of an unrestricted link. */
   readonly previewPage?: boolean;
+  /**
+   * The domain's visitor pages and app links. If it is omitted, the stored settings are kept, and can be edited in the
+   * console. Otherwise it replaces all of them. Requires feature level 9.
+   */
+  readonly site?: DomainsItemSiteSpec;
+}
+
+/**
+ * The domain's visitor pages and app links. If it is omitted, the stored settings are kept, and can be edited in the
+ * console. Otherwise it replaces all of them. Requires feature level 9.
+ */
+export interface DomainsItemSiteSpec {
+  /** The name on visitor pages. With it, the domain inherits no logo, color or contact from `spec.redirect`. */
+  readonly organization?: string;
+  /** A PNG, JPEG, GIF, WebP or SVG image as a data URL, such as `data:image/png;base64,iVBOR`. */
+  readonly logo?: string;
+  /** The color of buttons and links, such as `"#1d5fd1"`. */
+  readonly accentColor?: string;
+  /** The target of the contact link, as an email address or an http, https or mailto URL. */
+  readonly contactUrl?: string;
+  /** One line such as `it.continue: Continua` for each text, in any language. */
+  readonly texts?: string;
+  /** The JSON text of `/.well-known/apple-app-site-association`. */
+  readonly appleAppSiteAssociation?: string;
+  /** The JSON text of `/.well-known/assetlinks.json`. */
+  readonly assetLinks?: string;
 }
 
 /** Delivery of events to webhooks. Requires release 0.4 on the nodes. */

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { SiteField } from '@shortlink/common/domain-site.ts';
 import type { ClusterProblem } from '@shortlink/common/health-states.ts';
 import type { ShardListing, SplitRequest } from '@shortlink/common/shard-listing.ts';
 import type { BackupReport } from './recovery-api.ts';
@@ -179,6 +180,7 @@ export interface DeclaredDomain {
   readonly reservedCodes?: readonly string[];
   readonly caseInsensitive?: boolean;
   readonly previewPage?: boolean;
+  readonly site?: Readonly<Partial<Record<SiteField, string>>>;
 }
 
 export interface SyncedDomains {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { domainHostLevel, managedLevel } from '@shortlink/common/levels.ts';
+import { domainHostLevel, domainSiteLevel, managedLevel } from '@shortlink/common/levels.ts';
 import { expect, it, vi } from 'vitest';
 import { Scene } from './testing/scene.ts';
 
@@ -43,6 +43,7 @@ it('dropping an alias records one warning event', async () => {
 it.each([
   [managedLevel, brand],
   [domainHostLevel, { ...brand, primaryHost: 'new.example' }],
+  [domainSiteLevel, { ...brand, site: { organization: 'Brand' } }],
 ])('spec.domains waits for feature level %i without calling the nodes', async (level, domain) => {
   const scene = new Scene();
   scene.nodes.supportedLevel = level - 1;

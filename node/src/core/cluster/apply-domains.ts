@@ -4,6 +4,8 @@
 // A host that short URLs have shown belongs to its domain until an administrator releases it. It becomes a former host
 // when the domain is renamed, and a retired host when the domain is removed.
 import { defined } from '@shortlink/common/assert.ts';
+import { fitsUtf8 } from '@shortlink/common/bytes.ts';
+import { changedSite, siteLimits } from '@shortlink/common/domain-site.ts';
 import { defaultDomain, domainLimits, findDomain, hostsOf, restrictionsMax } from '@shortlink/common/domains.ts';
 import { features, requiresLevel } from '@shortlink/common/features.ts';
 import type { LevelRequirement } from '@shortlink/common/features.ts';
@@ -26,6 +28,7 @@ const commandLevels: Readonly<Record<DomainCommand['type'], LevelRequirement>> =
   putDomain: features.domains,
   deleteDomain: features.domains,
   renameDomain: features.domainHosts,
+  updateDomainSite: features.domainSites,
   forgetDomain: features.domainHosts,
   recordPublicHost: features.domainHosts,
   recordSharedHost: features.domainHosts,
@@ -68,6 +71,11 @@ function applyTo(directory: Directory, command: DomainCommand): Directory | stri
       const domain = named(directory, command.name);
       if (domain === undefined) return `the domain ${command.name} does not exist`;
       return store(directory, renamed({ ...domain, managed: undefined }, command.primaryHost));
+    }
+    case 'updateDomainSite': {
+      const domain = named(directory, command.name);
+      if (domain === undefined) return `the domain ${command.name} does not exist`;
+      return store(directory, { ...domain, site: changedSite(domain.site, command.changes) });
     }
     case 'recordPublicHost': {
       const domain = defined(named(directory, defaultDomain), 'the default domain');
@@ -126,6 +134,8 @@ function store({ domains, retiredHosts, sharedHosts }: Directory, domain: Domain
     return `the limit of ${domainLimits.count} domains has been reached; remove one first`;
   if (all.flatMap(({ creators = [], reservedCodes = [] }) => [...creators, ...reservedCodes]).length > restrictionsMax)
     return `all domains together can have at most ${restrictionsMax} creators and reserved codes`;
+  if (!fitsUtf8(JSON.stringify(all.flatMap(({ site }) => site ?? [])), siteLimits.totalMaxBytes))
+    return `the logos, texts and association files of all domains together can have at most ${siteLimits.totalMaxBytes} bytes; use smaller logos`;
   return { domains: all, retiredHosts: retiredHosts.filter(({ host }) => !hosts.includes(host)), sharedHosts };
 }
 
@@ -176,6 +186,7 @@ function withKeptSettings(domain: Domain, domains: readonly Domain[]): Domain {
   const { caseInsensitive = before?.caseInsensitive, previewPage = before?.previewPage, ...rest } = domain;
   return {
     ...rest,
+    site: domain.site === undefined ? before?.site : changedSite(undefined, domain.site),
     ...(creators && { creators }),
     ...(reservedCodes && { reservedCodes }),
     ...(caseInsensitive === true && { caseInsensitive }),

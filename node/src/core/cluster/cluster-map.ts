@@ -3,6 +3,7 @@
 // The meta group replicates the map and changes it only through `MetaCommand`s. Each change increments the map's epoch.
 // Every node caches the newest map that it has seen, and routes requests with `shardOf`.
 import { compareBytes } from '@shortlink/common/bytes.ts';
+import type { DomainSite } from '@shortlink/common/domain-site.ts';
 import type { ClusterId, NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import { firstLevel } from '@shortlink/common/levels.ts';
 import type { RingMember } from '../placement/ring.ts';
@@ -246,6 +247,8 @@ export interface Domain {
   readonly caseInsensitive?: boolean | undefined;
   /** Whether `/CODE+` shows the destination of a link. */
   readonly previewPage?: boolean | undefined;
+  /** Requires `domainSiteLevel`. */
+  readonly site?: DomainSite | undefined;
   /** True if the Kubernetes operator declares the domain. Any other write clears it, until the operator reverts that. */
   readonly managed?: boolean | undefined;
 }

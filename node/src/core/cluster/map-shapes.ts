@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Validates the cluster maps and meta group commands received from other nodes, so that malformed data never enters the
 // meta group's log.
+import type { DomainSite } from '@shortlink/common/domain-site.ts';
 import {
   hasFields,
   isBytes,
@@ -67,6 +68,15 @@ const isPolicy = hasFields<ClusterPolicy>({
 
 const cacheDefinition = { name: isText, sizeBytes: isCount, database: isOptional(isCount) };
 const isCache = hasFields<CacheInfo>({ ...cacheDefinition, owner: isText, claim: isText, epoch: isCount });
+const isSite = hasFields<DomainSite>({
+  organization: isOptional(isText),
+  logo: isOptional(isText),
+  accentColor: isOptional(isText),
+  contactUrl: isOptional(isText),
+  texts: isOptional(isText),
+  appleAppSiteAssociation: isOptional(isText),
+  assetLinks: isOptional(isText),
+});
 const isDomain = hasFields<Domain>({
   name: isText,
   aliases: isListOf(isText),
@@ -78,6 +88,7 @@ const isDomain = hasFields<Domain>({
   reservedCodes: isOptional(isListOf(isText)),
   caseInsensitive: isOptional(isFlag),
   previewPage: isOptional(isFlag),
+  site: isOptional(isSite),
   managed: isOptional(isFlag),
 });
 const isRetiredHost = hasFields<RetiredHost>({
@@ -202,6 +213,7 @@ const isMutation = isVariant<'type', MetaMutation>('type', {
   setBan: hasFields<FieldsOf<'setBan'>>({ ban: isBan, isBanned: isFlag }),
   deleteDomain: hasFields<FieldsOf<'deleteDomain'>>({ name: isText }),
   renameDomain: hasFields<FieldsOf<'renameDomain'>>({ name: isText, primaryHost: isText }),
+  updateDomainSite: hasFields<FieldsOf<'updateDomainSite'>>({ name: isText, changes: isSite }),
   forgetDomain: hasFields<FieldsOf<'forgetDomain'>>({ name: isText }),
   recordSharedHost: hasFields<FieldsOf<'recordSharedHost'>>({ host: isText }),
   recordPublicHost: hasFields<FieldsOf<'recordPublicHost'>>({ host: isText }),

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the commands that change the cluster map, including the operator's admin commands.
+import type { DomainSite } from '@shortlink/common/domain-site.ts';
 import type { ClusterId, NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import type { CacheCommand } from './caches.ts';
 import type { Ban, ClusterPolicy, Domain, CutRule, NodeDescription } from './cluster-map.ts';
@@ -32,6 +33,7 @@ export type OperatorCommand =
 export type DomainCommand =
   | { readonly type: 'putDomain'; readonly domain: Domain }
   | { readonly type: 'deleteDomain'; readonly name: string }
+  | { readonly type: 'updateDomainSite'; readonly name: string; readonly changes: DomainSite }
   | { readonly type: 'renameDomain'; readonly name: string; readonly primaryHost: string }
   /** Releases all retired hosts of a removed domain. */
   | { readonly type: 'forgetDomain'; readonly name: string }

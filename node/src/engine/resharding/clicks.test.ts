@@ -199,6 +199,7 @@ test('snapshots carry clicks, reports, former destinations, and the settings of 
     primaryHost: 'new.example',
     caseInsensitive: true,
     previewPage: true,
+    site: { organization: 'Brand' },
   };
   await chunks.cluster.stop(2);
   await cluster.write(createLink(code, { url, attributes: { redirectStatus: 308 } }));

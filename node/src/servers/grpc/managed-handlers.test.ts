@@ -7,6 +7,7 @@ import { ManagedService } from '@shortlink/proto/managed.ts';
 import type { DomainSchema } from '@shortlink/proto/managed.ts';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ManagedKeys } from '../../services/access/managed-keys.ts';
+import { sampleSite } from '../../services/domains/site/testing/sample-site.ts';
 import { fakeDependencies } from '../../services/testing/fake-shards.ts';
 import { newAuthenticator } from '../auth/authenticator.ts';
 import { fakeServices } from '../testing/api-fixture.ts';
@@ -116,6 +117,23 @@ describe('managed domains', () => {
     await domains.remove(name, call);
     await sync(untidy);
     expect(await stored()).toEqual(expected);
+  });
+
+  it('keep an omitted site, and replace a declared one only when it differs', async () => {
+    const { sync, stored, audited, shards } = await start();
+    const site = async () => (await stored())[0]?.site;
+    for (const declared of [{ name, site: sampleSite }, { name, site: sampleSite }, { name }]) await sync(declared);
+    expect(audited()).toMatchObject([{ details: { organization: 'Second' } }]);
+    await sync(untidy);
+    await sync();
+    expect(await sync({ name, site: { assetLinks: '{}' } })).toMatchObject([{ name }]);
+    expect(await site()).toEqual(sampleSite);
+    await sync({ name, site: { accentColor: 'F00' } });
+    expect(await site()).toEqual({ accentColor: '#ff0000' });
+    await sync({ name, site: {} });
+    expect(await site()).toBeUndefined();
+    shards.level = 8;
+    await expect(sync({ name, site: sampleSite })).rejects.toThrow('level 9');
   });
 
   it('report once how many links a dropped alias strands', async () => {

@@ -35,6 +35,7 @@ import type { Authenticator } from '../auth/authenticator.ts';
 import type { StoredCredentials } from '../auth/principal-resolver.ts';
 import type { SignedTokens } from '../auth/principals.ts';
 import { TokenRevoker } from '../auth/token-revoker.ts';
+import type { DesignOptions } from '../redirect/page-design.ts';
 import { requestHead } from '../shared/public-url.ts';
 import { requestTarget } from '../shared/request-target.ts';
 import { apiKeyHandlers } from './access/api-key-handlers.ts';
@@ -61,6 +62,7 @@ import { eventHandlers } from './events/event-handlers.ts';
 import { webhookHandlers } from './events/webhook-handlers.ts';
 import { banHandlers } from './links/ban-handlers.ts';
 import { domainHandlers } from './links/domain-handlers.ts';
+import { domainSiteHandlers } from './links/domain-site-handlers.ts';
 import { importExportHandlers } from './links/import-export-handlers.ts';
 import { linkControlHandlers } from './links/link-control-handlers.ts';
 import { linkHandlers } from './links/link-handlers.ts';
@@ -105,7 +107,7 @@ export interface ApiServices extends StoredCredentials {
   readonly search: SearchService;
   readonly clicks: ClickService;
   readonly sharedReports: SharedReports;
-  readonly brand?: ReportBrand | undefined;
+  readonly brand?: (ReportBrand & DesignOptions) | undefined;
   /** The `api.publicUrl` option. */
   readonly apiUrl?: string | undefined;
   readonly kv: KvService;
@@ -148,6 +150,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...importExportHandlers(services.importExport, services.clicks, services.search, localUrls),
     ...titleHandlers(services.titles),
     ...domainHandlers(services.domains, localUrls),
+    ...domainSiteHandlers(services.domains, services.brand),
     ...banHandlers(services),
     ...presetHandlers(services.presets, services.teams),
     ...searchHandlers(services.search, services.clicks, shortUrls),

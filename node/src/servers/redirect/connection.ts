@@ -11,6 +11,7 @@ import type { ResponderContext } from './responder.ts';
 import type { PageStatus } from './responses.ts';
 import { abandon, memoryOf } from './slot.ts';
 import type { Slot } from './slot.ts';
+import { textOf } from './visit-queue.ts';
 
 export interface ConnectionLimits {
   /** The maximum pending requests per connection. At this limit, the server stops reading. */
@@ -182,11 +183,12 @@ export class Connection {
   }
 
   #reject(status: PageStatus): void {
-    const { count, pages, responses } = this.#context;
+    const { count, domains, pages, responses } = this.#context;
     count('refused');
     const { bytes, offset: start } = this.#reader;
     const head = { bytes, start, end: bytes.length };
-    const slot: Slot = { path: '', head, isHead: this.#reader.drop(), close: true, response: undefined };
+    const domain = domains?.findInHead(textOf(head));
+    const slot: Slot = { path: '', head, isHead: this.#reader.drop(), close: true, domain, response: undefined };
     this.#slots.push(slot);
     this.#closing = true;
     this.#send(slot, responses.page(status, pages.add('badRequest', slot)));

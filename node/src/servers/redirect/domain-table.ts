@@ -28,4 +28,10 @@ export class DomainTable {
     const text = bytes.toString('latin1', start, end).trim().toLowerCase();
     return this.#byHost.get(text) ?? this.#byHost.get(text.replace(/\.?(?::\d*)?$/, '')) ?? this.#default;
   }
+
+  /** Finds the domain of a request that the parser has rejected. */
+  findInHead(head: string): Domain | undefined {
+    const host = Buffer.from(/\r\nhost:([^\r]{0,256})/i.exec(head)?.[1] ?? '', 'latin1');
+    return this.find(host, 0, host.length);
+  }
 }

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // The template of the pages that visitors see. A page is ASCII, has no script, and makes no further request.
 import { hash } from 'node:crypto';
+import type { PageText } from '../../services/domains/site/page-texts.ts';
+import type { TextName } from '../../services/domains/site/page-translations.ts';
 import { accentVariables } from './accent-colors.ts';
-import type { Language, TextName, Texts } from './page-translations.ts';
 
 /** Empty values are omitted. */
 export interface Branding {
-  readonly organization?: string;
-  readonly contactUrl?: string;
+  readonly organization?: string | undefined;
+  readonly contactUrl?: string | undefined;
   /** A data URL. */
-  readonly logo?: string;
-  readonly accentColor?: string;
+  readonly logo?: string | undefined;
+  readonly accentColor?: string | undefined;
 }
 
 /** Returns a text as markup. `name` is the markup that replaces `{name}`. */
@@ -23,6 +24,12 @@ export interface Page {
   readonly content: (text: Translate) => string;
   /** Markup for the document's head. */
   readonly metadata?: string;
+}
+
+export interface PageLanguage {
+  readonly tag: string;
+  readonly isRightToLeft: boolean;
+  readonly textOf: (name: TextName) => PageText;
 }
 
 const circle = 'M3 12a9 9 0 1 0 18 0a9 9 0 1 0-18 0';
@@ -40,9 +47,10 @@ const icons = {
 // The colors are the console's. They use a media query, because visitors' browsers may be too old for `light-dark()`.
 const light = { canvas: '#f3f3ef', surface: '#fff' };
 const dark = { canvas: '#0d0f0f', surface: '#161919' };
+const defaultAccent = '#0a705a';
 const baseStyle = [
   `:root{color-scheme:light dark;--canvas:${light.canvas};--surface:${light.surface};--line:#e6e6e0;--edge:#858c88;--text:#171c1a;`,
-  '--muted:#5f6763;--accent:#0a705a;--soft:#e7f5ef;--bad:#b3261e;--fill:var(--accent);--ink:var(--surface)}',
+  `--muted:#5f6763;--accent:${defaultAccent};--soft:#e7f5ef;--bad:#b3261e;--fill:var(--accent);--ink:var(--surface)}`,
   `@media(prefers-color-scheme:dark){:root{--canvas:${dark.canvas};--surface:${dark.surface};--line:#2a2f2e;--edge:#69726e;`,
   '--text:#edf0ee;--muted:#9da7a2;--accent:#5ad6b0;--soft:#142d26;--bad:#ff9d94}}',
   '*{box-sizing:border-box;margin:0}',
@@ -57,7 +65,7 @@ const baseStyle = [
   'fill:none;stroke:var(--accent);stroke-width:2;stroke-linecap:round;stroke-linejoin:round}',
   'h1{margin-bottom:.5rem;font-size:1.375rem;font-weight:600;line-height:1.3}',
   'p{color:var(--muted)}strong{color:var(--text);font-weight:600}a{color:var(--accent)}[role=alert]{color:var(--bad)}',
-  '.url{margin-top:.75rem;padding:.625rem .75rem;border-radius:8px;background:var(--canvas);text-align:start;text-wrap:wrap;word-break:break-all}',
+  '.url{margin-top:.75rem;padding:.625rem .75rem;border-radius:8px;background:var(--canvas);direction:ltr;text-align:start;text-wrap:wrap;word-break:break-all}',
   'label{display:block;margin-top:1.25rem;font-weight:500;text-align:start}',
   'input,.button{display:block;width:100%;padding:.625rem .75rem;border:1px solid var(--edge);border-radius:8px;',
   'background:none;color:var(--text);font:inherit}input{margin-top:.25rem}[aria-invalid]{border-color:var(--bad)}',
@@ -76,6 +84,8 @@ export function escapeMarkup(text: string): string {
 export class PageTemplate {
   /** The Content-Security-Policy of the pages. */
   readonly policy: string;
+  /** The color of buttons in the light theme. */
+  readonly accentColor: string;
   readonly #style: string;
   readonly #name: string;
   readonly #contactUrl: string;
@@ -86,22 +96,26 @@ export class PageTemplate {
     this.#style = baseStyle + (accentColor && `${accent(light)}@media(prefers-color-scheme:dark){${accent(dark)}}`);
     // It omits `form-action`, because browsers would also apply that to the redirect after a form is submitted.
     this.policy = `default-src 'none'; ${logo && 'img-src data:; '}style-src 'sha256-${hash('sha256', this.#style, 'base64')}'; base-uri 'none'; frame-ancestors 'none'`;
+    this.accentColor = accentColor || defaultAccent;
     this.#name = escapeMarkup(organization.trim());
     this.#contactUrl = escapeMarkup(contactUrl);
     const brand = (logo && `<img src="${escapeMarkup(logo)}" alt="">`) + this.#name;
     this.#header = brand && `<header dir="auto">${brand}</header>`;
   }
 
-  render({ icon, title, content, metadata = '' }: Page, language: Language, texts: Texts): string {
+  render({ icon, title, content, metadata = '' }: Page, { tag, isRightToLeft, textOf }: PageLanguage): string {
     const name = this.#name;
     const contactUrl = this.#contactUrl;
-    const text: Translate = (id, markup = name) => escapeMarkup(texts[id]).replaceAll('{name}', () => markup);
-    const contact = name === '' ? text('contactUs') : text('contact', `<bdi>${name}</bdi>`);
+    const plain: Translate = (id, markup = name) => escapeMarkup(textOf(id).text).replaceAll('{name}', () => markup);
+    // Without isolation, the full stop of an English sentence would precede it on a right-to-left page.
+    const text: Translate = (id, markup) =>
+      textOf(id).isUntranslated ? `<span lang="en" dir="ltr">${plain(id, markup)}</span>` : plain(id, markup);
+    const contact = (): string => (name === '' ? text('contactUs') : text('contact', `<bdi>${name}</bdi>`));
     return (
-      `<!doctype html><html lang="${language}"><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">` +
-      `<title>${text(title)}${name && ` - ${name}`}</title>${metadata}<style>${this.#style}</style>${this.#header}` +
+      `<!doctype html><html lang="${tag}"${isRightToLeft ? ' dir="rtl"' : ''}><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">` +
+      `<title>${plain(title)}${name && ` - ${name}`}</title>${metadata}<style>${this.#style}</style>${this.#header}` +
       `<main><svg viewBox="0 0 24 24" aria-hidden="true"><path d="${icons[icon]}"/></svg><h1>${text(title)}</h1>${content(text)}</main>` +
-      (contactUrl && `<footer><a href="${contactUrl}" rel="noreferrer">${contact}</a></footer>`) +
+      (contactUrl && `<footer><a href="${contactUrl}" rel="noreferrer">${contact()}</a></footer>`) +
       '</html>\n'
     );
   }

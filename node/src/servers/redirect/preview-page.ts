@@ -19,7 +19,11 @@ export function previewedPath({ path, domain, form }: Slot): string | undefined 
 export function previewPage({ code, resolution }: Match, head: string): Page | undefined {
   const urls = publicDestinations(resolution);
   if (urls.length === 0) return undefined;
-  const href = escapeMarkup(relativeUrlOf(encodeURI(splitCode(code).path), head));
+  return destinationsPage(urls, relativeUrlOf(encodeURI(splitCode(code).path), head));
+}
+
+export function destinationsPage(urls: readonly string[], shortUrl: string): Page {
+  const href = escapeMarkup(shortUrl);
   return {
     icon: 'arrow',
     title: 'previewTitle',

@@ -2,6 +2,7 @@
 // Looks up the link of each request on a connection, and chooses the response.
 import type { Socket } from 'node:net';
 import { unescape } from 'node:querystring';
+import type { DomainSite } from '@shortlink/common/domain-site.ts';
 import { joinCode } from '@shortlink/common/domains.ts';
 import { aliasedPath, isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { isRedirectStatus, uncachedOptionOf } from '@shortlink/common/link-attributes.ts';
@@ -67,6 +68,11 @@ export interface ResponderContext {
 
 type Send = (slot: Slot, response: string) => void;
 
+function associationFile(site: DomainSite, path: string): string | undefined {
+  if (path === '.well-known/apple-app-site-association') return site.appleAppSiteAssociation;
+  return path === '.well-known/assetlinks.json' ? site.assetLinks : undefined;
+}
+
 export class Responder {
   readonly #socket: Socket;
   readonly #context: ResponderContext;
@@ -95,6 +101,9 @@ export class Responder {
       const [, query = ''] = /^[^ ]+ [^ ?]+\?([^ ]*)/.exec(textOf(slot.head)) ?? [];
       return this.#send(slot, responses.readiness(readiness.status(query), slot));
     }
+    // This precedes the miss limit, because Apple and Google fetch the files of all domains from the same networks.
+    const file = domain?.site && associationFile(domain.site, path);
+    if (file !== undefined && slot.form === undefined) return this.#send(slot, responses.json(file, slot));
     if (misses !== undefined && this.#rejectIfBlocked(slot)) return;
     if (domain === removedDomain) return this.#notFound(slot);
     // If case is ignored, a template needs a miss for each spelling. Look them up together, to wait for only one read.
@@ -146,7 +155,7 @@ export class Responder {
         return isTemplate ? this.#notFound(slot) : this.#respond(slot, usual.code, usual.resolution);
       if (isAlias(match.resolution)) return this.#forward(slot, match.resolution.url, '', '+');
       count('preview');
-      this.#send(slot, responses.preview(pages.render(page, head), slot));
+      this.#send(slot, responses.preview(pages.render(page, head, slot.domain), slot));
     });
   }
 

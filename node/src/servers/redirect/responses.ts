@@ -152,6 +152,11 @@ export class Responses {
     return this.#uncached(`${line}\r\nContent-Type: text/plain\r\n`, '', readyTexts[status], response);
   }
 
+  json(text: string, response: PageResponse): string {
+    const start = '200 OK\r\nContent-Type: application/json\r\n';
+    return this.#uncached(start, 'X-Content-Type-Options: nosniff\r\n', Buffer.from(text).toString('latin1'), response);
+  }
+
   openSearch(xml: string, response: PageResponse): string {
     return this.#uncached('200 OK\r\nContent-Type: application/opensearchdescription+xml\r\n', '', xml, response);
   }
@@ -163,7 +168,7 @@ export class Responses {
     return this.#uncached(`${start}Content-Type: text/html; charset=utf-8\r\n`, fields, body, response);
   }
 
-  /** `start` begins with the status code, and `body` is ASCII. */
+  /** `start` begins with the status code, and `body` has one character per byte. */
   #uncached(start: string, fields: string, body: string, { isHead, close, retryAfterMs }: PageResponse): string {
     this.#tick();
     const end = `${this.#dateField}${retryField(retryAfterMs)}${close ? closeField : ''}\r\n${isHead ? '' : body}`;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { hash } from 'node:crypto';
 import { expect, it } from 'vitest';
+import { parseTexts } from '../../services/domains/site/page-texts.ts';
 import { escapeMarkup } from './page-template.ts';
-import { pageTextsOf } from './page-texts.ts';
 import { browser, callOptions, startRedirects } from './testing/redirect-fixture.ts';
 
 const summaryOf = (response: string): string => `${response.slice(9, 12)} ${/<h1>(.*?)</.exec(response)?.[1]}`;
@@ -81,13 +81,14 @@ it.each([
 });
 
 it('overrides texts of one language as plain text, and reports the lines that it ignores', async () => {
-  const texts = '\r\n DE.unknownGoLink = "<b>{name}</b> fehlt"\r\nde.nothing: a\nit.continue: b\nde.constructor: c';
+  const texts =
+    '\r\n DE.unknownGoLink = "<b>{name}</b> fehlt"\r\nde.nothing: a\nitalian.continue: b\nde.constructor: c';
   const { get } = await startRedirects({ isGoLinkDomain: true, branding: { texts } });
   expect(await get('/$&', ...browser, 'Accept-Language: de')).toMatch(
     /<h1>Link nicht gefunden<\/h1><p>&#60;b&#62;<strong dir="auto">\$&#38;<\/strong>&#60;\/b&#62; fehlt</,
   );
   expect(await get('/a', ...browser)).toContain('There is no link named');
-  expect(pageTextsOf(texts).ignored).toEqual(['de.nothing: a', 'it.continue: b', 'de.constructor: c']);
+  expect(parseTexts(texts).invalid).toEqual(['de.nothing: a', 'italian.continue: b', 'de.constructor: c']);
 });
 
 it('embeds the logo, and its policy allows the logo and the style of the accent color', async () => {

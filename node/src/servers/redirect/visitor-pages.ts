@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The pages that browsers get instead of a redirect, in the visitor's language. They contain nothing from the link or
 // the request.
+import type { DomainSite } from '@shortlink/common/domain-site.ts';
+import type { Domain } from '../../core/cluster/cluster-map.ts';
+import type { TextName } from '../../services/domains/site/page-translations.ts';
 import { bestLanguage } from '../../services/visitors/language.ts';
-import { PageTemplate } from './page-template.ts';
-import type { Branding, Page, Translate } from './page-template.ts';
-import { pageTextsOf } from './page-texts.ts';
-import type { PageTexts } from './page-texts.ts';
-import { translations } from './page-translations.ts';
-import type { Language, TextName } from './page-translations.ts';
+import { PageDesign } from './page-design.ts';
+import type { DesignOptions } from './page-design.ts';
+import type { Page, Translate } from './page-template.ts';
 import { textOf } from './visit-queue.ts';
 import type { RequestHead } from './visit-queue.ts';
 
@@ -36,7 +36,7 @@ const withRetry = (page: Page): Page => ({
   content: (text) => `${page.content(text)}<a class="button primary" href="">${text('retry')}</a>`,
 });
 
-const pages = {
+export const pages = {
   notFound: notice('search', 'notFoundTitle', 'notFound'),
   scheduled: notice('clock', 'scheduledTitle', 'scheduled'),
   expired: notice('clock', 'expiredTitle', 'expired', 'askSender'),
@@ -52,52 +52,57 @@ const pages = {
   confirm: { icon: 'arrow', title: 'confirmTitle', content: (text) => form(text, `<p>${text('confirm')}</p>`) },
 } satisfies Record<string, Page>;
 
-const languages = Object.keys(translations) as readonly Language[];
-
-export interface PageSettings extends Branding {
-  /** The value of `redirect.texts`. */
-  readonly texts?: string;
+export interface PageSettings extends DesignOptions {
   readonly hideScheduledLinks?: boolean;
 }
 
 export interface RenderedPage {
   readonly body: string;
   readonly policy: string;
-  readonly language: Language;
+  readonly language: string;
 }
 
 interface PageRequest {
   readonly head: RequestHead;
   readonly isHead: boolean;
   readonly close: boolean;
+  readonly domain?: Domain | undefined;
 }
+
+const noSite: DomainSite = {};
 
 export class VisitorPages {
   readonly hidesScheduledLinks: boolean;
-  readonly #template: PageTemplate;
-  readonly #texts: PageTexts['texts'];
+  readonly #settings: PageSettings;
+  /** Each new cluster map has new site objects, so a design cannot become stale. */
+  readonly #designs = new WeakMap<DomainSite, PageDesign>();
 
   constructor(settings: PageSettings = {}) {
     this.hidesScheduledLinks = settings.hideScheduledLinks === true;
-    this.#template = new PageTemplate(settings);
-    this.#texts = pageTextsOf(settings.texts ?? '').texts;
+    this.#settings = settings;
   }
 
   /** Adds the page to a response if the client asks for HTML by name, as browsers do. */
-  add(page: keyof typeof pages | Page, { head, isHead, close }: PageRequest) {
+  add(page: keyof typeof pages | Page, { head, isHead, close, domain }: PageRequest) {
     const fields = textOf(head);
     const isBrowser = /\r\naccept:[^\r]*text\/html/i.test(fields);
     return {
       isHead,
       close,
-      html: isBrowser ? this.render(typeof page === 'string' ? pages[page] : page, fields) : undefined,
+      html: isBrowser ? this.render(typeof page === 'string' ? pages[page] : page, fields, domain) : undefined,
     };
   }
 
-  render(page: Page, head: string): RenderedPage {
+  render(page: Page, head: string, domain: Domain | undefined): RenderedPage {
     const accepted = Array.from(head.matchAll(/\r\naccept-language:([^\r]*)/gi), ([, value]) => value).join();
-    const language = bestLanguage(accepted, languages) ?? 'en';
-    const body = this.#template.render(page, language, this.#texts[language]);
-    return { body, policy: this.#template.policy, language };
+    const design = this.#designOf(domain?.site ?? noSite);
+    const language = bestLanguage(accepted, design.texts.languages) ?? 'en';
+    return { body: design.template.render(page, design.language(language)), policy: design.template.policy, language };
+  }
+
+  #designOf(site: DomainSite): PageDesign {
+    const design = this.#designs.get(site) ?? new PageDesign(this.#settings, site);
+    this.#designs.set(site, design);
+    return design;
   }
 }

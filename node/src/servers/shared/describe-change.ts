@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Describes the changes that both HTTP and gRPC can make, for the audit log.
+import { hash } from 'node:crypto';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import type { DomainSite } from '@shortlink/common/domain-site.ts';
 import type { EventDetails } from '@shortlink/common/events.ts';
 import { userPrefix } from '@shortlink/common/user-ids.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
@@ -37,5 +39,19 @@ export function describeDomain(describe: Describe, domain: Domain): void {
     caseInsensitive,
     previewPage,
     managed,
+    ...(domain.site && siteDetails(domain.site)),
   });
+}
+
+/** Records long values by a digest. A removed setting is an empty string. */
+export function siteDetails({ logo, texts, appleAppSiteAssociation, assetLinks, ...short }: DomainSite): EventDetails {
+  const digest = (text: string | undefined): string | undefined =>
+    text && `sha256:${hash('sha256', text).slice(0, 16)}`;
+  return {
+    ...short,
+    logo: digest(logo),
+    texts: digest(texts),
+    appleAppSiteAssociation: digest(appleAppSiteAssociation),
+    assetLinks: digest(assetLinks),
+  };
 }

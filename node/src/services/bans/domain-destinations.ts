@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Applies host bans to the `rootUrl` and `notFoundUrl` of domains. These cannot be blocked like a link, so they are
+// Applies host bans to the destinations and contacts of domains. These cannot be blocked like a link, so they are
 // ignored for as long as the ban exists. The settings are kept, and apply again when the ban is lifted.
 import type { ClusterMap, Domain } from '../../core/cluster/cluster-map.ts';
 import { HostLists } from '../links/fields/host-lists.ts';
@@ -22,5 +22,8 @@ export function withoutDestinations<T extends Destinations>(domain: T, isBanned:
 export function servedDomains({ domains = [], bans }: Pick<ClusterMap, 'domains' | 'bans'>): readonly Domain[] {
   if (bans === undefined || domains.length === 0) return domains;
   const isBanned = hostMatcher(bannedValues(bans, 'host'));
-  return domains.map((domain) => withoutDestinations(domain, isBanned));
+  return domains.map(({ site, ...domain }) => ({
+    ...withoutDestinations(domain, isBanned),
+    site: isBanned(site?.contactUrl) ? { ...site, contactUrl: undefined } : site,
+  }));
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists, configures, renames and removes domains.
+import type { DomainSite } from '@shortlink/common/domain-site.ts';
 import { defaultDomain, findDomain, hostsOf } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
@@ -23,6 +24,7 @@ import { checkNotShared, hostWarnings } from './host-changes.ts';
 import { captorOf, ownerOf, publicHostOf, recordedHostOf } from './public-url.ts';
 import type { DomainMap } from './public-url.ts';
 import { ShortUrls } from './short-urls.ts';
+import { checkSite } from './site/check-site.ts';
 import { syncDomains } from './sync-domains.ts';
 import type { RejectedDomain } from './sync-domains.ts';
 
@@ -77,7 +79,7 @@ export class DomainService {
     return { links, retiresHosts: !isUnused && levelOf(map) >= domainHostLevel };
   }
 
-  /** Adds a domain, or replaces its settings. An omitted primary host, restriction or switch is kept. */
+  /** Adds a domain, or replaces its settings. An omitted primary host, restriction or switch is kept, as is the site. */
   async put(given: Domain, options: WriteOptions): Promise<SavedDomain> {
     const domain = await withStorableSwitches(this.#dependencies, this.#check(given), options);
     const isRestricted = [domain.creators, domain.reservedCodes].some((list) => list !== undefined && list.length > 0);
@@ -100,7 +102,7 @@ export class DomainService {
   /** Changes the host that short URLs show. The previous one keeps serving the domain. */
   async rename(given: string, host: string, options: WriteOptions): Promise<Domain> {
     await requireLevel(this.#dependencies, features.domainHosts, options);
-    const { name, rootUrl, notFoundUrl } = await this.#find(given, options);
+    const { name, rootUrl, notFoundUrl } = await this.find(given, options);
     const wanted = checkPrimaryHost(host, name);
     checkNotOwnHosts(name, [wanted], this.#destinations);
     checkNotShared(name, [wanted], await this.list(options));
@@ -112,7 +114,22 @@ export class DomainService {
         `the domain redirects to ${loop}, which would form a loop; change its rootUrl or notFoundUrl first`,
       );
     await this.#change({ type: 'renameDomain', name, primaryHost }, options);
-    return this.#find(name, options);
+    return this.find(name, options);
+  }
+
+  /** Changes the given settings of a domain's site, and keeps the others. */
+  async updateSite(
+    given: string,
+    site: DomainSite,
+    beforeWrite: (name: string, changes: DomainSite) => void,
+    options: WriteOptions,
+  ): Promise<DomainSite> {
+    const changes = checkSite(site);
+    await requireLevel(this.#dependencies, features.domainSites, options);
+    const { name } = await this.find(given, options);
+    beforeWrite(name, changes);
+    await this.#change({ type: 'updateDomainSite', name, changes }, options);
+    return (await this.find(name, options)).site ?? {};
   }
 
   /** Removes a domain but keeps its links, which work again if it is added back. Returns their number, if it is known. */
@@ -155,7 +172,7 @@ export class DomainService {
     const before = await readMap(this.#shards, options);
     const written: string[] = [];
     const rejected = await syncDomains(declared, before.domains ?? [], {
-      check: (domain) => this.#check(domain),
+      check: (domain) => ({ ...this.#check(domain), site: domain.site && checkSite(domain.site) }),
       write: async (domain) => {
         await this.#write(domain, before, options);
         written.push(domain.name);
@@ -168,7 +185,7 @@ export class DomainService {
   }
 
   /** Finds a domain by its name or any of its hosts. */
-  async #find(given: string, options: CallOptions): Promise<Domain> {
+  async find(given: string, options: CallOptions): Promise<Domain> {
     const host = checkHost(given, 'domain');
     const map = await this.list(options);
     const name = ownerOf(host, map) ?? (host === publicHostOf(this.#publicUrl) ? defaultDomain : host);
@@ -203,6 +220,7 @@ export class DomainService {
     const hosts = hostsOf(domain).filter((host) => host !== publicHostOf(this.#publicUrl));
     checkNotShared(domain.name, hosts, map);
     if (domain.primaryHost !== undefined) await requireLevel(this.#dependencies, features.domainHosts, options);
+    if (domain.site !== undefined) await requireLevel(this.#dependencies, features.domainSites, options);
     await this.#change({ type: 'putDomain', domain }, options);
   }
 

@@ -2,6 +2,7 @@
 // Makes the managed domains match those that the Kubernetes operator declares. The operator repeats its request every
 // few seconds, so only the domains that differ are written.
 import { canonicalJson } from '@shortlink/common/canonical-json.ts';
+import { changedSite } from '@shortlink/common/domain-site.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
 import { normalizeHost } from '../links/fields/link-codes.ts';
@@ -26,14 +27,17 @@ export async function syncDomains(
 ): Promise<readonly RejectedDomain[]> {
   const names = declared.map(({ name }) => normalizeHost(name));
   for (const domain of stored) {
-    if (domain.managed === true && !names.includes(domain.name)) await write({ ...domain, managed: undefined });
+    if (domain.managed === true && !names.includes(domain.name))
+      await write({ ...domain, site: undefined, managed: undefined });
   }
   const put = async (given: Domain): Promise<void> => {
     const domain = { ...check(given), managed: true };
     if (names.indexOf(domain.name) !== names.lastIndexOf(domain.name))
       throw new ServiceError('invalid', `${domain.name} is declared more than once`);
     const before = stored.find(({ name }) => name === domain.name);
-    if (before !== undefined && settingsText(before) === settingsText(domain)) return;
+    // An omitted site is kept, because operators of earlier releases cannot declare one.
+    const site = domain.site === undefined ? before?.site : changedSite(undefined, domain.site);
+    if (before !== undefined && settingsText(before) === settingsText({ ...domain, site })) return;
     // A write would keep an omitted primary host, so the domain's name clears it.
     await write({ ...domain, primaryHost: domain.primaryHost ?? (before?.primaryHost && domain.name) });
   };

@@ -10,6 +10,8 @@ const synonyms = [
   ['nb', 'no'],
   ['nn', 'no'],
 ];
+/** The ISO 15924 codes of those that are in current use. */
+const rightToLeftScripts = new Set('Adlm Arab Aran Gara Hebr Mand Mend Nkoo Rohg Samr Syrc Thaa Yezi'.split(' '));
 
 /**
  * Returns the language with the highest weight in an Accept-Language header (RFC 9110 §12.5.4), together with its
@@ -18,17 +20,48 @@ const synonyms = [
  */
 export function preferredLanguage(header: string): readonly string[] {
   const [tag] = acceptedTags(header);
-  if (tag === undefined) return [];
-  const parts = tag.split('-');
-  const [language = ''] = parts;
-  const suffixes = [...parts.map((_, i) => parts.slice(1, i + 1)), ...impliedSubtags(tag)];
-  const languages = synonyms.find((codes) => codes.includes(language)) ?? [language];
-  return languages.flatMap((code) => suffixes.map((subtags) => [code, ...subtags].join('-').toLowerCase()));
+  return tag === undefined ? [] : formsOf(tag);
 }
 
-/** Returns the offered language with the highest weight in an Accept-Language header, regardless of the region. */
-export function bestLanguage<T extends string>(header: string, offered: readonly T[]): T | undefined {
-  return acceptedTags(header).flatMap((tag) => offered.filter((language) => language === tag.split('-')[0]))[0];
+function formsOf(tag: string): readonly string[] {
+  const parts = tag.split('-');
+  const suffixes = [...parts.map((_, i) => parts.slice(1, i + 1)), ...impliedSubtags(tag)];
+  return languageCodesOf(tag).flatMap((code) => suffixes.map((subtags) => [code, ...subtags].join('-').toLowerCase()));
+}
+
+function languageCodesOf(tag: string): readonly string[] {
+  const [language = ''] = tag.split('-');
+  return synonyms.find((codes) => codes.includes(language)) ?? [language];
+}
+
+/**
+ * Returns the offered language with the highest weight in an Accept-Language header. The script and the region only
+ * choose among the variants of that language.
+ */
+export function bestLanguage(header: string, offered: readonly string[]): string | undefined {
+  for (const tag of acceptedTags(header)) {
+    const variants = languageCodesOf(tag).flatMap((code) =>
+      offered.filter((one) => one === code || one.startsWith(`${code}-`)),
+    );
+    if (variants.length > 0) return variants.length === 1 ? variants[0] : closestVariant(tag, variants);
+  }
+  return undefined;
+}
+
+function closestVariant(tag: string, variants: readonly string[]): string | undefined {
+  const script = scriptOf(tag);
+  const forms = formsOf(tag);
+  const readable = variants.filter((one) => scriptOf(one) === script);
+  const matching = readable.filter((one) => forms.includes(one.toLowerCase())).toSorted((a, b) => b.length - a.length);
+  return variants.find((one) => one.toLowerCase() === tag) ?? matching[0] ?? readable[0] ?? variants[0];
+}
+
+export function isRightToLeft(tag: string): boolean {
+  return rightToLeftScripts.has(scriptOf(tag) ?? '');
+}
+
+function scriptOf(tag: string): string | undefined {
+  return impliedSubtags(tag)[0]?.[0];
 }
 
 /** Returns the acceptable tags in lower case, in order of preference. */

@@ -21,13 +21,13 @@ import { captureVisits } from '../../servers/redirect/capture-visits.ts';
 import { DomainTable } from '../../servers/redirect/domain-table.ts';
 import { GoLinks } from '../../servers/redirect/go-link-pages.ts';
 import { MissLimiter } from '../../servers/redirect/miss-limiter.ts';
-import { pageTextsOf } from '../../servers/redirect/page-texts.ts';
 import { RedirectServer } from '../../servers/redirect/redirect-server.ts';
 import { VisitQueue } from '../../servers/redirect/visit-queue.ts';
 import { SharedReadiness } from '../../servers/shared/ready-route.ts';
 import { RemovalWatch } from '../../servers/shared/removal-watch.ts';
 import { servedDomains } from '../../services/bans/domain-destinations.ts';
 import { queuesVisits } from '../../services/clicks/click-policy.ts';
+import { parseTexts } from '../../services/domains/site/page-texts.ts';
 import { goLinkDomainSet } from '../../services/links/fields/link-domains.ts';
 import { LinkGate } from '../../services/links/visit/link-gate.ts';
 import { newRedirectService } from '../../services/links/visit/redirect.ts';
@@ -100,10 +100,10 @@ function newGoLinks(): GoLinks | undefined {
   return new GoLinks({ domains, apiUrl: config.api.publicUrl, linksUrl: config.links.publicUrl });
 }
 
-for (const line of pageTextsOf(config.redirect.texts).ignored)
+for (const line of parseTexts(config.redirect.texts).invalid)
   root.logger.warn(
     { line },
-    'ignored a line of redirect.texts that is not LANGUAGE.NAME: TEXT with a known language and name',
+    'ignored a line of redirect.texts that is not LANGUAGE.NAME: TEXT with a language tag and a known name',
   );
 
 /** Connects to the link cache, the local disk and the shards. */

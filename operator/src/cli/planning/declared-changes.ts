@@ -14,6 +14,7 @@ const settings = [
   'reservedCodes',
   'caseInsensitive',
   'previewPage',
+  'site',
 ] as const;
 
 /** @param before undefined for a new cluster */
@@ -25,7 +26,10 @@ function domainChanges(before: readonly DomainsItemSpec[], after: readonly Domai
   const written = after.flatMap((domain) => {
     const old = named(before, domain.name);
     if (old === undefined) return [`creates the domain ${domain.name}, or replaces all of its settings if it exists`];
-    const changed = settings.filter((name) => canonicalJson(old[name] || []) !== canonicalJson(domain[name] || []));
+    // An omitted site is kept.
+    const changed = settings
+      .filter((name) => name !== 'site' || domain.site !== undefined)
+      .filter((name) => canonicalJson(old[name] || []) !== canonicalJson(domain[name] || []));
     return changed.length === 0 ? [] : [`changes ${changed.join(', ')} of the domain ${domain.name}`];
   });
   const released = before.filter(({ name }) => named(after, name) === undefined);

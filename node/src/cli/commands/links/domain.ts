@@ -216,7 +216,7 @@ function managedWarning(name: string): string {
   return `shortlink: warning: ${name} is managed by Kubernetes, so this change will be reverted; change spec.domains in the ShortLinkCluster instead`;
 }
 
-function nameOf({ host }: { readonly host: string }): string {
+export function nameOf({ host }: { readonly host: string }): string {
   const name = normalizeHost(host);
   if (name !== undefined) return name;
   throw new CliError('usage', `"${host}" is not a host name without a port or path, such as go.example.com`);

@@ -60,6 +60,9 @@ const steps = {
   alias: async (world, name, alias) => {
     await attempt(world, 'domain', 'update', name, '--alias', alias);
   },
+  customize: async (world, name) => {
+    await attempt(world, 'domain', 'customize', name, '--organization', 'Brand');
+  },
   rename: async (world, name, host) => {
     if (!(await attempt(world, 'domain', 'rename', name, host))) return;
     await checkPromise(world);
@@ -123,6 +126,7 @@ export function* randomSteps(world: World, random: () => number, count: number):
     () => `${pick(['disable', 'delete'])} ${code()}`,
     () => `add ${host()} ${pick(['', host()])}`,
     () => `alias ${domain()} ${pick(['', host()])}`,
+    () => `customize ${domain()}`,
     () => `rename ${domain()} ${host()}`,
     () => `remove ${pick([domain(), host()])}`,
     () => `release ${host()}`,

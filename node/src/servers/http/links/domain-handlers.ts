@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the operations on domains.
 import type { domainOperations } from '@shortlink/api/resources/domains.ts';
-import type { DomainService } from '../../../services/domains/domains.ts';
+import type { DomainService, SavedDomain } from '../../../services/domains/domains.ts';
 import { defaultAddressOf } from '../../../services/domains/short-urls.ts';
 import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import { describeDomain } from '../../shared/describe-change.ts';
@@ -14,20 +14,20 @@ export function domainHandlers(domains: DomainService, shortUrls: ShortUrls): Ha
       const hidden = seesAll ? {} : { creators: undefined, reservedCodes: undefined };
       const map = await domains.list(options);
       return {
-        domains: map.domains.map((domain) => ({ ...domain, ...hidden })),
+        domains: map.domains.map((domain) => ({ ...withoutSite(domain), ...hidden })),
         retiredHosts: map.retiredHosts?.map(({ host, domain }) => ({ host, domain })),
         sharedHosts: map.sharedHosts,
         ...defaultAddressOf(shortUrls.baseIn(map)),
       };
     },
     putDomain: async ({ domain, body }, { options, describeChange }) => {
-      const stored = await domains.put({ ...body, name: domain, aliases: body.aliases ?? [] }, options);
+      const stored = withoutSite(await domains.put({ ...body, name: domain, aliases: body.aliases ?? [] }, options));
       describeDomain(describeChange, stored);
       return stored;
     },
     getDomainUsage: async ({ domain }, { options }) => domains.usage(domain, options),
     renameDomain: async ({ domain, body }, { options, describeChange }) => {
-      const stored = await domains.rename(domain, body.primaryHost, options);
+      const stored = withoutSite(await domains.rename(domain, body.primaryHost, options));
       describeDomain(describeChange, stored);
       return stored;
     },
@@ -42,4 +42,9 @@ export function domainHandlers(domains: DomainService, shortUrls: ShortUrls): Ha
       return released;
     },
   };
+}
+
+/** The site has its own operations. */
+function withoutSite(domain: SavedDomain): SavedDomain {
+  return { ...domain, site: undefined };
 }

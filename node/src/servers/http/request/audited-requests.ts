@@ -12,7 +12,7 @@ import type { DescribeChange } from './handler.ts';
 
 /** Covers administrators' changes, and changes to credentials. Signed tokens are issued too often to record. */
 export function isAudited(id: string, { method, access, isAudited: isMarked }: Operation): boolean {
-  if (isMarked === true) return true;
+  if (isMarked !== undefined) return isMarked;
   return method !== 'GET' && (access === 'admin' || (access === 'authenticated' && id !== 'issueToken'));
 }
 

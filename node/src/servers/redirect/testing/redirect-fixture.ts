@@ -31,7 +31,7 @@ export const browser = [
 interface Settings extends Pick<RedirectServerOptions, 'branding' | 'statusWithQuery'> {
   readonly isGoLinkDomain?: boolean;
   readonly apiUrl?: string;
-  readonly domain?: Pick<Domain, 'rootUrl' | 'notFoundUrl' | 'caseInsensitive' | 'previewPage'>;
+  readonly domain?: Pick<Domain, 'rootUrl' | 'notFoundUrl' | 'caseInsensitive' | 'previewPage' | 'site'>;
   readonly missesPerMinute?: number;
 }
 
@@ -99,6 +99,7 @@ export async function startRedirects(settings: Settings = {}) {
   };
   const get = async (target: string, ...fields: string[]) => send(`GET ${target}`, fields);
   return {
+    domains,
     shards,
     links,
     quorum,

@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file shortlink/managed/v1/managed.proto.
  */
 export const file_shortlink_managed_v1_managed: GenFile = /*@__PURE__*/
-  fileDesc("CiJzaG9ydGxpbmsvbWFuYWdlZC92MS9tYW5hZ2VkLnByb3RvEhRzaG9ydGxpbmsubWFuYWdlZC52MSKFAQoLS2V5U2V0dGluZ3MSDAoEcm9sZRgBIAEoCRIgChNyZXF1ZXN0c19wZXJfbWludXRlGAIgASgNSACIAQESLgoKZXhwaXJlc19hdBgDIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXBCFgoUX3JlcXVlc3RzX3Blcl9taW51dGUibgoDS2V5EgoKAmlkGAEgASgJEhIKCmNyZWF0b3JfaWQYAiABKAkSMwoIc2V0dGluZ3MYAyABKAsyIS5zaG9ydGxpbmsubWFuYWdlZC52MS5LZXlTZXR0aW5ncxISCgp0b2tlbl9oYXNoGAQgASgJIjUKD0xpc3RLZXlzUmVxdWVzdBIOCgZyZWdpb24YASABKAkSEgoKY3JlYXRvcl9pZBgCIAEoCSI7ChBMaXN0S2V5c1Jlc3BvbnNlEicKBGtleXMYASADKAsyGS5zaG9ydGxpbmsubWFuYWdlZC52MS5LZXkiawoQQ3JlYXRlS2V5UmVxdWVzdBIOCgZyZWdpb24YASABKAkSEgoKY3JlYXRvcl9pZBgCIAEoCRIzCghzZXR0aW5ncxgDIAEoCzIhLnNob3J0bGluay5tYW5hZ2VkLnYxLktleVNldHRpbmdzIi4KEUNyZWF0ZUtleVJlc3BvbnNlEgoKAmlkGAEgASgJEg0KBXRva2VuGAIgASgJIlMKEFVwZGF0ZUtleVJlcXVlc3QSCgoCaWQYASABKAkSMwoIc2V0dGluZ3MYAiABKAsyIS5zaG9ydGxpbmsubWFuYWdlZC52MS5LZXlTZXR0aW5ncyITChFVcGRhdGVLZXlSZXNwb25zZSIeChBSZXZva2VLZXlSZXF1ZXN0EgoKAmlkGAEgASgJIhMKEVJldm9rZUtleVJlc3BvbnNlIv8BCgZEb21haW4SDAoEbmFtZRgBIAEoCRIPCgdhbGlhc2VzGAIgAygJEhUKCHJvb3RfdXJsGAMgASgJSACIAQESGgoNbm90X2ZvdW5kX3VybBgEIAEoCUgBiAEBEhAKCGNyZWF0b3JzGAUgAygJEhYKDnJlc2VydmVkX2NvZGVzGAYgAygJEhgKEGNhc2VfaW5zZW5zaXRpdmUYByABKAgSFAoMcHJldmlld19wYWdlGAggASgIEhkKDHByaW1hcnlfaG9zdBgJIAEoCUgCiAEBQgsKCV9yb290X3VybEIQCg5fbm90X2ZvdW5kX3VybEIPCg1fcHJpbWFyeV9ob3N0IkMKElN5bmNEb21haW5zUmVxdWVzdBItCgdkb21haW5zGAEgAygLMhwuc2hvcnRsaW5rLm1hbmFnZWQudjEuRG9tYWluInkKE1N5bmNEb21haW5zUmVzcG9uc2USNgoIcmVqZWN0ZWQYASADKAsyJC5zaG9ydGxpbmsubWFuYWdlZC52MS5SZWplY3RlZERvbWFpbhIQCgh3YXJuaW5ncxgCIAMoCRIYChBjcmVhdG9yX3dhcm5pbmdzGAMgAygJIi4KDlJlamVjdGVkRG9tYWluEgwKBG5hbWUYASABKAkSDgoGcmVhc29uGAIgASgJMukDCg5NYW5hZ2VkU2VydmljZRJZCghMaXN0S2V5cxIlLnNob3J0bGluay5tYW5hZ2VkLnYxLkxpc3RLZXlzUmVxdWVzdBomLnNob3J0bGluay5tYW5hZ2VkLnYxLkxpc3RLZXlzUmVzcG9uc2USXAoJQ3JlYXRlS2V5EiYuc2hvcnRsaW5rLm1hbmFnZWQudjEuQ3JlYXRlS2V5UmVxdWVzdBonLnNob3J0bGluay5tYW5hZ2VkLnYxLkNyZWF0ZUtleVJlc3BvbnNlElwKCVVwZGF0ZUtleRImLnNob3J0bGluay5tYW5hZ2VkLnYxLlVwZGF0ZUtleVJlcXVlc3QaJy5zaG9ydGxpbmsubWFuYWdlZC52MS5VcGRhdGVLZXlSZXNwb25zZRJcCglSZXZva2VLZXkSJi5zaG9ydGxpbmsubWFuYWdlZC52MS5SZXZva2VLZXlSZXF1ZXN0Gicuc2hvcnRsaW5rLm1hbmFnZWQudjEuUmV2b2tlS2V5UmVzcG9uc2USYgoLU3luY0RvbWFpbnMSKC5zaG9ydGxpbmsubWFuYWdlZC52MS5TeW5jRG9tYWluc1JlcXVlc3QaKS5zaG9ydGxpbmsubWFuYWdlZC52MS5TeW5jRG9tYWluc1Jlc3BvbnNlYgZwcm90bzM", [file_google_protobuf_timestamp]);
+  fileDesc("CiJzaG9ydGxpbmsvbWFuYWdlZC92MS9tYW5hZ2VkLnByb3RvEhRzaG9ydGxpbmsubWFuYWdlZC52MSKFAQoLS2V5U2V0dGluZ3MSDAoEcm9sZRgBIAEoCRIgChNyZXF1ZXN0c19wZXJfbWludXRlGAIgASgNSACIAQESLgoKZXhwaXJlc19hdBgDIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXBCFgoUX3JlcXVlc3RzX3Blcl9taW51dGUibgoDS2V5EgoKAmlkGAEgASgJEhIKCmNyZWF0b3JfaWQYAiABKAkSMwoIc2V0dGluZ3MYAyABKAsyIS5zaG9ydGxpbmsubWFuYWdlZC52MS5LZXlTZXR0aW5ncxISCgp0b2tlbl9oYXNoGAQgASgJIjUKD0xpc3RLZXlzUmVxdWVzdBIOCgZyZWdpb24YASABKAkSEgoKY3JlYXRvcl9pZBgCIAEoCSI7ChBMaXN0S2V5c1Jlc3BvbnNlEicKBGtleXMYASADKAsyGS5zaG9ydGxpbmsubWFuYWdlZC52MS5LZXkiawoQQ3JlYXRlS2V5UmVxdWVzdBIOCgZyZWdpb24YASABKAkSEgoKY3JlYXRvcl9pZBgCIAEoCRIzCghzZXR0aW5ncxgDIAEoCzIhLnNob3J0bGluay5tYW5hZ2VkLnYxLktleVNldHRpbmdzIi4KEUNyZWF0ZUtleVJlc3BvbnNlEgoKAmlkGAEgASgJEg0KBXRva2VuGAIgASgJIlMKEFVwZGF0ZUtleVJlcXVlc3QSCgoCaWQYASABKAkSMwoIc2V0dGluZ3MYAiABKAsyIS5zaG9ydGxpbmsubWFuYWdlZC52MS5LZXlTZXR0aW5ncyITChFVcGRhdGVLZXlSZXNwb25zZSIeChBSZXZva2VLZXlSZXF1ZXN0EgoKAmlkGAEgASgJIhMKEVJldm9rZUtleVJlc3BvbnNlIq8CCgZEb21haW4SDAoEbmFtZRgBIAEoCRIPCgdhbGlhc2VzGAIgAygJEhUKCHJvb3RfdXJsGAMgASgJSACIAQESGgoNbm90X2ZvdW5kX3VybBgEIAEoCUgBiAEBEhAKCGNyZWF0b3JzGAUgAygJEhYKDnJlc2VydmVkX2NvZGVzGAYgAygJEhgKEGNhc2VfaW5zZW5zaXRpdmUYByABKAgSFAoMcHJldmlld19wYWdlGAggASgIEhkKDHByaW1hcnlfaG9zdBgJIAEoCUgCiAEBEi4KBHNpdGUYCiABKAsyIC5zaG9ydGxpbmsubWFuYWdlZC52MS5Eb21haW5TaXRlQgsKCV9yb290X3VybEIQCg5fbm90X2ZvdW5kX3VybEIPCg1fcHJpbWFyeV9ob3N0IqMBCgpEb21haW5TaXRlEhQKDG9yZ2FuaXphdGlvbhgBIAEoCRIMCgRsb2dvGAIgASgJEhQKDGFjY2VudF9jb2xvchgDIAEoCRITCgtjb250YWN0X3VybBgEIAEoCRINCgV0ZXh0cxgFIAEoCRIiChphcHBsZV9hcHBfc2l0ZV9hc3NvY2lhdGlvbhgGIAEoCRITCgthc3NldF9saW5rcxgHIAEoCSJDChJTeW5jRG9tYWluc1JlcXVlc3QSLQoHZG9tYWlucxgBIAMoCzIcLnNob3J0bGluay5tYW5hZ2VkLnYxLkRvbWFpbiJ5ChNTeW5jRG9tYWluc1Jlc3BvbnNlEjYKCHJlamVjdGVkGAEgAygLMiQuc2hvcnRsaW5rLm1hbmFnZWQudjEuUmVqZWN0ZWREb21haW4SEAoId2FybmluZ3MYAiADKAkSGAoQY3JlYXRvcl93YXJuaW5ncxgDIAMoCSIuCg5SZWplY3RlZERvbWFpbhIMCgRuYW1lGAEgASgJEg4KBnJlYXNvbhgCIAEoCTLpAwoOTWFuYWdlZFNlcnZpY2USWQoITGlzdEtleXMSJS5zaG9ydGxpbmsubWFuYWdlZC52MS5MaXN0S2V5c1JlcXVlc3QaJi5zaG9ydGxpbmsubWFuYWdlZC52MS5MaXN0S2V5c1Jlc3BvbnNlElwKCUNyZWF0ZUtleRImLnNob3J0bGluay5tYW5hZ2VkLnYxLkNyZWF0ZUtleVJlcXVlc3QaJy5zaG9ydGxpbmsubWFuYWdlZC52MS5DcmVhdGVLZXlSZXNwb25zZRJcCglVcGRhdGVLZXkSJi5zaG9ydGxpbmsubWFuYWdlZC52MS5VcGRhdGVLZXlSZXF1ZXN0Gicuc2hvcnRsaW5rLm1hbmFnZWQudjEuVXBkYXRlS2V5UmVzcG9uc2USXAoJUmV2b2tlS2V5EiYuc2hvcnRsaW5rLm1hbmFnZWQudjEuUmV2b2tlS2V5UmVxdWVzdBonLnNob3J0bGluay5tYW5hZ2VkLnYxLlJldm9rZUtleVJlc3BvbnNlEmIKC1N5bmNEb21haW5zEiguc2hvcnRsaW5rLm1hbmFnZWQudjEuU3luY0RvbWFpbnNSZXF1ZXN0Gikuc2hvcnRsaW5rLm1hbmFnZWQudjEuU3luY0RvbWFpbnNSZXNwb25zZWIGcHJvdG8z", [file_google_protobuf_timestamp]);
 
 /**
  * @generated from message shortlink.managed.v1.KeySettings
@@ -291,6 +291,13 @@ export type Domain = Message<"shortlink.managed.v1.Domain"> & {
    * @generated from field: optional string primary_host = 9;
    */
   primaryHost?: string | undefined;
+
+  /**
+   * Replaces the whole site. If it is absent, the stored site is kept. Requires feature level 9.
+   *
+   * @generated from field: shortlink.managed.v1.DomainSite site = 10;
+   */
+  site?: DomainSite | undefined;
 };
 
 /**
@@ -299,6 +306,55 @@ export type Domain = Message<"shortlink.managed.v1.Domain"> & {
  */
 export const DomainSchema: GenMessage<Domain> = /*@__PURE__*/
   messageDesc(file_shortlink_managed_v1_managed, 10);
+
+/**
+ * The visitor pages and app association files of a domain, as in the HTTP API.
+ *
+ * @generated from message shortlink.managed.v1.DomainSite
+ */
+export type DomainSite = Message<"shortlink.managed.v1.DomainSite"> & {
+  /**
+   * @generated from field: string organization = 1;
+   */
+  organization: string;
+
+  /**
+   * @generated from field: string logo = 2;
+   */
+  logo: string;
+
+  /**
+   * @generated from field: string accent_color = 3;
+   */
+  accentColor: string;
+
+  /**
+   * @generated from field: string contact_url = 4;
+   */
+  contactUrl: string;
+
+  /**
+   * @generated from field: string texts = 5;
+   */
+  texts: string;
+
+  /**
+   * @generated from field: string apple_app_site_association = 6;
+   */
+  appleAppSiteAssociation: string;
+
+  /**
+   * @generated from field: string asset_links = 7;
+   */
+  assetLinks: string;
+};
+
+/**
+ * Describes the message shortlink.managed.v1.DomainSite.
+ * Use `create(DomainSiteSchema)` to create a new message.
+ */
+export const DomainSiteSchema: GenMessage<DomainSite> = /*@__PURE__*/
+  messageDesc(file_shortlink_managed_v1_managed, 11);
 
 /**
  * @generated from message shortlink.managed.v1.SyncDomainsRequest
@@ -315,7 +371,7 @@ export type SyncDomainsRequest = Message<"shortlink.managed.v1.SyncDomainsReques
  * Use `create(SyncDomainsRequestSchema)` to create a new message.
  */
 export const SyncDomainsRequestSchema: GenMessage<SyncDomainsRequest> = /*@__PURE__*/
-  messageDesc(file_shortlink_managed_v1_managed, 11);
+  messageDesc(file_shortlink_managed_v1_managed, 12);
 
 /**
  * @generated from message shortlink.managed.v1.SyncDomainsResponse
@@ -348,7 +404,7 @@ export type SyncDomainsResponse = Message<"shortlink.managed.v1.SyncDomainsRespo
  * Use `create(SyncDomainsResponseSchema)` to create a new message.
  */
 export const SyncDomainsResponseSchema: GenMessage<SyncDomainsResponse> = /*@__PURE__*/
-  messageDesc(file_shortlink_managed_v1_managed, 12);
+  messageDesc(file_shortlink_managed_v1_managed, 13);
 
 /**
  * @generated from message shortlink.managed.v1.RejectedDomain
@@ -372,7 +428,7 @@ export type RejectedDomain = Message<"shortlink.managed.v1.RejectedDomain"> & {
  * Use `create(RejectedDomainSchema)` to create a new message.
  */
 export const RejectedDomainSchema: GenMessage<RejectedDomain> = /*@__PURE__*/
-  messageDesc(file_shortlink_managed_v1_managed, 13);
+  messageDesc(file_shortlink_managed_v1_managed, 14);
 
 /**
  * The API keys and domains that the Kubernetes operator manages. Every call requires a token with the admin scope or a

@@ -67,6 +67,8 @@ describe('a backup (M-I10)', () => {
     const domain = { name: 'default', aliases: [], creators: ['ann'], reservedCodes: ['login'], managed: true };
     await during(chunks, member.driver.propose({ type: 'setBan', ban, isBanned: true }));
     await during(chunks, member.driver.propose({ type: 'putDomain', domain }));
+    const site = { organization: 'Brand', assetLinks: '[]' };
+    await during(chunks, member.driver.propose({ type: 'updateDomainSite', name: domain.name, changes: site }));
     const removed = { name: 'old.example', aliases: [], primaryHost: 'new.example' };
     await during(chunks, member.driver.propose({ type: 'putDomain', domain: removed }));
     await during(chunks, member.driver.propose({ type: 'deleteDomain', name: removed.name }));
@@ -83,7 +85,7 @@ describe('a backup (M-I10)', () => {
     const { restored } = await restoreInto(bucket, chunks.cluster.nowMs, { backup: 'first' });
     const { map, nodeId } = engineAt(restored.cluster, 0).volume;
     expect(map).toMatchObject({ caches: [{ ...cache, owner: nodeId }], deniedTokens: [{ ids: [id] }] });
-    expect(map).toMatchObject({ bans: [ban], domains: [domain], sharedHosts: ['www.example'] });
+    expect(map).toMatchObject({ bans: [ban], domains: [{ ...domain, site }], sharedHosts: ['www.example'] });
     expect(map?.retiredHosts).toMatchObject([{ host: 'new.example', role: 'primary' }, { host: 'old.example' }]);
     expect(map?.tokensEndedMs).toBeGreaterThan(endsAtMs - 1000);
     expect(isClusterMap(map)).toBe(true);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The texts of the visitor pages. The translations are machine-made, and `redirect.texts` overrides any of them by name.
+// The texts of the visitor pages. The translations are machine-made, and `page-texts.ts` overrides them by name.
 // A text is plain text, in which `{name}` stands for the organization or the requested link.
 
 const en = {
@@ -44,7 +44,7 @@ const en = {
 };
 
 export type TextName = keyof typeof en;
-export type Texts = Readonly<Record<TextName, string>>;
+type Texts = Readonly<Record<TextName, string>>;
 
 const de: Texts = {
   notFoundTitle: 'Link nicht gefunden',
@@ -253,4 +253,3 @@ const ja: Texts = {
 };
 
 export const translations = { en, de, fr, es, pt, ja };
-export type Language = keyof typeof translations;

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+// The brand and the texts of a domain, beside a preview that the node renders.
+import type { Api } from '@shortlink/client';
+import type { VNode } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { api } from '../state/api.ts';
+import { Button } from '../ui/button.tsx';
+import { ColorField } from '../ui/color-field.tsx';
+import { Field } from '../ui/field.tsx';
+import { LogoField } from '../ui/logo-field.tsx';
+import { Select } from '../ui/select.tsx';
+import { ErrorNotice } from '../ui/states.tsx';
+import { LanguageField } from './language-field.tsx';
+import { logoUrlOf } from './logo-file.ts';
+import { PagePreview } from './page-preview.tsx';
+import { languagesOf, requestOf, textOf, withText } from './site-draft.ts';
+import type { SiteDraft } from './site-draft.ts';
+
+type PageName = Api.VisitorPageRequest['page'];
+
+const pages: readonly (readonly [PageName, string])[] = [
+  ['askPassword', 'Password'],
+  ['wrongPassword', 'Wrong password'],
+  ['tooManyAttempts', 'Too many attempts'],
+  ['confirm', 'Confirmation'],
+  ['notFound', 'Not found'],
+  ['scheduled', 'Scheduled'],
+  ['expired', 'Expired'],
+  ['usedUp', 'Used up'],
+  ['deleted', 'Deleted'],
+  ['blocked', 'Blocked'],
+  ['unavailable', 'Unavailable'],
+  ['rateLimited', 'Too many requests'],
+  ['badRequest', 'Invalid address'],
+  ['preview', 'Link preview'],
+  ['previewSeveral', 'Link preview with rules'],
+  ['goLinks', 'Go links'],
+  ['unknownGoLink', 'Unknown go link'],
+];
+/** Every other text is a heading or a message. */
+const textLabels: Readonly<Record<string, string>> = {
+  askSender: 'Advice',
+  password: 'Field label',
+  continue: 'Button',
+  retry: 'Button',
+  browse: 'Button',
+  create: 'Create button',
+  search: 'Search button',
+  contact: 'Contact link',
+  contactUs: 'Contact link',
+};
+const typingPauseMs = 250;
+
+export function PageDesigner({ site, change }: SiteDraft): VNode {
+  const { organization = '', logo = '', accentColor = '', contactUrl = '', texts = '' } = site;
+  const [page, setPage] = useState<PageName>('askPassword');
+  const [language, setLanguage] = useState('en');
+  const { preview, error } = usePreview({
+    page,
+    language,
+    site: { organization, logo, accentColor, contactUrl, texts },
+  });
+  return (
+    <div class="page-designer">
+      <div class="stack">
+        <div class="page-designer-pair">
+          <Field label="Organization" value={organization} onChange={(text) => change({ organization: text })} />
+          <Field
+            label="Contact"
+            placeholder="Email address or URL"
+            value={contactUrl}
+            onChange={(text) => change({ contactUrl: text })}
+          />
+          <LogoField read={logoUrlOf} hasLogo={logo !== ''} onChange={(url) => change({ logo: url })} />
+          <div class="page-designer-color">
+            <ColorField
+              label="Color"
+              value={accentColor || (preview?.accentColor ?? '#000000')}
+              onChange={(color) => change({ accentColor: color })}
+            />
+            {accentColor !== '' && (
+              <Button icon="undo" label="Reset color" onClick={() => change({ accentColor: '' })} />
+            )}
+          </div>
+        </div>
+        <div class="page-designer-pair">
+          <Select label="Page" options={pages} value={page} onChange={setPage} />
+          <LanguageField used={languagesOf(texts)} value={language} onChange={setLanguage} />
+        </div>
+        {preview?.texts.map(({ name, text }) => (
+          <Field
+            key={name}
+            label={textLabels[name] ?? (name.endsWith('Title') ? 'Heading' : 'Message')}
+            placeholder={text}
+            value={textOf(texts, `${language}.${name}`)}
+            onChange={(typed) => change({ texts: withText(texts, `${language}.${name}`, typed) })}
+          />
+        ))}
+      </div>
+      <div class="page-designer-result">
+        <PagePreview html={preview?.html ?? ''} />
+        <ErrorNotice error={error} />
+        <small>Visitors get the language of their browser, with English for missing texts.</small>
+      </div>
+    </div>
+  );
+}
+
+interface PreviewState {
+  /** The last page that could be rendered. */
+  readonly preview?: Api.VisitorPage;
+  readonly error?: unknown;
+}
+
+function usePreview(request: Api.VisitorPageRequest): PreviewState {
+  const [state, setState] = useState<PreviewState>({});
+  useEffect(() => {
+    const controller = new AbortController();
+    const { signal } = controller;
+    const load = async (): Promise<void> => {
+      try {
+        const body = { ...request, site: requestOf(request.site) };
+        setState({ preview: await api.previewVisitorPage({ body }, { signal }) });
+      } catch (error) {
+        if (!signal.aborted) setState((last) => ({ ...last, error }));
+      }
+    };
+    const timer = setTimeout(() => void load(), state.preview === undefined ? 0 : typingPauseMs);
+    return () => {
+      clearTimeout(timer);
+      controller.abort();
+    };
+  }, [JSON.stringify(request)]);
+  return state;
+}
