@@ -51,8 +51,9 @@ export function linkTerms(link: IndexedLink): string {
   const { domain = defaultDomain } = splitCode(code);
   const utm = phrasesOf(link);
   const fields = fieldTerms({ tags, creatorId, url, utm, disabled, domain, statuses: [status] });
-  // An untagged rule inherits the values of the link's URL, but any former destination may have been that URL.
-  const sources = [url, ...(link.formerUrls ?? []), ...clickedUrlsOf(link).filter((one) => /[?&]utm_/i.test(one))];
+  // An untagged rule inherits the values of the link's URL, but after an edit, any destination may have been that URL.
+  const isSource = (one: string): boolean => link.revision !== link.createRevision || /[?&]utm_/i.test(one);
+  const sources = [url, ...(link.formerUrls ?? []), ...clickedUrlsOf(link).filter(isSource)];
   const values = utm.length === 0 ? undefined : sources.map(utmOf);
   const alwaysSet = utmFields.filter((field) => values?.every((one) => one[field] !== 'none'));
   const excluding = excludingTerms({ absentUtm: alwaysSet, excludeBlocked: link.block !== undefined });
