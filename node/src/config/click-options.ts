@@ -43,6 +43,15 @@ export const clickOptions = {
         : 'must be a name of up to 64 letters, digits, dots, hyphens and underscores, without ? or a value',
     help: 'The name of a query parameter, such as nocount. Visits that have it are redirected but not counted. They still use up a visit limit.',
   },
+  'clicks.indexBytes': {
+    since: '0.8',
+    field: undefined,
+    kind: 'bytes',
+    default: 2 ** 30,
+    min: 0,
+    max: 64 * 2 ** 30,
+    help: 'Disk space for the click index, which speeds up statistics of many links. Above it, the oldest days are left out, and their statistics are slower. Changing it rebuilds the index, and 0 disables it.',
+  },
   'clicks.keepDays': {
     since: '0.4',
     field: 'spec.clicks.keepDays',

@@ -56,6 +56,8 @@ export const internalShares = {
   clickQueryBytes: { percent: 20, minMib: 32, maxMib: 4096, withoutLimitMib: 4096 },
   /** The segments that a fold holds at a time. Once decoded, they can take ten times as much. */
   clickSliceBytes: { percent: 1.25, minMib: 2, maxMib: 16, withoutLimitMib: 16 },
+  /** The links and referrers of the click index. Clicks that are not folded yet may take half as much again. */
+  clickIndexBytes: { percent: 10, minMib: 8, maxMib: 256, withoutLimitMib: 256 },
   /** The keys and values of all caches that the node owns. */
   cachesBytes: { percent: 40, minMib: 16, maxMib: unbounded, withoutLimitMib: unbounded },
   /** The watches of the live port, and its room subscribers. */

@@ -5,7 +5,7 @@ import type { ClusterId } from '@shortlink/common/ids.ts';
 import type { ObjectStoreSettings } from '../adapters/object-store/open-object-store.ts';
 import { RocksKvEngine } from '../adapters/rocksdb/rocks-kv-engine.ts';
 import { syncDirectory } from '../adapters/system/atomic-file.ts';
-import { dataDirPaths, removeSearchIndex } from '../adapters/system/data-dir.ts';
+import { dataDirPaths, removeClickIndex, removeSearchIndex } from '../adapters/system/data-dir.ts';
 import { zlibChunkCodec } from '../adapters/system/zlib-chunk-codec.ts';
 import { isSalvageComplete } from '../engine/recovery/restore/read-salvage.ts';
 import { readIdentity } from '../engine/storage/directory.ts';
@@ -38,6 +38,7 @@ export function setAsideData(dataDir: string, name: string): string {
   const target = join(dataDir, name);
   mkdirSync(target, { recursive: true });
   removeSearchIndex(paths);
+  removeClickIndex(paths);
   // Move the database last, so that if this run is interrupted, the next run still finds the database in its original
   // place and finishes the move.
   for (const path of [paths.nodeIdFile, paths.chunks, paths.store].filter((one) => existsSync(one)))

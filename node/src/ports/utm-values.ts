@@ -26,9 +26,8 @@ export function selectsUtm(selector: UtmSelector): boolean {
   return utmFields.some((field) => selector[field] !== undefined);
 }
 
-export function matchesUtm(url: string, selector: UtmSelector): boolean {
-  const values = utmOf(url);
-  return utmFields.every((field) => normalizeUtm(selector[field] ?? values[field]) === values[field]);
+export function matchesUtm(values: UtmValues, selector: UtmSelector): boolean {
+  return utmFields.every((field) => selector[field] === undefined || normalizeUtm(selector[field]) === values[field]);
 }
 
 /** Returns a phrase such as `utm_source mail` for each value other than `none`. */

@@ -16,6 +16,25 @@ export const clickMetrics = {
     type: 'counter',
     help: 'Redirects that were served but not counted, because clicks.queueBytes was exhausted.',
   },
+  shortlink_node_click_index_ready: {
+    type: 'gauge',
+    merge: 'max',
+    help: '1 if the click index completed its last update. 0 while it is being built, is behind, or has been discarded. Absent until a report covers many links.',
+  },
+  shortlink_node_click_index_bytes: {
+    type: 'gauge',
+    merge: 'max',
+    help: 'Size of the data in the click index, which clicks.indexBytes limits.',
+  },
+  shortlink_node_click_index_reads_total: {
+    type: 'counter',
+    labels: { result: ['served', 'declined'] },
+    help: 'Sums that were requested from the click index. A declined sum is read from the shards, which is slower.',
+  },
+  shortlink_node_click_index_discards_total: {
+    type: 'counter',
+    help: 'Times the click index was deleted because it was damaged, incompatible, too large or not writable.',
+  },
   shortlink_node_click_fold_lag_seconds: {
     type: 'gauge',
     merge: 'max',

@@ -227,6 +227,7 @@ export const optionReleases: Readonly<Partial<Record<string, string>>> = {
   'clicks.foldMs': '0.5',
   'clicks.ignoreNetworks': '0.8',
   'clicks.ignoreParameter': '0.8',
+  'clicks.indexBytes': '0.8',
   'clicks.keepDays': '0.4',
   'clicks.maxFlushMs': '0.4',
   'clicks.queueBytes': '0.3',

@@ -18,6 +18,8 @@ export interface DataDirPaths {
   readonly cache: string;
   /** The search index. It is rebuilt if it is missing. */
   readonly search: string;
+  /** The click index. It is rebuilt if it is missing. */
+  readonly clickIndex: string;
   /** The directory to which a salvage writes the node's data if there is no object store. */
   readonly salvage: string;
   /** The node's process ID, for operators and scripts. It is not used as a lock. */
@@ -37,6 +39,7 @@ export function dataDirPaths(dataDir: string): DataDirPaths {
     chunks: join(dataDir, 'chunks'),
     cache: join(dataDir, 'cache'),
     search: join(dataDir, 'search'),
+    clickIndex: join(dataDir, 'click-index'),
     salvage: join(dataDir, 'salvage'),
     pidFile: join(dataDir, 'pid'),
     nodeIdFile: join(dataDir, 'node-id'),
@@ -70,6 +73,10 @@ export function writeNodeIdFile(paths: DataDirPaths, nodeId: string): void {
 
 export function removeSearchIndex(paths: DataDirPaths): void {
   rmSync(paths.search, { recursive: true, force: true });
+}
+
+export function removeClickIndex(paths: DataDirPaths): void {
+  rmSync(paths.clickIndex, { recursive: true, force: true });
 }
 
 export function hasNodeIdFile(paths: DataDirPaths): boolean {

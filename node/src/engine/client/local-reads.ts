@@ -41,7 +41,8 @@ export function readLocally(
   const { slot, generations, revision, timeMs, heldAtMs } = view;
   const state = { generations, revision, timeMs, heldAtMs };
   const log = new ReplicaChanges(reader, { shard, slot });
-  const context = { reader: stateReader(reader), shard, slot, state, cold, log, rejectsReads: view.isClosed };
+  const entries = log.entries.bind(log);
+  const context = { reader: stateReader(reader), shard, slot, state, cold, log, entries, rejectsReads: view.isClosed };
   const results = operations.map((operation) => (isHot ? executeHotRead : executeRead)(operation, context));
   if (!isCurrent(reader, shard, view)) return { kind: 'stale' };
   const needs = cold?.missing ?? [];

@@ -66,7 +66,7 @@ export interface SearchPage {
   readonly truncatedAtMs?: number | undefined;
 }
 
-export interface SearchSummary {
+export interface SearchSummary extends Pick<SummaryFilter, 'excludeBlocked'> {
   /** Undefined if the index belongs to release 0.6. */
   readonly summary: LinkSummary | undefined;
   /** The filter with the values that links store. */
@@ -150,7 +150,7 @@ export function newSearchService(
       const filter = await storedFilter(fields, options);
       const summarize = { anyTags, absentUtm, excludeBlocked };
       const { summary, complete } = await queryIndex({ type: 'links', filter, summarize, byClicks, limit: 1 }, options);
-      return { summary, filter, complete };
+      return { summary, filter, excludeBlocked, complete };
     },
     byCodes: async (codes, { ifCreator, deadlineMs }) => {
       const links = await readLinks(dependencies, codes, { consistency: 'linearizable', deadlineMs });

@@ -25,6 +25,12 @@ export class FakeLog implements ChangeLog {
     this.#cutIndex = this.#state.appliedIndex;
   }
 
+  entries(from: number, to: number): (readonly Command[])[] | undefined {
+    if (from <= this.#cutIndex) return undefined;
+    const length = Math.min(this.pageEntries, to - from + 1);
+    return Array.from({ length }, (_, i) => this.#entries.get(from + i) ?? []);
+  }
+
   after(index: number | undefined, withOwners: boolean): Changes {
     const { appliedIndex, revision } = this.#state;
     const from = index ?? appliedIndex;

@@ -148,7 +148,8 @@ export class FakeShards implements Shards {
     const { state, rows, log } = await this.#enter(shard);
     const timeMs = Math.max(state.timeMs, this.nowMs + this.readerAheadMs);
     rows.put(shardStateKey({ shard, slot: 1 }), encodeShardState(state));
-    const context = { reader: rows, shard, slot: 1, state: { ...state, timeMs }, cold: undefined, log };
+    const entries = log.entries.bind(log);
+    const context = { reader: rows, shard, slot: 1, state: { ...state, timeMs }, cold: undefined, log, entries };
     return operations.map((one): ReadResult => {
       const isLeftOut = options.isHot === true && this.chunks.has(rowOf(one));
       return isLeftOut ? { kind: 'cold' } : executeRead(one, context);

@@ -6,6 +6,9 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { problemIf } from '@shortlink/common/health-states.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
+import { clickStorage } from '../../adapters/clicks/click-storage.ts';
+import { dataDirPaths } from '../../adapters/system/data-dir.ts';
+import { diskSpace } from '../../adapters/system/disk-space.ts';
 import { Slots } from '../../adapters/system/slots.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { SystemRandom } from '../../adapters/system/system-random.ts';
@@ -15,17 +18,21 @@ import { memorySizes } from '../../config/memory-budget.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { serveCalls } from '../../engine/client/calls.ts';
 import { remainingMs } from '../../ports/deadline.ts';
-import type { CallOptions } from '../../ports/shards.ts';
+import type { CallOptions, Shards } from '../../ports/shards.ts';
 import { VisitQueue } from '../../servers/redirect/visit-queue.ts';
 import { fallbackRevision } from '../../services/click-storage/click-series.ts';
 import { ClickFolder } from '../../services/clicks/fold/click-folder.ts';
+import { ClickIndex } from '../../services/clicks/index/click-index.ts';
 import { newClickReader } from '../../services/clicks/query/click-reader.ts';
 import type { ClickReader } from '../../services/clicks/query/click-reader.ts';
 import { ClickRecorder } from '../../services/clicks/record/click-recorder.ts';
+import { retentionOf } from '../../services/links/fields/link-retention.ts';
+import { readLinks } from '../../services/search/read-links.ts';
 import { VisitorClassifier } from '../../services/visitors/visitors.ts';
 import { JobProblems } from '../health/job-problems.ts';
 import { ProblemReporter } from '../health/problem-reporter.ts';
 import { connectShards } from '../shared/connect-shards.ts';
+import { shortageOf } from '../shared/disk-shortage.ts';
 import type { ClicksThreadCommand, ClicksThreadData } from '../shared/messages.ts';
 import { portChannel, soon } from '../shared/port-channel.ts';
 import { ThreadRoot } from '../shared/thread-root.ts';
@@ -61,11 +68,33 @@ function withinMemory(reader: ClickReader): ClickReader {
   return {
     totals: async (series, options) => run(options, async () => reader.totals(series, options)),
     sum: async (query, options) => run(options, async () => reader.sum(query, options)),
+    // The click index runs one query at a time.
+    selection: async (query, options) => reader.selection(query, options),
     combinations: async (query, options) => run(options, async () => reader.combinations(query, options)),
     visited: async (query, options) => run(options, async () => reader.visited(query, options)),
     withoutRows: async (query, options) => run(options, async () => reader.withoutRows(query, options)),
     linkSeries: async (query, options) => run(options, async () => reader.linkSeries(query, options)),
   };
+}
+
+function openIndex(shards: Shards): ClickIndex | undefined {
+  const { indexBytes, keepDays } = config.clicks;
+  if (indexBytes === 0) return undefined;
+  const hasSpace = (): boolean => shortageOf(diskSpace(config.data.dir), config) === undefined;
+  const source = { ...retentionOf(config.links), shards, clock: systemClock };
+  const index = new ClickIndex({
+    ...source,
+    readLinks: async (codes, options) => readLinks(source, codes, options),
+    timers: systemTimers,
+    metrics,
+    keepDays,
+    storage: clickStorage(dataDirPaths(config.data.dir).clickIndex, hasSpace),
+    limits: { fileBytes: indexBytes, memoryBytes: memorySizes(config).clickIndexBytes },
+    onDiscard: (cause) =>
+      logger.warn({ err: cause }, 'discarding the click index; statistics are slower until it is rebuilt'),
+  });
+  parts.defer(() => index.stop());
+  return index;
 }
 
 /** Counts one batch, and returns the number of visits in it. */
@@ -101,7 +130,7 @@ root.run(async () => {
   const tools = { shards, clock: systemClock, timers: systemTimers, random: new SystemRandom() };
   const recorder = new ClickRecorder({ ...tools, metrics, ...config.counters, ...config.clicks });
   const onError = (error: unknown): void => logger.error({ err: error }, 'failed to process click statistics');
-  serveCalls(withinMemory(newClickReader(tools)), portChannel(root.data.queries), soon, {
+  serveCalls(withinMemory(newClickReader(tools, openIndex(shards))), portChannel(root.data.queries), soon, {
     clock: systemClock,
     onError,
   });

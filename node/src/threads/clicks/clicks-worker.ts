@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Starts the clicks thread at the first visit that must be counted, at the first query, or once a shard that this node
 // leads has clicks to fold. Visits wait in their queues until the thread is running.
+import { existsSync } from 'node:fs';
 import { MessageChannel } from 'node:worker_threads';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { dataDirPaths, removeClickIndex } from '../../adapters/system/data-dir.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import type { Config } from '../../config/options.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
@@ -42,12 +44,14 @@ export class ClicksWorker {
     this.#connect = connect;
     this.#events = events;
     this.#queues = this.visits.map((memory) => new VisitQueue(memory));
+    if (config.clicks.indexBytes === 0) removeClickIndex(dataDirPaths(config.data.dir));
     void Promise.race(this.#queues.map(async (queue) => queue.whenReadable())).then(() => this.#startIfNeeded());
   }
 
   readonly reader: ClickReader = {
     totals: async (series, options) => this.#start().callBefore(options, 'totals', series, options),
     sum: async (query, options) => this.#start().callBefore(options, 'sum', query, options),
+    selection: async (query, options) => this.#start().callBefore(options, 'selection', query, options),
     combinations: async (query, options) => this.#start().callBefore(options, 'combinations', query, options),
     visited: async (query, options) => this.#start().callBefore(options, 'visited', query, options),
     withoutRows: async (query, options) => this.#start().callBefore(options, 'withoutRows', query, options),
@@ -58,8 +62,10 @@ export class ClicksWorker {
   startForFolds(shards: Shards, onError: (error: unknown) => void): void {
     const { foldMs, keepDays } = this.#config.clicks;
     const check = async (): Promise<void> => {
-      if ((await needsFolder({ shards, clock: systemClock }, keepDays)) && !this.#isShuttingDown && !this.#isStopped)
-        this.#start();
+      // An existing click index must erase purged links, even if this node serves no more reports.
+      const hasIndex = existsSync(dataDirPaths(this.#config.data.dir).clickIndex);
+      const isNeeded = hasIndex || (await needsFolder({ shards, clock: systemClock }, keepDays));
+      if (isNeeded && !this.#isShuttingDown && !this.#isStopped) this.#start();
     };
     if (this.#thread !== undefined) return;
     this.#foldCheck = setInterval(() => void check().catch(onError), Math.min(foldMs, foldRoundMinMs)).unref();

@@ -28,7 +28,7 @@ export interface ReadContext {
   readonly log?: ChangeLog | undefined;
   /**
    * Returns the commands of the applied entries from index `from` up to at most `to`, or undefined if those entries
-   * were compacted. Available only on the engine thread.
+   * were compacted. Undefined if the caller does not read the log.
    */
   readonly entries?: ((from: number, to: number) => Iterable<readonly Command[]> | undefined) | undefined;
   /** True if the shard is being filled or is closed for resharding. Client reads then return `moved`. */

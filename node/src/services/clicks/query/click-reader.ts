@@ -7,7 +7,7 @@ import type { Cells } from '../../../core/statemachine/rows/click-cells.ts';
 import { seriesRoutingKey } from '../../../core/statemachine/rows/series-row.ts';
 import { remainingMs, shortened } from '../../../ports/deadline.ts';
 import type { CallOptions, ReadOptions } from '../../../ports/shards.ts';
-import { dayMs, kindCounts } from '../../click-storage/click-series.ts';
+import { kindCounts } from '../../click-storage/click-series.ts';
 import type { Days, KindCounts } from '../../click-storage/click-series.ts';
 import { profileOf, quarterMs, routeOf } from '../../click-storage/combinations.ts';
 import type { Profile } from '../../click-storage/combinations.ts';
@@ -19,55 +19,34 @@ import { currentMap, retryMoved, shardOfKey } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { addDailySums } from '../daily/daily-sums.ts';
 import { assumedTarget, matchTarget, recordedTarget } from '../read/attribution.ts';
-import type { TargetFilter } from '../read/attribution.ts';
 import { Matcher, matches } from '../read/click-filter.ts';
-import type { ClickFilter } from '../read/click-filter.ts';
 import { quarterOf } from '../read/click-period.ts';
-import type { Period, Span } from '../read/click-period.ts';
+import type { Span } from '../read/click-period.ts';
 import { listLinkSeries } from '../read/list-link-series.ts';
 import type { SeriesPage, SeriesPageQuery } from '../read/list-link-series.ts';
 import { OrderedTotals } from '../read/ordered-totals.ts';
 import { readSeries } from '../read/read-series.ts';
 import { seriesWithoutRows } from '../read/series-without-rows.ts';
 import type { RowQuery } from '../read/series-without-rows.ts';
-import type { Share } from '../read/shares.ts';
 import { visitedSeries } from '../read/visited-series.ts';
 import type { VisitedQuery, VisitedSeries } from '../read/visited-series.ts';
-import { PeriodSums } from './period-sums.ts';
-import type { PeriodCounts, PeriodStats } from './period-sums.ts';
+import type { SelectionSummary } from './link-selection.ts';
+import type { LinkTotals } from './link-totals.ts';
+import { daysOf, newSums, summedDays, summedOf } from './sum-query.ts';
+import type { SeriesQuery, Summed, SumQuery, Sums } from './sum-query.ts';
 
-export interface SeriesQuery {
-  readonly series: readonly string[];
-  readonly filter: ClickFilter;
-  /** By series. */
-  readonly targets?: ReadonlyMap<string, TargetFilter> | undefined;
-  /** Earlier UTC days are past the retention. */
-  readonly firstDay: number;
+export interface SelectionQuery {
+  readonly matches: SelectionSummary;
+  readonly sums: Sums;
+  /** Set if the caller may see only the links of this creator. */
+  readonly ifCreator: string | undefined;
 }
 
-export interface SumQuery extends SeriesQuery {
-  readonly period: Period;
-  readonly includePrevious: boolean;
-  /** Whether to return an incomplete result, instead of an error, if the shard has no quorum. */
-  readonly mayBePartial: boolean;
-  /** Replaces `namesMax`, for a result that is added to others. */
-  readonly maxNames?: number;
-}
-
-export interface SeriesCounts extends PeriodCounts {
-  readonly allTime: KindCounts;
-  /** See `PeriodSums.targetsOf`. */
-  readonly targets: readonly Share[];
-}
-
-export interface Summed {
-  readonly stats: ReturnType<PeriodSums['stats']>;
-  /** Empty unless requested. */
-  readonly previousSeries: PeriodStats['series'];
-  /** Lacks the series that were left out because of `readLimits`. It always has the first that was read. */
-  readonly bySeries: ReadonlyMap<string, SeriesCounts>;
-  readonly seriesByRule: ReadonlyMap<string, string>;
-  readonly partial: boolean;
+/** Reads the click index. A result is undefined if the rows must be read instead. */
+export interface IndexReader {
+  sum(query: SumQuery, options: CallOptions): Promise<Summed | undefined>;
+  /** Adds up the selected links that have ever had a visit. */
+  selection(query: SelectionQuery, options: CallOptions): Promise<LinkTotals | undefined>;
 }
 
 export interface Combination extends Profile {
@@ -91,7 +70,7 @@ export interface TotalsOptions extends CallOptions {
   readonly orderedPage?: 'first' | 'next' | undefined;
 }
 
-export interface ClickReader {
+export interface ClickReader extends Pick<IndexReader, 'selection'> {
   /** Returns the all-time clicks of each series. */
   totals(series: readonly string[], options: TotalsOptions): Promise<readonly number[]>;
   sum(query: SumQuery, options: CallOptions): Promise<Summed>;
@@ -111,7 +90,7 @@ const noDays: Days = { first: 0, end: 0 };
 
 type Dependencies = Pick<ServiceDependencies, 'shards' | 'clock'>;
 
-export function newClickReader({ shards, clock }: Dependencies): ClickReader {
+export function newClickReader({ shards, clock }: Dependencies, index?: IndexReader): ClickReader {
   const nodes = new NodeReachability(shards, clock);
   const ordered = new OrderedTotals(clock);
   return {
@@ -133,11 +112,12 @@ export function newClickReader({ shards, clock }: Dependencies): ClickReader {
       return series.map((one) => totals.get(one) ?? 0);
     },
     async sum(query, options) {
-      if (!query.mayBePartial) return { ...(await sum(shards, query, confirmed(options))), partial: false };
+      if (!query.mayBePartial) return (await index?.sum(query, options)) ?? sum(shards, query, confirmed(options));
       const areAllReachable = nodes.areAllReachable();
+      const indexed = await index?.sum(query, options);
       const readMaxMs = Math.min(confirmMaxMs, remainingMs(clock, options) / 2);
       const prompt = () => shortened(clock, linearizable(options), { maxMs: readMaxMs });
-      const exact = await sum(shards, query, prompt).catch(asServiceError);
+      const exact = indexed ?? (await sum(shards, query, prompt).catch(asServiceError));
       if (!(exact instanceof ServiceError)) return { ...exact, partial: !(await areAllReachable) };
       // The query was too large, not short of a quorum.
       if (remainingMs(clock, options) <= 1) throw exact;
@@ -147,6 +127,7 @@ export function newClickReader({ shards, clock }: Dependencies): ClickReader {
         partial: true,
       };
     },
+    selection: async (query, options) => index?.selection(query, options),
     async combinations(query, options) {
       return retryMoved(async () => combinations(shards, query, confirmed(options)));
     },
@@ -166,43 +147,21 @@ function confirmed(options: CallOptions): () => ReadOptions {
   return () => linearizable(options);
 }
 
-function daysOf({ fromMs, toMs }: Span, firstDay: number): Days {
-  return { first: Math.max(0, firstDay, Math.floor(fromMs / dayMs)), end: Math.ceil(toMs / dayMs) };
-}
-
-export function summedDays({ period, includePrevious, firstDay }: Omit<SumQuery, 'series' | 'mayBePartial'>): Days {
-  return daysOf({ ...period, fromMs: (includePrevious ? period.previous : period).fromMs }, firstDay);
-}
-
-async function sum(
-  shards: Dependencies['shards'],
-  query: SumQuery,
-  options: () => ReadOptions,
-): Promise<Omit<Summed, 'partial'>> {
-  const { series, period, filter, includePrevious } = query;
-  const { fromMs } = includePrevious ? period.previous : period;
+async function sum(shards: Dependencies['shards'], query: SumQuery, options: () => ReadOptions): Promise<Summed> {
   return retryMoved(async () => {
-    const sums = new PeriodSums(period, fromMs, filter);
-    const bySeries = new Map<string, SeriesCounts>();
+    const sums = newSums(query);
+    const allTime = new Map<string, KindCounts>();
     let rows = 0;
     let bytes = 0;
-    for await (const part of readSeries(shards, series, summedDays(query), options)) {
-      const before = bySeries.get(part.series);
-      if (before === undefined && (rows >= readLimits.rows || bytes >= readLimits.bytes)) break;
-      const added = sums.add(part, query.targets?.get(part.series));
-      const plus = (name: keyof PeriodCounts): number => added[name] + (before?.[name] ?? 0);
-      const counts = { clicks: plus('clicks'), bots: plus('bots'), previews: plus('previews'), scans: plus('scans') };
-      bySeries.set(part.series, { ...counts, allTime: kindCounts(part.allTime), targets: sums.targetsOf(part.series) });
+    for await (const part of readSeries(shards, query.series, summedDays(query), options)) {
+      if (!allTime.has(part.series) && (rows >= readLimits.rows || bytes >= readLimits.bytes)) break;
+      sums.add(part);
+      allTime.set(part.series, kindCounts(part.allTime));
       // Entries in segments are small, and their number does not grow with the period.
       rows += part.dailySums.length + part.blocks.filter((block) => !('position' in block)).length;
       for (const block of part.blocks) bytes += block.bytes.length;
     }
-    return {
-      stats: sums.stats(query.maxNames),
-      previousSeries: includePrevious ? sums.seriesOf(period.previous) : [],
-      bySeries,
-      seriesByRule: sums.seriesByRule(),
-    };
+    return summedOf(query, sums, allTime);
   });
 }
 

@@ -5,7 +5,8 @@ import { summarizeLinks } from './link-selection.ts';
 import type { ClickOptions, LinkSelector } from './link-selection.ts';
 import type { LinkTotals } from './link-totals.ts';
 import { sumLinks } from './sum-links.ts';
-import type { SumDependencies, Sums } from './sum-links.ts';
+import type { SumDependencies } from './sum-links.ts';
+import type { Sums } from './sum-query.ts';
 
 export interface ExcludedLinks {
   readonly links: number;

@@ -24,7 +24,7 @@ import type { SearchService, SearchSummary } from '../../search/search.ts';
 import { linearizable } from '../../shared/dependencies.ts';
 import { linkOfSeries, linkSeries } from '../../shared/link-series.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
-import { selectsTargets, utmUrlsOf } from '../read/attribution.ts';
+import { selectsTargets, utmValuesOf } from '../read/attribution.ts';
 import type { TargetSelector } from '../read/attribution.ts';
 
 /** `code` and `codes` exclude the other fields below. Otherwise, a link must match every field. */
@@ -117,8 +117,8 @@ export function statusesOf({ shards }: SelectionDependencies, deleted: Deleted):
   return [...liveStatuses, 'expired', ...(deleted === 'also' ? (['deleted'] as const) : [])];
 }
 
-function hasHadUtm(link: AttributedLink, selector: LinkSelector): boolean {
-  return !selectsUtm(selector) || utmUrlsOf(link).some((url) => matchesUtm(url, selector));
+export function hasHadUtm(link: AttributedLink, selector: LinkSelector): boolean {
+  return !selectsUtm(selector) || utmValuesOf(link).some((values) => matchesUtm(values, selector));
 }
 
 /** Returns a page of the selected links. A page before the last may be empty. @throws ServiceError */
@@ -186,29 +186,36 @@ export async function summarizeLinks(
   return { selector, ...(await dependencies.search.summarize(query, options)) };
 }
 
-/** Reads the links of the series, and returns those that are selected and visible to the caller. @throws ServiceError */
-export async function matchingLinks(
-  { search, shards }: SelectionDependencies,
-  { selector, filter }: SelectionSummary,
-  series: readonly string[],
-  options: ClickOptions,
-): Promise<readonly SelectedLink[]> {
+/** Returns a test for all conditions of a selection other than its UTM values. */
+export function linkTest({ selector, filter, excludeBlocked }: SelectionSummary): (link: SelectedLink) => boolean {
   const { creatorId, domain, tags = [], statuses = liveStatuses } = filter;
   const choices = selector.tags?.map(normalizeTag) ?? [];
-  const wanted = new Set(series);
-  const codes = new Set(series.flatMap((one) => linkOfSeries(one)?.code ?? []));
-  const links = [...(await search.byCodes([...codes], options)).values()].filter((link) => {
+  return (link) => {
     const hasTag = (tag: string): boolean => link.tags?.includes(tag) === true;
     return (
-      wanted.has(linkSeries(link)) &&
       statuses.some((status) => status === link.status) &&
+      (excludeBlocked !== true || link.block === undefined) &&
       (creatorId === undefined || creatorId === link.creatorId) &&
       (domain === undefined || domain === (splitCode(link.code).domain ?? defaultDomain)) &&
       tags.every(hasTag) &&
       (choices.length === 0 || choices.some(hasTag))
     );
-  });
-  return (await withFormerUrls(shards, links, linearizable(options))).filter((link) => hasHadUtm(link, selector));
+  };
+}
+
+/** Reads the links of the series, and returns those that are selected and visible to the caller. @throws ServiceError */
+export async function matchingLinks(
+  { search, shards }: SelectionDependencies,
+  matches: SelectionSummary,
+  series: readonly string[],
+  options: ClickOptions,
+): Promise<readonly SelectedLink[]> {
+  const wanted = new Set(series);
+  const codes = new Set(series.flatMap((one) => linkOfSeries(one)?.code ?? []));
+  const found = [...(await search.byCodes([...codes], options)).values()];
+  const links = found.filter((link) => wanted.has(linkSeries(link))).filter(linkTest(matches));
+  const attributed = await withFormerUrls(shards, links, linearizable(options));
+  return attributed.filter((link) => hasHadUtm(link, matches.selector));
 }
 
 /** Like `linkOf`, with the link's former destinations. @throws ServiceError */

@@ -10,9 +10,9 @@ import { idOfUrl, urlsOf } from '../read/attribution.ts';
 import type { TargetSelector } from '../read/attribution.ts';
 import { sharesOf, sumOf } from '../read/shares.ts';
 import type { Share } from '../read/shares.ts';
-import type { Summed } from './click-reader.ts';
 import { mergePoints, mergeShares, mergeStats, withTopNames } from './merge-stats.ts';
 import { namesMax } from './period-sums.ts';
+import type { Summed } from './sum-query.ts';
 import { assumedTargets, destinationShares, hasOtherTargets, selectsAssumed, utmShares } from './target-shares.ts';
 
 export interface RankedLink {
@@ -56,7 +56,7 @@ export function totalsOf(
   return {
     ...summed,
     linkCount: links.length,
-    ranked: links.toSorted(byClicks),
+    ranked: links.map(({ link, clicks }) => ({ link, clicks })).sort(byClicks),
     allTime: sumKinds([...bySeries.values()].map(({ allTime }) => allTime)),
     imported: given.reduce((sum, link) => sum + importedClicks(link), 0),
     tags: sharesOf(visited.flatMap(({ link, clicks }) => (link.tags ?? []).map((name) => ({ name, clicks })))),
@@ -104,7 +104,7 @@ function byClicks(a: RankedLink, b: RankedLink): number {
   return b.clicks - a.clicks;
 }
 
-function sumKinds(all: readonly KindCounts[]): KindCounts {
+export function sumKinds(all: readonly KindCounts[]): KindCounts {
   const sum = (kind: keyof KindCounts): number => all.reduce((total, counts) => total + counts[kind], 0);
   return { clicks: sum('clicks'), bots: sum('bots'), previews: sum('previews') };
 }

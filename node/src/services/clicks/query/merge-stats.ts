@@ -3,7 +3,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { sharesOf, sumOf, withRemainder } from '../read/shares.ts';
 import type { Share } from '../read/shares.ts';
-import type { Summed } from './click-reader.ts';
+import type { Summed } from './sum-query.ts';
 
 type Stats = Summed['stats'];
 type Points = Stats['series'];

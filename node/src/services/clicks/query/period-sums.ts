@@ -55,7 +55,23 @@ interface ProfileTerm extends Term, Profile {
   directClicks: number;
   readonly assumedTarget: string;
   /** A series with such clicks. */
-  series?: string;
+  series: string | undefined;
+}
+
+interface TargetTerm extends Term {
+  readonly series: string;
+  bots: number;
+  previews: number;
+  scans: number;
+  fallbacks: number;
+}
+
+/** The terms of a cell, from the methods of `PeriodSums` with the same names. */
+export interface CellTerms {
+  readonly profile: ProfileTerm;
+  readonly country: Term;
+  readonly referrer: Term;
+  readonly target: TargetTerm;
 }
 
 interface RouteTerm {
@@ -76,18 +92,19 @@ export class PeriodSums {
   readonly #first: number;
   readonly #end: number;
   readonly #byQuarter: Float64Array;
-  readonly #counts = { clicks: 0, bots: 0, previews: 0, scans: 0, fallbacks: 0 };
+  readonly #targetFilters: ReadonlyMap<string, TargetFilter> | undefined;
   readonly #profiles = new Map<string, ProfileTerm>();
   readonly #countries = new Map<string, Term>();
   readonly #referrers = new Map<string, Term>();
   /** By series and target. */
-  readonly #targets = new Map<string, Map<string, Term>>();
+  readonly #targets = new Map<string, Map<string, TargetTerm>>();
+  readonly #direct: Term;
   readonly #mapped = new WeakMap<Dictionary, MappedTerms>();
   readonly #daily: DailySumsReader;
   #hasUndecided = false;
 
   /** `fromMs` is the start of the period, or of the previous one if that is wanted too. */
-  constructor(period: Period, fromMs: number, filter: ClickFilter) {
+  constructor(period: Period, fromMs: number, filter: ClickFilter, targets?: ReadonlyMap<string, TargetFilter>) {
     this.#period = period;
     this.#matcher = new Matcher(filter);
     this.#base = quarterOf(fromMs);
@@ -95,92 +112,112 @@ export class PeriodSums {
     this.#end = quarterOf(period.toMs);
     this.#byQuarter = new Float64Array(this.#end - this.#base);
     this.#daily = new DailySumsReader(period);
+    this.#targetFilters = targets;
+    this.#direct = this.referrer('');
   }
 
-  /** Adds the visits of a part, and returns those in the period. */
-  add({ series, blocks, dailySums }: Omit<SeriesPart, 'allTime'>, filter: TargetFilter | undefined): PeriodCounts {
-    const counts = this.#counts;
-    const before = { ...this.#counts };
-    const targets = termIn(this.#targets, series, () => new Map<string, Term>());
-    const newTarget = (name: string): Term => ({ match: matchTarget(filter, name), clicks: 0 });
-    const targetOf = (name: string): Term => termIn(targets, name, newTarget);
-    for (const block of blocks) this.#addBlock(series, block, targetOf);
-    for (const sums of dailySums) this.#addDailySums(sums, targetOf(assumedTarget(omitted)));
-    const added = (name: keyof PeriodCounts): number => counts[name] - before[name];
-    return { clicks: added('clicks'), bots: added('bots'), previews: added('previews'), scans: added('scans') };
+  add({ series, blocks, dailySums }: Omit<SeriesPart, 'allTime'>): void {
+    for (const block of blocks) this.#addBlock(series, block);
+    for (const sums of dailySums) this.#addDailySums(sums, this.target(series, assumedTarget(omitted)));
   }
 
-  #addDailySums(sums: SeriesPart['dailySums'][number], target: Term): void {
+  covers(quarter: number): boolean {
+    return quarter >= this.#base && quarter < this.#end;
+  }
+
+  /** The quarter hour must be covered. */
+  addCell(quarter: number, count: number, { profile, country, referrer, target }: CellTerms): void {
+    const isDirect = referrer === this.#direct;
+    const match = Math.min(profile.match, country.match, target.match, isDirect ? profile.directMatch : referrer.match);
+    this.#hasUndecided ||= match === matches.undecided;
+    if (match !== matches.yes) return;
+    if (profile.kind === 'person') this.#addClicks(quarter, count, target);
+    if (quarter < this.#first) return;
+    if (profile.kind !== 'person') {
+      target[kindSums[profile.kind]] += count;
+      return;
+    }
+    if (profile.isScan) target.scans += count;
+    if (isDirect) profile.directClicks += count;
+    profile.series = target.series;
+    profile.clicks += count;
+    country.clicks += count;
+    referrer.clicks += count;
+  }
+
+  profile(term: string): ProfileTerm {
+    return this.#profiles.get(term) ?? added(this.#profiles, term, profileTermOf(profileOf(term), this.#matcher));
+  }
+
+  country(term: string): Term {
+    return this.#countries.get(term) ?? added(this.#countries, term, { match: this.#matcher.country(term), clicks: 0 });
+  }
+
+  referrer(term: string): Term {
+    return (
+      this.#referrers.get(term) ?? added(this.#referrers, term, { match: this.#matcher.referrer(term), clicks: 0 })
+    );
+  }
+
+  target(series: string, name: string): TargetTerm {
+    const targets = this.#targets.get(series) ?? added(this.#targets, series, new Map<string, TargetTerm>());
+    const known = targets.get(name);
+    if (known !== undefined) return known;
+    const match = matchTarget(this.#targetFilters?.get(series), name);
+    return added(targets, name, { series, match, clicks: 0, bots: 0, previews: 0, scans: 0, fallbacks: 0 });
+  }
+
+  #addDailySums(sums: SeriesPart['dailySums'][number], target: TargetTerm): void {
     const match = Math.min(target.match, this.#matcher.isEmpty ? matches.yes : matches.undecided);
     this.#hasUndecided ||= match === matches.undecided;
     if (match !== matches.yes) return;
-    const before = this.#counts.clicks;
-    this.#daily.add(sums, this.#counts, (quarter, clicks) => this.#addClicks(quarter, clicks));
-    target.clicks += this.#counts.clicks - before;
+    this.#daily.add(sums, target, (quarter, clicks) => {
+      if (this.covers(quarter)) this.#addClicks(quarter, clicks, target);
+    });
   }
 
-  #addBlock(series: string, block: CellBlock, targetOf: (name: string) => Term): void {
+  #addBlock(series: string, block: CellBlock): void {
     const [profiles, routes, referrers] = this.#termsOf(block.dictionary);
-    const direct = this.#referrers.get('');
-    const counts = this.#counts;
     scanCells(block, (cell) => {
       const { quarter, count } = cell;
       const profile = profiles[cell.profile];
       const route = routes[cell.country];
       const referrer = referrers[cell.referrer];
       if (profile === undefined || route === undefined || referrer === undefined) return;
-      if (quarter < this.#base || quarter >= this.#end) return;
       const { country, destination } = route;
-      if (this.#matcher.precedesTest(quarter, destination)) return;
-      const target = targetOf(recordedTarget(destination, profile.rule) || profile.assumedTarget);
-      const byReferrer = referrer === direct ? profile.directMatch : referrer.match;
-      const match = Math.min(profile.match, country.match, target.match, byReferrer);
-      this.#hasUndecided ||= match === matches.undecided;
-      if (match !== matches.yes) return;
-      if (profile.kind === 'person') this.#addClicks(quarter, count);
-      if (quarter < this.#first) return;
-      if (profile.kind !== 'person') {
-        counts[kindSums[profile.kind]] += count;
-        return;
-      }
-      if (profile.isScan) counts.scans += count;
-      if (referrer === direct) profile.directClicks += count;
-      profile.series = series;
-      profile.clicks += count;
-      target.clicks += count;
-      country.clicks += count;
-      referrer.clicks += count;
+      if (!this.covers(quarter) || this.#matcher.precedesTest(quarter, destination)) return;
+      const target = this.target(series, recordedTarget(destination, profile.rule) || profile.assumedTarget);
+      this.addCell(quarter, count, { profile, country, referrer, target });
     });
   }
 
-  #addClicks(quarter: number, clicks: number): void {
-    if (quarter < this.#base || quarter >= this.#end) return;
+  #addClicks(quarter: number, clicks: number, target: TargetTerm): void {
     this.#byQuarter[quarter - this.#base] = (this.#byQuarter[quarter - this.#base] ?? 0) + clicks;
-    if (quarter >= this.#first) this.#counts.clicks += clicks;
+    if (quarter >= this.#first) target.clicks += clicks;
   }
 
   #termsOf(dictionary: Dictionary): MappedTerms {
-    const matcher = this.#matcher;
     const mapped = this.#mapped.get(dictionary) ?? [
-      termsIn(this.#profiles, dictionary[0], (term) => {
-        const profile = profileOf(term);
-        return {
-          ...profile,
-          match: matcher.profile(profile),
-          directMatch: matcher.direct(profile),
-          clicks: 0,
-          directClicks: 0,
-          assumedTarget: assumedTarget(profile.rule),
-        };
-      }),
-      dictionary[1].map(routeOf).map(({ country, destination }) => ({
-        country: termIn(this.#countries, country, (term) => ({ match: matcher.country(term), clicks: 0 })),
-        destination,
-      })),
-      termsIn(this.#referrers, dictionary[2], (term) => ({ match: matcher.referrer(term), clicks: 0 })),
+      dictionary[0].map((term) => this.profile(term)),
+      dictionary[1].map(routeOf).map(({ country, destination }) => ({ country: this.country(country), destination })),
+      dictionary[2].map((term) => this.referrer(term)),
     ];
     this.#mapped.set(dictionary, mapped);
     return mapped;
+  }
+
+  /** Returns the visits of these series in the period. */
+  countsOf(series: Iterable<string>): PeriodCounts & Pick<PeriodStats, 'fallbacks'> {
+    const counts = { clicks: 0, bots: 0, previews: 0, scans: 0, fallbacks: 0 };
+    for (const one of series)
+      for (const target of this.#targets.get(one)?.values() ?? []) {
+        counts.clicks += target.clicks;
+        counts.bots += target.bots;
+        counts.previews += target.previews;
+        counts.scans += target.scans;
+        counts.fallbacks += target.fallbacks;
+      }
+    return counts;
   }
 
   /** Returns, for each rule with clicks, one series in which it matched. */
@@ -256,7 +293,7 @@ export class PeriodSums {
       filterIncomplete: this.#hasUndecided,
     };
     return {
-      ...this.#counts,
+      ...this.countsOf(this.#targets.keys()),
       series: this.seriesOf(this.#period),
       countries: known([...listOf(this.#countries), ...daily.shares('country')]),
       devices: known([...byField('device'), ...daily.shares('device')]),
@@ -272,12 +309,27 @@ export class PeriodSums {
   }
 }
 
-function termsIn<T>(known: Map<string, T>, names: readonly string[], create: (name: string) => T): T[] {
-  return names.map((name) => termIn(known, name, create));
+/** Lists every field, because V8 can give each result of a spread its own shape, which slows down `addCell`. */
+function profileTermOf(profile: Profile, matcher: Matcher): ProfileTerm {
+  const { kind, device, os, browser, app, isScan, rule } = profile;
+  return {
+    kind,
+    device,
+    os,
+    browser,
+    app,
+    isScan,
+    rule,
+    match: matcher.profile(profile),
+    directMatch: matcher.direct(profile),
+    clicks: 0,
+    directClicks: 0,
+    assumedTarget: assumedTarget(rule),
+    series: undefined,
+  };
 }
 
-function termIn<T>(known: Map<string, T>, name: string, create: (name: string) => T): T {
-  let term = known.get(name);
-  if (term === undefined) known.set(name, (term = create(name)));
+function added<T>(known: Map<string, T>, name: string, term: T): T {
+  known.set(name, term);
   return term;
 }

@@ -7,8 +7,8 @@ import type { SelectionDependencies } from './link-selection.ts';
 type Sources = Pick<SelectionDependencies, 'links' | 'search'>;
 
 /**
- * Returns sources in which only the unblocked links that pass the test exist. A summary cannot apply the test, so a
- * query must name its links, or have selectors that imply the test.
+ * Returns sources in which only the unblocked links that pass the test exist. Summaries and the click index cannot
+ * apply the test, so a query must name its links, or have selectors that imply the test.
  */
 export function restrictLinks({ links, search }: Sources, test: (link: Link) => boolean): Sources {
   const isIncluded = (link: Link): boolean => link.block === undefined && test(link);

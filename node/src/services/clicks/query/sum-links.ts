@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Adds up the clicks of the links that a query selects. Only links that both match and have had visits contribute, so a
-// query reads whichever of those two sets is smaller: it lists the matches from the search index, or it lists the
-// visited links from the click records and tests each. In the second case, the index supplies the number of matches and
-// their imported totals. Links are summed in batches, until none is left or the query's time is used up. Visited
-// links that are idle in the period come last, because they add only to all-time totals.
+// Adds up the clicks of the links that a query selects. A small selection is listed from the search index. A large one
+// comes from the click index, which has the visited links; the search index then supplies only the number of matches
+// and their imported totals.
+//
+// If the click index declines, a query reads whichever set is smaller: the matches, or the visited links from the click
+// records, which it tests one by one. Links are summed in batches, until none is left or the query's time is used up.
+// Visited links that are idle in the period come last, because they add only to all-time totals.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { remainingMs, shortened } from '../../../ports/deadline.ts';
@@ -12,16 +14,15 @@ import { linkSeries } from '../../shared/link-series.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { selectsTargets, targetFilters } from '../read/attribution.ts';
 import type { VisitedSeries } from '../read/visited-series.ts';
-import { summedDays } from './click-reader.ts';
-import type { ClickReader, SumQuery } from './click-reader.ts';
+import type { ClickReader } from './click-reader.ts';
 import { listLinks, matchingLinks, summarizeLinks } from './link-selection.ts';
 import type { ClickOptions, LinkSelector, SelectionDependencies, SelectionSummary } from './link-selection.ts';
 import { mergedNamesMax, mergeTotals, totalsOf } from './link-totals.ts';
 import type { LinkTotals } from './link-totals.ts';
 import { withTopNames } from './merge-stats.ts';
 import { namesMax } from './period-sums.ts';
-
-export type Sums = Omit<SumQuery, 'series' | 'mayBePartial'>;
+import { summedDays } from './sum-query.ts';
+import type { Sums } from './sum-query.ts';
 
 export interface SumDependencies extends SelectionDependencies {
   readonly reader: ClickReader;
@@ -54,42 +55,51 @@ export async function sumLinks(
   request: SumRequest,
   options: ClickOptions,
 ): Promise<SelectionTotals> {
-  const { selector, deleted } = request;
+  const { reader, sumLimits = defaultLimits } = dependencies;
+  const { selector, sums, deleted } = request;
   const batches = new Batches(dependencies, request, options);
   const matches =
     selector.codes === undefined ? await summarizeLinks(dependencies, selector, { deleted }, options) : undefined;
-  const { shouldList, visited } = await chooseSources(dependencies, request.sums, matches, options);
+  if (matches?.summary === undefined || (matches.complete && matches.summary.links <= sumLimits.batchLinks)) {
+    const isComplete = await batches.addListed();
+    return { ...batches.totals, isComplete, hasAllVisits: isComplete };
+  }
+  const { ifCreator, deadlineMs } = options;
+  const indexed = await reader.selection({ matches, sums, ifCreator }, { deadlineMs });
+  if (indexed !== undefined) return withUnvisited(indexed, matches);
+  const { shouldList, visited } = await chooseSources(dependencies, sums, matches.summary.links, options);
   const isListed = shouldList && (await batches.addListed());
-  if (isListed || visited === undefined || matches?.summary === undefined)
-    return { ...batches.totals, isComplete: isListed, hasAllVisits: isListed };
-  const idle = await idleSeries(dependencies, request.sums, visited, options);
+  if (isListed || visited === undefined) return { ...batches.totals, isComplete: isListed, hasAllVisits: isListed };
+  const idle = await idleSeries(dependencies, sums, visited, options);
   const active = visited.series.filter((one) => !idle.has(one));
   const hasAllVisits = (await batches.addVisited(active, matches)) && visited.isComplete;
   const hasIdle = request.isPeriodOnly === true || idle.size === 0 || (await batches.addVisited([...idle], matches));
   const { totals } = batches;
   if (!hasAllVisits || !hasIdle) return { ...totals, isComplete: false, hasAllVisits };
-  const { links, imported } = matches.summary;
+  return withUnvisited(totals, matches);
+}
+
+/** Completes the totals of the visited links. */
+function withUnvisited(totals: LinkTotals, { selector, summary, complete }: SelectionSummary): SelectionTotals {
+  const { links, imported } = defined(summary, 'the summary of a large selection');
   return {
     ...totals,
     linkCount: Math.max(links, totals.linkCount),
     imported: Math.max(imported, totals.imported),
     // The links without visits were not read, so their imported totals may belong to other campaigns too.
     hasOtherTargets: totals.hasOtherTargets || (selectsTargets(selector) && imported > totals.imported),
-    isComplete: matches.complete,
-    hasAllVisits,
+    isComplete: complete,
+    hasAllVisits: true,
   };
 }
 
-/** If the index is incomplete, the visited links also supply the matches that it lacks. */
+/** If the search index is incomplete, the visited links also supply the matches that it lacks. */
 async function chooseSources(
   { reader, clock, sumLimits = defaultLimits }: SumDependencies,
   sums: Sums,
-  matches: SelectionSummary | undefined,
+  links: number,
   options: ClickOptions,
 ): Promise<{ readonly shouldList: boolean; readonly visited?: VisitedSeries }> {
-  if (matches?.summary === undefined) return { shouldList: true };
-  const { links } = matches.summary;
-  if (matches.complete && links <= sumLimits.batchLinks) return { shouldList: true };
   const { deadlineMs } = shortened(clock, options, { share: 1 / 2 });
   const query = { max: sumLimits.visitedLinks, days: summedDays(sums) };
   const visited = await reader.visited(query, { deadlineMs }).catch(asServiceError);

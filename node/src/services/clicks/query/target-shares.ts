@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Groups the clicks of links by the destinations and UTM values that the links had for each visit.
 import { mayHaveDropped } from '../../../core/statemachine/rows/former-destinations.ts';
-import { byUtmField, matchesUtm } from '../../../ports/utm-values.ts';
+import { byUtmField, matchesUtm, utmFields } from '../../../ports/utm-values.ts';
 import type { UtmField } from '../../../ports/utm-values.ts';
 import { wasEdited } from '../../click-storage/former-urls.ts';
 import type { AttributedLink } from '../../click-storage/former-urls.ts';
-import { assumesUtm, idOfTarget, idOfUrl, selectsTargets, utmOfTargets, utmUrlsOf } from '../read/attribution.ts';
+import { assumesUtm, currentIdOf, idOfTarget, selectsTargets, utmOfTargets, utmValuesOf } from '../read/attribution.ts';
 import type { TargetSelector } from '../read/attribution.ts';
-import { sharesOf } from '../read/shares.ts';
+import { addClicks, rankedSums } from '../read/shares.ts';
 import type { Share } from '../read/shares.ts';
 
 export interface LinkTargets {
@@ -17,18 +17,23 @@ export interface LinkTargets {
 }
 
 export function utmShares(links: readonly LinkTargets[]): Readonly<Record<UtmField, readonly Share[]>> {
-  const all = links.flatMap(({ link, targets }) => {
+  const sums = byUtmField(() => new Map<string, number>());
+  for (const { link, targets } of links) {
     const utmOf = utmOfTargets(link);
-    return targets.map(({ name, clicks }) => ({ utm: utmOf(name), clicks }));
-  });
-  return byUtmField((field) => sharesOf(all.map(({ utm, clicks }) => ({ name: utm[field], clicks }))));
+    for (const { name, clicks } of targets) {
+      const utm = utmOf(name);
+      for (const field of utmFields) addClicks(sums[field], utm[field], clicks);
+    }
+  }
+  return byUtmField((field) => rankedSums(sums[field]));
 }
 
 /** Returns the clicks by `idOfTarget`. */
 export function destinationShares(links: readonly LinkTargets[]): readonly Share[] {
-  return sharesOf(
-    links.flatMap(({ link, targets }) => sharesOf(targets, (name) => idOfTarget(name, idOfUrl(link.url)))),
-  );
+  const sums = new Map<string, number>();
+  for (const { link, targets } of links)
+    for (const { name, clicks } of targets) addClicks(sums, idOfTarget(name, currentIdOf(link)), clicks);
+  return rankedSums(sums);
 }
 
 /** Returns the targets whose attribution may be wrong, because they were not recorded and their link has changed. */
@@ -51,7 +56,8 @@ export function hasOtherTargets(selector: TargetSelector, links: readonly LinkTa
   return (
     (selector.destination ?? []).length > 0 ||
     links.some(
-      ({ link }) => mayHaveDropped(link.formerUrls ?? []) || utmUrlsOf(link).some((url) => !matchesUtm(url, selector)),
+      ({ link }) =>
+        mayHaveDropped(link.formerUrls ?? []) || utmValuesOf(link).some((values) => !matchesUtm(values, selector)),
     )
   );
 }

@@ -7,7 +7,7 @@
 // in the target. Feature level 7 did not record that ID, so its visits inherit from the current URL.
 import { clickedUrlsOf } from '@shortlink/common/link-destinations.ts';
 import { hasPlaceholder } from '@shortlink/common/url-template.ts';
-import { byUtmField, matchesUtm, selectsUtm, utmOf, utmPhrases } from '../../../ports/utm-values.ts';
+import { byUtmField, matchesUtm, selectsUtm, utmFields, utmOf } from '../../../ports/utm-values.ts';
 import type { UtmSelector, UtmValues } from '../../../ports/utm-values.ts';
 import { hexId, linkUrlSeparator, omitted, ruleIdOf } from '../../click-storage/combinations.ts';
 import { wasEdited } from '../../click-storage/former-urls.ts';
@@ -24,8 +24,8 @@ export interface TargetSelector extends UtmSelector {
 interface UtmSources {
   readonly currentId: string;
   /** The known destinations without UTM values. */
-  readonly untaggedIds: ReadonlySet<string>;
-  readonly templateIds: ReadonlySet<string>;
+  readonly untaggedIds: readonly string[];
+  readonly templateIds: readonly string[];
 }
 
 /** Decides which targets of one link a query counts. It can be cloned. */
@@ -35,7 +35,15 @@ export interface TargetFilter extends UtmSources {
   readonly wantedIds: ReadonlySet<string> | undefined;
 }
 
+interface Destination {
+  readonly url: string;
+  readonly id: string;
+  readonly utm: UtmValues;
+}
+
 const assumedPrefix = '?';
+/** The click index keeps its links, so their URLs are parsed once instead of for every report. */
+const parsedDestinations = new WeakMap<AttributedLink, readonly Destination[]>();
 
 /** `rule` is a `ruleName`, or `omitted`. */
 export function assumedTarget(rule: string): string {
@@ -74,22 +82,38 @@ export function urlsOf(link: AttributedLink): string[] {
   return [...(link.formerUrls ?? []), ...clickedUrlsOf(link)];
 }
 
-function isTagged(url: string): boolean {
-  return utmPhrases(utmOf(url)).length > 0;
+/** Like `urlsOf`, with the ID and UTM values of each URL. */
+export function destinationsOfLink(link: AttributedLink): readonly Destination[] {
+  let destinations = parsedDestinations.get(link);
+  if (destinations === undefined) {
+    destinations = urlsOf(link).map((url) => ({ url, id: idOfUrl(url), utm: utmOf(url) }));
+    parsedDestinations.set(link, destinations);
+  }
+  return destinations;
 }
 
-/** Returns the URLs whose UTM values a visit may have. After an edit, any destination may have been the link's URL. */
-export function utmUrlsOf(link: AttributedLink): string[] {
-  return urlsOf(link).filter((url) => url === link.url || wasEdited(link) || isTagged(url));
+export function currentIdOf(link: AttributedLink): string {
+  return destinationsOfLink(link).find(({ url }) => url === link.url)?.id ?? idOfUrl(link.url);
+}
+
+function isTagged({ utm }: Destination): boolean {
+  return utmFields.some((field) => utm[field] !== 'none');
+}
+
+/** Returns the UTM values that a visit may have. After an edit, any destination may have been the link's URL. */
+export function utmValuesOf(link: AttributedLink): UtmValues[] {
+  const sources = destinationsOfLink(link).filter((one) => one.url === link.url || wasEdited(link) || isTagged(one));
+  return sources.map(({ utm }) => utm);
 }
 
 function utmSourcesOf(link: AttributedLink): UtmSources {
-  const urls = urlsOf(link);
-  const isTemplate = (url: string): boolean => url !== link.url && (url === link.urlTemplate || hasPlaceholder(url));
+  const destinations = destinationsOfLink(link);
+  const isTemplate = ({ url }: Destination): boolean =>
+    url !== link.url && (url === link.urlTemplate || hasPlaceholder(url));
   return {
-    currentId: idOfUrl(link.url),
-    untaggedIds: new Set(urls.filter((url) => !isTagged(url)).map(idOfUrl)),
-    templateIds: new Set(urls.filter(isTemplate).map(idOfUrl)),
+    currentId: currentIdOf(link),
+    untaggedIds: destinations.filter((one) => !isTagged(one)).map(({ id }) => id),
+    templateIds: destinations.filter(isTemplate).map(({ id }) => id),
   };
 }
 
@@ -97,24 +121,23 @@ function utmSourcesOf(link: AttributedLink): UtmSources {
 function recordedUtmId(target: string, { untaggedIds, templateIds }: UtmSources): string | undefined {
   if (isAssumed(target)) return undefined;
   const [id = target, linkUrlId] = target.split(linkUrlSeparator);
-  const inherits = untaggedIds.has(id) && (linkUrlId !== undefined || templateIds.has(id));
+  const inherits = untaggedIds.includes(id) && (linkUrlId !== undefined || templateIds.includes(id));
   return inherits ? linkUrlId || undefined : id;
 }
 
 /** Returns a function that reports whether the link's current URL stands in for what a target did not record. */
 export function assumesUtm(link: AttributedLink): (target: string) => boolean {
   const sources = utmSourcesOf(link);
-  const hasHadUtm = urlsOf(link).some(isTagged);
+  const hasHadUtm = destinationsOfLink(link).some(isTagged);
   return (target) => isAssumed(target) || (hasHadUtm && recordedUtmId(target, sources) === undefined);
 }
 
 /** Returns a function that finds the UTM values of a link's targets. They are `(unknown)` if the URL is not kept. */
 export function utmOfTargets(link: AttributedLink): (target: string) => UtmValues {
-  const urls = new Map(urlsOf(link).map((url) => [idOfUrl(url), url]));
   const sources = utmSourcesOf(link);
   return (target) => {
-    const url = urls.get(recordedUtmId(target, sources) ?? sources.currentId);
-    return url === undefined ? byUtmField(() => '(unknown)') : utmOf(url);
+    const id = recordedUtmId(target, sources) ?? sources.currentId;
+    return destinationsOfLink(link).findLast((one) => one.id === id)?.utm ?? byUtmField(() => '(unknown)');
   };
 }
 
@@ -135,7 +158,7 @@ export function targetFilters(
   const filterOf = (link: AttributedLink): TargetFilter => ({
     ...utmSourcesOf(link),
     hasUtm: selectsUtm(selector)
-      ? new Map(urlsOf(link).map((url) => [idOfUrl(url), matchesUtm(url, selector)]))
+      ? new Map(destinationsOfLink(link).map(({ id, utm }) => [id, matchesUtm(utm, selector)]))
       : undefined,
     wantedIds,
   });

@@ -98,7 +98,7 @@ async function* withEntries(
 }
 
 /** Divides series among reads, by an upper estimate of their first pages. */
-function* withinReads(found: readonly Found[], days: Days): Generator<readonly Found[]> {
+export function* withinReads<T extends Pick<Found, 'head'>>(found: readonly T[], days: Days): Generator<readonly T[]> {
   let start = 0;
   let bytes = 0;
   for (const [i, { head }] of found.entries()) {
@@ -137,7 +137,7 @@ async function* readBatch(stored: StoredClicks, batch: readonly Found[], days: D
   }
 }
 
-function rowRange(series: string, { first, end }: Days): KeyRange {
+export function rowRange(series: string, { first, end }: Days): KeyRange {
   return { kind: 'clickRow', gte: clickRowKey(series, first), lt: clickRowKey(series, end) };
 }
 

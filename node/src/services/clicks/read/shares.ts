@@ -9,7 +9,15 @@ export interface Share {
 /** Adds up the items for which `nameOf` returns the same name. */
 export function sharesOf(items: readonly Share[], nameOf: (name: string) => string = String): readonly Share[] {
   const sums = new Map<string, number>();
-  for (const { name, clicks } of items) if (clicks > 0) sums.set(nameOf(name), (sums.get(nameOf(name)) ?? 0) + clicks);
+  for (const { name, clicks } of items) addClicks(sums, nameOf(name), clicks);
+  return rankedSums(sums);
+}
+
+export function addClicks(sums: Map<string, number>, name: string, clicks: number): void {
+  if (clicks > 0) sums.set(name, (sums.get(name) ?? 0) + clicks);
+}
+
+export function rankedSums(sums: ReadonlyMap<string, number>): readonly Share[] {
   return ranked([...sums].map(([name, clicks]) => ({ name, clicks })));
 }
 

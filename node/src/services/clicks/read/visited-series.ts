@@ -39,7 +39,7 @@ const shardsAtOnce = 2;
 /** A burst of single visits to many links must not displace the most clicked ones. */
 const popularShare = 1 / 4;
 const noSums: Sums = new Map();
-const allHeads: KeyRange = {
+export const allHeads: KeyRange = {
   kind: 'seriesHead',
   gte: recordSuffix('seriesHead', ''),
   lt: Uint8Array.of(recordKinds.seriesHead + 1),

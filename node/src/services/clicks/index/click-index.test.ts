@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { settle } from '@shortlink/common/testing/manual-clock.ts';
+import { expect, test, vi } from 'vitest';
+import { recordKinds } from '../../../core/statemachine/rows/record-row.ts';
+import { dayMs, overviewSeries } from '../../click-storage/click-series.ts';
+import { eraseClicks } from '../../click-storage/erase-clicks.ts';
+import { linkSeries } from '../../shared/link-series.ts';
+import { sweepOldClicks } from '../fold/sweep-old-clicks.ts';
+import { periodOf } from '../read/click-period.ts';
+import { clickCluster, nowMs, options, person } from '../testing/click-cluster.ts';
+import { TestIndex } from '../testing/test-index.ts';
+import { updateIntervalMs } from './click-index.ts';
+import type { IndexTools } from './click-index.ts';
+
+const links = ['alpha-link', 'omega-link'].map((code) => ({ code, createRevision: 1, creatorId: 'ann' }));
+const limits = { fileBytes: 2 ** 30, memoryBytes: 2 ** 26 };
+
+/** Each of two links, which are in different shards, has one folded click on each of the last ten days. */
+async function setUp(settings: Partial<IndexTools> = {}) {
+  const cluster = clickCluster();
+  const { shards, tools, record, fold } = cluster;
+  const index = new TestIndex({ ...tools, readLinks: async () => new Map(), ...settings });
+  const visit = async (...daysAgo: number[]) =>
+    record(daysAgo.flatMap((days) => links.map((link) => ({ link, visitor: person, atMs: nowMs - days * dayMs }))));
+  /** Returns undefined if the index declines. */
+  const clicks = async (days = 30, series = links.map(linkSeries)) => {
+    const period = periodOf({ interval: 'day', from: { ms: nowMs - (days - 1) * dayMs, isDate: true } }, nowMs);
+    const query = { series, period, filter: {}, firstDay: 0, includePrevious: false, mayBePartial: false };
+    return (await index.sum(query, options))?.stats.clicks;
+  };
+  const read = shards.read.bind(shards);
+  const seen = { rows: 0, beforeRead: async (): Promise<void> => {} };
+  vi.spyOn(shards, 'read').mockImplementation(async (shard, operations, reading) => {
+    await seen.beforeRead();
+    const results = await read(shard, operations, reading);
+    if (operations.some((one) => one.type === 'recordRange' && one.gte[0] === recordKinds.clickRow))
+      seen.rows += results.flatMap((one) => (one.kind === 'records' ? one.records : [])).length;
+    return results;
+  });
+  await visit(0, 1, 2, 3, 4, 5, 6, 7, 8, 9);
+  await fold();
+  return { ...cluster, index, visit, clicks, seen, file: join(index.directory, 'index.db') };
+}
+
+test('reads no rows again after a restart, only the last day after new visits, and all after late ones', async () => {
+  const { index, visit, fold, clicks, seen } = await setUp();
+  // The series of the cluster has as many rows as each link.
+  expect([await clicks(), seen.rows]).toEqual([20, 30]);
+  index.restart();
+  expect([await clicks(), seen.rows]).toEqual([20, 30]);
+  await visit(0);
+  expect([await clicks(), seen.rows]).toEqual([22, 30]);
+  await fold();
+  expect([await clicks(), seen.rows]).toEqual([22, 33]);
+  index.stop();
+  await visit(0, 5);
+  await fold();
+  index.restart();
+  expect([await clicks(), seen.rows]).toEqual([26, 66]);
+});
+
+test('does not exist until a report has many links, and does no work between updates', async () => {
+  const { index, shards, visit, fold, clicks } = await setUp({ minLinks: 2 });
+  expect(await clicks(30, links.slice(1).map(linkSeries))).toBeUndefined();
+  expect(existsSync(index.directory)).toBe(false);
+  expect(await clicks()).toBe(20);
+  await visit(0);
+  await fold();
+  shards.calls.length = 0;
+  await index.timers.advance(updateIntervalMs - 1);
+  expect(shards.calls).toEqual([]);
+});
+
+test.each(['fold', 'failure', 'crash'] as const)('stays exact after a %s at any read of an update', async (event) => {
+  const { index, shards, visit, fold, clicks, seen } = await setUp();
+  let expected = 20;
+  for (let step = 0; ; step++) {
+    await visit(0);
+    await fold();
+    await visit(0, 3);
+    expected += 6;
+    let reads = 0;
+    seen.beforeRead = async () => {
+      if (reads++ !== step) return;
+      if (event === 'failure') throw new ServiceError('unavailable', 'no leader');
+      if (event === 'crash') index.restart();
+      else await fold();
+    };
+    const result = await clicks();
+    if (reads <= step) break;
+    expect(result).toBe(event === 'fold' ? expected : undefined);
+    shards.nowMs += 10_000;
+    expect(await clicks()).toBe(expected);
+  }
+  expect(index.discards).toEqual([]);
+});
+
+test('a report that arrives during an update sees the clicks that were committed before it', async () => {
+  const { visit, clicks, seen } = await setUp();
+  const later = Promise.withResolvers<number | undefined>();
+  seen.beforeRead = async () => {
+    if (seen.rows === 0) return;
+    seen.beforeRead = async () => {};
+    await visit(0);
+    later.resolve(clicks());
+  };
+  await clicks();
+  expect(await later.promise).toBe(22);
+});
+
+test('declines during a slow build, which continues', async () => {
+  const { index, shards, clicks } = await setUp();
+  const gate = Promise.withResolvers<void>();
+  shards.gate = gate.promise;
+  const first = clicks();
+  await index.timers.advance(200);
+  expect([await first, await clicks()]).toEqual([undefined, undefined]);
+  gate.resolve();
+  await settle();
+  expect(await clicks()).toBe(20);
+});
+
+test.each([false, true])('erases a purged link from its files without a report (restart: %s)', async (isRestarted) => {
+  const { index, tools, clicks, file } = await setUp();
+  const contents = () =>
+    readdirSync(index.directory).map((name) => readFileSync(join(index.directory, name), 'latin1'));
+  await clicks();
+  expect(contents().join()).toContain('alpha-link');
+  await eraseClicks(tools, { code: 'alpha-link', latest: links[0] }, options);
+  if (isRestarted) index.restart();
+  await index.timers.advance(isRestarted ? 0 : updateIntervalMs);
+  expect(contents().join()).not.toContain('alpha-link');
+  expect(await clicks()).toBe(10);
+  index.stop();
+  using db = new DatabaseSync(file);
+  expect(db.prepare('SELECT key FROM parts').all()).toHaveLength(20);
+});
+
+test('follows rows that a shorter retention deletes or lets expire', async () => {
+  const { shards, tools, visit, fold, clicks } = await setUp();
+  await visit(2);
+  await fold({ keepDays: 2 });
+  expect(await clicks()).toBe(22);
+  for (const shard of [1, 2]) await sweepOldClicks({ ...tools, keepDays: 4 }, shard, async () => {});
+  expect(await clicks()).toBe(12);
+  shards.nowMs += dayMs;
+  expect(await clicks()).toBe(8);
+});
+
+test.each([
+  ['a changed count', "UPDATE parts SET value = CAST(substr(value, 1, 16) || x'87' || substr(value, 18) AS BLOB)"],
+  ['a lost part', 'DROP TRIGGER deleted; DELETE FROM parts WHERE key = (SELECT max(key) FROM parts)'],
+  ['a changed term', "UPDATE items SET value = replace(value, 'person', 'bot')"],
+  ['a lost series', "DELETE FROM items WHERE list = 'series' AND id = 2"],
+  ['another source', "UPDATE meta SET identity = 'another cluster'"],
+  ['a lost second half', undefined],
+])('discards and rebuilds a file with %s', async (_, sql) => {
+  const { index, clicks, file } = await setUp();
+  await clicks();
+  index.stop();
+  if (sql === undefined) {
+    writeFileSync(file, readFileSync(file).subarray(0, statSync(file).size / 2));
+  } else {
+    using db = new DatabaseSync(file);
+    db.exec(sql);
+  }
+  index.restart();
+  expect([await clicks(), await clicks(), index.discards.length]).toEqual([undefined, 20, 1]);
+});
+
+test('beyond its size limit, serves the latest days and declines earlier ones', async () => {
+  const { visit, fold, clicks } = await setUp({ limits: { ...limits, fileBytes: 80 * 1024 } });
+  await visit(...Array.from({ length: 590 }, (_, i) => 10 + i));
+  await fold();
+  expect([await clicks(600), await clicks(30)]).toEqual([undefined, 60]);
+});
+
+test('reads a day that has more parts than a page, and rows that need several parts', async () => {
+  const { record, fold, clicks } = await setUp();
+  const many = Array.from({ length: 2100 }, (_, i) => ({ code: `m${i}`, createRevision: 1, creatorId: 'ann' }));
+  const visitor = (i: number) => ({ ...person, hasReferrer: true, referrerHost: `r${i}.example` });
+  await record(many.map((link, i) => ({ link, visitor: visitor(i), atMs: nowMs })));
+  await fold();
+  expect([await clicks(1, many.map(linkSeries)), await clicks(1, [overviewSeries(undefined)])]).toEqual([2100, 2102]);
+});
+
+test.each([{ memoryBytes: 1000 }, { fileBytes: 1 }])('deletes itself, and pauses, if it exceeds %o', async (limit) => {
+  const { index, clicks } = await setUp({ limits: { ...limits, ...limit } });
+  expect([await clicks(), await clicks(), existsSync(index.directory)]).toEqual([undefined, undefined, false]);
+  expect(index.discards).toMatchObject([{ name: 'IndexLimitError' }]);
+});
+
+test('declines while too many clicks are unfolded, and frees its space if the disk is full', async () => {
+  const { index, shards, visit, fold, clicks } = await setUp({ limits: { ...limits, memoryBytes: 4000 } });
+  await visit(0, 1, 2, 3, 4);
+  expect(await clicks()).toBeUndefined();
+  await fold();
+  shards.nowMs += 10_000;
+  expect(await clicks()).toBe(30);
+  index.hasSpace = false;
+  expect([await clicks(), existsSync(index.directory)]).toEqual([undefined, false]);
+});

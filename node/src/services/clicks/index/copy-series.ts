@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+// Makes the parts of some series equal to their rows. Every fold changes the head, so a series whose head has the copied
+// revision needs no read. Otherwise, its rows are read from its last day with visits on. Folds only add visits, so if
+// those rows account for the growth of the head's totals, no earlier row has changed. If not, all rows are read again.
+import { defined } from '@shortlink/common/assert.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { seriesEndMs } from '@shortlink/common/series.ts';
+import type { RecordEntry } from '../../../core/statemachine/reads/reads.ts';
+import { decodeClickRow } from '../../../core/statemachine/rows/click-cells.ts';
+import { dayOfClickRow } from '../../../core/statemachine/rows/click-records.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import { dayMs, kindCounts } from '../../click-storage/click-series.ts';
+import type { Days } from '../../click-storage/click-series.ts';
+import type { ClickHead, StoredClicks } from '../../click-storage/stored-clicks.ts';
+import { bucketRange, dailySumsOf, visitsInBuckets } from '../daily/daily-buckets.ts';
+import { rowRange, withinReads } from '../read/read-series.ts';
+import type { Catalog, IndexedSeries } from './catalog.ts';
+import { PartWriter } from './parts.ts';
+
+export interface CopyTools {
+  readonly catalog: Catalog;
+  readonly clock: Clock;
+  readonly keepDays: number;
+  /** Awaited between steps, so that the thread continues to count visits. */
+  readonly pace: () => Promise<void>;
+}
+
+interface Outdated {
+  readonly head: ClickHead;
+  readonly indexed: IndexedSeries;
+  readonly days: Days;
+  readonly isNew: boolean;
+}
+
+type Page = Awaited<ReturnType<StoredClicks['pages']>>[number];
+
+const attemptsMax = 5;
+const allDays: Days = { first: 0, end: seriesEndMs / dayMs };
+
+/** @throws ServiceError */
+export async function copySeries(tools: CopyTools, stored: StoredClicks, series: readonly string[]): Promise<void> {
+  let rest = [...series];
+  for (let attempt = 1; rest.length > 0; attempt++) {
+    if (attempt > attemptsMax) throw new ServiceError('unavailable', 'the statistics are changing; try again');
+    const outdated = (await stored.heads(rest)).flatMap((head) => applyHead(tools.catalog, head) ?? []);
+    rest = [];
+    for (const batch of withinReads(outdated, allDays)) {
+      const pages = await stored.pages(batch.map(({ head, days }) => rowRange(head.series, days)));
+      for (const [i, one] of batch.entries())
+        if (!(await copyRows(tools, stored, one, defined(pages[i], 'the page of a range')))) rest.push(one.head.series);
+    }
+  }
+}
+
+/** Returns undefined if no rows need to be read. */
+function applyHead(catalog: Catalog, head: ClickHead): Outdated | undefined {
+  const known = catalog.series.get(head.series);
+  if (head.isErased) {
+    if (known !== undefined) catalog.erase(known);
+    return undefined;
+  }
+  const indexed = known ?? catalog.add(head.series);
+  const { clicks, bots, previews } = kindCounts(head.totals);
+  indexed.head = { clicks, bots, previews, position: head.position };
+  if (indexed.copy.revision === head.revision) return undefined;
+  const days = { ...allDays, first: Math.max(catalog.store.firstDay, indexed.copy.tailDay) };
+  return { head, indexed, days, isNew: known === undefined };
+}
+
+/** Returns false if the series must be read again. */
+async function copyRows(tools: CopyTools, stored: StoredClicks, outdated: Outdated, firstPage: Page): Promise<boolean> {
+  const { catalog } = tools;
+  const { head, indexed, isNew } = outdated;
+  const { copy } = indexed;
+  // Any commit before the end of this function must leave the series marked as incomplete.
+  copy.revision = undefined;
+  if (copy.tailDay === 0) copy.expiresAtMs = undefined;
+  catalog.save(indexed);
+  if (!isNew) catalog.store.deleteParts(indexed.id, copy.tailDay);
+  const copied = await writeParts(tools, stored, outdated, firstPage);
+  if (copied === undefined) return false;
+  const total = head.foldedVisits + visitsInBuckets(head);
+  const isAccountedFor = total < Number.MAX_SAFE_INTEGER && total === copy.earlierVisits + copied.visits;
+  if (copy.tailDay > 0 && !isAccountedFor) {
+    copy.tailDay = 0;
+    return false;
+  }
+  copy.revision = head.revision;
+  copy.tailDay = copied.tailDay;
+  copy.earlierVisits = total - copied.tailVisits;
+  catalog.save(indexed);
+  return true;
+}
+
+/** Returns undefined if a fold has written rows since the head was read. */
+async function writeParts(
+  { catalog, clock, keepDays, pace }: CopyTools,
+  stored: StoredClicks,
+  { head, indexed, days }: Outdated,
+  firstPage: Page,
+): Promise<{ readonly visits: number; readonly tailDay: number; readonly tailVisits: number } | undefined> {
+  const { copy } = indexed;
+  const writer = new PartWriter(catalog, indexed);
+  const today = Math.floor(clock.nowMs() / dayMs);
+  const copied = { visits: 0, tailDay: copy.tailDay, tailVisits: 0 };
+  const noteExpiry = ({ expiresAtMs = Infinity }: RecordEntry, day: number): void => {
+    const hiddenAtMs = keepDays === 0 ? Infinity : (day + 1 + keepDays) * dayMs;
+    if (expiresAtMs < Math.min(hiddenAtMs, copy.expiresAtMs ?? Infinity)) copy.expiresAtMs = expiresAtMs;
+  };
+  for await (const buckets of stored.scan(bucketRange(head, days)))
+    for (const bucket of buckets) {
+      const sums = dailySumsOf(bucket);
+      writer.addDailySums(sums);
+      noteExpiry(bucket, sums.startMs / dayMs);
+    }
+  for await (const rows of pagesFrom(stored, firstPage)) {
+    for (const row of rows) {
+      if (row.revision > head.revision) return undefined;
+      const day = dayOfClickRow(row.id);
+      // A wrong clock can leave rows in the future, which new visits would precede.
+      if (day > copied.tailDay && day <= today) {
+        copied.tailDay = day;
+        copied.tailVisits = 0;
+      }
+      const visits = writer.addRow(day, decodeClickRow(row.value));
+      copied.visits += visits;
+      copied.tailVisits += visits;
+      noteExpiry(row, day);
+      await pace();
+    }
+    catalog.trim(today);
+  }
+  return copied;
+}
+
+async function* pagesFrom(stored: StoredClicks, { records, rest }: Page): AsyncGenerator<readonly RecordEntry[]> {
+  yield records;
+  yield* stored.scan(rest);
+}
