@@ -9,6 +9,7 @@ import type { Invocation } from './options.ts';
 import { cpuRatioOf, ratioOf, typicalRound } from './report/comparison.ts';
 import type { Comparison } from './report/comparison.ts';
 import { renderComparisons } from './report/text.ts';
+import { benchAnalytics } from './workloads/analytics.ts';
 import { benchBackup } from './workloads/backup.ts';
 import { benchCaches } from './workloads/caches.ts';
 import { benchChunk } from './workloads/chunk.ts';
@@ -123,6 +124,7 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     'click-cpu': async () => benchClickCpu(),
     'click-storage': async () => benchClickStorage(flags.links),
     clicks: async () => benchClicks(sized, processes),
+    analytics: async () => analytics({ ...served, scale: flags['scale-percent'] / 100 }, processes),
     everyday: async () => benchEveryday({ ...sized, loaded: flags.loaded }, processes),
     idle: async () => benchIdle(plan, processes),
     watchers: async () => benchWatchers({ ...plan, watchers: flags.watchers }, processes),
@@ -137,6 +139,12 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
 async function costs(...args: Parameters<typeof benchCosts>): Promise<Report> {
   const report = await benchCosts(...args);
   if (report.regressions.length > 0) process.exitCode = exitFailure;
+  return report;
+}
+
+async function analytics(...args: Parameters<typeof benchAnalytics>): Outcome {
+  const report = await benchAnalytics(...args);
+  if (report?.isExact === false) process.exitCode = exitFailure;
   return report;
 }
 

@@ -24,6 +24,7 @@ export const workloads = [
   'nodes',
   'shards',
   'clicks',
+  'analytics',
   'click-cpu',
   'click-storage',
   'events',
@@ -67,7 +68,7 @@ const flags = {
   rows: {
     kind: 'string',
     default: '',
-    help: 'Measure only the report rows whose name contains this text, or one of several separated by | (workloads: writes, release, costs, import, everyday, scale, shorteners).',
+    help: 'Measure only the report rows whose name contains this text, or one of several separated by | (workloads: analytics, writes, release, costs, import, everyday, scale, shorteners).',
   },
   release: {
     kind: 'string',
@@ -103,7 +104,14 @@ const flags = {
   loaded: {
     kind: 'string',
     default: '',
-    help: 'Directory that keeps the loaded links, so that later runs copy them (workloads: load, scale, everyday, split, shorteners).',
+    help: 'Directory that keeps the loaded links, so that later runs reuse them (workloads: analytics, load, scale, everyday, split, shorteners).',
+  },
+  'scale-percent': {
+    kind: 'int',
+    default: 100,
+    min: 2,
+    max: 2000,
+    help: 'Size of the data, where 100 is 5,000 links and a million visits (workload: analytics).',
   },
   'load-percent': {
     kind: 'int',
@@ -219,6 +227,7 @@ export function usage(): string {
     '  nodes      CPU time per redirect of six nodes with four shards, compared with three nodes',
     '  shards     CPU time of a light load on 64 shards, compared with one shard',
     '  clicks     CPU cost of click counting; a load of 4,000 redirects per second over --links links; statistics queries',
+    '  analytics  time and exactness of reports over a year of clicks, compared with PostgreSQL',
     '  events     CPU time of creates with and without the audit log',
     '  event-reads  time to read pages of a large audit log',
     '  click-cpu  CPU time of capturing a click and of reading statistics, in one process',

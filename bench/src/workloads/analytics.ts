@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+// Measures the console's reports over a year of clicks, and compares their times and results with those of PostgreSQL.
+import { rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import { TestNode } from '../../../e2e/harness/test-node.ts';
+import { eventually } from '../../../e2e/harness/wait.ts';
+import { differences } from '../analytics/compare-reports.ts';
+import type { Statistics } from '../analytics/compare-reports.ts';
+import { loadYear } from '../analytics/load-year.ts';
+import { startBaseline } from '../analytics/postgres-reports.ts';
+import type { Baseline } from '../analytics/postgres-reports.ts';
+import { browsers, dayMs, linkOf } from '../analytics/year-of-clicks.ts';
+import type { Year } from '../analytics/year-of-clicks.ts';
+import { cpuSeconds } from '../load/cpu-time.ts';
+import { memoryOf, peakResidentBytesOf } from '../machine/memory.ts';
+import type { Processes } from '../machine/processes.ts';
+import { median } from '../report/rounds.ts';
+import { describeSetup } from '../report/setup.ts';
+import { renderTable } from '../report/text.ts';
+import { defaultBuild } from '../shortlink/build.ts';
+import { gauge } from '../shortlink/uploads.ts';
+import type { BenchPlan } from './plan.ts';
+
+interface AnalyticsPlan extends BenchPlan {
+  /** 1 stands for 5,000 links and a million visits. */
+  readonly scale: number;
+  readonly loaded: string;
+}
+
+interface Report {
+  readonly name: string;
+  readonly days: number;
+  readonly parameters: Readonly<Record<string, string>>;
+  /** The same selection in SQL. */
+  readonly condition: string;
+  readonly top?: number;
+  readonly people?: number;
+}
+
+interface Systems {
+  readonly node: TestNode;
+  readonly baseline: Baseline;
+  readonly year: Year;
+}
+
+const allLinks = { name: 'all links', parameters: {}, condition: 'true', top: 100 };
+const selections: readonly Omit<Report, 'days'>[] = [
+  allLinks,
+  { name: 'one country', parameters: { country: 'DE' }, condition: "country = 'DE'", top: 100 },
+  { name: 'one team', parameters: { creatorId: 'team0', currentLinks: 'true' }, condition: "team = 'team0'", top: 100 },
+  { name: 'one tag', parameters: { tag: 't1' }, condition: "tag = 't1'", top: 100 },
+  { name: 'one campaign', parameters: { utmCampaign: 'c2' }, condition: "campaign = 'c2'", top: 100 },
+  { name: 'the busiest link', parameters: { code: 'link0' }, condition: 'link = 0' },
+];
+const reports: readonly Report[] = [
+  ...[30, 365].flatMap((days) => selections.map((one) => ({ ...one, days, name: `${days} days, ${one.name}` }))),
+  { ...allLinks, days: 30, people: 4, name: '30 days, four people at once' },
+];
+
+const head = ['report', 'ms', 'node CPU ms', 'PostgreSQL ms', 'ratio', 'result'];
+const buildTimeoutMs = 900_000;
+const redirectEveryMs = 1000;
+
+export async function benchAnalytics(
+  plan: AnalyticsPlan,
+  processes: Processes,
+): Promise<{ readonly text: string; readonly isExact: boolean } | undefined> {
+  const size = { links: Math.round(5000 * plan.scale), visits: Math.round(1_000_000 * plan.scale) };
+  const data = resolve(plan.loaded || plan.directory, `clicks-${size.visits}`);
+  const year = await loadYear({ ...plan, ...size, data }, processes);
+  plan.note('loading PostgreSQL');
+  const started = await startBaseline(processes, year);
+  if (typeof started === 'string') return void plan.note(started);
+  await using baseline = started;
+  const { program, name } = defaultBuild();
+  processes.setups.add(describeSetup(name, [], process.env));
+  rmSync(join(new TestNode(data, 0, year.basePort).folder, 'click-index'), { recursive: true, force: true });
+  const cluster = await TestCluster.open({ data, nodes: 1, basePort: year.basePort, program, isDetached: true });
+  processes.add(async () => cluster.stop());
+  const node = cluster.node(0);
+  const systems = { node, baseline, year };
+  plan.note('building the indexes');
+  const built = await untilIndexed(systems);
+  const visitors = setInterval(() => void visit(systems), redirectEveryMs).unref();
+  const rows: string[][] = [];
+  for (const report of reports.filter((one) => plan.isSelected(one.name))) {
+    const row = await measure(systems, report, plan.rounds);
+    plan.note(row.join(' | '));
+    rows.push(row);
+  }
+  clearInterval(visitors);
+  const anonymous = megabytes(memoryOf(node.pid())?.anonymousBytes ?? Number.NaN);
+  const lines = [
+    `${size.links} links, ${size.visits} visits; ${baseline.version}`,
+    renderTable(head, rows),
+    `Node: ${anonymous} of anonymous memory, ${megabytes(peakResidentBytesOf(node.pid()))} peak RSS`,
+    `Click index: ${megabytes(await gauge(node, 'shortlink_node_click_index_bytes'))}, built in ${built}`,
+  ];
+  plan.note('restarting the node');
+  await node.terminate();
+  await node.startUntilReady();
+  lines.push(`After a restart, it is ready in ${await untilIndexed(systems)}`);
+  return { text: lines.join('\n'), isExact: rows.every((row) => row.at(-1) === 'exact') };
+}
+
+/** Returns the time from a first report until the search and click indexes are complete. */
+async function untilIndexed(systems: Systems): Promise<string> {
+  const { node } = systems;
+  const isSet = async (name: string): Promise<boolean> => (await gauge(node, `shortlink_node_${name}`)) > 0;
+  const isOver = async (): Promise<boolean> =>
+    (await isSet('search_index_complete')) &&
+    ((await isSet('click_index_ready')) || (await isSet('click_index_discards_total')));
+  const { ms, cpuMs } = await timed(node, async () => {
+    await request(systems, { ...allLinks, days: 1 });
+    await eventually('the indexes to be complete', isOver, buildTimeoutMs);
+  });
+  return `${(ms / 1000).toFixed(1)} s (${(cpuMs / 1000).toFixed(1)} CPU s)`;
+}
+
+/** Keeps the shard changing, so that reports must update the index. These visits follow the year. */
+async function visit({ node, year }: Systems): Promise<void> {
+  const { code } = linkOf(Math.floor(Math.random() * year.links));
+  const headers = { 'user-agent': browsers[0].userAgent };
+  await (await fetch(`${node.redirect}/${code}`, { headers, redirect: 'manual' })).text();
+}
+
+/** The first round is checked, but not timed. */
+async function measure(systems: Systems, report: Report, count: number): Promise<string[]> {
+  const { node, baseline, year } = systems;
+  const { name, days, condition, top, people = 1 } = report;
+  const atOnce = async <T>(send: () => Promise<T>) =>
+    timed(node, async () => Promise.all(Array.from({ length: people }, send)));
+  const faults = new Set<string>();
+  const rounds: Record<'ms' | 'cpuMs' | 'baselineMs' | 'ratio', number>[] = [];
+  for (let round = 0; round <= count; round++) {
+    const { result, ms, cpuMs } = await atOnce(async () => request(systems, report));
+    const expected = await atOnce(async () => baseline.report(year.endMs - days * dayMs, condition));
+    const [rows = []] = expected.result;
+    for (const stats of result)
+      for (const fault of typeof stats === 'string' ? [stats] : differences(stats, rows, top)) faults.add(fault);
+    if (round > 0) rounds.push({ ms, cpuMs, baselineMs: expected.ms, ratio: ms / expected.ms });
+  }
+  const cells = (['ms', 'cpuMs', 'baselineMs', 'ratio'] as const).map((column) =>
+    median(rounds.map((round) => round[column])).toFixed(column === 'ratio' ? 2 : 0),
+  );
+  return [name, ...cells, faults.size === 0 ? 'exact' : `differs: ${[...faults].join(', ')}`];
+}
+
+/** Returns the status as text if the request fails. */
+async function request({ node, year }: Systems, { days, parameters, top }: Report): Promise<Statistics | string> {
+  const date = (daysAgo: number): string => new Date(year.endMs - daysAgo * dayMs).toISOString().slice(0, 10);
+  const query = new URLSearchParams({ from: date(days), to: date(1), includePrevious: 'true', ...parameters });
+  if (top !== undefined) query.set('top', String(top));
+  const response = await fetch(`${node.api}/api/v1/clicks?${query.toString()}`);
+  const body = await response.json();
+  return response.ok ? (body as Statistics) : `status ${response.status}`;
+}
+
+async function timed<T>(node: TestNode, work: () => Promise<T>): Promise<{ result: T; ms: number; cpuMs: number }> {
+  const cpuMs = (): number => (cpuSeconds([node.pid()]) ?? Number.NaN) * 1000;
+  const startCpuMs = cpuMs();
+  const startMs = performance.now();
+  const result = await work();
+  return { result, ms: performance.now() - startMs, cpuMs: cpuMs() - startCpuMs };
+}
+
+function megabytes(bytes: number): string {
+  return `${(bytes / 1e6).toFixed(0)} MB`;
+}
