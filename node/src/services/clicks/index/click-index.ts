@@ -38,7 +38,7 @@ interface Report {
   readonly decline: () => void;
 }
 
-const defaultMinLinks = 100;
+const fewestLinks = { toBuild: 100, toRead: 10 } as const;
 /** The index skips about this many links in the time that it takes to read the rows of one. */
 const skippedPerLink = 50;
 /** How long reports wait for an update: while a new index is built, and afterwards. */
@@ -75,7 +75,7 @@ export class ClickIndex implements IndexReader {
   }
 
   async sum(query: SumQuery, options: CallOptions): Promise<Summed | undefined> {
-    const { minLinks = defaultMinLinks } = this.#tools;
+    const { minLinks = this.#isBuilt ? fewestLinks.toRead : fewestLinks.toBuild } = this.#tools;
     const { series } = query;
     if (!series.every(isIndexed) || query.filter.testStart !== undefined) return undefined;
     const indexed = this.#open?.updater.catalog.series.size ?? 0;
