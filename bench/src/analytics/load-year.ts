@@ -7,6 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { eventually } from '../../../e2e/harness/wait.ts';
+import { foldRoundMinMs } from '../../../node/src/services/clicks/fold/click-folder.ts';
 import { cpuSeconds } from '../load/cpu-time.ts';
 import type { Processes } from '../machine/processes.ts';
 import { defaultBuild } from '../shortlink/build.ts';
@@ -27,7 +28,6 @@ export interface LoadedYear extends Year {
 const batchSize = 1000;
 const clients = 8;
 const attemptsMax = 30;
-const foldMs = 1000;
 const foldTimeoutMs = 3_600_000;
 
 export async function loadYear(plan: LoadPlan, processes: Processes): Promise<LoadedYear> {
@@ -39,9 +39,8 @@ export async function loadYear(plan: LoadPlan, processes: Processes): Promise<Lo
   }
   if (existsSync(data)) throw new Error(`${data} has an incomplete load; delete it`);
   const year = { links, visits, basePort, endMs: Math.floor(Date.now() / dayMs) * dayMs };
-  const env = { SHORTLINK_CLICKS_FOLD_MS: String(foldMs) };
   const { program } = defaultBuild();
-  const cluster = await TestCluster.start({ nodes: 1, data, basePort, program, env, isDetached: true });
+  const cluster = await TestCluster.start({ nodes: 1, data, basePort, program, isDetached: true });
   processes.add(async () => cluster.stop());
   const node = cluster.node(0);
   note(`creating ${links} links`);
@@ -49,7 +48,7 @@ export async function loadYear(plan: LoadPlan, processes: Processes): Promise<Lo
   await importVisits(node, year, note);
   note('waiting for the last folds');
   // The gauge is set once per round.
-  await sleep(3 * foldMs);
+  await sleep(1.2 * foldRoundMinMs);
   const isFolded = async (): Promise<boolean> => (await gauge(node, 'shortlink_node_click_fold_lag_seconds')) === 0;
   await eventually('all clicks to be folded', isFolded, foldTimeoutMs);
   note(`importing and folding took ${cpuSeconds(cluster.pids())?.toFixed(0)} CPU seconds; uploading`);
