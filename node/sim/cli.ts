@@ -2,21 +2,26 @@
 import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
+import { allMarks } from './checkers/coverage.ts';
 import { runMutants } from './mutants/mutants-cli.ts';
 import { runOnThreads } from './seeds/run-on-threads.ts';
 import { runSeed } from './seeds/seed.ts';
 import type { SeedSettings } from './seeds/seed.ts';
 import { Summary } from './summary.ts';
+import type { CoverageGoal } from './summary.ts';
 
-const usage = `npm run -s sim -- [--seeds A..B | --seed N | --minutes N] [--seconds N] [--production] [--splits] [--regions] [--marks] [--verbose] [--history FILE]
+const usage = `npm run -s sim -- [--seeds A..B | --seed N | --minutes N] [--seconds N] [--production] [--broad] [--splits] [--regions] [--marks | --min-marks N] [--mark NAME] [--verbose] [--history FILE]
   --seeds A..B    runs these seeds (default 1..40)
   --seed N        runs one seed
   --minutes N     runs seeds on all cores for N minutes; implies --production
   --seconds N     simulated seconds of fault injection per seed (default 120; 200 with --production)
   --production    uses production ticks, timeouts and leases, and lowers the load to about 100 operations per minute
+  --broad         enables every fault, streams and chunks in every run, to reach many marked branches with few seeds
   --splits        splits and merges shards in every run (by default, this happens only in some --production runs)
   --regions       spreads the cluster over two regions in every run
   --marks         stops once every marked branch has been reached, and fails if one never is
+  --min-marks N   does the same for any N marked branches
+  --mark NAME     does the same for this marked branch; repeat it to name several
   --verbose       prints every event
   --history FILE  writes the clients' history to FILE.link.jsonl and FILE.kv.jsonl (use with --seed)
 npm run -s sim:mutants -- [PART] [--seeds A..B]   injects the known bugs whose names contain PART, and checks that each bug is caught
@@ -33,14 +38,15 @@ interface Arguments extends SeedSettings {
   readonly last: number;
   /** The time limit, or undefined to run a fixed range of seeds. */
   readonly minutes: number | undefined;
-  readonly marks: boolean;
+  /** If set, the run stops at the first seed that completes this goal. */
+  readonly goal: CoverageGoal | undefined;
   readonly verbose: boolean;
   readonly history: string | undefined;
 }
 
 /**
  * Runs the simulator from the command line (`npm run -s sim`). Prints the violations and a command that replays them.
- * @returns the exit code: 1 if a violation was found, or 2 if the arguments are invalid.
+ * @returns the exit code: 1 if a violation was found or the coverage goal was missed, or 2 if the arguments are invalid.
  */
 export async function runCli(args: readonly string[], print: (text: string) => void): Promise<number> {
   const [first, ...rest] = args;
@@ -68,15 +74,16 @@ export async function runCli(args: readonly string[], print: (text: string) => v
   const { user, system } = process.cpuUsage();
   const seconds = Number(process.hrtime.bigint() - startNs) / 1e9;
   print(summary.describe({ cpuSeconds: (user + system) / 1_000_000, seconds }));
-  const isIncomplete = parsed.marks && summary.missedMarks.length > 0;
-  return summary.violations === 0 && !isIncomplete ? 0 : 1;
+  const shortfall = parsed.goal && summary.shortfall(parsed.goal);
+  if (shortfall !== undefined) print(`failed: ${shortfall}\n`);
+  return summary.violations === 0 && shortfall === undefined ? 0 : 1;
 }
 
 async function runSeeds(parsed: Arguments, summary: Summary, print: (text: string) => void): Promise<void> {
   const onNote = (atUs: number, kind: string, detail: string): void =>
     print(`${(atUs / 1_000_000).toFixed(6)} ${kind} ${detail}\n`);
   for (let seed = parsed.first; seed <= parsed.last; seed++) {
-    if (parsed.marks && summary.missedMarks.length === 0) return;
+    if (parsed.goal !== undefined && summary.shortfall(parsed.goal) === undefined) return;
     const { text, totals, report } = await runSeed(seed, parsed, parsed.verbose ? onNote : undefined);
     print(text);
     summary.add(totals);
@@ -99,6 +106,9 @@ function parseArguments(args: readonly string[]): Arguments | undefined {
         splits: { type: 'boolean', default: false },
         regions: { type: 'boolean', default: false },
         marks: { type: 'boolean', default: false },
+        'min-marks': { type: 'string', default: '0' },
+        mark: { type: 'string', multiple: true, default: [] },
+        broad: { type: 'boolean', default: false },
         verbose: { type: 'boolean', default: false },
         history: { type: 'string' },
       },
@@ -111,9 +121,12 @@ function parseArguments(args: readonly string[]): Arguments | undefined {
     const seconds = Number(values.seconds ?? (isProduction ? productionSeconds : 120));
     if (range === null || last < first || !(seconds > 0)) return undefined;
     if (minutes !== undefined && (!(minutes > 0) || values.verbose || values.history !== undefined)) return undefined;
-    const { marks, verbose, history } = values;
-    const shape = { hasSplits: values.splits, hasRegions: values.regions };
-    return { first, last, minutes, seconds, isProduction, ...shape, marks, verbose, history };
+    const { mark: marks, verbose, history } = values;
+    const minMarks = values.marks ? allMarks.length : Number(values['min-marks']);
+    if (!(minMarks >= 0) || marks.some((mark) => !allMarks.includes(mark))) return undefined;
+    const goal = minMarks > 0 || marks.length > 0 ? { marks, minMarks } : undefined;
+    const shape = { hasSplits: values.splits, hasRegions: values.regions, isBroad: values.broad };
+    return { first, last, minutes, seconds, isProduction, ...shape, goal, verbose, history };
   } catch {
     return undefined;
   }

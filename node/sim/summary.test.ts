@@ -23,3 +23,15 @@ it('sums the totals of all seeds, and lists the coverage marks that no seed reac
     '',
   ]);
 });
+
+it('a coverage goal requires both its named marks and its number of marks', () => {
+  const coverage = new Coverage();
+  coverage.counted('merged');
+  coverage.counted('collected');
+  coverage.servedUnderLeases(0);
+  const summary = new Summary();
+  summary.add({ simulatedUs: 1, events: 1, operations: 1, faults: 0, violations: 0, marks: coverage.counts });
+  expect(summary.shortfall({ marks: ['chunks are merged'], minMarks: 2 })).toBeUndefined();
+  expect(summary.shortfall({ marks: [], minMarks: 3 })).toBe('the seeds reached 2 marks, but 3 are required');
+  expect(summary.shortfall({ marks: ['a shard is split'], minMarks: 0 })).toBe('no seed reached: a shard is split');
+});

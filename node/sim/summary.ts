@@ -11,6 +11,13 @@ export interface Effort {
   readonly seconds: number;
 }
 
+/** The coverage that all seeds together must reach. */
+export interface CoverageGoal {
+  readonly marks: readonly string[];
+  /** The minimum number of marks, including those named in `marks`. */
+  readonly minMarks: number;
+}
+
 /** Adds up the results of all seeds for the last lines of the output. */
 export class Summary {
   #seeds = 0;
@@ -28,6 +35,14 @@ export class Summary {
   /** The coverage marks that no seed reached. */
   get missedMarks(): readonly string[] {
     return allMarks.filter((mark) => !this.#marks.has(mark));
+  }
+
+  /** Describes what the seeds so far lack, or returns undefined if they have reached the goal. */
+  shortfall({ marks, minMarks }: CoverageGoal): string | undefined {
+    const missed = marks.filter((mark) => !this.#marks.has(mark));
+    if (missed.length > 0) return `no seed reached: ${missed.join(', ')}`;
+    const reached = allMarks.length - this.missedMarks.length;
+    return reached < minMarks ? `the seeds reached ${reached} marks, but ${minMarks} are required` : undefined;
   }
 
   add({ simulatedUs, events, operations, faults, violations, marks }: SeedTotals): void {

@@ -65,9 +65,10 @@ export function verifyStages(): Stage[] {
 
 /** The stages of `make test`, which need only Node.js, npm and make. */
 export function quickStages(): Stage[] {
+  const marks = ['a redirect is served under a lease', 'a shard is split'];
   return [
     { ...types(), isBackground: true },
-    { ...simulator('sim', '--seeds=1..1', '--seconds=30'), isBackground: true },
+    { ...simulatorUntil('sim', '1..10', ...marks.map((mark) => `--mark=${mark}`)), isBackground: true },
     unit(),
     vitest('three-nodes', ['processes'], files.threeNodes),
   ];
@@ -87,7 +88,7 @@ export function integrationStages(): Stage[] {
   return [
     ...Object.keys(storageServers).map((server) => stage(`build-${server}`, [node, 'tools/ci/s3-servers.ts', server])),
     onKind(stage('build-kind', ['kind', 'version'])),
-    { ...simulator('sim-more', '--seeds=2..3', '--seconds=30'), isBackground: true },
+    { ...simulatorUntil('sim-more', '2..25', '--min-marks=31'), isBackground: true },
     { ...lives('lives', '--seeds=1..3'), isBackground: true },
     vitest('s3', ['object-store']),
     vitest('charts', ['charts']),
@@ -245,6 +246,14 @@ function vitest(name: string, projects: readonly string[], ...args: readonly str
 
 function simulator(name: string, ...args: readonly string[]): Stage {
   return stage(name, [node, 'node/sim/main.ts', ...args], 'seeds');
+}
+
+/**
+ * Runs seeds until they reach a coverage goal, and fails if they do not. Any change to the engine can alter what a seed
+ * covers, so the range has spare seeds.
+ */
+function simulatorUntil(name: string, seeds: string, ...goal: readonly string[]): Stage {
+  return simulator(name, `--seeds=${seeds}`, '--seconds=30', '--broad', '--splits', ...goal);
 }
 
 function lives(name: string, ...args: readonly string[]): Stage {

@@ -59,6 +59,7 @@ const rewindMark = 'a stream has lost its tail';
 
 export const leaderMark = 'a replica becomes leader';
 export const leaseExpiryMark = 'a read lease expires';
+const leasedMark = 'a redirect is served under a lease';
 export const allMarks: readonly string[] = [
   ...[...branchesByText.values()].filter((mark) => mark !== correctionMark),
   ...branchesByEvent.values(),
@@ -66,6 +67,7 @@ export const allMarks: readonly string[] = [
   trimMark,
   rewindMark,
   leaseExpiryMark,
+  leasedMark,
 ];
 
 /**
@@ -86,6 +88,10 @@ export class Coverage {
 
   leaseExpired(): void {
     this.#reached(leaseExpiryMark);
+  }
+
+  servedUnderLeases(redirects: number): void {
+    if (redirects > 0) this.counts.set(leasedMark, redirects);
   }
 
   streamVerdict(verdict: StreamVerdict): void {

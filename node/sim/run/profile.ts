@@ -200,6 +200,32 @@ export function profileOf(random: SimRandom): Profile {
   };
 }
 
+/**
+ * Enables what most coverage marks depend on: every fault, streams, chunks, snapshots and changes of the ring. The load
+ * is light, so that a few short runs reach most marks.
+ */
+export function withBroadCoverage(profile: Profile, random: SimRandom): Profile {
+  const chunks = profile.chunks ?? chunkProfileOf(random.split('broad coverage'));
+  return {
+    ...profile,
+    founders: 3,
+    spares: 2,
+    initialShards: 2,
+    compactEntries: 10,
+    faults: [...new Set([...nodeFaultNames, ...profile.faults])],
+    chunkFaults: chunkFaultNames,
+    // At a low bandwidth, a single split can take longer than all other seeds together.
+    chunks: { ...chunks, settings: { ...chunks.settings, bytesPerSecond: 1_000_000 } },
+    faultEveryUs: 2_000_000,
+    faultsFromStart: false,
+    ring: fastRing,
+    hasStreams: true,
+    clients: 3,
+    thinkMs: 600,
+    popularity: { links: 3, editEveryUs: 1_000_000, visitEveryUs: 150_000 },
+  };
+}
+
 /** Spreads a cluster over two regions. Such runs neither add nor remove nodes, and skip the restore. */
 export function withRegions(profile: Profile, random: SimRandom): Profile {
   const own = random.split('regions');

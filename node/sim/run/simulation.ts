@@ -136,6 +136,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   if (options.checkEveryUs !== undefined) void checkOften(run, options.checkEveryUs);
   await world.run(Number.MAX_SAFE_INTEGER, () => isOver);
   if (violations.found.length === 0) checkLinearizability(history.operations, violations);
+  cluster.coverage.servedUnderLeases(cluster.leasedCount);
   return {
     seed: options.seed,
     violations: violations.found,

@@ -2,7 +2,7 @@
 import { reshardingMarks } from '../checkers/coverage.ts';
 import { dividedChunks } from '../run/chunk-profile.ts';
 import { productionProfileOf } from '../run/production-profile.ts';
-import { profileOf as denseProfileOf, withRegions } from '../run/profile.ts';
+import { profileOf as denseProfileOf, withBroadCoverage, withRegions } from '../run/profile.ts';
 import type { Profile } from '../run/profile.ts';
 import { simulate } from '../run/simulation.ts';
 import type { SimulationOptions, SimulationReport } from '../run/simulation.ts';
@@ -18,6 +18,8 @@ export interface SeedSettings {
   readonly hasSplits?: boolean;
   /** True if every seed has two regions. */
   readonly hasRegions?: boolean;
+  /** True if every seed has the settings that reach the most coverage marks. */
+  readonly isBroad?: boolean;
 }
 
 /** One seed's contribution to the summary. It can be posted between threads. */
@@ -39,13 +41,14 @@ export interface SeedResult {
 
 export async function runSeed(
   seed: number,
-  { seconds, isProduction, hasSplits = false, hasRegions = false }: SeedSettings,
+  { seconds, isProduction, hasSplits = false, hasRegions = false, isBroad = false }: SeedSettings,
   onNote?: SimulationOptions['onNote'],
 ): Promise<SeedResult> {
   const startNs = process.hrtime.bigint();
   const draw = isProduction ? productionProfileOf : denseProfileOf;
   const profileOf = (random: SimRandom): Profile => {
-    const profile = hasSplits ? withSplits(draw(random), random) : draw(random);
+    const drawn = isBroad ? withBroadCoverage(draw(random), random) : draw(random);
+    const profile = hasSplits ? withSplits(drawn, random) : drawn;
     return hasRegions ? withRegions(profile, random) : profile;
   };
   const report = await simulate({ seed, faultyUs: seconds * 1_000_000, profileOf, onNote });
@@ -53,7 +56,9 @@ export async function runSeed(
   const { simulatedUs, events, operations, marks, violations } = report;
   const faults = [...report.faults.values()].reduce((sum, count) => sum + count, 0);
   const totals = { simulatedUs, events, operations, faults, violations: violations.length, marks };
-  const replay = `npm run -s sim -- --seed ${seed} --seconds ${seconds}${isProduction ? ' --production' : ''}${hasSplits ? ' --splits' : ''}${hasRegions ? ' --regions' : ''} --verbose`;
+  const flags = { '--production': isProduction, '--broad': isBroad, '--splits': hasSplits, '--regions': hasRegions };
+  const given = Object.entries(flags).flatMap(([flag, isSet]) => (isSet ? flag : []));
+  const replay = ['npm run -s sim -- --seed', seed, '--seconds', seconds, ...given, '--verbose'].join(' ');
   const found = violations.map(
     ({ property, message }) => `VIOLATION of ${property} with seed ${seed}\n  ${message}\n  replay: ${replay}\n`,
   );
