@@ -4,6 +4,7 @@ import type { Field } from '@shortlink/client/import-export/model/headings.ts';
 import { indexOfColumn, withAnswer } from '@shortlink/client/import-export/model/questions.ts';
 import type { Answer } from '@shortlink/client/import-export/model/source.ts';
 import type { VNode } from 'preact';
+import { labelOfField } from '../text/field-labels.ts';
 import { Button } from '../ui/button.tsx';
 import { changeImport } from './import-session.ts';
 import type { ImportSession } from './import-session.ts';
@@ -39,6 +40,6 @@ function labelOf({ columns = {}, ignore = [] }: Answer, headings: readonly strin
   if (second !== undefined) return 'Use these columns';
   const [field, column] = first;
   if (column === '') return 'Generate codes';
-  const label = fieldLabels[field as Field] ?? field;
+  const label = fieldLabels[field as Field] ?? labelOfField(field);
   return `Use ${nameOf(column)} as the ${label.replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase())}`;
 }

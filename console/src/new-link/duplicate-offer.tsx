@@ -31,7 +31,7 @@ export function DuplicateOffer({ form, domains }: OfferProps): VNode | null {
     <div class="created">
       <Notice tone="warn" action={<Button onClick={duplicate}>Duplicate</Button>}>
         This is the short URL of <a href={`#/links/${link.code}`}>{linkName(link.code)}</a>. A duplicate has the same
-        settings, and counts its own clicks.
+        destination, and counts its own clicks.
       </Notice>
     </div>
   );
