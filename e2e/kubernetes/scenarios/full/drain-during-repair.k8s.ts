@@ -38,6 +38,8 @@ scenario(
       await world.timed('wait for the eviction', async () =>
         eventually('the eviction', async () => tryEvict(world, 'links-2'), 300_000),
       );
+      // Requests may have failed when links-1 was killed, but none may fail because of the eviction.
+      const earlierFailures = load.failures;
       expect(await tryEvict(world, 'links-0')).toBe(false);
       const hasStopped = async () => (await cluster.pod(2))?.metadata.uid !== uids.get('links-2');
       await eventually('the evicted pod to stop', hasStopped, 120_000);
@@ -46,6 +48,7 @@ scenario(
       expect(await tryEvict(world, 'links-3')).toBe(true);
       expect(await load.verdict()).toEqual([]);
       world.measure('load', load.summary);
+      expect(load.failures).toEqual(earlierFailures);
     } finally {
       for (const machine of machines) await cordon(world, machine, false);
     }

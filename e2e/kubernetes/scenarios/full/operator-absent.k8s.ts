@@ -22,6 +22,8 @@ scenario(
     } finally {
       await operator.start();
     }
+    // Requests may have failed when links-2 was killed, but none may fail because of the planned work.
+    const earlierFailures = load.failures;
     await world.timed('scale-up after the operator restarts', async () => cluster.untilConverged(240_000));
     const pods = await cluster.podUids();
     await operator.reinstall();
@@ -32,5 +34,6 @@ scenario(
     for (const [pod, id] of ids) expect(now.get(pod)).toBe(id);
     expect(await load.verdict()).toEqual([]);
     world.measure('load', load.summary);
+    expect(load.failures).toEqual(earlierFailures);
   },
 );
