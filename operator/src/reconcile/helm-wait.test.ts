@@ -54,6 +54,19 @@ it('lets the kubelet retry a pull before it fails, and resumes once the image ex
   expect(await upgrade({})).toBe('Current 3/3');
 });
 
+it('fails on a missing image outside a rolling update', async () => {
+  scene = new Scene();
+  scene.nodes.scripted.badImages.add('node:typo');
+  expect(await upgrade({ image: 'node:typo', imagePullPolicy: 'Never' }, 30)).toBe('Failed 0/3');
+  expect(await upgrade({ image: 'node:a' })).toBe('Current 3/3');
+});
+
+it('does not wait for a feature level, but still fails on a rejected change', async () => {
+  expect(await upgrade({ caches: [{ name: 'sessions' }] })).toBe('Current 3/3');
+  expect((await scene.cluster()).status?.plan?.waitingFor).toContain('feature level');
+  expect(await upgrade({ replicas: 1 })).toBe('Failed 3/1');
+});
+
 it('waits neither for a failure after the rollout nor for a paused cluster', async () => {
   scene.nodes.scripted.crashing.set('links-1', 1);
   await scene.rounds(3);

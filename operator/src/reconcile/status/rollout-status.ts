@@ -25,7 +25,7 @@ const retryMs = 120_000;
 export function rolloutVerdicts(rollout: Rollout, activity: string): Verdict[] {
   const { cluster, plan, domains } = rollout;
   if (cluster.spec.paused) return [];
-  const failure = rejectedChange(rollout) ?? failedUpdate(rollout);
+  const failure = rejectedChange(rollout) ?? failedPod(rollout);
   if (failure !== undefined) return [failure];
   if (wasRolledOut(cluster)) return [];
   if (plan.progress !== undefined || plan.steps.length > 0) return [verdict('Reconciling', 'RollingOut', activity)];
@@ -38,18 +38,22 @@ function wasRolledOut({ metadata, status }: ShortLinkCluster): boolean {
   return status?.observedGeneration === metadata.generation && !isUnfinished;
 }
 
-function rejectedChange({ domains, plan: { rejections, steps, waitingFor } }: Rollout): Verdict | undefined {
+function rejectedChange({ domains, plan: { rejections, steps, progress } }: Rollout): Verdict | undefined {
   // Work in progress can lift a rejection, as an upgrade does for a field that the old release lacks.
-  if (steps.length > 0 || waitingFor !== undefined) return undefined;
+  if (steps.length > 0 || progress !== undefined) return undefined;
   const [rejection] = rejections;
   if (rejection !== undefined) return verdict('Stalled', 'Refused', rejection);
   return domains?.reason === 'Rejected' ? verdict('Stalled', 'DomainRejected', domains.message) : undefined;
 }
 
 /** Ignores the pods of other templates, because a rollback begins while the broken pod still exists. */
-function failedUpdate({ cluster, observed, templateHash }: Rollout): Verdict | undefined {
-  if (!isTrue(cluster.status?.conditions, 'Upgrading')) return undefined;
-  const failed = observed.pods.find((pod) => pod.templateHash === templateHash && hasFailed(pod, observed.nowMs));
+function failedPod({ cluster, observed, templateHash }: Rollout): Verdict | undefined {
+  const isUpgrading = isTrue(cluster.status?.conditions, 'Upgrading');
+  if (!isUpgrading && wasRolledOut(cluster)) return undefined;
+  // Outside a rolling update, a pod can fail for longer and still start, for example while a restore retries.
+  const failed = observed.pods
+    .filter((pod) => pod.templateHash === templateHash && (isUpgrading || pod.hasUnusableImage === true))
+    .find((pod) => hasFailed(pod, observed.nowMs));
   if (failed?.problem === undefined) return undefined;
   return verdict('Stalled', 'PodFailed', `Pod ${failed.name} does not start: ${failed.problem}`);
 }

@@ -47,7 +47,7 @@ export const rolloutConditions = {
       Refused: on('The operator rejected a change, and has no other work to do.', 'See `Degraded`.'),
       DomainRejected: on('The nodes rejected an entry of `spec.domains`.', 'See `DomainsSynced`.'),
       PodFailed: on(
-        'In a rolling update, the image of a new pod is invalid or may not be pulled, or the pod still fails to start after two minutes.',
+        'The image of a new pod is invalid or may not be pulled, or a pod in a rolling update still fails to start after two minutes.',
         'Fix the cause in the message, or [roll back](../operations/upgrade.md#roll-back).',
       ),
     },

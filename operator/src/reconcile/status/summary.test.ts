@@ -79,9 +79,12 @@ describe('the Stalled condition', () => {
     });
   });
 
-  it.each([idle, { ...rejected, waitingFor: 'pod links-0' }])('is otherwise absent', (other) => {
-    expect(status(observe(5), {}, { plan: other }).condition('Stalled')).toBeUndefined();
-  });
+  it.each([idle, { ...rejected, progress: 'Recovering' as const, waitingFor: 'pod links-0' }])(
+    'is otherwise absent',
+    (other) => {
+      expect(status(observe(5), {}, { plan: other }).condition('Stalled')).toBeUndefined();
+    },
+  );
 });
 
 describe('the columns of kubectl get', () => {
