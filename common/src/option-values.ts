@@ -65,6 +65,8 @@ export interface ListSpec extends SpecCommon {
   readonly kind: 'list';
   readonly default: readonly string[];
   readonly maxItems: number;
+  /** The maximum length of an item, if it differs from that of other texts. */
+  readonly maxLength?: number;
   /** Items may contain commas, so each one needs its own flag. */
   readonly oneItemPerFlag?: true;
   /** Keep repeated items, for lists in which a later item overrides an earlier one. */
@@ -167,10 +169,11 @@ function parseList(spec: ListSpec, raw: unknown): Parsed {
   const parts: unknown[] = Array.isArray(raw) ? raw : [raw];
   const items = spec.oneItemPerFlag === true ? parts : parts.flatMap(splitList);
   if (items.length > spec.maxItems) return { problem: `has ${items.length} items; the maximum is ${spec.maxItems}` };
+  const { maxLength = textMaxLength } = spec;
   const value: string[] = [];
   for (const item of items) {
     const text = spec.verbatim === true ? scalarText(item) : scalarText(item)?.trim();
-    if (text === undefined || (text === '' && spec.verbatim !== true) || text.length > textMaxLength) {
+    if (text === undefined || (text === '' && spec.verbatim !== true) || text.length > maxLength) {
       return { problem: `${show(item)} is not a valid list item` };
     }
     const wrong = spec.check?.(text);

@@ -15,7 +15,7 @@ test('a country header selects rules and is counted, and a page can fetch a shor
     'redirect.noindex=false',
   ];
   await using cluster = await TestCluster.start({ nodes: 1, shards: 1, set });
-  const node = cluster.node(1);
+  const node = cluster.node(0);
   const { api } = connect({ nodes: [node.api] });
   const url = 'https://example.com/';
   const body = { code: 'a', url, rules: [{ countries: ['CH'], url: `${url}ch` }] };

@@ -13,6 +13,8 @@ export function settingsFlag<Help extends string>(help: Help) {
     kind: 'list',
     default: [],
     maxItems: 64,
+    // An item holds an option's whole value, such as 1,000 proxy ranges or a logo.
+    maxLength: 128 * 1024,
     oneItemPerFlag: true,
     keepsRepeats: true,
     unit: 'OPTION=VALUE',
