@@ -88,7 +88,8 @@ test('Compose without Caddy serves links under a path through both proxies, and 
     copyFileSync(join(root, 'deploy/compose', file), join(directory, file));
   stack.defer(async () => {
     // The backups belong to the container's user.
-    await shell('docker compose run --rm --entrypoint find backup-directory /backups -mindepth 1 -delete');
+    await shell('docker compose stop');
+    await shell('docker compose run --rm --entrypoint sh backup-directory -c "rm -rf /backups/* /backups/.[!.]*"');
     await shell('docker compose -f compose.yaml down --volumes');
   });
   const token = await shell(recipe('Start with Compose'));
