@@ -4,7 +4,7 @@ import type { Api } from '@shortlink/client';
 import { Fragment } from 'preact';
 import type { VNode } from 'preact';
 import { ActorName, OwnerName } from '../owners/owner-name.tsx';
-import { fieldLabels } from '../text/field-labels.ts';
+import { domainFieldLabels, fieldLabels } from '../text/field-labels.ts';
 import { capitalize, formatTime } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
 import { readableUrl } from '../text/readable-url.ts';
@@ -35,6 +35,7 @@ const signInLabels: Readonly<Record<string, string>> = {
 
 const changeLabels: Readonly<Record<string, string>> = {
   ...fieldLabels,
+  ...domainFieldLabels,
   disabled: 'Status',
   creatorId: 'Owner',
   code: 'Link',

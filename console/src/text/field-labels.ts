@@ -20,9 +20,22 @@ export const fieldLabels = {
   redirectStatus: 'Redirect status',
 } as const;
 
+export const domainFieldLabels = {
+  rootUrl: 'Home page',
+  notFoundUrl: 'Unknown codes',
+  accentColor: 'Color',
+  contactUrl: 'Contact',
+  appleAppSiteAssociation: 'Apple association file',
+  assetLinks: 'Android association file',
+  reservedCodes: 'Reserved codes',
+  caseInsensitive: 'Ignore letter case',
+  previewPage: 'Preview pages',
+} as const;
+
 const labels: ReadonlyMap<string, string> = new Map(
   Object.entries({
     ...fieldLabels,
+    ...domainFieldLabels,
     blocked: 'Blocked',
     clicks: 'Clicks',
     createdAt: 'Created',
@@ -32,12 +45,6 @@ const labels: ReadonlyMap<string, string> = new Map(
     passwordHash: 'Password',
     shortUrl: 'Short URL',
     usedVisits: 'Used visits',
-    rootUrl: 'Home page',
-    notFoundUrl: 'Unknown codes',
-    accentColor: 'Color',
-    contactUrl: 'Contact',
-    appleAppSiteAssociation: 'Apple association file',
-    assetLinks: 'Android association file',
   }),
 );
 
