@@ -35,6 +35,7 @@ test.each([
     [{ countries: ['DE', 'EN'] }, { countries: ['EU'] }],
     ['rule 1: EN is not', 'rule 2: EU is not'],
   ],
+  [[{ countries: ['CZ', 'CS'] }], ['rule 1: CS is not']],
   [[{ countries: ['DE', 'AT'] }, { countries: ['AT'], devices: ['ios'] }], ['rule 2 never matches, because rule 1']],
   [[{ countries: ['AT'], devices: ['ios'] }, { countries: ['AT'] }, { countries: ['AT', 'DE'] }], []],
   [[{ countries: ['AT'], percent: 50 }, { countries: ['AT'] }], []],

@@ -28,7 +28,9 @@ export function countryWarnings(policy: LinkPolicy, rules: readonly RedirectRule
 
 function isCountry(code: string): boolean {
   regionNames ??= new Intl.DisplayNames('en', { type: 'region', fallback: 'none' });
-  return !otherRegions.has(code) && regionNames.of(code) !== undefined;
+  // CLDR also names withdrawn codes, such as CS, but replaces them in a locale.
+  const isCurrent = new Intl.Locale('und', { region: code }).region === code;
+  return isCurrent && !otherRegions.has(code) && regionNames.of(code) !== undefined;
 }
 
 function covers(earlier: RedirectRule, later: RedirectRule): boolean {
