@@ -48,6 +48,7 @@ export function reportsChange(result: CommandResult, isChanged: (code: string) =
     case 'link':
       return isChanged(result.link.code);
     case 'deleted':
+    case 'purged':
     case 'notFound':
     case 'versionNotFound':
     case 'statusConflict':

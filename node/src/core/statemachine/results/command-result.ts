@@ -54,6 +54,8 @@ export type SingleResult =
   | { readonly kind: 'link'; readonly link: Link }
   | { readonly kind: 'linksCreated'; readonly created: CreatedLinks }
   | { readonly kind: 'deleted'; readonly revision: Revision }
+  /** A purge erased a link whose click series has `seriesRevision`. Below `clickResetLevel`, its result is `deleted`. */
+  | { readonly kind: 'purged'; readonly revision: Revision; readonly seriesRevision: Revision }
   | { readonly kind: 'taken'; readonly dead: boolean }
   /**
    * The code was taken after the leader generated it, so the leader must generate another code. Not stored for retries.

@@ -40,6 +40,11 @@ const codecs: {
     write: (writer, { revision }) => writer.varint(revision),
     read: (reader) => ({ kind: 'deleted', revision: reader.varint() }),
   },
+  purged: {
+    number: 26,
+    write: (writer, { revision, seriesRevision }) => writer.varint(revision).varint(seriesRevision),
+    read: (reader) => ({ kind: 'purged', revision: reader.varint(), seriesRevision: reader.varint() }),
+  },
   taken: {
     number: 3,
     write: (writer, { dead }) => writeFlag(writer, dead),

@@ -233,6 +233,7 @@ const singleResult: fc.Arbitrary<SingleResult> = fc.oneof(
     { kind: 'redraw' },
     { kind: 'versionNotFound' },
     { kind: 'blocked' },
+    { kind: 'purged', revision: 7, seriesRevision: 5 },
     { kind: 'statusConflict', option: 'password' },
     { kind: 'notFound' },
     { kind: 'idempotencyMismatch' },

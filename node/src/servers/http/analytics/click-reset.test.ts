@@ -140,6 +140,27 @@ test('concurrent resets leave a series that counts', async () => {
   expect(await exported()).toEqual([[code, 1]]);
 });
 
+test.each(['live', 'deleted'])(
+  'a purge erases the clicks that follow a concurrent reset of a %s link',
+  async (state) => {
+    const write = node.shards.write.bind(node.shards);
+    let link = await node.links.get(code, reading);
+    vi.spyOn(node.shards, 'write').mockImplementation(async (shard, commands, ...rest) => {
+      if (commands[0]?.type === 'purgeLink') {
+        link = await node.links.resetClicks(code, options);
+        if (state === 'deleted') await api.deleteLink({ code });
+        else await click(2).then(fold);
+      }
+      return write(shard, commands, ...rest);
+    });
+    await api.purgeLink({ body: { code } });
+    expect(link.resetRevision).toBeDefined();
+    await recordVisits(fakeDependencies(node.shards), [{ link, visitor: person, atMs: nowMs }]);
+    await fold();
+    expect([await storedRows('clickRow'), await exported()]).toEqual([0, []]);
+  },
+);
+
 test('an expired link can be reset, and stays expired', async () => {
   await node.links.update(code, { expiresAtMs: nowMs + 1 }, options);
   node.shards.nowMs += 2;

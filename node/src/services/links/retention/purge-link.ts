@@ -10,6 +10,7 @@ import { eraseReports } from '../../shared-reports/storage/report-records.ts';
 import type { WriteOptions } from '../../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
 import { ownDedup, requestDedup } from '../../shared/idempotency-keys.ts';
+import { seriesRevision } from '../../shared/link-series.ts';
 import { proposeCommand } from '../../shared/propose-command.ts';
 import { requireLevel } from '../../shared/require-level.ts';
 import { failureOf, notFound } from '../../shared/result-errors.ts';
@@ -50,9 +51,16 @@ export async function purgeLink(context: CreateContext, given: string, options: 
     await redactEvents(context, code, Infinity, options);
     const dedup = requestDedup(context, undefined, utf8(code));
     const result = await proposeCommand(shards, { type: 'purgeLink', dedup, code }, options);
-    if (result.kind !== 'deleted') throw failureOf(result);
+    if (result.kind !== 'deleted' && result.kind !== 'purged') throw failureOf(result);
+    // A concurrent reset, or a new link with this code, may have started another series before the purge.
+    const hasNewSeries = result.kind === 'purged' && result.seriesRevision !== (latest && seriesRevision(latest));
+    if (hasNewSeries) {
+      const last = { code, createRevision: result.seriesRevision };
+      await eraseClicks(context, { code, latest: last, includes: (revision) => revision < result.revision }, options);
+    }
     // A concurrent change may have recorded another event before the purge.
-    if (await redactEvents(context, code, result.revision, options)) await renewMarker(context, code, options);
+    const hasNewEvents = await redactEvents(context, code, result.revision, options);
+    if (hasNewSeries || hasNewEvents) await renewMarker(context, code, options);
   } catch (cause) {
     if (!(cause instanceof ServiceError)) throw cause;
     const message = `the purge may be incomplete, so repeat it: ${cause.message}`;

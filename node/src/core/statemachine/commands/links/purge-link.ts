@@ -2,6 +2,7 @@
 // Erases a live, deleted or expired link. Only two rows remain: a tombstone without link data, which prevents reuse of
 // the code, and an empty marker record, which lets the leader find the chunks to rewrite (`find-purged-links.ts`).
 import { emptyBytes, utf8 } from '@shortlink/common/bytes.ts';
+import { clickResetLevel } from '@shortlink/common/levels.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { formerDestinationsKey } from '../../rows/former-destinations.ts';
 import { historySuffix } from '../../rows/link-history.ts';
@@ -18,6 +19,7 @@ import type { Dedup } from '../base/dedup.ts';
 import { codeProblem } from '../base/field-problems.ts';
 import { findRecord, replaceRecord } from '../records/record-rows.ts';
 import { recordRows } from '../series/series-rows.ts';
+import { findVersions } from './history-rows.ts';
 import { linkChangeSpec } from './link-extension.ts';
 import type { LinkChange } from './link-extension.ts';
 import { findLink, linkRowOf, putLinkRow } from './link-rows.ts';
@@ -62,13 +64,15 @@ export const purgeLink: CommandSpec<PurgeLink> = {
   apply,
 };
 
-function apply(context: ApplyContext, { code, cold, coldHistory, erasesDestinations }: PurgeLink): CommandResult {
+function apply(context: ApplyContext, command: PurgeLink): CommandResult {
+  const { code, cold, coldHistory, erasesDestinations } = command;
   const found = findLink(context, code, cold);
   const history = findRecord(context, historySuffix(code), coldHistory);
   if (found.kind === 'lookAgain' || history === 'lookAgain') return { kind: 'lookAgain' };
   if (found.kind === 'absent') return { kind: 'notFound' };
   const revision = nextRevision(context);
   const row = found.kind === 'live' ? found : found.row;
+  const [latest] = context.state.level < clickResetLevel ? [] : findVersions(context, command, row);
   const block = isBlocked(row) ? { expiredUrl: undefined } : undefined;
   const dead = { reason: 'deleted', timeMs: context.state.timeMs, revision, block } as const;
   putLinkRow(context, code, { kind: 'dead', dead }, row);
@@ -78,5 +82,6 @@ function apply(context: ApplyContext, { code, cold, coldHistory, erasesDestinati
   if (erasesDestinations) replaceRecord(context, formerDestinationsKey(code), undefined, undefined);
   const mark = { value: emptyBytes, revision, expiresAtMs: undefined };
   replaceRecord(context, recordSuffix('linkPurge', code), undefined, mark);
-  return { kind: 'deleted', revision };
+  if (latest === undefined) return { kind: 'deleted', revision };
+  return { kind: 'purged', revision, seriesRevision: latest.link.resetRevision ?? latest.link.createRevision };
 }
