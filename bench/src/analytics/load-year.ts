@@ -10,6 +10,7 @@ import { eventually } from '../../../e2e/harness/wait.ts';
 import { foldRoundMinMs } from '../../../node/src/services/clicks/fold/click-folder.ts';
 import { cpuSeconds } from '../load/cpu-time.ts';
 import type { Processes } from '../machine/processes.ts';
+import { callJson } from '../shorteners/shortener.ts';
 import { defaultBuild } from '../shortlink/build.ts';
 import { gauge, uploadOnce } from '../shortlink/uploads.ts';
 import { browsers, dayMs, linkOf, visitsOf } from './year-of-clicks.ts';
@@ -45,6 +46,8 @@ export async function loadYear(plan: LoadPlan, processes: Processes): Promise<Lo
   const node = cluster.node(0);
   note(`creating ${links} links`);
   await createLinks(node, links);
+  // A query starts the clicks thread. Until then, nothing is folded, and the gauge of the lag is absent.
+  await callJson(`${node.api}/api/v1/clicks`, {});
   await importVisits(node, year, note);
   note('waiting for the last folds');
   // The gauge is set once per round.
