@@ -68,7 +68,7 @@ export function quickStages(): Stage[] {
   const marks = ['a redirect is served under a lease', 'a shard is split'];
   return [
     { ...types(), isBackground: true },
-    { ...simulatorUntil('sim', '1..10', ...marks.map((mark) => `--mark=${mark}`)), isBackground: true },
+    { ...simulatorUntil('sim', '1..25', ...marks.map((mark) => `--mark=${mark}`)), isBackground: true },
     unit(),
     vitest('three-nodes', ['processes'], files.threeNodes),
   ];
