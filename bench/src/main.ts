@@ -8,6 +8,7 @@ import { parseCommandLine, usage } from './options.ts';
 import type { Invocation } from './options.ts';
 import { cpuRatioOf, ratioOf, typicalRound } from './report/comparison.ts';
 import type { Comparison } from './report/comparison.ts';
+import { Progress } from './report/progress.ts';
 import { renderComparisons } from './report/text.ts';
 import { benchAnalytics } from './workloads/analytics.ts';
 import { benchBackup } from './workloads/backup.ts';
@@ -49,16 +50,7 @@ import { benchWrites } from './workloads/writes.ts';
 const exitUsage = 2;
 const exitFailure = 1;
 
-function note(text: string): void {
-  console.error(`bench: ${text}`);
-}
-
-/** Overwrites the progress line, if stderr is a terminal. */
-function progress(text: string): void {
-  if (process.stderr.isTTY) process.stderr.write(`\r\u001B[2K${text}`);
-}
-
-function planOf({ flags }: Invocation, directory: string): BenchPlan {
+function planOf({ flags }: Invocation, directory: string, progress: Progress): BenchPlan {
   return {
     directory,
     basePort: flags['base-port'],
@@ -73,8 +65,8 @@ function planOf({ flags }: Invocation, directory: string): BenchPlan {
     warmUpWrites: flags['warm-up-writes'],
     release: isReleased(flags.release) ? flags.release : undefined,
     isSelected: (row) => flags.rows.split('|').some((text) => row.toLowerCase().includes(text.toLowerCase())),
-    progress,
-    note,
+    progress: (text) => progress.step(text),
+    note: (text) => progress.note(text),
   };
 }
 
@@ -113,7 +105,7 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     size: async () => size(sized, flags, processes),
     search: async () => benchSearch({ ...sized, settings: flags.set }, processes),
     series: async () => benchSeries(),
-    planners: async () => benchPlanners(),
+    planners: async () => benchPlanners(plan),
     import: async () => benchImport({ ...sized, nodes: flags.nodes, settings: flags.set }, processes),
     split: async () => benchSplit({ ...served, nodes: flags.nodes }, processes),
     regions: async () => benchRegions({ ...plan, roundTripMs: flags['round-trip'] }, processes),
@@ -173,7 +165,7 @@ async function size(
 
 /** Runs one comparison workload or, for `all`, both redirects and writes. */
 async function compare(workload: Compared, plan: BenchPlan, processes: Processes): Promise<Report> {
-  const { directory } = plan;
+  const { directory, note } = plan;
   const machine = describeMachine(directory);
   if (isInMemory(machine.fileSystem)) note(`${directory} is in memory, so write results are meaningless; see --data`);
   const below = (name: string): BenchPlan => {
@@ -200,17 +192,19 @@ async function run(invocation: Invocation): Promise<void> {
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.once(name, () => void processes.stopAll().then(() => process.exit(1)));
   }
-  const plan = planOf(invocation, directory);
+  const progress = new Progress(process.stderr, `running ${workload}`);
+  const plan = planOf(invocation, directory, progress);
   try {
     const report = isCompared(workload)
       ? await compare(workload, plan, processes)
       : await runOne(workload, invocation, plan, processes);
-    progress('');
+    progress.stop();
     if (report === undefined) return;
     const setups = [...processes.setups];
     const text = [...setups, report.text].join('\n');
     console.log(flags.output === 'json' ? JSON.stringify({ setups, ...report, text }, undefined, 2) : text);
   } finally {
+    progress.stop();
     await processes.stopAll();
     if (!flags.keep) rmSync(directory, { recursive: true, force: true });
   }

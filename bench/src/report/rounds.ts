@@ -20,14 +20,14 @@ export function spread(values: readonly number[]): number {
  * is reversed after each round, so that no system always has the same predecessor.
  */
 export async function interleave<T>(
-  contenders: readonly (() => Promise<T>)[],
+  contenders: readonly ((round: number) => Promise<T>)[],
   rounds: number,
 ): Promise<readonly (readonly T[])[]> {
   const results: T[][] = contenders.map(() => []);
   for (let round = 0; round < rounds; round++) {
     const order = contenders.map((run, index) => ({ run, index }));
     if (round % 2 === 1) order.reverse();
-    for (const { run, index } of order) results[index]?.push(await run());
+    for (const { run, index } of order) results[index]?.push(await run(round));
   }
   return results;
 }

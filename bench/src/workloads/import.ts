@@ -51,6 +51,7 @@ async function measureCluster(plan: ImportPlan, processes: Processes): Promise<s
   await pipeline(csvOf(links), createWriteStream(input));
   const nodeCpu = (): number => cpuSeconds(cluster.pids()) ?? Number.NaN;
   const measure = async (expected: string, ...args: string[]): Promise<string[]> => {
+    plan.progress(`${args[0]} of ${links} links`);
     const env = { ...probedEnv, SHORTLINK_LOGIN_FILE: '', SHORTLINK_API: cluster.node(0).api };
     const [startMs, startCpu] = [performance.now(), nodeCpu()];
     const child = spawn(cluster.node(0).program, args, { env });

@@ -29,7 +29,7 @@ export interface BenchPlan {
   readonly release: ReleasedVersion | undefined;
   /** Returns whether `--rows` selects a row of the report. */
   readonly isSelected: (row: string) => boolean;
-  /** Shows the current step if stderr is a terminal. */
+  /** Names the current step in the progress output on stderr. */
   readonly progress: (text: string) => void;
   /** Prints a note to stderr. */
   readonly note: (text: string) => void;

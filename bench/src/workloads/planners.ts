@@ -15,6 +15,7 @@ import { measureRounds } from '../planners/chunk-rounds.ts';
 import { bytesPerLink, shardHistory } from '../planners/shard-history.ts';
 import { formCluster, placeChunks } from '../planners/synthetic-cluster.ts';
 import { renderTable } from '../report/text.ts';
+import type { BenchPlan } from './plan.ts';
 
 interface ClusterSize {
   readonly links: number;
@@ -34,9 +35,14 @@ const linksPerDay = 72e9 / 3650;
 /** ShortLinkChunkIndexMemoryLow fires if indexes take more than this share of their cache. */
 const indexShareMax = 0.8;
 
-export async function benchPlanners(): Promise<{ readonly clusters: readonly Figures[]; readonly text: string }> {
+export async function benchPlanners(
+  plan: BenchPlan,
+): Promise<{ readonly clusters: readonly Figures[]; readonly text: string }> {
   const clusters: Figures[] = [];
-  for (const size of sizes) clusters.push(await measurePlanners(size));
+  for (const size of sizes) {
+    plan.progress(`planning for ${size.links / 1e9} billion links`);
+    clusters.push(await measurePlanners(size));
+  }
   const rows = Object.keys(defined(clusters[0], 'a cluster')).map((name) => [
     name,
     ...clusters.map((one) => defined(one[name], name).toLocaleString('en-US', { maximumFractionDigits: 1 })),

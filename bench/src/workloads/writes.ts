@@ -87,9 +87,9 @@ async function measureWarm(plan: BenchPlan, processes: Processes): Promise<Compa
     rows.push({ workload: barePut, target: await startBareReplicas(processes, bare) });
   }
   const targets = [...rows.map(({ target }) => target), ...(etcd === undefined ? [] : [etcd])];
-  const warmUp = async (load: LoadPlan): Promise<void> => {
+  const warmUp = async (load: LoadPlan, step = `${load.clients} clients`): Promise<void> => {
     for (const target of targets) {
-      plan.progress(`warming up ${target.name}, ${load.clients} clients`);
+      plan.progress(`warming up ${target.name}, ${step}`);
       await measure(target, load);
     }
   };
@@ -100,10 +100,13 @@ async function measureWarm(plan: BenchPlan, processes: Processes): Promise<Compa
     // JIT compiler to optimize it. Send sequential writes to warm up that code. Alternate between the systems, because
     // a node shrinks its heaps and discards optimized code after 30 idle seconds.
     for (let done = 0; clients === 1 && done < plan.warmUpWrites; done += warmUpTurnWrites)
-      await warmUp(sequential(Math.min(warmUpTurnWrites, plan.warmUpWrites - done)));
+      await warmUp(
+        sequential(Math.min(warmUpTurnWrites, plan.warmUpWrites - done)),
+        `${done} of ${plan.warmUpWrites} sequential writes`,
+      );
     const rounds = await interleave(
-      targets.map((target) => async () => {
-        plan.progress(`${target.name}, ${clients} clients`);
+      targets.map((target) => async (round) => {
+        plan.progress(`${target.name}, ${clients} clients, round ${round + 1} of ${plan.rounds}`);
         return measure(target, { clients, warmUpMs: plan.warmUpMs, measureMs: plan.measureMs });
       }),
       plan.rounds,
