@@ -361,6 +361,11 @@ describe('connection handling', () => {
     await Promise.all([api.server.drain(), ended]);
   });
 
+  test('a request for an unknown path keeps its connection open', async () => {
+    const { status, headers } = await api.request('GET', '/nothing');
+    expect([status, headers.get('connection')]).toEqual([404, 'keep-alive']);
+  });
+
   test('connections are kept alive between requests', async () => {
     const socket = connect(Number(new URL(api.origin).port), '127.0.0.1');
     let seen = '';

@@ -41,7 +41,7 @@ import { readJsonBody } from './request/body.ts';
 import type { JsonBody } from './request/body.ts';
 import type { DescribeChange, Handlers } from './request/handler.ts';
 import { invoke } from './request/invoke.ts';
-import type { ApiResponse } from './request/invoke.ts';
+import type { ApiRequest, ApiResponse } from './request/invoke.ts';
 import { withCharset } from './request/json-charset.ts';
 import { RequestAuthentication } from './request/request-authentication.ts';
 import { credentialsOf } from './request/request-credentials.ts';
@@ -75,6 +75,7 @@ export interface ApiServerOptions extends ApiServices, HostPolicy, RequestServic
 const headMaxBytes = 64 * 1024;
 const maxConnections = 10_000;
 const methods = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'];
+const ignoreChange: DescribeChange = () => undefined;
 
 export class ApiServer {
   readonly #options: ApiServerOptions;
@@ -134,6 +135,8 @@ export class ApiServer {
       result = await this.#respond(served, cors !== undefined);
       if (result.failure !== undefined) served.fail(result.failure);
     } catch (error) {
+      // Node.js sets `message.complete` only after the request listener has returned, even if there is no body.
+      await Promise.resolve();
       served.fail(error);
       const { body, ...head } = problemResponse(error);
       result = { ...head, text: JSON.stringify(body) };
@@ -145,8 +148,8 @@ export class ApiServer {
     this.#send(served, asksForCharset(message.headers.accept) ? withCharset(result) : result);
   }
 
-  /** `isPage` is true if the request comes from an origin that CORS allows. */
-  async #respond(served: ServedRequest, isPage: boolean): Promise<ApiResponse> {
+  /** `isPage` is true if the request comes from an origin that CORS allows. @throws ServiceError, HttpError */
+  #respond(served: ServedRequest, isPage: boolean): ApiResponse | Promise<ApiResponse> {
     const { message, response } = served;
     if (isPage && message.method === 'OPTIONS')
       return { status: 204, headers: preflightHeaders(methods, message.headers) };
@@ -204,7 +207,7 @@ export class ApiServer {
       // The steps of a sign-in wait for the identity provider, and explain their own timeouts.
       return operation.response.status === 303 ? result : served.withDeadline(result);
     };
-    if (!isAudited(id, operation)) return run(() => undefined);
+    if (!isAudited(id, operation)) return run(ignoreChange);
     return audited(this.#options.events, { operation, path, principal: () => authentication.principal }, run);
   }
 
@@ -250,11 +253,12 @@ export class ApiServer {
   }
 }
 
-async function receive(served: ServedRequest, body: RequestBody, operation: Operation): Promise<JsonBody | undefined> {
-  const isPublic = operation.access === 'public';
-  if (!isPublic) await served.admit(operation.isEssential);
-  const json = operation.body && (await readJsonBody(body, bodyLimitsOf(operation)));
+function receive(served: ServedRequest, body: RequestBody, operation: Operation): ReturnType<ApiRequest['receive']> {
+  const read = (): Promise<JsonBody> | undefined => operation.body && readJsonBody(body, bodyLimitsOf(operation));
+  if (operation.access !== 'public') return served.admit(operation.isEssential)?.then(read) ?? read();
   // An anonymous caller must not be able to hold memory with a body that it never completes.
-  if (isPublic) await served.admit(operation.isEssential);
-  return json;
+  return Promise.resolve(read()).then(async (json) => {
+    await served.admit(operation.isEssential);
+    return json;
+  });
 }

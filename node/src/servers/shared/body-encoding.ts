@@ -4,16 +4,19 @@ import { isUtf8 } from 'node:buffer';
 import { decodeTextStrictly } from '@shortlink/common/decode-text.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 
+const charsetParameter = /;\s*charset="?([^\s";]+)/i;
+
 /** Returns the message for a 415 response if the body is encoded, for example with gzip. */
 export function contentEncodingProblem(header: string | undefined): string | undefined {
+  if (header === undefined) return undefined;
   // Some clients put the charset in this header by mistake. Their bodies are not encoded.
-  if (/^(?:identity|none|binary|utf-?8|(?:us-)?ascii|iso-8859-1)?$/i.test(header ?? '')) return undefined;
+  if (/^(?:identity|none|binary|utf-?8|(?:us-)?ascii|iso-8859-1)?$/i.test(header)) return undefined;
   return `Content-Encoding "${header}" is not supported; send the body uncompressed`;
 }
 
 /** Returns the canonical name of a content type's charset. A missing or unknown charset counts as UTF-8. */
 export function charsetOf(contentType: string | undefined): string {
-  const label = /;\s*charset="?([^\s";]+)/i.exec(contentType ?? '')?.[1];
+  const label = charsetParameter.exec(contentType ?? '')?.[1];
   try {
     return label === undefined ? 'utf-8' : new TextDecoder(label).encoding;
   } catch {

@@ -10,23 +10,25 @@ const discardMaxBytes = 64 * 1024 * 1024;
 /**
  * Sends a response body. If the request is still arriving, the response is not finished until the rest of the request
  * has been read and discarded. Many clients read the response only after sending the whole request, and would miss it
- * if the connection closed earlier (RFC 9112 §9.6). Aborting `draining` stops the wait immediately.
+ * if the connection closed earlier (RFC 9112 §9.6). Aborting `draining` stops the wait immediately. Returns a promise
+ * if it must wait.
  */
-export async function endResponse(
+export function endResponse(
   message: IncomingMessage,
   response: ServerResponse,
   body: string | Uint8Array | undefined,
   draining?: AbortSignal,
-): Promise<void> {
+): Promise<void> | undefined {
   const text = message.method === 'HEAD' ? undefined : body;
-  if (!message.complete) {
-    response.flushHeaders();
-    if (text !== undefined) response.write(text);
-    if (draining?.aborted !== true) await discardRequest(message, draining);
-    response.end();
-  } else {
+  if (message.complete) {
     response.end(text);
+    return undefined;
   }
+  response.flushHeaders();
+  if (text !== undefined) response.write(text);
+  if (draining?.aborted !== true) return discardRequest(message, draining).then(() => void response.end());
+  response.end();
+  return undefined;
 }
 
 /** Reads and discards the rest of a request, up to the limits. */

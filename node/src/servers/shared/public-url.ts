@@ -34,7 +34,9 @@ export function publicOrigin(request: RequestHead): string | undefined {
 
 /** Returns the path prefix that a proxy removed, such as `/shortlink`, or an empty string. */
 export function publicPrefix({ header }: RequestHead): string {
-  return /^((?:\/[\w.~%-]+)*)\/?$/.exec(firstHop(header('x-forwarded-prefix')) ?? '')?.[1] ?? '';
+  const prefix = firstHop(header('x-forwarded-prefix'));
+  if (prefix === undefined) return '';
+  return /^((?:\/[\w.~%-]+)*)\/?$/.exec(prefix)?.[1] ?? '';
 }
 
 /**

@@ -35,8 +35,7 @@ export class RequestBody {
   async read(maxBytes: number): Promise<Uint8Array> {
     const { message, declaredBytes } = this;
     const request = this.#request;
-    const tooLarge = () => new ServiceError('tooLarge', `the request body exceeds the limit of ${maxBytes} bytes`);
-    if (declaredBytes > maxBytes) throw tooLarge();
+    if (declaredBytes > maxBytes) throw tooLarge(maxBytes);
     if (message.destroyed) throw connectionClosed();
     request.reservation.checkSize(bodyCost(declaredBytes));
     // The chunks are copied, because the client controls their number, and each needs far more than a byte.
@@ -58,7 +57,7 @@ export class RequestBody {
     };
     const onData = (chunk: Buffer): void => {
       try {
-        if (writer.length + chunk.length > maxBytes) throw tooLarge();
+        if (writer.length + chunk.length > maxBytes) throw tooLarge(maxBytes);
         writer.raw(chunk);
         silence.refresh();
         waiting = request.acquire(copiesWhileArriving * writer.length)?.then(resume);
@@ -114,6 +113,10 @@ export class RequestBody {
     this.#valueBytes += bytes;
     return this.#request.acquire(bodyCost(this.#sizeBytes, this.#valueBytes));
   }
+}
+
+function tooLarge(maxBytes: number): ServiceError {
+  return new ServiceError('tooLarge', `the request body exceeds the limit of ${maxBytes} bytes`);
 }
 
 function stalled(bytes: number, silenceMs: number): HttpError {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Derives the idempotency keys and fingerprints with which shards recognize a retried write.
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { utf8 } from '@shortlink/common/bytes.ts';
+import { newBytes, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { Dedup } from '../../core/statemachine/commands/base/dedup.ts';
@@ -50,9 +50,16 @@ export function clientKey(idempotencyKey: string, keySpace?: string): RequestKey
  */
 export function rowDedup(sha256: Sha256, key: RequestKey, row: number, canonical: Uint8Array): Dedup {
   return {
-    key: sha256(new ByteWriter().bytes(key).uint32(row).finish()).slice(0, keyBytes),
-    fingerprint: sha256(canonical).slice(0, fingerprintBytes),
+    key: truncated(sha256(new ByteWriter().bytes(key).uint32(row).finish()), keyBytes),
+    fingerprint: truncated(sha256(canonical), fingerprintBytes),
   };
+}
+
+/** Unlike `slice`, allocates no buffer. The result is for short-term use; see `newBytes`. */
+function truncated(digest: Uint8Array, length: number): Uint8Array {
+  const bytes = newBytes(length);
+  for (let i = 0; i < length; i++) bytes[i] = digest[i] ?? 0;
+  return bytes;
 }
 
 /** Like `rowDedup`, for a request with a single row. */

@@ -23,7 +23,7 @@ export function linkHandlers(
   return {
     createLink: async ({ body }, { options, message, setHeader }) => {
       const link = await links.create(newLinkOf(body), options);
-      const path = link.code.split('/').map(encodeURIComponent).join('/');
+      const path = encodeURIComponent(link.code).replaceAll('%2F', '/');
       setHeader('location', `${publicPrefix(requestHead(message))}/api/v1/links/${path}`);
       const json = linkJson(link, shortUrls);
       const shortUrl = json.shortUrl ?? localUrls.of(link.code);

@@ -13,14 +13,17 @@ import { optionsJson } from './options-json.ts';
  * the same link. Watch events omit the argument, and have no `shortUrl`.
  */
 export function linkJson(link: SavedLink, shortUrls?: ShortUrls) {
+  const createdMs = originalCreationMs(link);
+  const updatedMs = originalUpdateMs(link);
+  const createdAt = formatTimestamp(createdMs);
   return {
     code: link.code,
     shortUrl: shortUrls?.of(link.code),
     domain: splitCode(link.code).domain,
     url: link.url,
     creatorId: link.creatorId,
-    createdAt: formatTimestamp(originalCreationMs(link)),
-    updatedAt: formatTimestamp(originalUpdateMs(link)),
+    createdAt,
+    updatedAt: updatedMs === createdMs ? createdAt : formatTimestamp(updatedMs),
     expiresAt: link.expiresAtMs === undefined ? null : formatTimestamp(link.expiresAtMs),
     disabled: link.disabled,
     blocked: link.block === undefined ? undefined : true,

@@ -7,6 +7,8 @@ import { contentEncodingProblem, decodeBody } from '../../shared/body-encoding.t
 import { HttpError } from '../../shared/error-body.ts';
 import type { RequestBody } from '../../shared/request-body.ts';
 
+const jsonTypes = ['application/json'];
+
 export interface JsonBody {
   readonly value: unknown;
   readonly text: string;
@@ -21,37 +23,45 @@ export interface JsonRules {
 
 /** @throws ServiceError malformed, overloaded or tooLarge, HttpError unsupportedMediaType */
 export async function readJsonBody(body: RequestBody, rules: JsonRules = {}): Promise<JsonBody> {
-  const { mediaTypes = ['application/json'], maxBytes = limits.httpBodyMaxBytes, maxDepth } = rules;
+  const { mediaTypes = jsonTypes, maxBytes = limits.httpBodyMaxBytes, maxDepth } = rules;
   const type = body.message.headers['content-type'];
   if (!mediaTypes.includes(type?.split(';')[0]?.trim().toLowerCase() ?? ''))
     throw new HttpError(
       'unsupportedMediaType',
       `Content-Type must be ${mediaTypes.join(' or ')}, but is ${type ?? 'missing'}`,
     );
-  return parseJsonBody(body, await readBodyText(body, maxBytes), maxDepth);
+  checkContentEncoding(body);
+  return parseJsonBody(body, decodeBody(await body.read(maxBytes), type), maxDepth);
 }
 
 /** @throws ServiceError malformed, overloaded or tooLarge, HttpError unsupportedMediaType */
 export async function readBodyText(body: RequestBody, maxBytes: number): Promise<string> {
-  const { 'content-type': type, 'content-encoding': encoding } = body.message.headers;
-  const problem = contentEncodingProblem(encoding);
-  if (problem !== undefined) throw new HttpError('unsupportedMediaType', problem, { 'accept-encoding': 'identity' });
-  return decodeBody(await body.read(maxBytes), type);
+  checkContentEncoding(body);
+  return decodeBody(await body.read(maxBytes), body.message.headers['content-type']);
 }
 
-/** @throws ServiceError malformed, overloaded or tooLarge */
-export async function parseJsonBody(
+function checkContentEncoding({ message }: RequestBody): void {
+  const problem = contentEncodingProblem(message.headers['content-encoding']);
+  if (problem !== undefined) throw new HttpError('unsupportedMediaType', problem, { 'accept-encoding': 'identity' });
+}
+
+/** Returns a promise if it must wait for memory. @throws ServiceError malformed, overloaded or tooLarge */
+export function parseJsonBody(
   body: RequestBody,
   text: string,
   maxDepth: number = limits.jsonMaxDepth,
-): Promise<JsonBody> {
+): JsonBody | Promise<JsonBody> {
   const { depth, valueCount, valueBytes } = measureJson(text);
   if (depth > maxDepth)
     throw new ServiceError(
       'malformed',
       `the request body is nested ${depth} levels deep, but the limit is ${maxDepth}`,
     );
-  await body.reserveValues(valueBytes);
+  const waiting = body.reserveValues(valueBytes);
+  return waiting === undefined ? parse(text, valueCount) : waiting.then(() => parse(text, valueCount));
+}
+
+function parse(text: string, valueCount: number): JsonBody {
   try {
     return { value: JSON.parse(text), text, valueCount };
   } catch (error) {

@@ -48,7 +48,7 @@ export interface ApiRequest extends RouteMatch {
   /** Its deadline is final once the body has arrived. */
   readonly served: { readonly deadlineMs: number };
   /** Reserves the request's memory, and returns its body if the operation has one. @throws ServiceError, HttpError */
-  readonly receive: () => Promise<JsonBody | undefined>;
+  readonly receive: () => Promise<JsonBody | undefined> | undefined;
   readonly reserveValues: Context['reserveValues'];
 }
 
@@ -70,14 +70,16 @@ export async function invoke(
   handle: (input: never, context: Context) => Promise<unknown>,
   describeChange: DescribeChange,
 ): Promise<ApiResponse> {
-  const { operation, message, newDeadline, authentication, routingHint } = request;
-  const isPublic = operation.access === 'public';
-  if (!isPublic) await authentication.load();
+  const { operation, message, newDeadline, routingHint } = request;
+  // Most requests need no records, and even an await of undefined allocates.
+  const loading = loadCaller(request);
+  if (loading !== undefined) await loading;
   const admitted = admit(request);
   const body = await request.receive();
   const { deadlineMs } = request.served;
   // Authenticate again, because the token may have been revoked while the body was arriving.
-  if (body !== undefined && !isPublic) await authentication.load();
+  const reloading = body && loadCaller(request);
+  if (reloading !== undefined) await reloading;
   const { principal, limited } = body === undefined ? admitted : admit(request);
   const input = inputOf(request, body);
   const resolving = principal && resolveOwners(request, input, principal);
@@ -111,7 +113,7 @@ export async function invoke(
   try {
     const value = await (caller === undefined || operation.method === 'GET'
       ? run(caller)
-      : trackingWrites(caller, (actor) => request.acks.run(ack, { actor, deadlineMs }, run)));
+      : trackingWrites(caller, ack === undefined ? run : (actor) => request.acks.run(ack, { actor, deadlineMs }, run)));
     if (ack !== undefined) setHeader(ackHeader, String(ack));
     if (age.ms !== undefined) Object.assign(headers, ageHeader(age.ms));
     return responseOf(request, withWarnings(operation, value, warnings), headers);
@@ -182,6 +184,11 @@ function hintRequired(offer: Readonly<Record<string, string>>): ApiResponse {
   const problem = problemOfError(error);
   const headers = { ...offer, 'content-type': 'application/problem+json' };
   return { status: problem.status, headers, text: JSON.stringify(problem) };
+}
+
+/** Loads the records that `admit` needs. Returns undefined if it needs none. */
+function loadCaller({ operation, authentication }: ApiRequest): Promise<void> | undefined {
+  return operation.access === 'public' ? undefined : authentication.load();
 }
 
 /**

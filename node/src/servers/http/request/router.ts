@@ -30,8 +30,9 @@ const noValues: RouteMatch['pathValues'] = new Map();
 export function newRouter<Entry extends Route = Operation>(
   operations: Readonly<Record<string, NoInfer<Entry>>>,
 ): Router<Entry> {
+  const all = Object.entries(operations).map(([id, operation]) => ({ id, operation, pathValues: noValues }));
   // Longer templates come first, so that `{stream}/messages` takes precedence over `{stream}`.
-  const resources = [...Map.groupBy(Object.entries(operations), ([, { path }]) => path)]
+  const resources = [...Map.groupBy(all, ({ operation }) => operation.path)]
     .toSorted(([a], [b]) => b.length - a.length)
     .map(([template, entries]) => ({ pattern: patternOf(template), entries }));
   const search = (path: string): (typeof resources)[number] | undefined =>
@@ -42,13 +43,15 @@ export function newRouter<Entry extends Route = Operation>(
   return (method, path) => {
     const resource = literals.get(path) ?? search(path);
     if (resource === undefined) throw unknownPath(path);
-    const entry = resource.entries.find(([, one]) => one.method === (method === 'HEAD' ? 'GET' : method));
+    const entry = resource.entries.find(({ operation }) => operation.method === (method === 'HEAD' ? 'GET' : method));
     if (entry === undefined) {
-      const allow = resource.entries.map(([, one]) => (one.method === 'GET' ? 'GET, HEAD' : one.method)).join(', ');
+      const allow = resource.entries
+        .map(({ operation }) => (operation.method === 'GET' ? 'GET, HEAD' : operation.method))
+        .join(', ');
       throw new HttpError('methodNotAllowed', `this path does not support ${method}; use one of: ${allow}`, { allow });
     }
-    const [id, operation] = entry;
-    if (!operation.path.includes('{')) return { id, operation, pathValues: noValues };
+    const { id, operation } = entry;
+    if (!operation.path.includes('{')) return entry;
     const groups = Object.entries(resource.pattern.exec(path)?.groups ?? {});
     return { id, operation, pathValues: new Map(groups.map(([name, text]) => [name, decode(text, name)])) };
   };

@@ -76,7 +76,7 @@ export function parseDestination(input: string, policy: DestinationPolicy): Dest
   if (!fitsUtf8(input, limits.urlMaxBytes)) return rejected(tooLong);
   // A line from a file may come with a byte order mark and a line ending.
   const trimmed = input.trim() === input ? input : input.trimStart().replace(/(?<![ \t\r\n])[ \t\r\n]+$/, '');
-  const [control] = controlCharacter.exec(trimmed) ?? [];
+  const control = controlCharacter.exec(trimmed)?.[0];
   if (control !== undefined)
     return rejected(`must not contain a control character, but contains ${describeCharacter(control)}`);
   const parsed = URL.parse(trimmed);

@@ -36,7 +36,7 @@ export function routedFreely<T extends Create>(context: CreateContext, create: T
 
 /** Routes a create that has the client's key, and the client's routing hint if there is one. */
 export function routedByKey(context: CreateContext, create: CreateLink, near?: string): CreateLink {
-  const routed = { ...create, dedup: routedTo(near, create.dedup) };
+  const routed = near === undefined ? create : { ...create, dedup: routedTo(near, create.dedup) };
   return isMisrouted(context, routed) ? { ...routed, declined: true } : routed;
 }
 

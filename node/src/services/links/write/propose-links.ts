@@ -72,23 +72,24 @@ const codeLengthSpan = 256;
 export function newCreateMany(dependencies: FinderDependencies, policy: LinkPolicy): CreateMany {
   const context = { ...dependencies, policy, finder: new LinkFinder(dependencies, policy) };
   return async (requests, { deadlineMs }, settle) => {
-    const all = [...requests.entries()];
+    const all = requests.map((request, index) => ({ index, request }));
     // Password hashing is slow, so each link with a password is proposed separately and does not delay the other links.
     const protectedLinks = all
-      .filter(([, { link }]) => link.password !== undefined)
-      .map(async ([index, request]) => {
+      .filter(({ request }) => request.link.password !== undefined)
+      .map(async ({ index, request }) => {
         const { link: requested, row } = request;
         const link = await withPasswordHash(context, requested, request, `${row ?? 0} ${requested.url}`).catch(
           (error: unknown) => settle(index, { ok: false, error: asServiceError(error) }),
         );
-        if (link !== undefined) await createAll(context, [[index, { ...request, link }]], { deadlineMs }, settle);
+        if (link !== undefined)
+          await createAll(context, [{ index, request: { ...request, link } }], { deadlineMs }, settle);
       });
-    const others = protectedLinks.length === 0 ? all : all.filter(([, { link }]) => link.password === undefined);
+    const others = protectedLinks.length === 0 ? all : all.filter(({ request }) => request.link.password === undefined);
     await Promise.all([createAll(context, others, { deadlineMs }, settle), ...protectedLinks]);
   };
 }
 
-type IndexedRequests = readonly (readonly [index: number, request: CreateRequest])[];
+type IndexedRequests = readonly { readonly index: number; readonly request: CreateRequest }[];
 
 async function createAll(
   context: ReuseContext,
@@ -100,9 +101,11 @@ async function createAll(
   const hasNewFields = checked.some(({ link }) => (link.attributes ?? codeRequirement(link)) !== undefined);
   const supported = hasNewFields ? await keepSupported(context, checked, options, settle) : checked;
   const errors = await creationErrors(context, supported, options);
-  for (const [i, error] of errors.entries())
-    if (error !== undefined) settle(defined(supported[i], 'request').index, { ok: false, error });
-  const permitted = supported.filter((_, i) => errors[i] === undefined);
+  const permitted = supported.filter(({ index }, i) => {
+    const error = errors[i];
+    if (error !== undefined) settle(index, { ok: false, error });
+    return error === undefined;
+  });
   const warned = context.policy.caseInsensitiveDomains?.size
     ? await warnOfSpellings(context, permitted, options, settle)
     : settle;
@@ -144,7 +147,8 @@ interface Unit {
 /** Settles the invalid requests and returns the others. */
 function checkRequests(context: CreateContext, requests: IndexedRequests, settle: Settle): CheckedRequest[] {
   const checked: CheckedRequest[] = [];
-  for (const [index, { link: requested, idempotencyKey, near, row = 0, actor }] of requests) {
+  for (const { index, request } of requests) {
+    const { link: requested, idempotencyKey, near, row = 0, actor } = request;
     try {
       // Throws if the cluster has not formed yet.
       currentMap(context.shards);
@@ -353,7 +357,8 @@ function settleLinks(
   const failed = created.notCreated.values();
   let failure = failed.next().value;
   let revision = created.firstRevision;
-  for (const [position, requested] of links.entries()) {
+  for (let position = 0; position < links.length; position++) {
+    const requested = defined(links[position], 'link of a command');
     const { index } = requested;
     if (failure?.row !== position) {
       const link = createdLink(requested.link, created, { position, revision: revision++ });

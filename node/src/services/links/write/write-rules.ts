@@ -257,6 +257,8 @@ export function revivalError(context: CreateContext, link: Link): ServiceError |
   }
 }
 
+const namespacePrefix = /^k8s:[^/]+\//;
+
 /**
  * The operator writes the links of ShortLink resources with the admin token, but for anyone who can edit a namespace.
  * Such a write is therefore confined to the links of that namespace.
@@ -265,7 +267,7 @@ function writerOf(actor: Caller | undefined, creatorId = ''): Writer {
   if (actor === undefined) return { isExempt: true };
   const { writeOwner, isAdmin = false } = actor;
   if (writeOwner !== undefined) return { isExempt: false, owns: (id) => id === writeOwner };
-  const namespace = isAdmin ? /^k8s:[^/]+\//.exec(creatorId)?.[0] : undefined;
+  const namespace = isAdmin ? namespacePrefix.exec(creatorId)?.[0] : undefined;
   return namespace === undefined ? { isExempt: isAdmin } : { isExempt: false, owns: (id) => id.startsWith(namespace) };
 }
 

@@ -37,7 +37,8 @@ interface Sender extends Pick<Actor, 'name' | 'credential'> {
 /** Converts the sender of each link or write in a command into a list of actors. */
 export function actorsOf(senders: readonly (Sender | undefined)[]): readonly Actor[] | undefined {
   const actors: Actor[] = [];
-  for (const [from, sender] of senders.entries()) {
+  for (let from = 0; from < senders.length; from++) {
+    const sender = senders[from];
     if (from > 0 && sender === senders[from - 1]) continue;
     const { name = '', credential, writeOwner } = sender ?? {};
     const actor: Actor =
