@@ -69,6 +69,14 @@ test('an invitation adopts the links of its address on request, or prints the co
     expect((await run(`link list --creator-id person:${name}@example.com`)).out).toContain(`${name}1`);
 });
 
+test('user merge takes the address of another user for that user', async () => {
+  const { run, admin, invite } = await start();
+  const { userId } = await invite();
+  await run('user invite lee@example.com');
+  expect((await run(`user merge lee@example.com --into ${email} --yes`)).exitCode).toBe(0);
+  expect((await admin.listUsers({})).users).toMatchObject([{ id: userId }]);
+});
+
 test('a literal address warns once, and person: names its holder, not someone with that display name', async () => {
   const { run, admin, invite, singleSignOn } = await start();
   const { userId } = await invite();

@@ -9,7 +9,7 @@ import { clearProgress } from '@shortlink/common/cli/io.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
-import { idIn, peopleNamed, requireUserId } from '../../client/find-owner.ts';
+import { findUser, idIn, peopleNamed, requireUserId } from '../../client/find-owner.ts';
 import { longProgress } from '../../output/long-progress.ts';
 import { confirm } from '../../output/preview.ts';
 import { printResult } from '../../output/print-result.ts';
@@ -27,7 +27,9 @@ export const userMerge = command({
     'Without --into, it merges the two users who have an address, and keeps the older one.',
     'A merge cannot be undone. If it is interrupted, repeat the command.',
   ],
-  args: [{ name: 'from', help: 'an email address, or with --into, a user ID or an address that is a creator ID' }],
+  args: [
+    { name: 'from', help: 'a user’s email address, or with --into, also a user ID or an address that is a creator ID' },
+  ],
   flags: {
     into: { kind: 'string', unit: 'USER', help: 'The ID or email address of the user who remains.' },
     'dry-run': { kind: 'bool', default: false, help: 'Only show the preview.' },
@@ -40,7 +42,7 @@ export const userMerge = command({
     const { id, from } =
       flags.into === undefined
         ? await duplicatesAt(client, text)
-        : { id: await requireUserId(client, flags.into), from: idIn(text) ?? text };
+        : await mergeInto(client, await requireUserId(client, flags.into), text);
     const preview = await client.mergeUser({ id, body: { from, dryRun: true } });
     const summary = await summaryOf(client, { id, from }, preview);
     if (flags['dry-run']) printResult(io, flags.output, { ...preview, dryRun: true }, () => summary);
@@ -66,6 +68,14 @@ export const userMerge = command({
     printWarnings(io, { warnings: [`${counted(skippedLinks, 'blocked or deleted link')} did not move; ${advice}`] });
   },
 });
+
+/** An address names its user. If that is the target, or there is none, it names the creator ID. @throws CliError */
+async function mergeInto(client: Methods, id: string, text: string): Promise<Merge> {
+  const from = idIn(text);
+  if (from !== undefined) return { id, from };
+  const target = (await peopleNamed(client, text)).find((user) => user.id === id);
+  return { id, from: (target ? target.unfinishedMerge : (await findUser(client, text))?.id) ?? text };
+}
 
 /** Returns the merge of the two users at an address, or the one that was begun there. @throws CliError */
 async function duplicatesAt(client: Methods, address: string): Promise<Merge> {
