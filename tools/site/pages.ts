@@ -30,7 +30,9 @@ const codeOrLink = /^ *```[\s\S]*?^ *```|`[^`\n]*`|\[((?:`[^`\n]*`|[^[\]`])*)\]\
  * @throws Error that lists the links to missing files and anchors
  */
 export function siteOf(files: readonly string[], read: (file: string) => string): Site {
-  const pages = files.filter((file) => file.endsWith('.md')).flatMap((file) => pagesOf(file, read(file)));
+  const pages = files
+    .filter((file) => file.endsWith('.md') && !file.startsWith('tools/'))
+    .flatMap((file) => pagesOf(file, read(file)));
   const assets = new Map<string, string>();
   const broken: string[] = [];
 
