@@ -1684,6 +1684,8 @@ export interface Cluster {
     readonly name: string;
     /** Development builds include the commit. */
     readonly version: string;
+    /** False while the node fails its readiness check, as during a shutdown. */
+    readonly isReady?: boolean;
     readonly waitingFor: string | null;
     /** Present if the node will not become ready without an administrator’s action. */
     readonly obstacle?: {

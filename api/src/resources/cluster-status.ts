@@ -210,6 +210,7 @@ export const cluster = z
       nodeId: textOrNull,
       name: z.string(),
       version: z.string().describe('Development builds include the commit.'),
+      isReady: z.boolean().optional().describe('False while the node fails its readiness check, as during a shutdown.'),
       waitingFor: textOrNull,
       obstacle: z
         .object({

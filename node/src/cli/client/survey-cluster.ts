@@ -60,8 +60,11 @@ async function queryAll(api: Api, endpoints: ReadonlySet<string>) {
 }
 
 function checkedNode({ id, name, liveness }: Node, views: readonly ClusterView[]): CheckedNode {
-  const peers = views.find(({ selfNodeId }) => selfNodeId === id)?.nodes ?? [];
+  const own = views.find(({ selfNodeId }) => selfNodeId === id);
+  const peers = own?.nodes ?? [];
   const disconnectedFrom = peers.filter(({ isReachable }) => isReachable === false).map((peer) => peer.id);
+  // A node that is shutting down still sends heartbeats.
+  if (own?.raw.self.isReady === false) return { id, name, liveness: 'not ready', disconnectedFrom };
   return { id, name, liveness: liveness?.toLowerCase() ?? 'unknown', disconnectedFrom };
 }
 

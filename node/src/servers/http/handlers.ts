@@ -118,6 +118,7 @@ export interface ApiServices extends StoredCredentials {
   readonly topics: Topics;
   readonly groups: ConsumerGroups;
   readonly webhooks: Webhooks;
+  readonly isReady?: () => boolean;
   readonly admin: AdminService;
   readonly chunks: ChunkService;
   readonly maintenance: MaintenanceService;
@@ -171,7 +172,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...invitationHandlers(services),
     ...deviceHandlers(services),
     ...personalKeyHandlers(services),
-    ...clusterHandlers(admin, services.events),
+    ...clusterHandlers(admin, services.events, services.isReady),
     ...webhookHandlers(services.webhooks),
     ...shardHandlers(admin.resharding),
     ...chunkHandlers(services.chunks),

@@ -33,6 +33,7 @@ test('a node can stop if the other voters respond, even if it does not', async (
 
 test.each([
   ['b cannot reach c', { epoch: 0, nodes: [{ id: 'b', isReachable: false }] }],
+  ['c is not ready', { self: { nodeId: 'c', isReady: false } }],
   ['c has yet to catch up', lagging],
   ['c reports no healthy replica', { clusterId: 'other' }],
 ])('fails if %s', async (cause, change) => {

@@ -9,13 +9,19 @@ import type { Handlers } from '../request/handler.ts';
 import { clusterJson } from './cluster-json.ts';
 import { healthJson } from './health-json.ts';
 
-export function clusterHandlers(admin: AdminService, events: EventService): Handlers<typeof clusterOperations> {
+export function clusterHandlers(
+  admin: AdminService,
+  events: EventService,
+  isReady?: () => boolean,
+): Handlers<typeof clusterOperations> {
   return {
     getCluster: async (_input, { options, principal }) => {
       const [status, ring] = await Promise.all([admin.status(options), admin.ring(options)]);
       const health = healthJson(clusterProblems(status, ring), principal?.scope === 'admin');
       const { hasBackupStore } = status;
-      return { ...clusterJson(status, ring), hasBackupStore, audit: auditStatus(events.keepMs, status, ring), health };
+      const json = clusterJson(status, ring);
+      const self = { ...json.self, isReady: isReady?.() };
+      return { ...json, self, hasBackupStore, audit: auditStatus(events.keepMs, status, ring), health };
     },
     getAvailability: async (_input, { options }) => admin.availability(options),
     raiseLevel: async ({ body }, { options }) => admin.raiseLevel(body.level, options),
