@@ -19,7 +19,14 @@ import { composeCommand } from '../kubernetes/proxies/proxy-images.ts';
 import { buildLimitMs, currentImage } from './compose-installation.ts';
 import { nginxOnHost, recipe, traefikInContainer } from './existing-proxies.ts';
 import type { RunningProxy } from './existing-proxies.ts';
-import { checkConsole, checkQrCode, checkRoutes, checkVisitorPages, createLinks, linksUrl } from './path-checks.ts';
+import {
+  checkConsole,
+  checkQrCode,
+  checkRoutes,
+  checkVisitorPages,
+  createLinks,
+  linksUrl,
+} from './testing/path-checks.ts';
 
 let image: string;
 

@@ -12,7 +12,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'node/src/adapters/object-store/s3-failure.ts': 'OpenSSL',
   'node/src/adapters/object-store/s3-no-response.ts': 'the AWS SDK',
   'node/src/adapters/oidc/explain-failure.ts': 'identity providers',
-  'node/src/adapters/peers/formation-client.ts': 'grpc-js',
+  'node/src/adapters/peers/connection-failure.ts': 'grpc-js',
   'node/src/cli/client/grpc-access.ts': 'grpc-js',
   'node/src/cli/client/grpc-tls.ts': 'OpenSSL and grpc-js',
   'node/src/services/caches/caches.ts': 'the Redis protocol, whose errors start with a code',

@@ -7,9 +7,9 @@ import { createRequire } from 'node:module';
 import { defined } from '@shortlink/common/assert.ts';
 import type { Browser, Page } from 'playwright-core';
 import { expect } from 'vitest';
-import { expectText, press, shorten, signIn } from '../console/testing/steps.ts';
-import { clientThrough, visitThrough } from '../kubernetes/proxies/proxy-checks.ts';
-import type { Proxy } from '../kubernetes/proxies/proxy-checks.ts';
+import { expectText, press, shorten, signIn } from '../../console/testing/steps.ts';
+import { clientThrough, visitThrough } from '../../kubernetes/proxies/proxy-checks.ts';
+import type { Proxy } from '../../kubernetes/proxies/proxy-checks.ts';
 
 const website = 'https://example.org';
 export const linksUrl = `${website}/go`;
