@@ -71,7 +71,10 @@ export async function benchAnalytics(
   const year = await loadYear({ ...plan, ...size, data }, processes);
   plan.note('loading PostgreSQL');
   const started = await startBaseline(processes, year);
-  if (typeof started === 'string') return void plan.note(started);
+  if (typeof started === 'string') {
+    plan.note(started);
+    return undefined;
+  }
   await using baseline = started;
   const { program, name } = defaultBuild();
   processes.setups.add(describeSetup(name, [], process.env));
