@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { leaseLengthMs } from '../core/lease/lease-times.ts';
 import { confChangeV2 } from '../core/raft/model/conf-change.ts';
 import { updateLink } from '../core/statemachine/testing/commands.ts';
@@ -31,6 +31,21 @@ it('a single node is ready at its first tick, and redirects without waiting for 
   expect(engine.health().ready).toBe(true);
   await cluster.run(2);
   expect(servingThread(cluster, engine).cached('a')).toBe(old);
+});
+
+it('a sole voter completes its election although each fsync takes longer than a tick', async () => {
+  const cluster = await formedCluster(1);
+  cluster.crash(0, Infinity);
+  const engine = cluster.start(0);
+  const { kv } = engine.deps;
+  const writeBatch = kv.write.bind(kv);
+  vi.spyOn(kv, 'write').mockImplementation((batch, options) => {
+    writeBatch(batch, options);
+    if (options.sync) queueMicrotask(() => engine.tick());
+  });
+  engine.tick();
+  await cluster.run(1);
+  expect(replicaOf(engine).status().role).toBe('leader');
 });
 
 it('one of several voters waits for the election timeout', async () => {

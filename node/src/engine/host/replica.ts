@@ -221,8 +221,9 @@ export class Replica {
     this.acknowledgements.tick();
     for (const follower of this.snapshotPauses.tick(ticks)) this.raw.reportSnapshot(follower, 'failed');
     // A sole voter has no other leader to wait for. Earlier leases stay safe, because their wait starts with the term
-    // (L-I4).
-    if (this.lead === 0 && this.#campaignInTicks === 0 && this.raw.isOnlyVoter) this.raw.electAtNextTick();
+    // (L-I4). A candidate keeps its timeout, because persisting its vote can take longer than a tick.
+    if (this.lead === 0 && this.#campaignInTicks === 0 && this.raw.isOnlyVoter && this.status().role === 'follower')
+      this.raw.electAtNextTick();
     // A diverged replica must not lead. Without ticks, it starts no elections and, if it is the leader, stops sending
     // heartbeats.
     const isQuiet = this.healthy && this.raw.tick(ticks, mayOmit);
