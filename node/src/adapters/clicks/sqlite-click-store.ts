@@ -40,11 +40,20 @@ const schema = `
   END;
 `;
 
+/** `secure_delete` misses the copies that remain when SQLite moves rows between pages, but it clears a freed page. */
+const rewriteItems = `
+  CREATE TABLE kept AS SELECT * FROM items;
+  DELETE FROM items;
+  INSERT INTO items SELECT * FROM kept;
+  DROP TABLE kept;
+`;
+
 export class SqliteClickStore implements ClickStore {
   firstDay = 0;
   readonly #db: DatabaseSync;
   readonly #statements = new Map<string, StatementSync>();
   #hasDeletedItems = false;
+  #hasDroppedDays = false;
 
   /** @throws Error if the file is damaged, or was built with another `source` or schema version */
   constructor(file: string, source: string) {
@@ -71,6 +80,7 @@ export class SqliteClickStore implements ClickStore {
     this.#write('DELETE FROM parts WHERE key < ?').run(day * keysPerDay);
     this.#write('DELETE FROM days WHERE day < ?').run(day);
     this.firstDay = day;
+    this.#hasDroppedDays = true;
   }
 
   *items(list: StoredList): Generator<readonly [number, string]> {
@@ -123,11 +133,13 @@ export class SqliteClickStore implements ClickStore {
 
   commit(): void {
     if (!this.#db.isTransaction) return;
+    if (this.#hasDeletedItems) this.#db.exec(rewriteItems);
     this.#sql('UPDATE meta SET first_day = ?, checksum = ?').run(this.firstDay, this.#metaChecksum());
     this.#db.exec('COMMIT');
-    // Until a checkpoint, both the database and its log have the pages of an erased series.
-    if (this.#hasDeletedItems) this.#db.exec('PRAGMA wal_checkpoint(TRUNCATE)');
+    // Until a checkpoint, both the database and its log have the pages of an erased series or day.
+    if (this.#hasDeletedItems || this.#hasDroppedDays) this.#db.exec('PRAGMA wal_checkpoint(TRUNCATE)');
     this.#hasDeletedItems = false;
+    this.#hasDroppedDays = false;
   }
 
   close(): void {

@@ -6,9 +6,11 @@ import { DatabaseSync } from 'node:sqlite';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { settle } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, test, vi } from 'vitest';
+import { dayOfClickRow } from '../../../core/statemachine/rows/click-records.ts';
 import { recordKinds } from '../../../core/statemachine/rows/record-row.ts';
 import { dayMs, overviewSeries } from '../../click-storage/click-series.ts';
 import { eraseClicks } from '../../click-storage/erase-clicks.ts';
+import { recordsOf } from '../../series/stored-series.ts';
 import { linkSeries } from '../../shared/link-series.ts';
 import { sweepOldClicks } from '../fold/sweep-old-clicks.ts';
 import { periodOf } from '../read/click-period.ts';
@@ -44,7 +46,7 @@ async function setUp(settings: Partial<IndexTools> = {}) {
   });
   await visit(0, 1, 2, 3, 4, 5, 6, 7, 8, 9);
   await fold();
-  return { ...cluster, index, visit, clicks, seen, file: join(index.directory, 'index.db') };
+  return { ...cluster, index, visit, clicks, read, seen, file: join(index.directory, 'index.db') };
 }
 
 test('reads no rows again after a restart, only the last day after new visits, and all after late ones', async () => {
@@ -62,6 +64,26 @@ test('reads no rows again after a restart, only the last day after new visits, a
   await fold();
   index.restart();
   expect([await clicks(), seen.rows]).toEqual([26, 66]);
+});
+
+test('follows a past day whose row moves to an overflow row', async () => {
+  const { record, records, visit, fold, clicks } = await setUp();
+  const visitors = Array.from({ length: 1001 }, (_, i) => ({
+    ...person,
+    hasReferrer: true,
+    referrerHost: `r${i}.example`,
+  }));
+  const visits = links
+    .slice(0, 1)
+    .flatMap((link) => visitors.map((visitor) => ({ link, visitor, atMs: nowMs - 20 * dayMs })));
+  await record(visits.slice(0, 900));
+  await fold();
+  expect(await clicks()).toBe(920);
+  await record(visits.slice(900));
+  await visit(0);
+  await fold();
+  expect((await records('clickRow')).filter(({ id }) => /^alpha-link.*\d{10}$/.test(id))).toHaveLength(1);
+  expect([await clicks(), await clicks(30, [overviewSeries(undefined)])]).toEqual([1023, 1023]);
 });
 
 test('does not exist until a report has many links, and does no work between updates', async () => {
@@ -98,6 +120,24 @@ test.each(['fold', 'failure', 'crash'] as const)('stays exact after a %s at any 
     expect(await clicks()).toBe(expected);
   }
   expect(index.discards).toEqual([]);
+});
+
+test('completes the copy of a busy series that takes longer than the interval between folds', async () => {
+  const { shards, visit, fold, clicks, read } = await setUp();
+  const cluster = overviewSeries(undefined);
+  const isMidway = ({ id }: { readonly id: string }): boolean =>
+    id.startsWith(cluster) && dayOfClickRow(id) === Math.floor(nowMs / dayMs) - 4;
+  vi.spyOn(shards, 'read').mockImplementation(async (shard, operations, reading) => {
+    const results = await read(shard, operations, reading);
+    if (!operations.some((one) => one.type === 'recordRange' && one.gte[0] === recordKinds.clickRow)) return results;
+    const pages = results.map(recordsOf).map(({ records }) => {
+      return { kind: 'records', records: records.slice(0, 2), next: records[1]?.id } as const;
+    });
+    if (pages.some(({ records }) => records.some(isMidway))) await visit(0).then(async () => fold());
+    return pages;
+  });
+  expect(await clicks()).toBeGreaterThanOrEqual(20);
+  expect([await clicks(), await clicks(30, [cluster])]).toEqual([22, 22]);
 });
 
 test('a report that arrives during an update sees the clicks that were committed before it', async () => {
@@ -203,5 +243,14 @@ test('declines while too many clicks are unfolded, and frees its space if the di
   shards.nowMs += 10_000;
   expect(await clicks()).toBe(30);
   index.hasSpace = false;
+  expect([await clicks(), existsSync(index.directory)]).toEqual([undefined, false]);
+});
+
+test('abandons a build that is about to fill the disk', async () => {
+  const { index, shards, clicks, seen } = await setUp();
+  seen.beforeRead = async () => {
+    shards.nowMs += 100;
+    index.hasSpace = seen.rows === 0;
+  };
   expect([await clicks(), existsSync(index.directory)]).toEqual([undefined, false]);
 });

@@ -140,8 +140,8 @@ export class ClickIndex implements IndexReader {
   }
 
   async #update(): Promise<IndexView> {
-    const { clock, timers, storage, limits, metrics } = this.#tools;
-    if (!storage.hasSpace()) throw new Error('the disk is almost full');
+    const { clock, timers, limits, metrics } = this.#tools;
+    this.#checkSpace();
     const updater = this.#updater();
     this.#sliceEndMs = clock.monotonicMs() + sliceMs;
     const cancel = timers.after(this.#isBuilt ? graceMs.built : graceMs.building, () => {
@@ -184,9 +184,14 @@ export class ClickIndex implements IndexReader {
     const { clock, timers } = this.#tools;
     const nowMs = clock.monotonicMs();
     if (nowMs < this.#sliceEndMs) return;
+    this.#checkSpace();
     const pauseMs = this.#isBehind && nowMs < this.#yieldUntilMs ? yieldMs : 0;
     await new Promise<void>((resolve) => void timers.after(pauseMs, resolve));
     this.#sliceEndMs = clock.monotonicMs() + sliceMs;
+  }
+
+  #checkSpace(): void {
+    if (!this.#tools.storage.hasSpace()) throw new Error('the disk is almost full');
   }
 
   #declineAll(): void {

@@ -3,6 +3,7 @@
 // revision needs no read. Otherwise, its rows are read from its last day with visits on. Folds only add visits, so if
 // those rows account for the growth of the head's totals, no earlier row has changed. If not, all rows are read again.
 import { defined } from '@shortlink/common/assert.ts';
+import { compareBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { seriesEndMs } from '@shortlink/common/series.ts';
 import type { RecordEntry } from '../../../core/statemachine/reads/reads.ts';
@@ -11,7 +12,7 @@ import { dayOfClickRow } from '../../../core/statemachine/rows/click-records.ts'
 import type { Clock } from '../../../ports/clock.ts';
 import { dayMs, kindCounts } from '../../click-storage/click-series.ts';
 import type { Days } from '../../click-storage/click-series.ts';
-import type { ClickHead, StoredClicks } from '../../click-storage/stored-clicks.ts';
+import type { ClickHead, KeyRange, StoredClicks } from '../../click-storage/stored-clicks.ts';
 import { bucketRange, dailySumsOf, visitsInBuckets } from '../daily/daily-buckets.ts';
 import { rowRange, withinReads } from '../read/read-series.ts';
 import type { Catalog, IndexedSeries } from './catalog.ts';
@@ -30,6 +31,11 @@ interface Outdated {
   readonly indexed: IndexedSeries;
   readonly days: Days;
   readonly isNew: boolean;
+}
+
+interface CopiedRow {
+  readonly day: number;
+  readonly visits: number;
 }
 
 type Page = Awaited<ReturnType<StoredClicks['pages']>>[number];
@@ -69,7 +75,7 @@ function applyHead(catalog: Catalog, head: ClickHead): Outdated | undefined {
 
 /** Returns false if the series must be read again. */
 async function copyRows(tools: CopyTools, stored: StoredClicks, outdated: Outdated, firstPage: Page): Promise<boolean> {
-  const { catalog } = tools;
+  const { catalog, clock } = tools;
   const { head, indexed, isNew } = outdated;
   const { copy } = indexed;
   // Any commit before the end of this function must leave the series marked as incomplete.
@@ -79,15 +85,18 @@ async function copyRows(tools: CopyTools, stored: StoredClicks, outdated: Outdat
   if (!isNew) catalog.store.deleteParts(indexed.id, copy.tailDay);
   const copied = await writeParts(tools, stored, outdated, firstPage);
   if (copied === undefined) return false;
+  const visitsFrom = (first: number): number =>
+    copied.reduce((sum, { day, visits }) => sum + (day >= first ? visits : 0), 0);
   const total = head.foldedVisits + visitsInBuckets(head);
-  const isAccountedFor = total < Number.MAX_SAFE_INTEGER && total === copy.earlierVisits + copied.visits;
+  const isAccountedFor = total < Number.MAX_SAFE_INTEGER && total === copy.earlierVisits + visitsFrom(0);
   if (copy.tailDay > 0 && !isAccountedFor) {
     copy.tailDay = 0;
     return false;
   }
   copy.revision = head.revision;
-  copy.tailDay = copied.tailDay;
-  copy.earlierVisits = total - copied.tailVisits;
+  // A wrong clock can leave rows in the future, which new visits would precede.
+  for (const { day } of copied) if (day * dayMs <= clock.nowMs()) copy.tailDay = Math.max(copy.tailDay, day);
+  copy.earlierVisits = total - visitsFrom(copy.tailDay);
   catalog.save(indexed);
   return true;
 }
@@ -98,11 +107,11 @@ async function writeParts(
   stored: StoredClicks,
   { head, indexed, days }: Outdated,
   firstPage: Page,
-): Promise<{ readonly visits: number; readonly tailDay: number; readonly tailVisits: number } | undefined> {
+): Promise<readonly CopiedRow[] | undefined> {
   const { copy } = indexed;
   const writer = new PartWriter(catalog, indexed);
   const today = Math.floor(clock.nowMs() / dayMs);
-  const copied = { visits: 0, tailDay: copy.tailDay, tailVisits: 0 };
+  const copied: CopiedRow[] = [];
   const noteExpiry = ({ expiresAtMs = Infinity }: RecordEntry, day: number): void => {
     const hiddenAtMs = keepDays === 0 ? Infinity : (day + 1 + keepDays) * dayMs;
     if (expiresAtMs < Math.min(hiddenAtMs, copy.expiresAtMs ?? Infinity)) copy.expiresAtMs = expiresAtMs;
@@ -113,18 +122,11 @@ async function writeParts(
       writer.addDailySums(sums);
       noteExpiry(bucket, sums.startMs / dayMs);
     }
-  for await (const rows of pagesFrom(stored, firstPage)) {
+  for await (const rows of pagesFrom(stored, firstPage, rowRange(head.series, { ...days, first: today - 1 }))) {
     for (const row of rows) {
       if (row.revision > head.revision) return undefined;
       const day = dayOfClickRow(row.id);
-      // A wrong clock can leave rows in the future, which new visits would precede.
-      if (day > copied.tailDay && day <= today) {
-        copied.tailDay = day;
-        copied.tailVisits = 0;
-      }
-      const visits = writer.addRow(day, decodeClickRow(row.value));
-      copied.visits += visits;
-      copied.tailVisits += visits;
+      copied.push({ day, visits: writer.addRow(day, decodeClickRow(row.value)) });
       noteExpiry(row, day);
       await pace();
     }
@@ -133,7 +135,14 @@ async function writeParts(
   return copied;
 }
 
-async function* pagesFrom(stored: StoredClicks, { records, rest }: Page): AsyncGenerator<readonly RecordEntry[]> {
+/** Reads the recent rows early. Every fold rewrites them, so a copy that reached them after a minute would never finish. */
+async function* pagesFrom(
+  stored: StoredClicks,
+  { records, rest }: Page,
+  recent: KeyRange,
+): AsyncGenerator<readonly RecordEntry[]> {
   yield records;
-  yield* stored.scan(rest);
+  if (rest === undefined) return;
+  const ranges = compareBytes(rest.gte, recent.gte) < 0 ? [recent, { ...rest, lt: recent.gte }] : [rest];
+  for (const range of ranges) yield* stored.scan(range);
 }
