@@ -105,7 +105,7 @@ const cardLayouts = {
 
 /** Returns three cards, or four to fill a grid that has no card of links. */
 export function visitCards(stats: Api.ClickStats, count: 3 | 4): readonly BreakdownCard[] {
-  const hasCountries = (stats.countries ?? []).some(({ name }) => name !== 'unknown');
+  const hasCountries = stats.countries.some(({ name }) => name !== 'unknown');
   const others = cardLayouts[hasCountries ? 'withCountries' : 'withoutCountries'][count].map((names) => ({
     breakdowns: names.map((name) => visitBreakdown(stats, name)),
   }));
