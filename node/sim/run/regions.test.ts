@@ -6,6 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { homeOf } from '../../src/core/cluster/regions.ts';
 import { middleCode } from '../../src/core/statemachine/codes/code-space.ts';
 import type { AdminRequest } from '../../src/ports/admin.ts';
+import { sampleSite } from '../../src/services/domains/site/testing/sample-site.ts';
 import { shardOfCode } from '../../src/services/shared/find-shard.ts';
 import { Violations } from '../checkers/violations.ts';
 import type { SimNode } from '../process/sim-node.ts';
@@ -52,11 +53,11 @@ async function startRegions(regions: RegionProfile, chunks?: Profile['chunks']) 
     const startUs = world.nowUs;
     return { value: await work(), ms: (world.nowUs - startUs) / 1000 };
   };
-  const visit = async (node: SimNode | undefined, code: string) =>
-    timed(async () => {
-      const redirects = gatewayOf(node).staleRedirects;
-      return (redirects.now?.(code) ?? (await (await redirects.resolve([code]))[0]))?.kind;
-    });
+  const resolve = async (node: SimNode | undefined, code: string) => {
+    const redirects = gatewayOf(node).staleRedirects;
+    return redirects.now?.(code) ?? (await redirects.resolve([code]))[0];
+  };
+  const visit = async (node: SimNode | undefined, code: string) => timed(async () => (await resolve(node, code))?.kind);
   const cut = () => {
     for (const { address: a } of cluster.founders)
       for (const { address: b } of cluster.remotes) {
@@ -76,7 +77,7 @@ async function startRegions(regions: RegionProfile, chunks?: Profile['chunks']) 
     );
   };
   const admin = async (request: AdminRequest) => finish(gatewayOf(cluster.founders[0]).admin(request));
-  return { cluster, violations, homeOfCode, admin, finish, pass, until, gatewayOf, timed, visit, cut };
+  return { cluster, violations, homeOfCode, admin, finish, pass, until, gatewayOf, timed, resolve, visit, cut };
 }
 
 function quantile(results: readonly { readonly ms: number }[], share: number): number {
@@ -277,5 +278,34 @@ it('a link that an import updates or restores redirects at once in the other reg
     await finish(importer.replaceLink(code, url));
     expect(await finish(visitor.redirect(code))).toBe(url);
   }
+  expect(run.violations.found).toEqual([]);
+});
+
+it('a reset of clicks and a domain’s site reach the other region, and outlast a partition', slow, async () => {
+  const run = await startRegions({ roundTripUs: 80_000, hasTwoHomes: false });
+  const { cluster, finish, pass, gatewayOf } = run;
+  const home = gatewayOf(cluster.founders[0]);
+  const remote = gatewayOf(cluster.remotes[0]);
+  const code = await finish(home.create({ url }, undefined));
+  const resolveAll = async (nodes: readonly SimNode[]) =>
+    finish(Promise.all(nodes.map(async (node) => run.resolve(node, code))));
+  let resetRevision = 0;
+  for (const gateway of [home, remote]) {
+    // Nodes cache the link, with its former series, under a lease.
+    await pass(second);
+    await resolveAll(cluster.nodes);
+    resetRevision = (await finish(gateway.links.resetClicks(code, { deadlineMs: gateway.deadlineMs }))).revision;
+    expect(await resolveAll(cluster.nodes)).toMatchObject(cluster.nodes.map(() => ({ kind: 'found', resetRevision })));
+  }
+  const command = { type: 'updateDomainSite', name: 'default', changes: sampleSite } as const;
+  await finish(remote.admin({ type: 'changeDomains', command }));
+  await pass(3 * second);
+  run.cut();
+  await pass(20 * second);
+  expect(await resolveAll(cluster.remotes)).toMatchObject(
+    cluster.remotes.map(() => ({ kind: 'stale', resetRevision })),
+  );
+  for (const node of cluster.nodes)
+    expect(gatewayOf(node).tools.shards.map()?.domains).toMatchObject([{ site: sampleSite }]);
   expect(run.violations.found).toEqual([]);
 });
