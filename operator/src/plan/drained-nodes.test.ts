@@ -47,11 +47,13 @@ describe('nodes in spec.drainedNodes', () => {
 
   it('after a drained node has left the cluster, it does not block a rolling update or the next drain', () => {
     const nodes = [node(0), node(2), node(3)];
+    const replicas = nodes.map(({ id }) => ({ nodeId: id, isLearner: false, lagEntries: 0 }));
+    const shards = [0, 1].map((id) => ({ id, leaderNodeId: 'n0', replicas }));
     const pods = [pod(0, { templateHash: 'old' }), pod(1, { templateHash: 'old', isReady: false }), pod(2), pod(3)];
-    expect(actions(plan(observe(4, { pods }, { nodes }), four))).toContain('deletePod links-0');
+    expect(actions(plan(observe(4, { pods }, { nodes, shards }), four))).toContain('deletePod links-0');
     const done = [pod(0), pod(1, { templateHash: 'old', isReady: false }), pod(2), pod(3)];
     expect(plan(observe(4, { pods: done }, { nodes }), four)).toMatchObject({ steps: [], waitingFor: undefined });
-    const five = observe(5, { pods: [...done, pod(4)] }, { nodes: [...nodes, node(4)] });
+    const five = observe(5, { pods: [...done, pod(4)] }, { nodes: [...nodes, node(4)], shards });
     expect(actions(plan(five, { replicas: 5, drainedPods: ['links-1', 'links-2'] }))).toEqual(['removeNode n2']);
   });
 });
