@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The optional fields of a link. Storage, validation, history, API fields and CLI flags are derived from these tables.
-import { utf8 } from './bytes.ts';
+import type { AttributeSpec, BooleanOptionSpec, StoredSpec, TextOptionSpec } from './attribute-specs.ts';
+import { fitsUtf8, utf8 } from './bytes.ts';
 import {
   blockCauseLevel,
   clickResetLevel,
@@ -11,22 +12,10 @@ import {
   teamLevel,
   visitOptionLevel,
 } from './levels.ts';
-import { hasPercent, normalizeRule, rulesBytes } from './redirect-rules.ts';
+import { hasPercent, normalizeRule, rulesBytes, rulesProblem } from './redirect-rules.ts';
 import type { RedirectRule } from './redirect-rules.ts';
 
-export interface AttributeSpec {
-  /** Identifies the field in stored rows. Never change or reuse a tag. */
-  readonly tag: number;
-  /** The feature level that introduced the tag. Nodes reject unknown tags. */
-  readonly level: number;
-  /** `line`: one line of text. `text`: any number of lines. `labels`: a list of short, case-insensitive names. */
-  readonly kind: 'line' | 'text' | 'labels';
-  /** The maximum UTF-8 size of the text, or of each label. */
-  readonly maxBytes: number;
-  /** The name of the CLI flag. */
-  readonly flag: string;
-  readonly description: string;
-}
+export type { AttributeSpec };
 
 /** The descriptive attributes. The APIs expose them in the same form in which they are stored. */
 export const publicAttributes = {
@@ -48,26 +37,6 @@ export const publicAttributes = {
   },
   notes: { tag: 3, level: recordLevel, kind: 'text', maxBytes: 4096, flag: 'notes', description: 'Free-form notes.' },
 } as const satisfies Record<string, AttributeSpec>;
-
-type StoredSpec = Pick<AttributeSpec, 'tag' | 'level'> & {
-  readonly apiName?: string;
-  readonly description?: string;
-} & (
-    | Pick<AttributeSpec, 'kind' | 'maxBytes'>
-    | { readonly kind: 'number'; readonly max: number }
-    | { readonly kind: 'flag' | 'rules' }
-  );
-
-interface BooleanOptionSpec extends Pick<AttributeSpec, 'tag' | 'level' | 'flag' | 'description'> {
-  readonly kind: 'flag';
-  /** The name of the option in the console. */
-  readonly label: string;
-  /**
-   * True if the option restricts access to the destination. Imports and exports must never drop such an option
-   * silently.
-   */
-  readonly isRestriction: boolean;
-}
 
 /**
  * The boolean options of a link. Adding an entry here adds the option to both APIs, the CLI, the console, imports and
@@ -102,12 +71,6 @@ export const booleanOptions = {
     description: 'Visitors must press a button first, so that mail scanners cannot use up a limited link.',
   },
 } as const satisfies Record<string, BooleanOptionSpec>;
-
-interface TextOptionSpec extends AttributeSpec {
-  readonly kind: 'line';
-  /** The OpenAPI format of the value, if it has one. */
-  readonly format: 'uri' | undefined;
-}
 
 /**
  * The options whose value is one line of text. Adding an entry here adds the option to both APIs and the CLI. A new
@@ -371,4 +334,34 @@ export function normalizeAttribute(name: LinkAttributeName, value: AttributeValu
   if (kind === 'rules') return (value as AttributeValues['rules']).map(normalizeRule);
   if (kind !== 'labels') return value;
   return [...new Set((value as AttributeValues['labels']).map(normalizeTag))].filter((label) => label !== '');
+}
+
+const forbidden = {
+  line: { pattern: /[^\P{Cc}\t]/u, what: 'line breaks or control characters' },
+  text: { pattern: /[^\P{Cc}\t\n]/u, what: 'control characters' },
+  labels: { pattern: /[\p{Cc},]/u, what: 'commas or control characters' },
+};
+
+/** Returns why a normalized value is invalid, or undefined. */
+export function attributeProblem(name: LinkAttributeName, value: AttributeValue): string | undefined {
+  if (name === 'redirectStatus') return value === 0 || isRedirectStatus(value) ? undefined : redirectStatusRule;
+  const spec = linkAttributes[name];
+  if (spec.kind === 'flag') return undefined;
+  if (spec.kind === 'rules') return rulesProblem(value as AttributeValues['rules']);
+  if (spec.kind === 'number') {
+    if (typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= spec.max) return undefined;
+    return name === 'validFromMs'
+      ? 'validFrom must be between the years 1970 and 9999'
+      : `${apiNameOf(name)} must be between 1 and ${spec.max}`;
+  }
+  const { kind, maxBytes } = spec;
+  const texts = typeof value === 'string' ? [value] : (value as AttributeValues['labels']);
+  if (texts.length > maxLabels) return `a link can have at most ${maxLabels} ${name}, got ${texts.length}`;
+  for (const text of texts) {
+    if (!fitsUtf8(text, maxBytes))
+      return `${name} must be at most ${maxBytes} bytes${kind === 'labels' ? ' each' : ''}`;
+    if (!text.isWellFormed()) return `${name} must be valid Unicode`;
+    if (forbidden[kind].pattern.test(text)) return `${name} must not contain ${forbidden[kind].what}`;
+  }
+  return undefined;
 }

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Truncates the title, notes and tags of an imported link to their limits. Other products have different limits, and an
 // oversized description must not prevent a published link from being imported.
-import { attributeProblem } from '@shortlink/common/attribute-problem.ts';
-import { linkAttributes, maxLabels, normalizeTag } from '@shortlink/common/link-attributes.ts';
+import { attributeProblem, linkAttributes, maxLabels, normalizeTag } from '@shortlink/common/link-attributes.ts';
 import type { LinkAttributeChanges, PublicAttributeName } from '@shortlink/common/link-attributes.ts';
 
 type Descriptions = Pick<LinkAttributeChanges, PublicAttributeName>;

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // `shortlink link check`: finds links whose destinations are dead or blocked.
 import type { Methods } from '@shortlink/client/api.gen.ts';
-import { attributeProblem } from '@shortlink/common/attribute-problem.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
-import { normalizeTag } from '@shortlink/common/link-attributes.ts';
+import { attributeProblem, normalizeTag } from '@shortlink/common/link-attributes.ts';
 import { destinationsOf } from '@shortlink/common/link-destinations.ts';
 import type { Destination } from '@shortlink/common/link-destinations.ts';
 import { checkAddressRange } from '../../../config/addresses.ts';

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes the attributes of a link as tagged values in tag order (docs/spec/row-format.md).
-import { attributeProblem } from '@shortlink/common/attribute-problem.ts';
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
 import {
+  attributeProblem,
   hasAnyAttribute,
   isEmptyValue,
   linkAttributeNames,

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Normalizes and validates the attributes in a request, and checks that the cluster can store them.
 import { assert } from '@shortlink/common/assert.ts';
-import { attributeProblem } from '@shortlink/common/attribute-problem.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
 import type { LevelRequirement } from '@shortlink/common/features.ts';
 import {
   apiNameOf,
+  attributeProblem,
   hasAnyAttribute,
   hasQueryStatus,
   linkAttributeNames,

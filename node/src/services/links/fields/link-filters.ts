@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Validates the values by which links are filtered. A query with a value that no link can have returns its empty result,
 // on which programs rely, with a warning that reveals the mistake.
-import { attributeProblem } from '@shortlink/common/attribute-problem.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { normalizeTag } from '@shortlink/common/link-attributes.ts';
+import { attributeProblem, normalizeTag } from '@shortlink/common/link-attributes.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { knownCode } from './link-codes.ts';
 
