@@ -19,10 +19,22 @@ https://example.com/ticket,,1,ann@example.com
 https://example.com/ticket,,1,bob@example.com
 `;
 
-it.for(['0.5.0', '0.6.0', '0.7.0'] as const)(
-  'a repeated import finds the links of release %s, and separates its shared one-time link',
+/** Before 0.7, an import gave both guests the same one-time link. */
+const shared = {
+  first: '2 created, 1 exists',
+  repeated: '0 created, 2 exists, 1 invalid',
+  upgraded: '1 created, 2 exists',
+};
+const separate = { first: '3 created', repeated: '0 created, 3 exists', upgraded: '0 created, 3 exists' };
+
+it.for([
+  ['0.5.0', shared],
+  ['0.6.0', shared],
+  ['0.7.0', separate],
+] as const)(
+  'a repeated import finds the links of release %s, and gives each guest a one-time link',
   { timeout: 20 * 60_000, tags: ['slow'] },
-  async (version, { skip }) => {
+  async ([version, summaries], { skip }) => {
     const tree = await releasedTree(commitOf(version));
     if ('missing' in tree) return skip(tree.missing);
     const program = join(tree.path, 'node', 'bin', 'shortlink');
@@ -32,8 +44,8 @@ it.for(['0.5.0', '0.6.0', '0.7.0'] as const)(
     const file = join(cluster.data, 'links.csv');
     writeFileSync(file, sheet);
     const { stdout } = await promisify(execFile)(program, ['import', file, '--api', node.api]);
-    expect(stdout).toContain('2 created, 1 exists');
-    expect((await cli(cluster, 'import', file)).out).toContain('0 created, 2 exists, 1 invalid');
+    expect(stdout).toContain(summaries.first);
+    expect((await cli(cluster, 'import', file)).out).toContain(summaries.repeated);
 
     await node.terminate();
     node.program = shortlink;
@@ -41,6 +53,6 @@ it.for(['0.5.0', '0.6.0', '0.7.0'] as const)(
     await cluster.ready();
     expect(await cli(cluster, 'level', '--raise', String(newestLevel))).toMatchObject({ exitCode: 0 });
     await waitForNewestLevel(cluster.nodes);
-    expect((await cli(cluster, 'import', file)).out).toContain('1 created, 2 exists');
+    expect((await cli(cluster, 'import', file)).out).toContain(summaries.upgraded);
   },
 );
