@@ -144,6 +144,9 @@ spec:
   clicks:
     enabled: true
     foldInterval: 30m
+    ignoreNetworks:
+      - 192.0.2.0/24
+    ignoreParameter: nocount
     keepDays: 730
     maxFlushInterval: 10s
     queueSize: 16Mi
