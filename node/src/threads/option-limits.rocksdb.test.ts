@@ -48,7 +48,7 @@ import { heapSizesOf } from './memory/v8-flags.ts';
 import { shortageOf } from './shared/disk-shortage.ts';
 import { measureLimits } from './shared/measure-limits.ts';
 import { configWith } from './testing/config.ts';
-import { countClick, indexLinks, keepExpiredLink, recordSignIn } from './testing/service-limits.ts';
+import { countClick, indexClicks, indexLinks, keepExpiredLink, recordSignIn } from './testing/service-limits.ts';
 
 // Each numeric option has a minimum and a maximum. These tests check that the components work at both extremes.
 
@@ -157,10 +157,8 @@ const components: Readonly<Record<string, Component>> = {
       expect(await once(worker, 'exit')).toEqual([0]);
     },
   },
-  'the search index': {
-    takes: ['search.maxLinks'],
-    use: indexLinks,
-  },
+  'the search index': { takes: ['search.maxLinks'], use: indexLinks },
+  'the click index': { takes: ['clicks.indexBytes'], use: indexClicks },
   'the engine': {
     takes: [
       'node.weight',

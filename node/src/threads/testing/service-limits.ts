@@ -4,6 +4,7 @@ import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect } from 'vitest';
 import { SqliteIndex } from '../../adapters/search/sqlite-index.ts';
 import { systemTimers } from '../../adapters/system/system-timers.ts';
+import { memorySizes } from '../../config/memory-budget.ts';
 import type { Config } from '../../config/options.ts';
 import { freshLink } from '../../core/statemachine/rows/link.ts';
 import { newVisitMemory, VisitQueue } from '../../servers/redirect/visit-queue.ts';
@@ -11,11 +12,15 @@ import { Sessions } from '../../services/access/sessions.ts';
 import { Users } from '../../services/access/users.ts';
 import { dayMs } from '../../services/click-storage/click-series.ts';
 import { ClickFolder } from '../../services/clicks/fold/click-folder.ts';
+import { periodOf } from '../../services/clicks/read/click-period.ts';
 import { ClickRecorder } from '../../services/clicks/record/click-recorder.ts';
+import { clickCluster, nowMs, person } from '../../services/clicks/testing/click-cluster.ts';
+import { TestIndex } from '../../services/clicks/testing/test-index.ts';
 import { EventService } from '../../services/events/events.ts';
 import { retentionOf } from '../../services/links/fields/link-retention.ts';
 import { newLinksService } from '../../services/links/links.ts';
 import { listRecords } from '../../services/records/records.ts';
+import { linkSeries } from '../../services/shared/link-series.ts';
 import { FakeShards, fakeDependencies } from '../../services/testing/fake-shards.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
 
@@ -47,6 +52,18 @@ export async function countClick({ clicks, counters }: Config): Promise<void> {
   expect(await listRecords(tools, 'clickSegment', { limit: 1 }, { ...options, consistency: 'linearizable' })).toEqual(
     [],
   );
+}
+
+export async function indexClicks(config: Config): Promise<void> {
+  const { tools, record, fold } = clickCluster();
+  const link = { code: 'code', createRevision: 1, creatorId: 'ann' };
+  await record([{ link, visitor: person, atMs: nowMs }]);
+  await fold();
+  const limits = { fileBytes: config.clicks.indexBytes, memoryBytes: memorySizes(config).clickIndexBytes };
+  const index = new TestIndex({ ...tools, limits, readLinks: async () => new Map() });
+  const sums = { period: periodOf({ interval: 'day' }, nowMs), filter: {}, firstDay: 0, includePrevious: false };
+  const summed = await index.sum({ ...sums, series: [linkSeries(link)], mayBePartial: false }, options);
+  expect(summed?.stats.clicks).toBe(limits.fileBytes === 0 ? undefined : 1);
 }
 
 export async function recordSignIn({ events: { keepDays }, oidc, auth }: Config): Promise<void> {
