@@ -94,10 +94,10 @@ export function integrationStages(): Stage[] {
     vitest('charts', ['charts']),
     tooling(),
     integrationUnit(),
+    // These files run one at a time, because the mixed cluster's constant load and restarts can occupy two cores.
     vitest(
       'compatibility',
       ['bundles'],
-      ...inPairs,
       fast,
       files.mixedVersions,
       files.releasedData,
