@@ -13,6 +13,9 @@ export interface PartKey {
   readonly number: number;
 }
 
+/** Removes the parts of one series from concatenated parts, whose format the store does not know. */
+export type PartFilter = (day: number, parts: Uint8Array, seriesId: number) => Uint8Array;
+
 /** Changes are visible immediately. A crash undoes whole commits, starting with the latest. */
 export interface ClickStore {
   readonly bytes: number;
@@ -25,7 +28,7 @@ export interface ClickStore {
   /** An undefined value deletes the item. */
   setItem(list: StoredList, id: number, value: string | undefined): void;
   addPart(key: PartKey, part: Uint8Array): void;
-  deleteParts(seriesId: number, fromDay: number): void;
+  deleteParts(seriesId: number, fromDay: number, without: PartFilter): void;
   /** Yields pages of concatenated parts, each in its own buffer. The caller must verify their contents. */
   parts(day: number, of: 'cluster' | 'links'): Iterable<Uint8Array>;
   commit(): void;

@@ -1,19 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores the click index in SQLite. A part's row ID begins with its day, so the parts of a day are adjacent, and SQLite
-// concatenates them without creating a JavaScript object for each. SQLite has no checksums, so items carry their own,
-// and counts reveal lost rows.
+// concatenates them without creating a JavaScript object for each. Reading a row takes longer than summing a small part,
+// so the small parts of adjacent series share a row. SQLite has no checksums, so items carry their own, and the size of
+// each day reveals lost parts.
 import { DatabaseSync } from 'node:sqlite';
 import type { StatementSync } from 'node:sqlite';
 import { crc32 } from 'node:zlib';
 import { clusterSeriesId } from '../../ports/click-store.ts';
-import type { ClickStore, PartKey, StoredList } from '../../ports/click-store.ts';
+import type { ClickStore, PartFilter, PartKey, StoredList } from '../../ports/click-store.ts';
 
 /** Increase this when the schema, or the encoding of parts or items, changes. Existing indexes are then rebuilt. */
-const schemaVersion = 1;
+const schemaVersion = 2;
 /** These leave 22 bits of a safe integer for the day. */
 const keysPerSeries = 2 ** 12;
 const keysPerDay = 2 ** 31;
-const partsPerPage = 2000;
+const seriesPerSharedRow = 128;
+const smallPartBytes = 128;
+const rowsPerPage = 500;
 const pageBytes = 8192;
 
 const settings = `
@@ -34,10 +37,7 @@ const schema = `
     list TEXT, id INTEGER, value TEXT NOT NULL, checksum INTEGER NOT NULL, PRIMARY KEY (list, id)
   ) WITHOUT ROWID;
   CREATE TABLE parts (key INTEGER PRIMARY KEY, value BLOB NOT NULL);
-  CREATE TABLE days (day INTEGER, of_links INTEGER, parts INTEGER NOT NULL, PRIMARY KEY (day, of_links)) WITHOUT ROWID;
-  CREATE TRIGGER deleted AFTER DELETE ON parts BEGIN
-    UPDATE days SET parts = parts - 1 WHERE day = old.key / ${keysPerDay} AND of_links = (old.key % ${keysPerDay} >= ${keysPerSeries});
-  END;
+  CREATE TABLE days (day INTEGER, of_links INTEGER, bytes INTEGER NOT NULL, PRIMARY KEY (day, of_links)) WITHOUT ROWID;
 `;
 
 /** `secure_delete` misses the copies that remain when SQLite moves rows between pages, but it clears a freed page. */
@@ -95,40 +95,49 @@ export class SqliteClickStore implements ClickStore {
   }
 
   addPart({ day, seriesId, number }: PartKey, part: Uint8Array): void {
-    const key = seriesId * keysPerSeries + number;
-    if (number >= keysPerSeries || key >= keysPerDay) throw new RangeError(`day ${day} has too many parts`);
-    this.#write('INSERT INTO parts VALUES (?, ?)').run(day * keysPerDay + key, part);
-    // With a trigger, each insert would copy its pages to a statement journal.
-    const count = this.#sql('INSERT INTO days VALUES (?, ?, 1) ON CONFLICT DO UPDATE SET parts = parts + 1');
-    count.run(day, Number(seriesId !== clusterSeriesId));
+    const sharedKey = sharedKeyOf(seriesId);
+    if (number >= keysPerSeries - 1 || sharedKey >= keysPerDay) throw new RangeError(`day ${day} has too many parts`);
+    const key = part.length <= smallPartBytes ? sharedKey : seriesId * keysPerSeries + number;
+    const append = this.#write(`
+      INSERT INTO parts VALUES (?, ?) ON CONFLICT DO UPDATE SET value = CAST(value || excluded.value AS BLOB)`);
+    append.run(day * keysPerDay + key, part);
+    this.#addBytes(day, seriesId, part.length);
   }
 
-  deleteParts(seriesId: number, fromDay: number): void {
-    const first = `day * ${keysPerDay} + :seriesId * ${keysPerSeries}`;
-    this.#write(`
-      DELETE FROM parts WHERE key IN (
-        SELECT key FROM days CROSS JOIN parts ON key >= ${first} AND key < ${first} + ${keysPerSeries}
-        WHERE day >= :fromDay AND of_links = (:seriesId != ${clusterSeriesId})
-      )`).run({ seriesId, fromDay });
+  deleteParts(seriesId: number, fromDay: number, without: PartFilter): void {
+    const rows = this.#sql(`
+      SELECT day, key, length(value) AS bytes, iif(:first = :last, value, NULL) AS shared
+      FROM days CROSS JOIN parts ON key BETWEEN day * ${keysPerDay} + :first AND day * ${keysPerDay} + :last
+      WHERE day >= :fromDay AND of_links = (:first >= ${keysPerSeries})`);
+    const ownKeys = { first: seriesId * keysPerSeries, last: (seriesId + 1) * keysPerSeries - 2 };
+    const sharedKey = sharedKeyOf(seriesId);
+    for (const keys of [ownKeys, { first: sharedKey, last: sharedKey }])
+      for (const { day, key, bytes, shared } of rows.all({ ...keys, fromDay })) {
+        const rest = shared instanceof Uint8Array ? without(Number(day), shared, seriesId) : new Uint8Array();
+        if (rest.length === bytes) continue;
+        if (rest.length === 0) this.#write('DELETE FROM parts WHERE key = ?').run(Number(key));
+        else this.#write('UPDATE parts SET value = ? WHERE key = ?').run(rest, Number(key));
+        this.#addBytes(Number(day), seriesId, rest.length - Number(bytes));
+      }
   }
 
   *parts(day: number, of: 'cluster' | 'links'): Generator<Uint8Array> {
     const ofLinks = of === 'links';
     const statement = this.#sql(`
-      SELECT count(*) AS parts, CAST(group_concat(value, '') AS BLOB) AS page FROM parts WHERE key >= ? AND key < ?`);
-    const pageEnd = `SELECT key FROM parts WHERE key >= ? ORDER BY key LIMIT 1 OFFSET ${partsPerPage}`;
+      SELECT count(*) AS count, max(key) AS last, CAST(group_concat(value, '') AS BLOB) AS page,
+        (SELECT bytes FROM days WHERE day = ? AND of_links = ?) AS expected
+      FROM (SELECT * FROM parts WHERE key >= ? AND key < ? ORDER BY key LIMIT ${rowsPerPage})`);
     const end = day * keysPerDay + (ofLinks ? keysPerDay : keysPerSeries);
-    let start = day * keysPerDay + (ofLinks ? keysPerSeries : 0);
-    let missing = this.#number('SELECT parts FROM days WHERE day = ? AND of_links = ?', day, Number(ofLinks));
-    while (start < end) {
-      const next = missing > partsPerPage ? this.#number(pageEnd, start) : end;
-      if (next <= start) break;
-      const { parts, page } = statement.get(start, next) ?? {};
-      if (page instanceof Uint8Array) yield page;
-      missing -= Number(parts);
-      start = next;
+    for (let start = day * keysPerDay + (ofLinks ? keysPerSeries : 0), bytes = 0; ;) {
+      const { count, last, page, expected } = statement.get(day, Number(ofLinks), start, end) ?? {};
+      if (page instanceof Uint8Array) {
+        bytes += page.length;
+        yield page;
+      }
+      if (count === rowsPerPage && Number(last) >= start) start = Number(last) + 1;
+      else if (bytes === Number(expected)) return;
+      else throw new Error(`the parts of day ${day} have the wrong size`);
     }
-    if (missing !== 0) throw new Error(`the index has the wrong number of parts for day ${day}`);
   }
 
   commit(): void {
@@ -162,13 +171,20 @@ export class SqliteClickStore implements ClickStore {
       if (checksum !== checksumOf(list, id, value)) throw new Error('an item of the index has a wrong checksum');
   }
 
+  /** With a trigger instead, each change would copy its pages to a statement journal. */
+  #addBytes(day: number, seriesId: number, bytes: number): void {
+    const add = this.#write(
+      'INSERT INTO days VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET bytes = bytes + excluded.bytes',
+    );
+    add.run(day, Number(seriesId !== clusterSeriesId), bytes);
+  }
+
   #metaChecksum(): number {
     return checksumOf(this.firstDay, this.#number('SELECT count(*) FROM items'));
   }
 
-  /** Returns 0 if there is no row. */
-  #number(sql: string, ...values: number[]): number {
-    const [value = 0] = Object.values(this.#sql(sql).get(...values) ?? {});
+  #number(sql: string): number {
+    const [value = 0] = Object.values(this.#sql(sql).get() ?? {});
     return Number(value);
   }
 
@@ -182,6 +198,11 @@ export class SqliteClickStore implements ClickStore {
     if (statement === undefined) this.#statements.set(text, (statement = this.#db.prepare(text)));
     return statement;
   }
+}
+
+/** Returns the key within a day of the row for a series' small parts: the last key of the last series that shares it. */
+function sharedKeyOf(seriesId: number): number {
+  return (Math.ceil(seriesId / seriesPerSharedRow) * seriesPerSharedRow + 1) * keysPerSeries - 1;
 }
 
 function checksumOf(...values: readonly unknown[]): number {

@@ -9,6 +9,7 @@ import type { KindCounts } from '../../click-storage/click-series.ts';
 import { linkOfSeries } from '../../shared/link-series.ts';
 import type { SelectedLink } from '../query/link-selection.ts';
 import { destinationsOfLink } from '../read/attribution.ts';
+import { withoutSeries } from './part-format.ts';
 
 /** Describes the parts of a series, and is stored with them. */
 export interface RowCopy {
@@ -97,7 +98,7 @@ export class Catalog {
   }
 
   erase(indexed: IndexedSeries): void {
-    this.store.deleteParts(indexed.id, 0);
+    this.store.deleteParts(indexed.id, 0, withoutSeries);
     this.store.setItem('series', indexed.id, undefined);
     this.setLink(indexed, undefined);
     this.#series.delete(indexed.series);

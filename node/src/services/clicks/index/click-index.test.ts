@@ -178,7 +178,8 @@ test.each([false, true])('erases a purged link from its files without a report (
   expect(await clicks()).toBe(10);
   index.stop();
   using db = new DatabaseSync(file);
-  expect(db.prepare('SELECT key FROM parts').all()).toHaveLength(20);
+  const partBytes = 20;
+  expect(db.prepare('SELECT sum(length(value)) AS bytes FROM parts').get()).toEqual({ bytes: 20 * partBytes });
 });
 
 test('follows rows that a shorter retention deletes or lets expire', async () => {
@@ -194,7 +195,8 @@ test('follows rows that a shorter retention deletes or lets expire', async () =>
 
 test.each([
   ['a changed count', "UPDATE parts SET value = CAST(substr(value, 1, 16) || x'87' || substr(value, 18) AS BLOB)"],
-  ['a lost part', 'DROP TRIGGER deleted; DELETE FROM parts WHERE key = (SELECT max(key) FROM parts)'],
+  ['a lost part', 'DELETE FROM parts WHERE key = (SELECT max(key) FROM parts)'],
+  ['a part that is missing from a shared row', 'UPDATE parts SET value = substr(value, 1, 20)'],
   ['a changed term', "UPDATE items SET value = replace(value, 'person', 'bot')"],
   ['a lost series', "DELETE FROM items WHERE list = 'series' AND id = 2"],
   ['another source', "UPDATE meta SET identity = 'another cluster'"],

@@ -20,7 +20,7 @@ import { Catalog, clusterSeries, IndexLimitError, isIndexed } from './catalog.ts
 import type { IndexLimits } from './catalog.ts';
 import { IndexUpdater } from './index-updater.ts';
 import type { IndexView, UpdaterTools } from './index-updater.ts';
-import { sumParts } from './sum-parts.ts';
+import { sumSeries } from './sum-parts.ts';
 import { sumSelection } from './sum-selection.ts';
 
 export interface IndexTools extends Pick<UpdaterTools, 'shards' | 'clock' | 'keepDays' | 'readLinks'> {
@@ -81,7 +81,7 @@ export class ClickIndex implements IndexReader {
     const indexed = this.#open?.updater.catalog.series.size ?? 0;
     const isFaster =
       series[0] === clusterSeries ? this.#isBuilt : series.length >= Math.max(minLinks, indexed / skippedPerLink);
-    return isFaster ? this.#serve(query, options, async (view) => sumParts(view, query)) : undefined;
+    return isFaster ? this.#serve(query, options, async (view) => sumSeries(view, query)) : undefined;
   }
 
   async selection(query: SelectionQuery, options: CallOptions): Promise<LinkTotals | undefined> {

@@ -16,7 +16,8 @@ import type { ClickHead, KeyRange, StoredClicks } from '../../click-storage/stor
 import { bucketRange, dailySumsOf, visitsInBuckets } from '../daily/daily-buckets.ts';
 import { rowRange, withinReads } from '../read/read-series.ts';
 import type { Catalog, IndexedSeries } from './catalog.ts';
-import { PartWriter } from './parts.ts';
+import { withoutSeries } from './part-format.ts';
+import { PartWriter } from './part-writer.ts';
 
 export interface CopyTools {
   readonly catalog: Catalog;
@@ -82,7 +83,7 @@ async function copyRows(tools: CopyTools, stored: StoredClicks, outdated: Outdat
   copy.revision = undefined;
   if (copy.tailDay === 0) copy.expiresAtMs = undefined;
   catalog.save(indexed);
-  if (!isNew) catalog.store.deleteParts(indexed.id, copy.tailDay);
+  if (!isNew) catalog.store.deleteParts(indexed.id, copy.tailDay, withoutSeries);
   const copied = await writeParts(tools, stored, outdated, firstPage);
   if (copied === undefined) return false;
   const visitsFrom = (first: number): number =>

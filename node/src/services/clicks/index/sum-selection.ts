@@ -1,35 +1,48 @@
 // SPDX-License-Identifier: Apache-2.0
-// Selects links from the catalog of the click index, and adds up their visits. Only the links that a response can name
-// are returned, because the result is copied to another thread.
+// Selects links from the catalog of the click index, and adds up their visits. Only the links and destinations that a
+// response can name are returned, because the result is copied to another thread.
 import { clickedUrlsOf } from '@shortlink/common/link-destinations.ts';
+import { omitted } from '../../click-storage/combinations.ts';
 import type { SelectionQuery } from '../query/click-reader.ts';
 import { hasHadUtm, linkTest } from '../query/link-selection.ts';
 import type { SelectedLink } from '../query/link-selection.ts';
-import { totalsOf } from '../query/link-totals.ts';
+import { totalsOfLinks } from '../query/link-totals.ts';
 import type { LinkTotals, RankedLink } from '../query/link-totals.ts';
 import { namesMax } from '../query/period-sums.ts';
+import { periodFigures } from '../query/sum-query.ts';
 import { destinationsOfLink, targetFilters } from '../read/attribution.ts';
+import { sumOf } from '../read/shares.ts';
+import type { IndexedSeries } from './catalog.ts';
 import type { IndexView } from './index-updater.ts';
 import { sumParts } from './sum-parts.ts';
+
+type LinkSeries = IndexedSeries & { readonly link: SelectedLink };
 
 /** The totals lack the links that have never had a visit. */
 export async function sumSelection(view: IndexView, { matches, sums, ifCreator }: SelectionQuery): Promise<LinkTotals> {
   const { selector } = matches;
   const isSelected = linkTest(matches);
-  const links: SelectedLink[] = [];
-  const series: string[] = [];
-  for (const { link, series: one } of view.catalog.series.values()) {
-    if (link === undefined || (ifCreator ?? link.creatorId) !== link.creatorId) continue;
-    if (!isSelected(link) || !hasHadUtm(link, selector)) continue;
-    links.push(link);
-    series.push(one);
-  }
-  const targets = targetFilters(selector, links);
+  const selected = [...view.catalog.series.values()].filter((one): one is LinkSeries => {
+    const { link } = one;
+    if (link === undefined || (ifCreator ?? link.creatorId) !== link.creatorId) return false;
+    return isSelected(link) && hasHadUtm(link, selector);
+  });
+  const targets = targetFilters(
+    selector,
+    selected.map(({ link }) => link),
+  );
   await view.pace();
-  const summed = await sumParts(view, { ...sums, series, targets, mayBePartial: false });
+  const added = await sumParts(view, { ...sums, targets }, selected);
+  const links = selected.map((indexed) => {
+    const shares = added.sums.targetsOf(indexed.series);
+    return { link: indexed.link, clicks: sumOf(shares), targets: shares };
+  });
+  links.sort((a, b) => b.clicks - a.clicks || newestFirst(a.link, b.link));
   await view.pace();
-  const totals = totalsOf(selector, links.sort(newestFirst), summed);
-  return { ...totals, ranked: namedLinks(totals) };
+  const totals = totalsOfLinks(selector, links, selected.map(added.allTimeOf), periodFigures(sums, added.sums));
+  const unlisted = { name: omitted, clicks: sumOf(totals.destinations.slice(namesMax)) };
+  const destinations = totals.destinations.slice(0, namesMax).concat(unlisted.clicks > 0 ? unlisted : []);
+  return { ...totals, destinations, ranked: namedLinks(totals) };
 }
 
 /** Links with equal clicks keep this order, which is that of a search. */

@@ -8,12 +8,13 @@ import type { AttributedLink } from '../../click-storage/former-urls.ts';
 import { linkSeries } from '../../shared/link-series.ts';
 import { idOfUrl, urlsOf } from '../read/attribution.ts';
 import type { TargetSelector } from '../read/attribution.ts';
-import { sharesOf, sumOf } from '../read/shares.ts';
+import { addClicks, rankedSums, sumOf } from '../read/shares.ts';
 import type { Share } from '../read/shares.ts';
 import { mergePoints, mergeShares, mergeStats, withTopNames } from './merge-stats.ts';
 import { namesMax } from './period-sums.ts';
 import type { Summed } from './sum-query.ts';
 import { assumedTargets, destinationShares, hasOtherTargets, selectsAssumed, utmShares } from './target-shares.ts';
+import type { LinkTargets } from './target-shares.ts';
 
 export interface RankedLink {
   readonly link: AttributedLink;
@@ -52,14 +53,27 @@ export function totalsOf(
     const { clicks = 0, targets = [] } = bySeries.get(linkSeries(link)) ?? {};
     return { link, clicks, targets };
   });
+  const allTime = [...bySeries.values()].map((one) => one.allTime);
+  return totalsOfLinks(selector, links, allTime, summed);
+}
+
+/** Like `totalsOf`, for a caller that has the figures of each link. */
+export function totalsOfLinks(
+  selector: TargetSelector,
+  links: readonly (RankedLink & LinkTargets)[],
+  allTime: readonly KindCounts[],
+  summed: Omit<Summed, 'bySeries'>,
+): LinkTotals {
+  const tags = new Map<string, number>();
+  for (const { link, clicks } of links) for (const tag of link.tags ?? []) addClicks(tags, tag, clicks);
   const visited = links.filter(({ targets }) => targets.length > 0);
   return {
     ...summed,
     linkCount: links.length,
     ranked: links.map(({ link, clicks }) => ({ link, clicks })).sort(byClicks),
-    allTime: sumKinds([...bySeries.values()].map(({ allTime }) => allTime)),
-    imported: given.reduce((sum, link) => sum + importedClicks(link), 0),
-    tags: sharesOf(visited.flatMap(({ link, clicks }) => (link.tags ?? []).map((name) => ({ name, clicks })))),
+    allTime: sumKinds(allTime),
+    imported: links.reduce((sum, { link }) => sum + importedClicks(link), 0),
+    tags: rankedSums(tags),
     utm: utmShares(visited),
     destinations: destinationShares(visited),
     assumedClicks: sumOf(assumedTargets(visited)),
@@ -105,6 +119,11 @@ function byClicks(a: RankedLink, b: RankedLink): number {
 }
 
 export function sumKinds(all: readonly KindCounts[]): KindCounts {
-  const sum = (kind: keyof KindCounts): number => all.reduce((total, counts) => total + counts[kind], 0);
-  return { clicks: sum('clicks'), bots: sum('bots'), previews: sum('previews') };
+  const sum = { clicks: 0, bots: 0, previews: 0 };
+  for (const { clicks, bots, previews } of all) {
+    sum.clicks += clicks;
+    sum.bots += bots;
+    sum.previews += previews;
+  }
+  return sum;
 }

@@ -51,6 +51,8 @@ interface Term {
 }
 
 interface ProfileTerm extends Term, Profile {
+  /** The figure that counts these visits, unless they are clicks. */
+  readonly otherSum: 'bots' | 'previews' | 'fallbacks' | undefined;
   readonly directMatch: number;
   directClicks: number;
   readonly assumedTarget: string;
@@ -60,6 +62,7 @@ interface ProfileTerm extends Term, Profile {
 
 interface TargetTerm extends Term {
   readonly series: string;
+  readonly name: string;
   bots: number;
   previews: number;
   scans: number;
@@ -96,8 +99,9 @@ export class PeriodSums {
   readonly #profiles = new Map<string, ProfileTerm>();
   readonly #countries = new Map<string, Term>();
   readonly #referrers = new Map<string, Term>();
-  /** By series and target. */
-  readonly #targets = new Map<string, Map<string, TargetTerm>>();
+  /** By series. Most series have one target, for which a map by name would cost several times as much. */
+  readonly #firstTargets = new Map<string, TargetTerm>();
+  readonly #otherTargets = new Map<string, Map<string, TargetTerm>>();
   readonly #direct: Term;
   readonly #mapped = new WeakMap<Dictionary, MappedTerms>();
   readonly #daily: DailySumsReader;
@@ -129,17 +133,19 @@ export class PeriodSums {
   addCell(quarter: number, count: number, { profile, country, referrer, target }: CellTerms): void {
     const isDirect = referrer === this.#direct;
     const match = Math.min(profile.match, country.match, target.match, isDirect ? profile.directMatch : referrer.match);
-    this.#hasUndecided ||= match === matches.undecided;
-    if (match !== matches.yes) return;
-    if (profile.kind === 'person') this.#addClicks(quarter, count, target);
+    if (match !== matches.yes) {
+      this.#hasUndecided ||= match === matches.undecided;
+      return;
+    }
+    if (profile.otherSum === undefined) this.#addClicks(quarter, count, target);
     if (quarter < this.#first) return;
-    if (profile.kind !== 'person') {
-      target[kindSums[profile.kind]] += count;
+    if (profile.otherSum !== undefined) {
+      target[profile.otherSum] += count;
       return;
     }
     if (profile.isScan) target.scans += count;
     if (isDirect) profile.directClicks += count;
-    profile.series = target.series;
+    profile.series ??= target.series;
     profile.clicks += count;
     country.clicks += count;
     referrer.clicks += count;
@@ -160,11 +166,15 @@ export class PeriodSums {
   }
 
   target(series: string, name: string): TargetTerm {
-    const targets = this.#targets.get(series) ?? added(this.#targets, series, new Map<string, TargetTerm>());
-    const known = targets.get(name);
-    if (known !== undefined) return known;
+    const first = this.#firstTargets.get(series) ?? added(this.#firstTargets, series, this.#newTarget(series, name));
+    if (first.name === name) return first;
+    const others = this.#otherTargets.get(series) ?? added(this.#otherTargets, series, new Map<string, TargetTerm>());
+    return others.get(name) ?? added(others, name, this.#newTarget(series, name));
+  }
+
+  #newTarget(series: string, name: string): TargetTerm {
     const match = matchTarget(this.#targetFilters?.get(series), name);
-    return added(targets, name, { series, match, clicks: 0, bots: 0, previews: 0, scans: 0, fallbacks: 0 });
+    return { series, name, match, clicks: 0, bots: 0, previews: 0, scans: 0, fallbacks: 0 };
   }
 
   #addDailySums(sums: SeriesPart['dailySums'][number], target: TargetTerm): void {
@@ -210,7 +220,7 @@ export class PeriodSums {
   countsOf(series: Iterable<string>): PeriodCounts & Pick<PeriodStats, 'fallbacks'> {
     const counts = { clicks: 0, bots: 0, previews: 0, scans: 0, fallbacks: 0 };
     for (const one of series)
-      for (const target of this.#targets.get(one)?.values() ?? []) {
+      for (const target of this.targetsOf(one)) {
         counts.clicks += target.clicks;
         counts.bots += target.bots;
         counts.previews += target.previews;
@@ -228,8 +238,11 @@ export class PeriodSums {
   }
 
   /** Returns the clicks of a series by target. It also lists the targets whose visits did not match. */
-  targetsOf(series: string): readonly Share[] {
-    return [...(this.#targets.get(series) ?? [])].map(([name, { clicks }]) => ({ name, clicks }));
+  targetsOf(series: string): readonly Readonly<TargetTerm>[] {
+    const first = this.#firstTargets.get(series);
+    if (first === undefined) return [];
+    const others = this.#otherTargets.get(series);
+    return others === undefined ? [first] : [first, ...others.values()];
   }
 
   seriesOf({ starts, toMs }: Intervals): PeriodStats['series'] {
@@ -293,7 +306,7 @@ export class PeriodSums {
       filterIncomplete: this.#hasUndecided,
     };
     return {
-      ...this.countsOf(this.#targets.keys()),
+      ...this.countsOf(this.#firstTargets.keys()),
       series: this.seriesOf(this.#period),
       countries: known([...listOf(this.#countries), ...daily.shares('country')]),
       devices: known([...byField('device'), ...daily.shares('device')]),
@@ -320,6 +333,7 @@ function profileTermOf(profile: Profile, matcher: Matcher): ProfileTerm {
     app,
     isScan,
     rule,
+    otherSum: kind === 'person' ? undefined : kindSums[kind],
     match: matcher.profile(profile),
     directMatch: matcher.direct(profile),
     clicks: 0,

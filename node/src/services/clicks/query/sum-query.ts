@@ -53,21 +53,25 @@ export function summedDays({ period, includePrevious, firstDay }: Sums): Days {
   return daysOf({ ...period, fromMs: (includePrevious ? period.previous : period).fromMs }, firstDay);
 }
 
-export function newSums({ period, includePrevious, filter, targets }: SumQuery): PeriodSums {
+export function newSums({ period, includePrevious, filter, targets }: Sums): PeriodSums {
   return new PeriodSums(period, (includePrevious ? period.previous : period).fromMs, filter, targets);
 }
 
 /** `totals` has the all-time visits of each series that was added. */
-export function summedOf(query: SumQuery, sums: PeriodSums, totals: ReadonlyMap<string, KindCounts>): Summed {
+export function summedOf(query: Sums, sums: PeriodSums, totals: ReadonlyMap<string, KindCounts>): Summed {
   const bySeries = new Map<string, SeriesCounts>();
   for (const [series, allTime] of totals) {
     const { clicks, bots, previews, scans } = sums.countsOf([series]);
-    bySeries.set(series, { clicks, bots, previews, scans, allTime, targets: sums.targetsOf(series) });
+    const targets = sums.targetsOf(series).map((one) => ({ name: one.name, clicks: one.clicks }));
+    bySeries.set(series, { clicks, bots, previews, scans, allTime, targets });
   }
+  return { ...periodFigures(query, sums), bySeries };
+}
+
+export function periodFigures(query: Sums, sums: PeriodSums): Omit<Summed, 'bySeries'> {
   return {
     stats: sums.stats(query.maxNames),
     previousSeries: query.includePrevious ? sums.seriesOf(query.period.previous) : [],
-    bySeries,
     seriesByRule: sums.seriesByRule(),
     partial: false,
   };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Groups the clicks of links by the destinations and UTM values that the links had for each visit.
 import { mayHaveDropped } from '../../../core/statemachine/rows/former-destinations.ts';
-import { byUtmField, matchesUtm, utmFields } from '../../../ports/utm-values.ts';
+import { byUtmField, matchesUtm } from '../../../ports/utm-values.ts';
 import type { UtmField } from '../../../ports/utm-values.ts';
 import { wasEdited } from '../../click-storage/former-urls.ts';
 import type { AttributedLink } from '../../click-storage/former-urls.ts';
@@ -22,7 +22,9 @@ export function utmShares(links: readonly LinkTargets[]): Readonly<Record<UtmFie
     const utmOf = utmOfTargets(link);
     for (const { name, clicks } of targets) {
       const utm = utmOf(name);
-      for (const field of utmFields) addClicks(sums[field], utm[field], clicks);
+      addClicks(sums.utmSource, utm.utmSource, clicks);
+      addClicks(sums.utmMedium, utm.utmMedium, clicks);
+      addClicks(sums.utmCampaign, utm.utmCampaign, clicks);
     }
   }
   return byUtmField((field) => rankedSums(sums[field]));
@@ -38,8 +40,8 @@ export function destinationShares(links: readonly LinkTargets[]): readonly Share
 
 /** Returns the targets whose attribution may be wrong, because they were not recorded and their link has changed. */
 export function assumedTargets(links: readonly LinkTargets[]): readonly Share[] {
-  return links.flatMap(({ link, targets }) => {
-    if (!wasEdited(link)) return [];
+  const edited = links.filter(({ link }) => wasEdited(link));
+  return edited.flatMap(({ link, targets }) => {
     const isAssumed = assumesUtm(link);
     return targets.filter(({ name }) => isAssumed(name));
   });

@@ -73,8 +73,8 @@ export function destinationName(id: string): string {
 /** Returns the ID of a target's destination, or `omitted`. */
 export function idOfTarget(target: string, currentId: string): string {
   if (isAssumed(target)) return target.slice(assumedPrefix.length) || currentId;
-  const [id = target] = target.split(linkUrlSeparator);
-  return id;
+  const end = target.indexOf(linkUrlSeparator);
+  return end === -1 ? target : target.slice(0, end);
 }
 
 /** Returns the former and current destinations of a link. */
@@ -134,10 +134,13 @@ export function assumesUtm(link: AttributedLink): (target: string) => boolean {
 
 /** Returns a function that finds the UTM values of a link's targets. They are `(unknown)` if the URL is not kept. */
 export function utmOfTargets(link: AttributedLink): (target: string) => UtmValues {
-  const sources = utmSourcesOf(link);
+  const destinations = destinationsOfLink(link);
+  let sources: UtmSources | undefined;
   return (target) => {
+    if (destinations.length === 1 && destinations[0]?.id === target) return destinations[0].utm;
+    sources ??= utmSourcesOf(link);
     const id = recordedUtmId(target, sources) ?? sources.currentId;
-    return destinationsOfLink(link).findLast((one) => one.id === id)?.utm ?? byUtmField(() => '(unknown)');
+    return destinations.findLast((one) => one.id === id)?.utm ?? byUtmField(() => '(unknown)');
   };
 }
 

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decodes parts of the click index. `PeriodSums` filters and counts their cells, as it does those of rows.
+import { defined } from '@shortlink/common/assert.ts';
+import { dayMs } from '../../click-storage/click-series.ts';
+import { quartersPerDay } from '../../click-storage/combinations.ts';
+import type { CellTerms, PeriodSums } from '../query/period-sums.ts';
+import type { Catalog, IndexedSeries } from './catalog.ts';
+import { cellBits, PartCursor, partKinds, wordValues } from './part-format.ts';
+
+const { country: countryBits, quarter: quarterBits, count: countBits } = cellBits;
+
+export class PartAdder {
+  readonly #catalog: Catalog;
+  readonly #sums: PeriodSums;
+  /** By series ID. */
+  readonly #selected: (IndexedSeries | undefined)[];
+  readonly #firstTargets: (CellTerms['target'] | undefined)[];
+  /** By position in the catalog. The filters are evaluated for a term when a cell first uses it. */
+  readonly #profiles: (CellTerms['profile'] | undefined)[];
+  readonly #countries: (CellTerms['country'] | undefined)[];
+  readonly #referrers: (CellTerms['referrer'] | undefined)[];
+
+  constructor(catalog: Catalog, sums: PeriodSums, selected: readonly IndexedSeries[]) {
+    this.#catalog = catalog;
+    this.#sums = sums;
+    this.#profiles = Array.from({ length: catalog.profiles.terms.length });
+    this.#countries = Array.from({ length: catalog.countries.terms.length });
+    this.#referrers = Array.from({ length: catalog.referrers.terms.length });
+    this.#selected = Array.from({ length: catalog.lastId + 1 });
+    this.#firstTargets = Array.from({ length: catalog.lastId + 1 });
+    for (const indexed of selected) this.#selected[indexed.id] = indexed;
+  }
+
+  has({ id }: IndexedSeries): boolean {
+    return this.#selected[id] !== undefined;
+  }
+
+  /** @throws DecodeError */
+  add(day: number, page: Uint8Array): void {
+    const part = new PartCursor(day, page);
+    while (part.next()) {
+      const indexed = this.#selected[part.seriesId];
+      if (indexed === undefined) continue;
+      if (part.kind === partKinds.cells) this.#addCells(part, indexed);
+      else {
+        const value = page.subarray(4 * (part.start + 1)).subarray(0, part.words[part.start]);
+        this.#sums.add({ series: indexed.series, blocks: [], dailySums: [{ startMs: day * dayMs, value }] });
+      }
+    }
+  }
+
+  /** A report runs this loop millions of times. Rare cases are in other methods, so that V8 inlines `addCell`. */
+  #addCells({ day, words, seriesId, start, end }: PartCursor, indexed: IndexedSeries): void {
+    const sums = this.#sums;
+    const midnight = day * quartersPerDay;
+    let targetNumber = 0;
+    let target = this.#firstTargets[seriesId];
+    for (let at = start; at < end; at += 2) {
+      const first = wordAt(words, at);
+      const second = wordAt(words, at + 1);
+      let count = lowBits(second, countBits);
+      if (count === 0) {
+        targetNumber = wordAt(words, at + 2);
+        target = undefined;
+        count = wordAt(words, at + 3) * wordValues + (wordAt(words, at + 4) >>> 0);
+        at += 3;
+      }
+      const quarter = midnight + lowBits(second >>> countBits, quarterBits);
+      if (!sums.covers(quarter)) continue;
+      const profile = second >>> (quarterBits + countBits);
+      const country = lowBits(first, countryBits);
+      const referrer = first >>> countryBits;
+      sums.addCell(quarter, count, {
+        profile: this.#profiles[profile] ?? this.#newProfile(profile),
+        country: this.#countries[country] ?? this.#newCountry(country),
+        referrer: this.#referrers[referrer] ?? this.#newReferrer(referrer),
+        target: (target ??= this.#target(indexed, targetNumber)),
+      });
+    }
+  }
+
+  #newProfile(number: number): CellTerms['profile'] {
+    return (this.#profiles[number] = this.#sums.profile(termAt(this.#catalog.profiles.terms, number)));
+  }
+
+  #newCountry(number: number): CellTerms['country'] {
+    return (this.#countries[number] = this.#sums.country(termAt(this.#catalog.countries.terms, number)));
+  }
+
+  #newReferrer(number: number): CellTerms['referrer'] {
+    return (this.#referrers[number] = this.#sums.referrer(termAt(this.#catalog.referrers.terms, number)));
+  }
+
+  #target({ id, series, copy }: IndexedSeries, number: number): CellTerms['target'] {
+    const name = termAt(copy.targets, number);
+    if (number > 0) return this.#sums.target(series, name);
+    return (this.#firstTargets[id] ??= this.#sums.target(series, name));
+  }
+}
+
+function wordAt(words: Int32Array, position: number): number {
+  return words[position] ?? 0;
+}
+
+function lowBits(word: number, bits: number): number {
+  return word & ((1 << bits) - 1);
+}
+
+function termAt(terms: readonly string[], position: number): string {
+  return defined(terms[position], 'a term of a cell');
+}
