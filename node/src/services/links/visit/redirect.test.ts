@@ -70,6 +70,11 @@ test('is unavailable before the cluster has formed', async () => {
   expect(await kindsOf(['a'])).toEqual(['unavailable']);
 });
 
+test.each(['a', ''])('does not queue the code "%s" before the first map, which may give its host a domain', (code) => {
+  shards.formed = false;
+  expect(newRedirectService(shards, policy).now?.(code)).toEqual({ kind: 'unavailable' });
+});
+
 test('groups codes by shard', () => {
   const service = newRedirectService(shards, policy);
   expect(service.groupOf('a')).toBe(service.groupOf('b'));
@@ -102,8 +107,6 @@ test.each([undefined, { find: () => undefined }])(
     const service = newRedirectService(shards, policy, known);
     expect(service.now?.('')).toEqual({ kind: 'impossibleCode' });
     expect(service.now?.('not a code')).toEqual({ kind: 'impossibleCode' });
-    shards.formed = false;
-    expect(service.now?.('')).toBeUndefined();
   },
 );
 

@@ -71,7 +71,8 @@ export function newRedirectService(
   return {
     now: (code) => {
       const map = shards.map();
-      if (map === undefined) return undefined;
+      // Without a map, the request's host has no domain yet. A later lookup could find another domain's link.
+      if (map === undefined) return unavailable;
       return isLinkCode(code) ? known?.find(shardOfLink(map, code), code) : impossibleCode;
     },
     groupOf: (code) => {
