@@ -140,6 +140,19 @@ test('concurrent resets leave a series that counts', async () => {
   expect(await exported()).toEqual([[code, 1]]);
 });
 
+test('a reset erases the buffered clicks of a series that a concurrent reset has just started', async () => {
+  const write = node.shards.write.bind(node.shards);
+  let link = await node.links.get(code, reading);
+  vi.spyOn(node.shards, 'write').mockImplementationOnce(async (...given) => {
+    link = await node.links.resetClicks(code, options);
+    return write(...given);
+  });
+  await node.links.resetClicks(code, options);
+  await recordVisits(fakeDependencies(node.shards), [{ link, visitor: person, atMs: nowMs }]);
+  await fold();
+  expect(await storedRows('clickRow')).toBe(0);
+});
+
 test.each(['live', 'deleted'])(
   'a purge erases the clicks that follow a concurrent reset of a %s link',
   async (state) => {

@@ -12,10 +12,10 @@ import { checkRevision } from '../../shared/check-revision.ts';
 import { linearizable } from '../../shared/dependencies.ts';
 import type { MutationOptions, ServiceDependencies } from '../../shared/dependencies.ts';
 import { requestDedup, writeOptionalNumber } from '../../shared/idempotency-keys.ts';
-import { wasReset } from '../../shared/link-series.ts';
+import { seriesRevision, wasReset } from '../../shared/link-series.ts';
 import { proposeCommand } from '../../shared/propose-command.ts';
 import { requireLevel } from '../../shared/require-level.ts';
-import { failureOf, foreignLink } from '../../shared/result-errors.ts';
+import { asServiceError, failureOf, foreignLink } from '../../shared/result-errors.ts';
 import type { OwnerRestriction } from '../fields/link-fields.ts';
 import { checkWriter } from '../write/write-rules.ts';
 import { linkHistory } from './link-history.ts';
@@ -50,6 +50,11 @@ export async function resetClicks(
   // The caller has just read the link, so it exists.
   if (result.kind === 'notFound' && ifCreator !== undefined) throw foreignLink();
   if (result.kind !== 'link') throw failureOf(result);
-  await eraseClicks(dependencies, { code, latest, includes: (revision) => wasReset(result.link, revision) }, options);
+  const includes = (revision: Revision): boolean => wasReset(result.link, revision);
+  // A concurrent reset may have started the series that this one has replaced.
+  const versions = await linkHistory(dependencies, code, linearizable(options)).catch(asServiceError);
+  const replaced =
+    versions instanceof ServiceError ? undefined : versions.find(({ link }) => includes(seriesRevision(link)));
+  await eraseClicks(dependencies, { code, latest: replaced?.link ?? latest, includes }, options);
   return result.link;
 }
