@@ -2181,7 +2181,7 @@ export interface FoundLink {
   readonly usedVisits?: number;
   /** True if a create with reuse returned an existing link. */
   readonly reused?: boolean;
-  /** The aliases that a transfer moved with the link. */
+  /** The aliases that this transfer moved with the link. A retry omits those that had already moved. */
   readonly transferredAliases?: ReadonlyArray<string>;
   /** Why the link may not work as intended. Only in the response to a write. */
   readonly warnings?: ReadonlyArray<string>;
@@ -2555,7 +2555,7 @@ export interface Link {
   readonly usedVisits?: number;
   /** True if a create with reuse returned an existing link. */
   readonly reused?: boolean;
-  /** The aliases that a transfer moved with the link. */
+  /** The aliases that this transfer moved with the link. A retry omits those that had already moved. */
   readonly transferredAliases?: ReadonlyArray<string>;
   /** Why the link may not work as intended. Only in the response to a write. */
   readonly warnings?: ReadonlyArray<string>;
@@ -3799,7 +3799,7 @@ export interface TrashedLink {
   readonly usedVisits?: number;
   /** True if a create with reuse returned an existing link. */
   readonly reused?: boolean;
-  /** The aliases that a transfer moved with the link. */
+  /** The aliases that this transfer moved with the link. A retry omits those that had already moved. */
   readonly transferredAliases?: ReadonlyArray<string>;
   /** Why the link may not work as intended. Only in the response to a write. */
   readonly warnings?: ReadonlyArray<string>;

@@ -49,7 +49,10 @@ export const link = z
       .optional()
       .describe('The visits that count towards maxVisits, if any. Omitted by writes, lists and stale reads.'),
     reused: z.boolean().optional().describe('True if a create with reuse returned an existing link.'),
-    transferredAliases: z.array(linkCode).optional().describe('The aliases that a transfer moved with the link.'),
+    transferredAliases: z
+      .array(linkCode)
+      .optional()
+      .describe('The aliases that this transfer moved with the link. A retry omits those that had already moved.'),
     warnings: warnings.describe('Why the link may not work as intended. Only in the response to a write.'),
   })
   .meta({ id: 'Link' });
