@@ -32,6 +32,7 @@ import { profileNode } from './workloads/profile.ts';
 import { benchRedirects } from './workloads/redirects.ts';
 import { benchRegions } from './workloads/regions.ts';
 import { benchRelease } from './workloads/release.ts';
+import { benchRestart } from './workloads/restart.ts';
 import { benchRooms } from './workloads/rooms.ts';
 import { benchScale } from './workloads/scale.ts';
 import { benchSeal } from './workloads/seal.ts';
@@ -119,6 +120,7 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     analytics: async () => analytics({ ...served, scale: flags['scale-percent'] / 100 }, processes),
     everyday: async () => benchEveryday({ ...sized, loaded: flags.loaded }, processes),
     idle: async () => benchIdle(plan, processes),
+    restart: async () => benchRestart(plan, processes),
     watchers: async () => benchWatchers({ ...plan, watchers: flags.watchers }, processes),
     'stream-clients': async () => benchStreamClients({ ...plan, consumers: flags.watchers }, processes),
     rooms: async () => benchRooms(plan, processes),

@@ -44,6 +44,7 @@ export const workloads = [
   'stream-clients',
   'rooms',
   'idle-streams',
+  'restart',
   'soak',
 ] as const;
 export type Workload = (typeof workloads)[number];
@@ -73,7 +74,7 @@ const flags = {
   release: {
     kind: 'string',
     default: '',
-    help: 'The release to compare with instead of the latest (workload: release), or to measure instead of this checkout (workloads: costs, nodes, shards).',
+    help: 'The release to compare with instead of the latest (workloads: release, restart), or to measure instead of this checkout (workloads: costs, nodes, shards).',
   },
   record: { kind: 'bool', default: false, help: 'Save the counts in bench/costs.json (workload: costs).' },
   kutt: { kind: 'string', default: '', help: 'Directory in which Kutt is installed (workload: shorteners).' },
@@ -246,6 +247,7 @@ export function usage(): string {
     '  watchers   creates with and without watchers, and how long a change takes to reach every watcher',
     '  stream-clients  delivery of 10,000 messages per second from 1,000 streams to --watchers consumers; creates during a 100 MiB upload',
     '  rooms      5,000 messages per second to 100,000 rooms on 5,000 connections: loss, latency, CPU and memory',
+    '  restart    time until a single node redirects again, compared with --release',
     '  idle-streams  startup, memory, creates and redirects of a node with --streams streams, compared with an empty node',
     '  soak       whether memory use grows over time under a mixed load',
     '',

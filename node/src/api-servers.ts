@@ -3,8 +3,8 @@
 import { X509Certificate } from 'node:crypto';
 import type { SecureContextOptions } from 'node:tls';
 import { assert } from '@shortlink/common/assert.ts';
-import { checkedHostPort } from '@shortlink/common/host-port.ts';
-import type { HostPort } from '@shortlink/common/host-port.ts';
+import { apiAddresses } from './config/api-addresses.ts';
+import type { ApiAddress } from './config/api-addresses.ts';
 import { liveAddresses } from './config/live-addresses.ts';
 import type { Config } from './config/options.ts';
 import { GrpcServer } from './servers/grpc/grpc-server.ts';
@@ -15,26 +15,8 @@ import { compatibleApis } from './servers/http/compatibility/compatible-apis.ts'
 import type { LiveTarget } from './servers/http/store/live-location.ts';
 import type { ClientAccess } from './threads/gateway/client-access.ts';
 
-interface ApiAddress {
-  readonly kind: 'api' | 'grpc';
-  readonly isTls: boolean;
-  /** The name of the option that sets the address. */
-  readonly option: string;
-  readonly address: HostPort;
-}
-
 export interface ListeningApi extends ApiAddress {
   readonly server: ApiServer | GrpcServer;
-}
-
-/** Returns the API addresses. TLS addresses are included only if they are configured. */
-export function apiAddresses(config: Pick<Config, 'api' | 'grpc'>): readonly ApiAddress[] {
-  return (['api', 'grpc'] as const).flatMap((kind) => {
-    const { address, tlsAddress } = config[kind];
-    const plain = { kind, isTls: false, option: `${kind}.address`, address: checkedHostPort(address) };
-    if (tlsAddress === '') return [plain];
-    return [plain, { kind, isTls: true, option: `${kind}.tlsAddress`, address: checkedHostPort(tlsAddress) }];
-  });
 }
 
 /** Creates the servers without starting to listen. New connections always use the most recently loaded certificate. */

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Opens the client-facing ports (redirects, the APIs and `live`), and closes them on shutdown.
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { defined } from '@shortlink/common/assert.ts';
 import { problemIf } from '@shortlink/common/health-states.ts';
 import { checkedHostPort } from '@shortlink/common/host-port.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
@@ -51,7 +53,7 @@ import { groupMetrics } from './threads/main/group-metrics.ts';
 import { openRooms } from './threads/main/node-rooms.ts';
 import type { NodeRooms } from './threads/main/node-rooms.ts';
 import { http2Connections } from './threads/memory/request-limiter.ts';
-import { RedirectWorker } from './threads/redirect/redirect-worker.ts';
+import type { RedirectWorker } from './threads/redirect/redirect-worker.ts';
 import { SearchWorker } from './threads/search/search-worker.ts';
 import { newConnectionPool } from './threads/shared/connection-budget.ts';
 import type { ConnectionPool } from './threads/shared/connection-budget.ts';
@@ -65,6 +67,7 @@ export interface ListenerDependencies {
   readonly shares: EngineShares;
   /** Undefined without an object store. */
   readonly chunks: ChunkThreads | undefined;
+  readonly redirects: readonly RedirectWorker[];
   readonly metrics: LocalMetrics;
   readonly hub: MetricsHub;
   readonly requests: Pick<ApiServerOptions, 'memory' | 'requestLog' | 'onDropped'>;
@@ -91,23 +94,21 @@ export class ClientListeners {
   /** Buffered series additions and clicks. A graceful shutdown flushes them. */
   readonly counts: Pick<CountBuffer, 'beginShutdown' | 'close'>;
   readonly #config: Config;
-  readonly #apis: readonly ListeningApi[];
-  readonly #startRedirects: () => readonly RedirectWorker[];
+  readonly #newApis: () => readonly ListeningApi[];
+  readonly #startRedirects: () => Promise<void>;
   readonly #live: LiveWorker | undefined;
   readonly #storesStreams: () => Promise<boolean>;
   readonly #startJobs: () => readonly BackgroundJob[];
   readonly #search: SearchWorker | undefined;
   readonly #caches: CacheWorker;
-  #redirects: readonly RedirectWorker[] = [];
+  readonly #redirects: readonly RedirectWorker[];
+  #apis: readonly ListeningApi[] = [];
   #jobs: readonly BackgroundJob[] = [];
   readonly #stopWidening: () => void;
 
   constructor(config: Config, dependencies: ListenerDependencies) {
     const { access, engine, shares, chunks, metrics, readiness, hosts, onError } = dependencies;
-    this.#stopWidening =
-      config.node.memoryBytes === 0
-        ? widenServerWindows('/shortlink.streams.v1.')
-        : widenUploadWindows(flowControlWindowBytes, memorySizes(config).requestBytes / 2);
+    this.#stopWidening = widenWindows(config);
     this.#search = prepareSearch(config, dependencies);
     const clicks = prepareClicks(config, dependencies);
     const services = newServices(
@@ -135,41 +136,43 @@ export class ClientListeners {
     services.onMap(({ caches = [] }) => void (caches.length > 0 && this.#caches.start()));
     this.#live = prepareLive(config, dependencies, pool, rooms);
     this.#storesStreams = async () => storesStreams(services.shards, callWithin(systemClock, config.request.timeoutMs));
-    this.#startRedirects = () => startRedirects(config, dependencies, pool, clicks.visits);
+    this.#redirects = dependencies.redirects;
+    this.#startRedirects = async () => startRedirects(dependencies, pool, clicks.visits);
     this.#startJobs = () => startJobs(config, services, dependencies);
-    this.#apis = newApiServers(config, access, {
-      ...services,
-      ...dependencies.requests,
-      limits: grpcLimits(config),
-      rooms: rooms.rooms,
-      caches: new CacheService({
+    this.#newApis = () =>
+      newApiServers(config, access, {
         ...services,
+        ...dependencies.requests,
+        limits: grpcLimits(config),
+        rooms: rooms.rooms,
+        caches: new CacheService({
+          ...services,
+          clock: systemClock,
+          timers: systemTimers,
+          execute: this.#caches.execute,
+        }),
+        authenticator: access.authenticator,
+        signed: access.signed,
+        singleSignOn: access.singleSignOn,
+        yourlsSignatures: access.yourlsSignatures,
+        goLinkDomains: goLinkDomainSet(config.redirect.goLinkDomains),
+        shortUrlBase: shortUrlBase(config.links.publicUrl, config.redirect.address),
+        nodeUrlBase: shortUrlBase('', config.redirect.address),
+        linksUrl: config.links.publicUrl,
+        apiUrl: config.api.publicUrl,
+        brand: config.redirect,
+        consoleSite: newConsoleSite(config, services),
+        allowedHosts: config.auth.allowedHosts,
+        strictHostCheck: config.auth.strictHostCheck,
+        metrics,
+        timeoutMs: config.request.timeoutMs,
+        idleTimeoutMs: config.connections.idleTimeoutMs,
         clock: systemClock,
-        timers: systemTimers,
-        execute: this.#caches.execute,
-      }),
-      authenticator: access.authenticator,
-      signed: access.signed,
-      singleSignOn: access.singleSignOn,
-      yourlsSignatures: access.yourlsSignatures,
-      goLinkDomains: goLinkDomainSet(config.redirect.goLinkDomains),
-      shortUrlBase: shortUrlBase(config.links.publicUrl, config.redirect.address),
-      nodeUrlBase: shortUrlBase('', config.redirect.address),
-      linksUrl: config.links.publicUrl,
-      apiUrl: config.api.publicUrl,
-      brand: config.redirect,
-      consoleSite: newConsoleSite(config, services),
-      allowedHosts: config.auth.allowedHosts,
-      strictHostCheck: config.auth.strictHostCheck,
-      metrics,
-      timeoutMs: config.request.timeoutMs,
-      idleTimeoutMs: config.connections.idleTimeoutMs,
-      clock: systemClock,
-      readiness,
-      isReady: () => readiness.status('') === 200,
-      removal: new RemovalWatch(dependencies.nodeId, services.onMap),
-      onError,
-    });
+        readiness,
+        isReady: () => readiness.status('') === 200,
+        removal: new RemovalWatch(dependencies.nodeId, services.onMap),
+        onError,
+      });
   }
 
   /**
@@ -177,13 +180,17 @@ export class ClientListeners {
    * @throws ListenError
    */
   async listen(): Promise<void> {
-    // Check that the redirect address is free before starting the worker threads. If the address were in use, a worker
+    // Check that the redirect address is free before the worker threads listen. If the address were in use, a worker
     // thread would fail with a stack trace, or silently share the address with another process.
     await checkFree(checkedHostPort(this.#config.redirect.address));
     await this.#live?.listen();
-    this.#redirects = this.#startRedirects();
+    const redirecting = this.#startRedirects();
+    // Creating the APIs takes longer than serving the first redirects.
+    this.#apis = this.#newApis();
     for (const { server, address } of this.#apis) await server.listen(address);
-    await Promise.all(this.#redirects.map(async (worker) => worker.started()));
+    await redirecting;
+    // The redirect threads have the cluster map, so it has also been sent to this thread. The next steps depend on it.
+    await nextTurn();
     if (respAddresses(this.#config.resp).length > 0) await this.#caches.start();
     // Wait for the cache thread. In a rolling restart, the next node may hand over its caches as soon as this node is
     // ready.
@@ -299,17 +306,23 @@ function prepareLive(
   });
 }
 
-function startRedirects(
-  config: Config,
-  { nodeId, engine, shares, chunks, readiness, hub, onFatal }: ListenerDependencies,
+async function startRedirects(
+  { nodeId, engine, shares, chunks, redirects, readiness }: ListenerDependencies,
   pool: ConnectionPool | undefined,
   visitQueues: readonly SharedArrayBuffer[],
-): readonly RedirectWorker[] {
-  return visitQueues.map((visits, i) => {
+): Promise<void> {
+  const listening = redirects.map(async (worker, i) => {
     const ports = { engine: engine.connect(), coldTier: chunks?.connect() };
-    const data = { config, nodeId, shares, pool, visits, readiness: readiness.memory, ...ports };
-    return new RedirectWorker(data, { onFatal, onMetrics: (snapshot) => hub.update(`redirect-${i}`, snapshot) });
+    const visits = defined(visitQueues[i], 'the visit queue of a redirect thread');
+    return worker.listen({ nodeId, shares, pool, visits, readiness: readiness.memory, ...ports });
   });
+  await Promise.all(listening);
+}
+
+function widenWindows(config: Config): () => void {
+  return config.node.memoryBytes === 0
+    ? widenServerWindows('/shortlink.streams.v1.')
+    : widenUploadWindows(flowControlWindowBytes, memorySizes(config).requestBytes / 2);
 }
 
 function grpcLimits(config: Config) {

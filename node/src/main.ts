@@ -8,8 +8,7 @@ import { exitNow } from './adapters/system/exit-now.ts';
 import { newLogger } from './adapters/system/logger.ts';
 import { anonymousBytes } from './adapters/system/process-memory.ts';
 import { systemClock } from './adapters/system/system-clock.ts';
-import { apiAddresses } from './api-servers.ts';
-import { ClientListeners } from './client-listeners.ts';
+import { apiAddresses } from './config/api-addresses.ts';
 import { apiConnections, fitToComponents, opsConnections } from './config/component-limits.ts';
 import { liveAddresses } from './config/live-addresses.ts';
 import { budgetReport, budgetWarnings, memorySizes } from './config/memory-budget.ts';
@@ -35,6 +34,7 @@ import { logUnusableOidcFiles } from './threads/gateway/single-sign-on.ts';
 import { startCollector } from './threads/memory/collector.ts';
 import { newRequestMemory } from './threads/memory/request-limiter.ts';
 import { tuneHeaps } from './threads/memory/v8-flags.ts';
+import { RedirectWorker } from './threads/redirect/redirect-worker.ts';
 import { limitConnections, reportDrops } from './threads/shared/connection-budget.ts';
 import { measureLimits } from './threads/shared/measure-limits.ts';
 import type { EngineStart } from './threads/shared/messages.ts';
@@ -132,22 +132,21 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
   parts.defer(async () => ops.close());
   parts.defer(limitConnections({ max: apiConnections(openFiles), exemptPort, ...requests }));
 
+  // The APIs are most of this thread's code, so they are loaded while the engine starts.
+  const { ClientListeners } = await import('./client-listeners.ts');
   const started = await Promise.race([engine.started(), stop]);
-  if (started === undefined) {
-    logger.info({}, 'node stopped during startup');
-    // Exiting while RocksDB is opening is safe, because it is equivalent to a power failure.
-    exitNow(0);
-  }
+  if (started === undefined) exitDuringStartup(logger);
   const { nodeId, shares } = started;
   parts.defer(holdPidFile(config));
 
+  const redirects = loadRedirects(config, hub, onFatal);
   const onNotice = (message: string | undefined): void => void (notice = message);
   const chunks = await startChunks(config, { engine, started, metrics, hub, onNotice, onFatal });
   parts.defer(async () => chunks?.stop());
   // The first requests would otherwise load all filters and indexes at once, and time out.
   await Promise.race([chunks?.preloaded(), stop]);
 
-  const given = { nodeId, access, engine, shares, chunks, metrics, hub, openFiles, onFatal, onError };
+  const given = { nodeId, access, engine, shares, chunks, redirects, metrics, hub, openFiles, onFatal, onError };
   const onAudit = (event: object): void => logger.info({ event }, 'audit event');
   const listeners = new ClientListeners(config, { ...given, requests, onAudit, hosts, readiness: ops.shared });
   await listeners.listen();
@@ -169,6 +168,14 @@ function holdPidFile(config: Config): () => void {
   const paths = dataDirPaths(config.data.dir);
   writePidFile(paths, process.pid);
   return () => removePidFile(paths, process.pid);
+}
+
+/** The threads load their code while the chunk threads start. */
+function loadRedirects(config: Config, hub: MetricsHub, onFatal: (message: string) => void): RedirectWorker[] {
+  return Array.from(
+    { length: config.redirect.threads },
+    (_, i) => new RedirectWorker(config, { onFatal, onMetrics: (snapshot) => hub.update(`redirect-${i}`, snapshot) }),
+  );
 }
 
 function requestServices(config: Config, { logger, metrics }: ProcessParts) {
@@ -239,6 +246,12 @@ function checkExposure(config: Config, authenticator: Authenticator): void {
     },
   );
   if (problems.length > 0) throw new Error(problems.join('\n'));
+}
+
+/** Exiting while RocksDB is opening is safe, because it is equivalent to a power failure. */
+function exitDuringStartup(logger: Logger): never {
+  logger.info({}, 'node stopped during startup');
+  exitNow(0);
 }
 
 function exitWithError(logger: Logger, message: string): never {

@@ -9,6 +9,7 @@ import { SystemRandom } from '../../adapters/system/system-random.ts';
 import { systemTimers } from '../../adapters/system/system-timers.ts';
 import { FileGeolocator } from '../../adapters/visitors/file-geolocator.ts';
 import { TrustedProxies } from '../../adapters/visitors/trusted-proxies.ts';
+import type { Config } from '../../config/options.ts';
 import { LeasedResolver } from '../../engine/client/link-cache/leased-resolver.ts';
 import { LinkCache } from '../../engine/client/link-cache/link-cache.ts';
 import { RemoteColdTier } from '../../engine/client/remote-cold-tier.ts';
@@ -43,8 +44,10 @@ import { ThreadRoot } from '../shared/thread-root.ts';
 import { openLocalChunks } from './open-local-chunks.ts';
 import { outageLog } from './outage-log.ts';
 
-const root = new ThreadRoot<RedirectThreadData, DrainThreadCommand, DrainReport>('redirect');
-const { config, shares, engine: enginePort, coldTier: coldPort, pool } = root.data;
+const root = new ThreadRoot<{ readonly config: Config }, DrainThreadCommand, DrainReport>('redirect');
+const { config } = root.data;
+const data = (await root.firstMessage()) as RedirectThreadData;
+const { shares, engine: enginePort, coldTier: coldPort, pool } = data;
 const { parts, metrics } = root;
 const reportIntervalMs = 1000;
 const proxies = new TrustedProxies(config.redirect.trustedProxies);
@@ -170,8 +173,8 @@ root.run(async () => {
     misses: newMissLimiter(),
     goLinks: newGoLinks(),
     branding: config.redirect,
-    removal: new RemovalWatch(root.data.nodeId, (listener) => engine.onMap(listener)),
-    readiness: new SharedReadiness(root.data.readiness),
+    removal: new RemovalWatch(data.nodeId, (listener) => engine.onMap(listener)),
+    readiness: new SharedReadiness(data.readiness),
     clock: systemClock,
     metrics,
     status: config.redirect.status,
@@ -182,7 +185,7 @@ root.run(async () => {
     limits: { idleTimeoutMs: config.connections.idleTimeoutMs },
     sharesAddress: config.redirect.threads > 1,
     onVisit: captureVisits({
-      queue: new VisitQueue(root.data.visits),
+      queue: new VisitQueue(data.visits),
       metrics,
       needsAddress:
         config.clicks.ignoreNetworks.length > 0 ||
@@ -193,6 +196,8 @@ root.run(async () => {
     onError: (error) => root.logger.error({ err: error }, 'failed to resolve a redirect'),
   });
   parts.defer(limitConnections({ max: pool?.max ?? Infinity, pool, memory, onDropped }));
+  // The engine sends its cluster map before any response. Until that arrives, visitors would receive 503.
+  await new Promise((resolve) => engine.admin({ type: 'status' }, resolve));
   await server.listen(checkedHostPort(config.redirect.address));
   parts.defer(async () => server.close());
   return () => void server.drain(config.shutdown.lameDuckMs).then(() => root.report({ type: 'drained' }));

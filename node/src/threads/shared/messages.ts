@@ -75,7 +75,7 @@ export interface ShardThreadData {
   readonly coldTier: MessagePort | undefined;
 }
 
-export interface RedirectThreadData extends ShardThreadData {
+export interface RedirectThreadData extends Omit<ShardThreadData, 'config'> {
   readonly nodeId: string;
   /** The backing memory of `SharedReadiness`. */
   readonly readiness: Int32Array<SharedArrayBuffer>;

@@ -44,6 +44,11 @@ export class ThreadRoot<Data extends { readonly config: Config }, Order, Report 
     this.logger = newLogger({ ...log, node: node.name, thread: name });
   }
 
+  /** Waits for data that did not exist yet when the thread was created. Call it before `run`. */
+  async firstMessage(): Promise<unknown> {
+    return new Promise((resolve) => void this.#main.once('message', resolve));
+  }
+
   /** Sends a thread-specific report to the main thread. */
   report(report: Report): void {
     this.#main.postMessage(report);
