@@ -28,7 +28,8 @@ const exempt: Readonly<Record<string, string>> = {
   'node/src/engine/storage/directory.ts': ownState,
   'node/src/servers/grpc/raw-service.ts': 'only calls the protobuf library and maps its errors to an error kind',
   'node/src/services/admin/backup-record.ts': 'parses JSON from a replicated record that only nodes write',
-  'node/src/services/clicks/index/parts.ts': 'parses only parts that this node wrote, after verifying their checksums',
+  'node/src/services/clicks/index/part-format.ts':
+    'parses only parts that this node wrote, after verifying their checksums',
 };
 
 const parsers = new Set(

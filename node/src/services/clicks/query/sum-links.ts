@@ -42,8 +42,6 @@ export interface SelectionTotals extends LinkTotals {
   readonly hasAllVisits: boolean;
 }
 
-type CountedMatches = SelectionSummary & { readonly summary: object };
-
 const defaultLimits = { batchLinks: 2000, visitedLinks: 100_000 };
 const pagesPerBatch = 4;
 /** The rest of a query's time is for naming destinations, and for measuring what was left out. */
@@ -62,17 +60,13 @@ export async function sumLinks(
   const batches = new Batches(dependencies, request, options);
   const matches =
     selector.codes === undefined ? await summarizeLinks(dependencies, selector, { deleted }, options) : undefined;
-  const { ifCreator, deadlineMs } = options;
-  // The search counts the links of a campaign only approximately, so more of those are listed.
-  const listedMax = selectsTargets(selector) ? sumLimits.batchLinks : sumLimits.batchLinks / pagesPerBatch;
-  if (mayExceed(matches, listedMax)) {
-    const indexed = await reader.selection({ matches, sums, ifCreator }, { deadlineMs });
-    if (indexed !== undefined) return withUnvisited(indexed, matches);
-  }
-  if (!mayExceed(matches, sumLimits.batchLinks)) {
+  if (matches?.summary === undefined || (matches.complete && matches.summary.links <= sumLimits.batchLinks)) {
     const isComplete = await batches.addListed();
     return { ...batches.totals, isComplete, hasAllVisits: isComplete };
   }
+  const { ifCreator, deadlineMs } = options;
+  const indexed = await reader.selection({ matches, sums, ifCreator }, { deadlineMs });
+  if (indexed !== undefined) return withUnvisited(indexed, matches);
   const { shouldList, visited } = await chooseSources(dependencies, sums, matches.summary.links, options);
   const isListed = shouldList && (await batches.addListed());
   if (isListed || visited === undefined) return { ...batches.totals, isComplete: isListed, hasAllVisits: isListed };
@@ -85,13 +79,9 @@ export async function sumLinks(
   return withUnvisited(totals, matches);
 }
 
-function mayExceed(matches: SelectionSummary | undefined, links: number): matches is CountedMatches {
-  return matches?.summary !== undefined && (!matches.complete || matches.summary.links > links);
-}
-
 /** Completes the totals of the visited links. */
-function withUnvisited(totals: LinkTotals, { selector, summary, complete }: CountedMatches): SelectionTotals {
-  const { links, imported } = summary;
+function withUnvisited(totals: LinkTotals, { selector, summary, complete }: SelectionSummary): SelectionTotals {
+  const { links, imported } = defined(summary, 'the summary of a large selection');
   return {
     ...totals,
     linkCount: Math.max(links, totals.linkCount),

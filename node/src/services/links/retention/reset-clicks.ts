@@ -51,10 +51,12 @@ export async function resetClicks(
   if (result.kind === 'notFound' && ifCreator !== undefined) throw foreignLink();
   if (result.kind !== 'link') throw failureOf(result);
   const includes = (revision: Revision): boolean => wasReset(result.link, revision);
-  // A concurrent reset may have started the series that this one has replaced.
+  await eraseClicks(dependencies, { code, latest, includes }, options);
+  // A concurrent reset may have started another series, which this one has replaced.
   const versions = await linkHistory(dependencies, code, linearizable(options)).catch(asServiceError);
   const replaced =
     versions instanceof ServiceError ? undefined : versions.find(({ link }) => includes(seriesRevision(link)));
-  await eraseClicks(dependencies, { code, latest: replaced?.link ?? latest, includes }, options);
+  if (replaced !== undefined && seriesRevision(replaced.link) !== seriesRevision(latest))
+    await eraseClicks(dependencies, { code, latest: replaced.link, includes }, options);
   return result.link;
 }
