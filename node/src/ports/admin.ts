@@ -34,9 +34,9 @@ type AdminAction =
   | { readonly type: 'salvage'; readonly survivors?: readonly NodeId[] | undefined }
   /**
    * Reads the cluster map linearizably. Below feature level `cacheLevel`, some nodes may not support this read, so the
-   * local map is returned instead.
+   * local map is returned instead. With `shouldAdopt`, the node's threads receive the map before the response.
    */
-  | { readonly type: 'readMap' }
+  | { readonly type: 'readMap'; readonly shouldAdopt?: boolean }
   | { readonly type: 'changeCaches'; readonly command: CacheCommand }
   | { readonly type: 'changeBans'; readonly command: BanCommand }
   | { readonly type: 'changeDomains'; readonly command: DomainCommand }

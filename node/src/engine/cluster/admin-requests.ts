@@ -115,7 +115,7 @@ export class Admin {
         if (request.survivors !== undefined) await this.#deps.departure.leave(request.survivors);
         return { type: 'salvage', state: this.#deps.departure.state() };
       case 'readMap':
-        return this.#readMap();
+        return request.shouldAdopt === true ? this.#adoptMap() : this.#readMap();
       case 'changeCaches':
         return this.#proposeAt(cacheLevel, cacheLevelError, { ...request.command, actor });
       case 'changeBans':
@@ -210,15 +210,20 @@ export class Admin {
    * command, the target level is compared instead of the current level.
    */
   async #send(command: MetaCommand): Promise<MetaResult | NoResult> {
-    const { volume, member, maps } = this.#deps;
+    const { volume, member } = this.#deps;
     const level = command.type === 'raiseLevel' ? command.to : levelOf(volume.map);
     const result = await member.driver.submit(level < actorLevel ? { ...command, actor: undefined } : command);
     if (typeof result === 'string' || !result.ok) return result;
     // Fetch the new map before returning. The leader responds before the new map reaches this node, and the caller's
     // next request must see the change.
-    const current = await this.#readMap();
-    if (current.type === 'map') maps.learn(current.map);
+    await this.#adoptMap();
     return result;
+  }
+
+  async #adoptMap(): Promise<AdminResponse> {
+    const current = await this.#readMap();
+    if (current.type === 'map') this.#deps.maps.learn(current.map);
+    return current;
   }
 
   async #readMap(): Promise<AdminResponse> {

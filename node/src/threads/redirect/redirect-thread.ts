@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs a thread that serves redirects and does nothing else.
+import { setTimeout as sleep } from 'node:timers/promises';
 import { checkedHostPort } from '@shortlink/common/host-port.ts';
 import { attachReader } from '../../adapters/rocksdb/rocks-kv-engine.ts';
 import { newQueuedScrypt } from '../../adapters/system/queued-scrypt.ts';
@@ -50,6 +51,8 @@ const data = (await root.firstMessage()) as RedirectThreadData;
 const { shares, engine: enginePort, coldTier: coldPort, pool } = data;
 const { parts, metrics } = root;
 const reportIntervalMs = 1000;
+/** A node without a quorum must still start, to serve stale redirects. */
+const mapWaitMs = 2000;
 const proxies = new TrustedProxies(config.redirect.trustedProxies);
 const clientAddress = proxies.clientAddress.bind(proxies);
 
@@ -139,6 +142,12 @@ function openReaders(engine: RemoteEngine) {
   return { shards, known, poll };
 }
 
+/** The map on the volume lacks the domains that were added while the node was stopped. */
+async function untilMapIsCurrent(engine: RemoteEngine): Promise<void> {
+  const adopted = new Promise((resolve) => engine.admin({ type: 'readMap', shouldAdopt: true }, resolve));
+  await Promise.race([adopted, sleep(mapWaitMs)]);
+}
+
 root.run(async () => {
   const maxMs = staleMaxMsOf(config);
   const engine = new RemoteEngine(portChannel(enginePort), atOnce, systemTimers);
@@ -196,8 +205,7 @@ root.run(async () => {
     onError: (error) => root.logger.error({ err: error }, 'failed to resolve a redirect'),
   });
   parts.defer(limitConnections({ max: pool?.max ?? Infinity, pool, memory, onDropped }));
-  // The engine sends its cluster map before any response. Until that arrives, visitors would receive 503.
-  await new Promise((resolve) => engine.admin({ type: 'status' }, resolve));
+  await untilMapIsCurrent(engine);
   await server.listen(checkedHostPort(config.redirect.address));
   parts.defer(async () => server.close());
   return () => void server.drain(config.shutdown.lameDuckMs).then(() => root.report({ type: 'drained' }));
