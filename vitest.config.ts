@@ -37,15 +37,20 @@ const withoutProcesses = {
   isolate: false,
   unstubEnvs: true,
   unstubGlobals: true,
-  fsModuleCache: true,
-  // Some tests wait for sockets and child processes.
-  maxWorkers: availableParallelism() + 1,
+  // Node.js loads the sources itself. Vite would transform each file, and call a getter for every use of an import.
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+  // Each additional worker would load and optimize the same code again.
+  maxWorkers: availableParallelism(),
+  // By default, V8 runs a full garbage collection for every 64 MiB of buffers, and discards code that later files need.
+  execArgv: ['--external-memory-accounted-in-global-limit', '--no-flush-bytecode'],
   exclude: ['**/node_modules/**', '**/*.s3.test.ts', '**/*.helm.test.ts'],
-  setupFiles: ['tools/ci/property-seed.ts'],
+  setupFiles: ['tools/ci/property-seed.ts', 'tools/ci/default-heap.ts'],
   testTimeout: 30_000,
   hookTimeout: 120_000,
   expect,
 };
+/** Vite's module runner provides `vi.mock`, and is not affected by the module hooks of the fuzzer and the mutants. */
+const throughVite = { experimental: { viteModuleRunner: true }, fsModuleCache: true };
 /** A failure with real nodes may not be reproducible, so its message must show the full values. */
 const chaiConfig = { truncateThreshold: 600 };
 const setupFiles = ['e2e/harness/cleanup-on-sigterm.ts'];
@@ -69,7 +74,7 @@ const onKubernetes = {
   isolate: false,
 };
 /** Tests that replace modules with `vi.mock`, or read their global state, need a module registry of their own. */
-const isolated = '{client,node}/**/*.isolated.test.ts';
+const isolated = '{client,console,node}/**/*.isolated.test.ts';
 /** The tests of tools, benchmarks and harnesses, including the simulator and the fake Kubernetes. */
 const tooling = ['{e2e,bench,compat,fuzz,tools,node/sim,operator/testing}/**/*.test.ts'];
 
@@ -89,7 +94,7 @@ export default defineConfig({
         },
       },
       {
-        test: { name: 'unit-isolated', include: [isolated], ...withoutProcesses, isolate: true },
+        test: { name: 'unit-isolated', include: [isolated], ...withoutProcesses, ...throughVite, isolate: true },
       },
       {
         test: {
@@ -100,7 +105,7 @@ export default defineConfig({
         },
       },
       {
-        test: { name: 'unit-tooling', include: tooling, ...withoutProcesses },
+        test: { name: 'unit-tooling', include: tooling, ...withoutProcesses, ...throughVite },
       },
       {
         test: {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The stages of each test tier. docs/testing.md describes the tiers and their time budgets.
 import { existsSync, globSync, readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { conformanceData } from '@shortlink/common/testing/conformance-data.ts';
 import { storageServers } from './s3-servers.ts';
@@ -16,6 +17,8 @@ const kindLab = process.env['KIND_LAB'] ?? '';
 const unitProjects = ['unit', 'unit-isolated', 'operator'];
 const fast = '--tagsFilter=!slow';
 const slow = '--tagsFilter=slow';
+/** The slower unit tests often wait for sockets and child processes. */
+const spareWorker = `--maxWorkers=${availableParallelism() + 1}`;
 /** Process scenarios spend much of their time waiting. `freeBasePort` gives each of the two workers its own ports. */
 const inPairs = ['--fileParallelism', '--maxWorkers=2'];
 
@@ -134,7 +137,7 @@ export function fullStages(): Stage[] {
     requiring(etcdScripts, stage('conformance-etcd', [...raft, etcdScripts], 'line')),
     requiring(histories, stage('conformance-histories', [node, 'e2e/checkers/main.ts', histories], 'verdicts')),
     onKind(vitest('conformance-kubernetes', ['contract'])),
-    vitest('slow-unit', ['unit*', 'operator'], slow, ...taggedFiles('**/*.test.ts', 'slow')),
+    vitest('slow-unit', ['unit*', 'operator'], spareWorker, slow, ...taggedFiles('**/*.test.ts', 'slow')),
   ];
 }
 
@@ -188,11 +191,11 @@ function unit(): Stage {
 
 function integrationUnit(): Stage {
   const tagged = taggedFiles('**/*.test.ts', 'integration');
-  return vitest('unit-integration', unitProjects, fast, '--tagsFilter=integration', ...tagged);
+  return vitest('unit-integration', unitProjects, spareWorker, fast, '--tagsFilter=integration', ...tagged);
 }
 
 function tooling(): Stage {
-  return vitest('tooling', ['unit-tooling'], fast);
+  return vitest('tooling', ['unit-tooling'], spareWorker, fast);
 }
 
 /**

@@ -1,0 +1,7 @@
+// SPDX-License-Identifier: Apache-2.0
+// Restores V8's default heap growth before each test file. Tests run `import` and `export` in the worker's process, so
+// `keepHeapSmall` would otherwise cause frequent garbage collections in all later files.
+import { setFlagsFromString } from 'node:v8';
+
+setFlagsFromString('--semi-space-growth-factor=2');
+setFlagsFromString('--heap-growing-percent=0');
