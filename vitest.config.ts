@@ -49,8 +49,10 @@ const withoutProcesses = {
   hookTimeout: 120_000,
   expect,
 };
-/** Vite's module runner provides `vi.mock`, and is not affected by the module hooks of the fuzzer and the mutants. */
+/** Vite's module runner is not affected by the module hooks of the fuzzer and the mutants. */
 const throughVite = { experimental: { viteModuleRunner: true }, fsModuleCache: true };
+/** `vi.mock` needs Vitest's load hook. */
+const withMocks = { experimental: { viteModuleRunner: false, nodeLoader: true } };
 /** A failure with real nodes may not be reproducible, so its message must show the full values. */
 const chaiConfig = { truncateThreshold: 600 };
 const setupFiles = ['e2e/harness/cleanup-on-sigterm.ts'];
@@ -94,7 +96,7 @@ export default defineConfig({
         },
       },
       {
-        test: { name: 'unit-isolated', include: [isolated], ...withoutProcesses, ...throughVite, isolate: true },
+        test: { name: 'unit-isolated', include: [isolated], ...withoutProcesses, ...withMocks, isolate: true },
       },
       {
         test: {
