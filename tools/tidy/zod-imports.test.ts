@@ -26,8 +26,9 @@ function loadsZod(entry: string): boolean {
   return loaded.has('zod');
 }
 
-test('only the thread that serves the HTTP API loads Zod at startup', () => {
+test('only the thread that serves the HTTP API loads Zod at startup, and not before it starts the engine', () => {
   const threads = sourceFiles().filter((path) => /^node\/src\/threads\/[^/]+\/[^/]+-thread\.ts$/.test(path));
   expect(threads).toContain('node/src/threads/engine/engine-thread.ts');
-  expect(['node/src/main.ts', 'node/src/cli/commands.ts', ...threads].filter(loadsZod)).toEqual(['node/src/main.ts']);
+  const apis = 'node/src/client-listeners.ts';
+  expect([apis, 'node/src/main.ts', 'node/src/cli/commands.ts', ...threads].filter(loadsZod)).toEqual([apis]);
 });
