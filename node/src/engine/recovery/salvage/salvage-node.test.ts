@@ -262,7 +262,7 @@ describe('a salvage', () => {
     const { objects: store, codec } = rebuildContext(bucket, 0).from;
     await store.delete(part, { timeoutMs: 1000 });
     await store.put(part, utf8('garbage'), { timeoutMs: 1000, crc32: codec.crc32(utf8('garbage')) });
-    await expect(restored(chunks)).rejects.toThrow(part);
+    await expect(restored(chunks)).rejects.toThrow(new RegExp(`${part}.*run shortlink cluster salvage again`));
     await salvage(chunks, [leader]);
     expect(await restored(chunks, 'kept')).toEqual(['kept']);
   });
