@@ -7,7 +7,7 @@ SHELL := /bin/sh
 stage = $(if $(findstring command,$(origin STAGE)),$(STAGE)) $(if $(findstring command,$(origin RESUME)),--resume)
 
 .DEFAULT_GOAL := help
-.PHONY: help binding up lint test test-changed test-integration test-full test-extended verify fix e2e processes sim conformance-data docs images package krew release release-preflight release-check sbom clean
+.PHONY: help binding up lint test test-changed test-integration test-full test-extended verify fix e2e processes sim guards conformance-data docs images package krew release release-preflight release-check sbom clean
 
 help: ## List the targets
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-17s %s\n", $$1, $$2 }'
@@ -48,6 +48,9 @@ processes: binding ## Run the scenarios on local node processes
 sim: $(STAMP) ## Run the full tier's simulations and the mutants
 	@$(NODE) tools/run-tests.ts full sim
 	@$(NODE) tools/run-tests.ts full mutants
+
+guards: binding ## Disable a sample of guards, and report how many the tests catch; GUARDS="--sample SEED:COUNT"
+	@$(NODE) tools/guards/main.ts $(GUARDS)
 
 conformance-data: ## Download the third-party data that some tests need
 	@tools/ci/conformance-data.sh "$${CONFORMANCE_DATA:-.data/conformance}"
