@@ -16,7 +16,8 @@ const keysPerSeries = 2 ** 12;
 const keysPerDay = 2 ** 31;
 const seriesPerSharedRow = 128;
 const smallPartBytes = 128;
-const rowsPerPage = 500;
+/** A page then fits the CPU cache, and is too small for the allocator to map new memory for it. */
+const rowsPerPage = 50;
 const pageBytes = 8192;
 
 const settings = `

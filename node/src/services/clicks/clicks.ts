@@ -252,7 +252,7 @@ export class ClickService {
   async #rank(selector: ClickQuery, sums: Sums, options: ClickOptions): Promise<SelectionTotals | undefined> {
     if (selector.top === undefined) return undefined;
     const request = { selector, sums: { ...sums, includePrevious: false }, isPeriodOnly: true };
-    const ranking = shortened(this.#dependencies.clock, options, { share: 0.8 });
+    const ranking = shortened(this.#dependencies.clock, options, { share: 0.9 });
     const totals = await sumLinks(this.#dependencies, request, ranking).catch(asServiceError);
     return totals instanceof ServiceError ? undefined : totals;
   }

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { settle } from '@shortlink/common/testing/manual-clock.ts';
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { SqliteClickStore } from '../../../adapters/clicks/sqlite-click-store.ts';
 import { dayOfClickRow } from '../../../core/statemachine/rows/click-records.ts';
 import { recordKinds } from '../../../core/statemachine/rows/record-row.ts';
 import { dayMs, overviewSeries } from '../../click-storage/click-series.ts';
@@ -153,6 +154,21 @@ test('a report that arrives during an update sees the clicks that were committed
   expect(await later.promise).toBe(22);
 });
 
+test('completes a report that it has started to read, even beyond the time for which it may wait', async () => {
+  const { index, clicks } = await setUp();
+  const timers = new Set<() => void>();
+  vi.spyOn(index.timers, 'after').mockImplementation((_, run) => {
+    timers.add(run);
+    return () => void timers.delete(run);
+  });
+  const parts = vi.spyOn(SqliteClickStore.prototype, 'parts').mockImplementationOnce(function* () {
+    for (const run of timers) run();
+    yield* [];
+  });
+  onTestFinished(() => parts.mockRestore());
+  expect(await clicks()).toBe(20);
+});
+
 test('declines during a slow build, which continues', async () => {
   const { index, shards, clicks } = await setUp();
   const gate = Promise.withResolvers<void>();
@@ -222,7 +238,7 @@ test('beyond its size limit, serves the latest days and declines earlier ones', 
   expect([await clicks(600), await clicks(30)]).toEqual([undefined, 60]);
 });
 
-test('reads a day that has more parts than a page, and rows that need several parts', async () => {
+test('reads a day with many series, and rows that need several parts', async () => {
   const { record, fold, clicks } = await setUp();
   const many = Array.from({ length: 2100 }, (_, i) => ({ code: `m${i}`, createRevision: 1, creatorId: 'ann' }));
   const visitor = (i: number) => ({ ...person, hasReferrer: true, referrerHost: `r${i}.example` });

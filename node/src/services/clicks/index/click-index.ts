@@ -40,7 +40,7 @@ interface Report {
 
 const fewestLinks = { toBuild: 100, toRead: 10 } as const;
 /** The index skips about this many links in the time that it takes to read the rows of one. */
-const skippedPerLink = 50;
+const skippedPerLink = 500;
 /** How long reports wait for an update: while a new index is built, and afterwards. */
 const graceMs = { building: 200, built: 1500 } as const;
 /** The rest of a report's time is left for reading the rows instead. */
@@ -99,7 +99,11 @@ export class ClickIndex implements IndexReader {
     const { promise, resolve } = Promise.withResolvers<T | undefined>();
     const hasDays = (): boolean => summedDays(sums).first >= (this.#open?.updater.catalog.store.firstDay ?? 0);
     const report: Report = {
-      run: async (view) => resolve(hasDays() ? await read(view) : undefined),
+      run: async (view) => {
+        // From here on, the index finishes sooner than the rows would.
+        cancel();
+        resolve(hasDays() ? await read(view) : undefined);
+      },
       decline: () => {
         this.#waiting.delete(report);
         resolve(undefined);

@@ -26,8 +26,9 @@ export class PartAdder {
     this.#profiles = Array.from({ length: catalog.profiles.terms.length });
     this.#countries = Array.from({ length: catalog.countries.terms.length });
     this.#referrers = Array.from({ length: catalog.referrers.terms.length });
-    this.#selected = Array.from({ length: catalog.lastId + 1 });
-    this.#firstTargets = Array.from({ length: catalog.lastId + 1 });
+    const bySeries = Array.from<undefined>({ length: catalog.lastId + 1 });
+    this.#selected = [...bySeries];
+    this.#firstTargets = bySeries;
     for (const indexed of selected) this.#selected[indexed.id] = indexed;
   }
 

@@ -10,7 +10,7 @@ test('deleting a series keeps its earlier days and all other series, whether or 
   const random = seededRandom(1);
   const below = (count: number) => Math.floor(random() * count);
   const ids = [0, 1, 2, 127, 128, 129, 256, 257];
-  let expected = Array.from({ length: 3000 }, (_, number) => ({ day: below(2), seriesId: ids[below(8)] ?? 0, number }));
+  let expected = Array.from({ length: 300 }, (_, number) => ({ day: below(2), seriesId: ids[below(8)] ?? 0, number }));
   for (const key of expected) {
     const body = Array.from({ length: 1 + below(70) }, () => key.number);
     store.addPart(key, encodePart(key.day, key.seriesId, 0, body));

@@ -132,7 +132,9 @@ export class PeriodSums {
   /** The quarter hour must be covered. */
   addCell(quarter: number, count: number, { profile, country, referrer, target }: CellTerms): void {
     const isDirect = referrer === this.#direct;
-    const match = Math.min(profile.match, country.match, target.match, isDirect ? profile.directMatch : referrer.match);
+    const byVisitor = Math.min(profile.match, country.match, isDirect ? profile.directMatch : referrer.match);
+    // With many links, reading the target usually misses the CPU cache.
+    const match = byVisitor === matches.no ? byVisitor : Math.min(byVisitor, target.match);
     if (match !== matches.yes) {
       this.#hasUndecided ||= match === matches.undecided;
       return;

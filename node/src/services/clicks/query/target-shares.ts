@@ -34,7 +34,7 @@ export function utmShares(links: readonly LinkTargets[]): Readonly<Record<UtmFie
 export function destinationShares(links: readonly LinkTargets[]): readonly Share[] {
   const sums = new Map<string, number>();
   for (const { link, targets } of links)
-    for (const { name, clicks } of targets) addClicks(sums, idOfTarget(name, currentIdOf(link)), clicks);
+    for (const { name, clicks } of targets) addClicks(sums, idOfTarget(name, '') || currentIdOf(link), clicks);
   return rankedSums(sums);
 }
 
