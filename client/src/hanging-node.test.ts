@@ -122,7 +122,9 @@ it("if a call's deadline timer fires slightly early, the call does not start ano
 it('a watch connects first to the node that most recently responded', async () => {
   const shortlink = connectTo(silent);
   await after(10_000, shortlink.keys.get('a'));
-  expect(await after(0, shortlink.watch({ keys: ['a'] }).next())).toBe('done');
+  const watching = shortlink.watch({ keys: ['a'] });
+  expect(await after(0, watching.next())).toBe('done');
+  await watching.return(undefined);
 });
 
 it('if a call times out during a retry, it reports the error of the previous attempt', async () => {

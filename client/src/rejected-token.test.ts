@@ -7,7 +7,10 @@ const [first, second] = ['http://first.invalid', 'http://second.invalid'];
 const page = JSON.stringify({ messages: [{ value: 1 }], position: 'p', isAtEnd: true, isJson: true });
 const calls: Record<string, (shortlink: Shortlink) => Promise<unknown>> = {
   get: async (shortlink) => shortlink.keys.get('a'),
-  watch: async (shortlink) => shortlink.watch({ keys: ['a'] }).next(),
+  watch: async (shortlink) => {
+    const watching = shortlink.watch({ keys: ['a'] });
+    return watching.next().finally(async () => watching.return(undefined));
+  },
   follow: async (shortlink) => shortlink.stream('a').follow().next(),
 };
 
@@ -93,4 +96,5 @@ it('a watch resets its count of rejected tokens when a connection delivers event
   const { shortlink, sent } = start(() => (sent.length % 2 === 1 ? 401 : 200));
   const watching = shortlink.watch({ keys: ['a'] });
   for (let round = 0; round < 10; round++) expect(await outcomeOf(watching.next())).toBe('done');
+  await watching.return(undefined);
 });
