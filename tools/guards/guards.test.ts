@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { runInNewContext } from 'node:vm';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { areas, sourceFiles } from './areas.ts';
 import { findGuards, instrument, sample } from './guards.ts';
 import type { Guard } from './guards.ts';
@@ -64,6 +64,7 @@ describe('a verdict', () => {
     ['caught', 'also depends on an earlier test', 'g', ({ disabled, tests }) => disabled === 'g' || tests?.[0] !== 0],
     ['survived', 'always passes', 'g', () => false],
     ['survived', 'always fails', 'g', () => true],
+    ['survived', 'fails only once', 'g', vi.fn<() => boolean>(() => false).mockReturnValueOnce(true)],
     ['untriggered', 'triggers another guard', 'other', () => true],
   ])('is "%s" if the test %s', async (outcome, _, id, fails) => {
     const passed = [[], [id]].map((triggered, position) => ({ position, durationMs: 1, triggered }));

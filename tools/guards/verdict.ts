@@ -18,6 +18,10 @@ interface Candidate {
 /** The estimated cost of collecting a file and running its hooks. */
 const setupMs = 300;
 
+function costOf(tests: readonly { readonly durationMs: number }[]): number {
+  return tests.reduce((sum, { durationMs }) => sum + durationMs, setupMs);
+}
+
 /** Returns the passing tests that trigger a guard. Cheap files and those in the guard's directory come first. */
 export function candidatesOf(guard: Guard, recording: Recording): Candidate[] {
   const rank = ({ file, costMs }: Candidate): number => (dirname(file) === dirname(guard.file) ? costMs / 10 : costMs);
@@ -26,8 +30,7 @@ export function candidatesOf(guard: Guard, recording: Recording): Candidate[] {
       const tests = passed.filter(
         ({ triggered }) => triggered.includes(guard.id) || triggeredInSetup.includes(guard.id),
       );
-      const costMs = tests.reduce((sum, { durationMs }) => sum + durationMs, setupMs);
-      return { file, tests: tests.map(({ position }) => position), costMs };
+      return { file, tests: tests.map(({ position }) => position), costMs: costOf(tests) };
     })
     .filter(({ tests }) => tests.length > 0)
     .toSorted((a, b) => rank(a) - rank(b));
@@ -35,7 +38,7 @@ export function candidatesOf(guard: Guard, recording: Recording): Candidate[] {
 
 /**
  * Disables a guard and runs its tests until one fails or their recorded durations exceed the budget. A failure counts
- * only if the same tests then pass with the guard enabled.
+ * only if the same tests then pass with the guard enabled, and fail again without it.
  */
 export async function judge(guard: Guard, recording: Recording, run: RunJob, budgetMs: number): Promise<Verdict> {
   const candidates = candidatesOf(guard, recording);
@@ -46,15 +49,19 @@ export async function judge(guard: Guard, recording: Recording, run: RunJob, bud
     if (spentMs >= budgetMs) break;
     spentMs += costMs;
     files++;
-    const testTimeoutMs = Math.ceil(10_000 + 3 * costMs);
-    const timeoutMs = testTimeoutMs + 5000;
+    const all = recording.get(file)?.passed ?? [];
     // If the selection fails by itself, it may depend on the file's other tests.
-    for (const selection of [tests, recording.get(file)?.passed.map(({ position }) => position) ?? []]) {
+    for (const selected of [all.filter(({ position }) => tests.includes(position)), all]) {
+      const testTimeoutMs = Math.ceil(10_000 + 3 * costOf(selected));
+      const timeoutMs = testTimeoutMs + 5000;
+      const selection = selected.map(({ position }) => position);
       const { failures, passed } = await run({ file, tests: selection, disabled: guard.id, testTimeoutMs }, timeoutMs);
       if (failures.length === 0) break;
       const executed = passed.length === 0 ? selection : selection.slice(0, passed.length + 1);
-      const control = await run({ file, tests: executed, testTimeoutMs }, timeoutMs);
-      if (control.failures.length === 0) return { outcome: 'caught', detail: `${file}: ${failures[0]}` };
+      const control = { file, tests: executed, testTimeoutMs };
+      if ((await run(control, timeoutMs)).failures.length > 0) continue;
+      const [failure] = (await run({ ...control, disabled: guard.id }, timeoutMs)).failures;
+      if (failure !== undefined) return { outcome: 'caught', detail: `${file}: ${failure}` };
     }
   }
   return { outcome: 'survived', detail: `Ran ${files} of the ${candidates.length} test files that trigger it.` };
