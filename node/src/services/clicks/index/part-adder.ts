@@ -4,6 +4,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { dayMs } from '../../click-storage/click-series.ts';
 import { quartersPerDay } from '../../click-storage/combinations.ts';
 import type { CellTerms, PeriodSums } from '../query/period-sums.ts';
+import type { Share } from '../read/shares.ts';
 import type { Catalog, IndexedSeries } from './catalog.ts';
 import { cellBits, PartCursor, partKinds, wordValues } from './part-format.ts';
 
@@ -19,8 +20,15 @@ export class PartAdder {
   readonly #profiles: (CellTerms['profile'] | undefined)[];
   readonly #countries: (CellTerms['country'] | undefined)[];
   readonly #referrers: (CellTerms['referrer'] | undefined)[];
+  readonly #pool: CellTerms['target'] | undefined;
+  /** By series ID. */
+  readonly #pooledClicks: Float64Array;
 
-  constructor(catalog: Catalog, sums: PeriodSums, selected: readonly IndexedSeries[]) {
+  /**
+   * With `isPooled`, the first targets of all series share one term, because reading an object for each part would
+   * usually miss the CPU cache. Targets then cannot be filtered, and only `targetsOf` has the figures of a series.
+   */
+  constructor(catalog: Catalog, sums: PeriodSums, selected: readonly IndexedSeries[], isPooled: boolean) {
     this.#catalog = catalog;
     this.#sums = sums;
     this.#profiles = Array.from({ length: catalog.profiles.terms.length });
@@ -29,11 +37,20 @@ export class PartAdder {
     const bySeries = Array.from<undefined>({ length: catalog.lastId + 1 });
     this.#selected = [...bySeries];
     this.#firstTargets = bySeries;
+    this.#pool = isPooled ? sums.target('', '') : undefined;
+    this.#pooledClicks = new Float64Array(bySeries.length);
     for (const indexed of selected) this.#selected[indexed.id] = indexed;
   }
 
   has({ id }: IndexedSeries): boolean {
     return this.#selected[id] !== undefined;
+  }
+
+  /** Returns the clicks of a series by target. A target can be listed twice. */
+  targetsOf({ id, series, copy }: IndexedSeries): readonly Share[] {
+    const own = this.#sums.targetsOf(series);
+    const clicks = this.#pooledClicks[id] ?? 0;
+    return clicks === 0 ? own : [{ name: termAt(copy.targets, 0), clicks }, ...own];
   }
 
   /** @throws DecodeError */
@@ -54,6 +71,8 @@ export class PartAdder {
   #addCells({ day, words, seriesId, start, end }: PartCursor, indexed: IndexedSeries): void {
     const sums = this.#sums;
     const midnight = day * quartersPerDay;
+    const pool = this.#pool;
+    const pooledBefore = pool?.clicks ?? 0;
     let targetNumber = 0;
     let target = this.#firstTargets[seriesId];
     for (let at = start; at < end; at += 2) {
@@ -71,13 +90,21 @@ export class PartAdder {
       const profile = second >>> (quarterBits + countBits);
       const country = lowBits(first, countryBits);
       const referrer = first >>> countryBits;
+      const visitor = this.#profiles[profile] ?? this.#newProfile(profile);
+      // The name of a rule is found through the series of its target.
+      const pooled = targetNumber === 0 && visitor.rule.length === 0 ? pool : undefined;
       sums.addCell(quarter, count, {
-        profile: this.#profiles[profile] ?? this.#newProfile(profile),
+        profile: visitor,
         country: this.#countries[country] ?? this.#newCountry(country),
         referrer: this.#referrers[referrer] ?? this.#newReferrer(referrer),
-        target: (target ??= this.#target(indexed, targetNumber)),
+        target: pooled ?? (target ??= this.#target(indexed, targetNumber)),
       });
     }
+    if (pool !== undefined) this.#addPooled(seriesId, pool.clicks - pooledBefore);
+  }
+
+  #addPooled(seriesId: number, clicks: number): void {
+    this.#pooledClicks[seriesId] = (this.#pooledClicks[seriesId] ?? 0) + clicks;
   }
 
   #newProfile(number: number): CellTerms['profile'] {

@@ -9,6 +9,7 @@ import { sumKinds } from '../query/link-totals.ts';
 import type { PeriodSums } from '../query/period-sums.ts';
 import { newSums, summedDays, summedOf } from '../query/sum-query.ts';
 import type { Summed, SumQuery, Sums } from '../query/sum-query.ts';
+import type { Share } from '../read/shares.ts';
 import { clusterSeries } from './catalog.ts';
 import type { IndexedSeries } from './catalog.ts';
 import type { IndexView } from './index-updater.ts';
@@ -16,6 +17,7 @@ import { PartAdder } from './part-adder.ts';
 
 interface PartSums {
   readonly sums: PeriodSums;
+  readonly targetsOf: (indexed: IndexedSeries) => readonly Share[];
   readonly allTimeOf: (indexed: IndexedSeries) => KindCounts;
 }
 
@@ -33,14 +35,14 @@ export async function sumSeries(view: IndexView, query: SumQuery): Promise<Summe
   return summedOf(query, sums, allTime);
 }
 
-/** @throws Error if the index is damaged */
+/** See `PartAdder` for `isPooled`. @throws Error if the index is damaged */
 export async function sumParts(
   { catalog, recent, pace }: IndexView,
-  query: Sums,
+  query: Sums & { readonly isPooled?: boolean },
   selected: readonly IndexedSeries[],
 ): Promise<PartSums> {
   const sums = newSums(query);
-  const adder = new PartAdder(catalog, sums, selected);
+  const adder = new PartAdder(catalog, sums, selected, query.isPooled === true);
   const days = summedDays(query);
   for (let day = days.first; day < days.end && selected.length > 0; day++)
     for (const page of catalog.store.parts(day, selected[0]?.series === clusterSeries ? 'cluster' : 'links')) {
@@ -58,5 +60,9 @@ export async function sumParts(
     withUnfolded.set(id, sumKinds([head, kindCounts(withVisits(new Map(), unfolded))]));
     await pace();
   }
-  return { sums, allTimeOf: ({ id, head }) => withUnfolded.get(id) ?? head ?? noVisits };
+  return {
+    sums,
+    targetsOf: (indexed) => adder.targetsOf(indexed),
+    allTimeOf: ({ id, head }) => withUnfolded.get(id) ?? head ?? noVisits,
+  };
 }

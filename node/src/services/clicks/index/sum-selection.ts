@@ -6,17 +6,22 @@ import { omitted } from '../../click-storage/combinations.ts';
 import type { SelectionQuery } from '../query/click-reader.ts';
 import { hasHadUtm, linkTest } from '../query/link-selection.ts';
 import type { SelectedLink } from '../query/link-selection.ts';
-import { totalsOfLinks } from '../query/link-totals.ts';
+import { LinkTally } from '../query/link-tally.ts';
+import { sumKinds } from '../query/link-totals.ts';
 import type { LinkTotals, RankedLink } from '../query/link-totals.ts';
 import { namesMax } from '../query/period-sums.ts';
 import { periodFigures } from '../query/sum-query.ts';
 import { destinationsOfLink, targetFilters } from '../read/attribution.ts';
-import { sumOf } from '../read/shares.ts';
+import { ranked, sumOf } from '../read/shares.ts';
+import type { Share } from '../read/shares.ts';
 import type { IndexedSeries } from './catalog.ts';
 import type { IndexView } from './index-updater.ts';
 import { sumParts } from './sum-parts.ts';
 
 type LinkSeries = IndexedSeries & { readonly link: SelectedLink };
+
+/** The links of a step stay in the CPU cache, and its temporary objects are collected while they are young. */
+const linksPerStep = 500;
 
 /** The totals lack the links that have never had a visit. */
 export async function sumSelection(view: IndexView, { matches, sums, ifCreator }: SelectionQuery): Promise<LinkTotals> {
@@ -32,17 +37,39 @@ export async function sumSelection(view: IndexView, { matches, sums, ifCreator }
     selected.map(({ link }) => link),
   );
   await view.pace();
-  const added = await sumParts(view, { ...sums, targets }, selected);
-  const links = selected.map((indexed) => {
-    const shares = added.sums.targetsOf(indexed.series);
-    return { link: indexed.link, clicks: sumOf(shares), targets: shares };
-  });
-  links.sort((a, b) => b.clicks - a.clicks || newestFirst(a.link, b.link));
-  await view.pace();
-  const totals = totalsOfLinks(selector, links, selected.map(added.allTimeOf), periodFigures(sums, added.sums));
-  const unlisted = { name: omitted, clicks: sumOf(totals.destinations.slice(namesMax)) };
-  const destinations = totals.destinations.slice(0, namesMax).concat(unlisted.clicks > 0 ? unlisted : []);
-  return { ...totals, destinations, ranked: namedLinks(totals) };
+  const added = await sumParts(view, { ...sums, targets, isPooled: targets === undefined }, selected);
+  const tally = new LinkTally(selector);
+  const clicks = new Float64Array(selected.length);
+  for (let start = 0; start < selected.length; start += linksPerStep) {
+    const step = selected.slice(start, start + linksPerStep);
+    const links = step.map((one) => ({ link: one.link, targets: added.targetsOf(one) }));
+    tally.add(links);
+    for (const [i, one] of links.entries()) clicks[start + i] = sumOf(one.targets);
+    await view.pace();
+  }
+  const figures = periodFigures(sums, added.sums);
+  const listed = topShares(tally.destinations);
+  const unlisted = figures.stats.clicks - sumOf(listed);
+  return {
+    ...figures,
+    ...tally.totals(),
+    ranked: namedLinks(selected, clicks, [...listed, ...figures.stats.rules]),
+    allTime: sumKinds(selected.map(added.allTimeOf)),
+    destinations: unlisted > 0 ? [...listed, { name: omitted, clicks: unlisted }] : listed,
+    isComplete: true,
+  };
+}
+
+/** Returns the fewest clicks that are among the top. Sorting numbers is much faster than sorting objects. */
+function topThreshold(clicks: Float64Array): number {
+  return clicks.toSorted().at(-namesMax) ?? 0;
+}
+
+function topShares(sums: ReadonlyMap<string, number>): readonly Share[] {
+  const threshold = topThreshold(Float64Array.from(sums.values()));
+  const top: Share[] = [];
+  for (const [name, clicks] of sums) if (clicks >= threshold) top.push({ name, clicks });
+  return ranked(top).slice(0, namesMax);
 }
 
 /** Links with equal clicks keep this order, which is that of a search. */
@@ -51,11 +78,16 @@ function newestFirst(a: SelectedLink, b: SelectedLink): number {
 }
 
 /** Returns the top links, and for each listed URL, one link that has it as a rule, as a destination or as a former one. */
-function namedLinks({ ranked, destinations, stats }: LinkTotals): readonly RankedLink[] {
-  const shares = [...destinations.slice(0, namesMax), ...stats.rules];
+function namedLinks(selected: readonly LinkSeries[], clicks: Float64Array, shares: readonly Share[]): RankedLink[] {
   const listed = new Set(shares.map(({ name }) => name.replace('rule-', '')));
+  const threshold = topThreshold(clicks);
+  const candidates: RankedLink[] = [];
+  for (const [i, { link }] of selected.entries())
+    if ((clicks[i] ?? 0) >= threshold || destinationsOfLink(link).some(({ id }) => listed.has(id)))
+      candidates.push({ link, clicks: clicks[i] ?? 0 });
+  candidates.sort((a, b) => b.clicks - a.clicks || newestFirst(a.link, b.link));
   const uses = new Set<string>();
-  return ranked.filter(({ link }, rank) => {
+  return candidates.filter(({ link }, rank) => {
     const before = uses.size;
     for (const { id, url } of destinationsOfLink(link)) {
       if (!listed.has(id)) continue;

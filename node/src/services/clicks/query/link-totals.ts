@@ -1,20 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // The figures of a set of links. Those of further links can be added without keeping all links in memory.
-import { importedClicks } from '@shortlink/common/link-origin.ts';
 import { byUtmField } from '../../../ports/utm-values.ts';
-import type { UtmField } from '../../../ports/utm-values.ts';
 import type { KindCounts } from '../../click-storage/click-series.ts';
 import type { AttributedLink } from '../../click-storage/former-urls.ts';
 import { linkSeries } from '../../shared/link-series.ts';
 import { idOfUrl, urlsOf } from '../read/attribution.ts';
 import type { TargetSelector } from '../read/attribution.ts';
-import { addClicks, rankedSums, sumOf } from '../read/shares.ts';
+import { rankedSums } from '../read/shares.ts';
 import type { Share } from '../read/shares.ts';
+import { LinkTally } from './link-tally.ts';
+import type { TalliedLinks } from './link-tally.ts';
 import { mergePoints, mergeShares, mergeStats, withTopNames } from './merge-stats.ts';
 import { namesMax } from './period-sums.ts';
 import type { Summed } from './sum-query.ts';
-import { assumedTargets, destinationShares, hasOtherTargets, selectsAssumed, utmShares } from './target-shares.ts';
-import type { LinkTargets } from './target-shares.ts';
 
 export interface RankedLink {
   readonly link: AttributedLink;
@@ -22,20 +20,13 @@ export interface RankedLink {
   readonly clicks: number;
 }
 
-export interface LinkTotals extends Omit<Summed, 'bySeries'> {
-  readonly linkCount: number;
+export interface LinkTotals extends Omit<Summed, 'bySeries'>, TalliedLinks {
   /** The most clicked links in descending order, and any others whose URLs a response needs. */
   readonly ranked: readonly RankedLink[];
   /** Without `imported`. */
   readonly allTime: KindCounts;
-  readonly imported: number;
-  readonly tags: readonly Share[];
-  readonly utm: Readonly<Record<UtmField, readonly Share[]>>;
   /** By `idOfTarget`. */
   readonly destinations: readonly Share[];
-  readonly assumedClicks: number;
-  readonly selectsAssumed: boolean;
-  readonly hasOtherTargets: boolean;
   /** False if selected links were left out. */
   readonly isComplete: boolean;
 }
@@ -53,32 +44,14 @@ export function totalsOf(
     const { clicks = 0, targets = [] } = bySeries.get(linkSeries(link)) ?? {};
     return { link, clicks, targets };
   });
-  const allTime = [...bySeries.values()].map((one) => one.allTime);
-  return totalsOfLinks(selector, links, allTime, summed);
-}
-
-/** Like `totalsOf`, for a caller that has the figures of each link. */
-export function totalsOfLinks(
-  selector: TargetSelector,
-  links: readonly (RankedLink & LinkTargets)[],
-  allTime: readonly KindCounts[],
-  summed: Omit<Summed, 'bySeries'>,
-): LinkTotals {
-  const tags = new Map<string, number>();
-  for (const { link, clicks } of links) for (const tag of link.tags ?? []) addClicks(tags, tag, clicks);
-  const visited = links.filter(({ targets }) => targets.length > 0);
+  const tally = new LinkTally(selector);
+  tally.add(links);
   return {
     ...summed,
-    linkCount: links.length,
+    ...tally.totals(),
     ranked: links.map(({ link, clicks }) => ({ link, clicks })).sort(byClicks),
-    allTime: sumKinds(allTime),
-    imported: links.reduce((sum, { link }) => sum + importedClicks(link), 0),
-    tags: rankedSums(tags),
-    utm: utmShares(visited),
-    destinations: destinationShares(visited),
-    assumedClicks: sumOf(assumedTargets(visited)),
-    selectsAssumed: selectsAssumed(selector, visited),
-    hasOtherTargets: hasOtherTargets(selector, links),
+    allTime: sumKinds([...bySeries.values()].map(({ allTime }) => allTime)),
+    destinations: rankedSums(tally.destinations),
     isComplete: true,
   };
 }

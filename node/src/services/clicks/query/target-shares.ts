@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Groups the clicks of links by the destinations and UTM values that the links had for each visit.
+// Groups the clicks of links by the UTM values that the links had for each visit.
 import { mayHaveDropped } from '../../../core/statemachine/rows/former-destinations.ts';
 import { byUtmField, matchesUtm } from '../../../ports/utm-values.ts';
 import type { UtmField } from '../../../ports/utm-values.ts';
 import { wasEdited } from '../../click-storage/former-urls.ts';
 import type { AttributedLink } from '../../click-storage/former-urls.ts';
-import { assumesUtm, currentIdOf, idOfTarget, selectsTargets, utmOfTargets, utmValuesOf } from '../read/attribution.ts';
+import { assumesUtm, selectsTargets, utmOfTargets, utmValuesOf } from '../read/attribution.ts';
 import type { TargetSelector } from '../read/attribution.ts';
 import { addClicks, rankedSums } from '../read/shares.ts';
 import type { Share } from '../read/shares.ts';
@@ -28,14 +28,6 @@ export function utmShares(links: readonly LinkTargets[]): Readonly<Record<UtmFie
     }
   }
   return byUtmField((field) => rankedSums(sums[field]));
-}
-
-/** Returns the clicks by `idOfTarget`. */
-export function destinationShares(links: readonly LinkTargets[]): readonly Share[] {
-  const sums = new Map<string, number>();
-  for (const { link, targets } of links)
-    for (const { name, clicks } of targets) addClicks(sums, idOfTarget(name, '') || currentIdOf(link), clicks);
-  return rankedSums(sums);
 }
 
 /** Returns the targets whose attribution may be wrong, because they were not recorded and their link has changed. */
