@@ -9,7 +9,11 @@ const calls: Record<string, (shortlink: Shortlink) => Promise<unknown>> = {
   get: async (shortlink) => shortlink.keys.get('a'),
   watch: async (shortlink) => {
     const watching = shortlink.watch({ keys: ['a'] });
-    return watching.next().finally(async () => watching.return(undefined));
+    try {
+      return await watching.next();
+    } finally {
+      await watching.return(undefined);
+    }
   },
   follow: async (shortlink) => shortlink.stream('a').follow().next(),
 };
