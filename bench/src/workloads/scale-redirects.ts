@@ -45,7 +45,8 @@ export async function everydayLoad({ plan, cluster }: Subject): ReturnType<Phase
     redirectsPerSecond: everydayRates.redirectsPerSecond * loadShare,
   };
   const load = { ...rates, links, codeOf, connections, warmUpMs: everydayMs, measureMs: everydayMs };
-  const { nodes, missRate, droppedClicks, ...latencies } = await runEverydayLoad(cluster, load);
+  const { nodes, missRate, droppedClicks, creates, redirects } = await runEverydayLoad(cluster, load);
+  const latencies = { creates, redirects };
   const rows = Object.entries(latencies).map(([name, { p50Ms, p99Ms, failures }]) => [
     name,
     p50Ms.toFixed(1),
