@@ -7,7 +7,7 @@ import { newAdminService } from '../../src/services/admin/nodes.ts';
 import { asServiceError } from '../../src/services/shared/result-errors.ts';
 import type { Installation } from './installation.ts';
 import type { NodeProcess } from './node-process.ts';
-import { hourMs, minuteMs, sleep } from './time.ts';
+import { dayMs, hourMs, minuteMs, sleep } from './time.ts';
 
 const commands: Readonly<Record<string, (node: NodeProcess, argument: string | undefined) => Promise<unknown>>> = {
   'shortlink clock correct': async ({ tools, call }) => newAdminService(tools).correctClock(call),
@@ -23,6 +23,8 @@ const commands: Readonly<Record<string, (node: NodeProcess, argument: string | u
     chunks.backups.keepHistory({ skipDamaged: false }, call),
 };
 
+/** The default of `backup.windowMs`. */
+const retentionWindowMs = 7 * dayMs;
 /** The time for the job that a command starts. */
 const commandMs = 10_000;
 /** The waits between two looks at the health report. */
@@ -43,7 +45,14 @@ export async function awaitHealth(cluster: Installation, mode?: 'unattended'): P
       problems.filter(({ reason }) => earlier.some((one) => one.reason === reason)),
     );
   }
-  throw new Error(`the cluster stays unhealthy: ${describe(problems)}`);
+  // An outage can delay the first manifest without a replaced chunk, and the chunk's retention window starts only then.
+  const { objects } = cluster.stores;
+  if (!objects.hadOutage || problems.some(({ reason }) => reason !== 'ErasureOverdue'))
+    throw new Error(`the cluster stays unhealthy: ${describe(problems)}`);
+  objects.hadOutage = false;
+  cluster.options.world.note('step', 'the administrator waits for the retention window');
+  await cluster.pass(retentionWindowMs);
+  return awaitHealth(cluster, mode);
 }
 
 export async function followAdvice(cluster: Installation, problems: readonly HealthProblem[]): Promise<void> {

@@ -29,6 +29,8 @@ export class Store implements ObjectFaults {
   readonly bucket = new MemoryBucket((name) => this.archived.delete(name));
   readonly rejected = new Map<ObjectOperation, 'denied' | 'invalid'>();
   isHanging = false;
+  /** Set when a request is rejected or hangs. */
+  hadOutage = false;
   readonly #clock: Clock | undefined;
 
   /** A store without a clock is a directory, whose files get their times from the node that writes them. */
@@ -49,6 +51,7 @@ export class Store implements ObjectFaults {
 
   next(operation: ObjectOperation, name: string): CallOutcome {
     const kind = this.rejected.get(operation);
+    if (kind !== undefined || this.isHanging) this.hadOutage = true;
     if (kind !== undefined) throw new ObjectStoreError(kind, `${operation} ${name}: rejected by the store`);
     if (this.archived.has(name) && requestKinds.reads.some((read) => read === operation))
       throw new ObjectStoreError('invalid', `${operation} ${name}: the object is archived`);
