@@ -120,6 +120,7 @@ async function loseDatabase(life: Life): Promise<void> {
   await cluster.pass(2 * minuteMs, minuteMs);
   await users.write(cluster, 3);
   life.note(`the database of ${machine.name} is lost`);
+  const source = { cluster: cluster.clusterFlag(cluster.stores.objects) };
   await cluster.wipe([machine]);
   if (cluster.machines.length > 1) {
     await cluster.start();
@@ -127,7 +128,7 @@ async function loseDatabase(life: Life): Promise<void> {
   }
   users.model.rollBack(asOfMs);
   return life.checking('restored clusters work', async () => {
-    await cluster.restore(cluster.stores.objects, {});
+    await cluster.restore(cluster.stores.objects, source);
     await life.checkRecovery();
   });
 }

@@ -81,10 +81,12 @@ async function changeStore(life: Life): Promise<ActiveFault> {
 
 function loseObjects(life: Life): ActiveFault {
   const role = someStore(life);
-  const { bucket, names } = life.cluster.stores[role];
+  const store = life.cluster.stores[role];
+  const { bucket, names } = store;
   const lost = someOf(life, names);
   life.note(`${storeNames[role]} loses ${lost.length} of ${names.length} objects`);
   for (const name of lost) bucket.delete(name);
+  store.hasLostMarker ||= lost.some((name) => name.endsWith('/superseded-by'));
   return {};
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import type { HealthProblem } from '@shortlink/common/health-states.ts';
+import type { ClusterId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { formatProblem } from '@shortlink/common/options.ts';
 import { loadConfig } from '../../src/config/load.ts';
@@ -134,8 +135,13 @@ export class Installation {
     return newRecentProblems(this.anyNode().tools)();
   }
 
+  /** Returns the `--cluster` flag that a restore of this running cluster from `store` needs, if any. */
+  clusterFlag(store: Store): ClusterId | undefined {
+    return store.hasLostMarker ? this.anyNode().engine.volume.clusterId : undefined;
+  }
+
   /** Runs `shortlink cluster rebuild` on the empty machines, and starts them. */
-  async restore(from: Store, source: Pick<RebuildOptions, 'backup' | 'copy'>): Promise<void> {
+  async restore(from: Store, source: Partial<Pick<RebuildOptions, 'backup' | 'copy' | 'cluster'>>): Promise<void> {
     const world = this.#world;
     const { clock } = defined(this.machines[0], 'the first machine');
     const user = { clock, timers: new SimTimers(world, undefined), random: this.#random };
@@ -151,8 +157,8 @@ export class Installation {
     };
     const disks = this.machines.map(({ platter }) => new FakeDisk(platter));
     const report = await rebuildCluster(context, {
-      ...source,
       cluster: undefined,
+      ...source,
       adopt: false,
       again: false,
       resumes: false,

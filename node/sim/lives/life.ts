@@ -124,7 +124,7 @@ export class Life {
   async #checkCopy(from: Store, backup: string | undefined, asOfMs: number): Promise<void> {
     await this.checking('current backups restore', async () => {
       const copy = new Installation({ ...this.cluster.options, name: 'copy', nodes: 1 });
-      await copy.restore(from, { backup, copy: true });
+      await copy.restore(from, { backup, copy: true, cluster: this.cluster.clusterFlag(from) });
       // A backup that was made with a fast clock restores that time too.
       await followAdvice(
         copy,

@@ -31,6 +31,8 @@ export class Store implements ObjectFaults {
   isHanging = false;
   /** Set when a request is rejected or hangs. */
   hadOutage = false;
+  /** Set once a `superseded-by` marker is lost, after which a restore must name its cluster. */
+  hasLostMarker = false;
   readonly #clock: Clock | undefined;
 
   /** A store without a clock is a directory, whose files get their times from the node that writes them. */

@@ -100,7 +100,11 @@ export function shardManifestName(cluster: ClusterId, shard: ShardId, chunkSetVe
 }
 
 export function checkpointPrefix(cluster: ClusterId, shard: ShardId): string {
-  return `${clusterPrefix(cluster)}checkpoints/${padShard(shard)}/`;
+  return `${allCheckpointsPrefix(cluster)}${padShard(shard)}/`;
+}
+
+export function allCheckpointsPrefix(cluster: ClusterId): string {
+  return `${clusterPrefix(cluster)}checkpoints/`;
 }
 
 /** Returns the name of a checkpoint. `index` is the last log entry that the checkpoint includes. */

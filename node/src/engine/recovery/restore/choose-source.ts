@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Chooses the cluster to restore from the object store, and marks it as superseded.
 import type { ClusterId } from '@shortlink/common/ids.ts';
-import { backupsPrefix, clusterManifestPrefix, supersededName } from '../../../core/backup/backup-names.ts';
+import {
+  allCheckpointsPrefix,
+  backupsPrefix,
+  clusterManifestPrefix,
+  supersededName,
+} from '../../../core/backup/backup-names.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
 import type { ObjectStore } from '../../../ports/object-store.ts';
 import { mintClusterId } from '../../cluster/cluster-ids.ts';
 import type { BackupStore } from '../../cold/object-store/documents.ts';
-import { getDocument, listSequence, putDocument } from '../../cold/object-store/documents.ts';
+import { getDocument, listObjects, listSequence, putDocument } from '../../cold/object-store/documents.ts';
 import { supersededBy } from '../../cold/object-store/supersession.ts';
 import { clustersIn, defaultSources, hasManifest, hasUploads } from '../backup/find-clusters.ts';
 import { isRunning } from '../history/liveness.ts';
@@ -54,8 +59,18 @@ export async function chooseCluster(
   const [only] = matches;
   if (only === undefined) throw new RebuildError(`there is nothing to rebuild; ${await describeContents(objects)}`);
   if (matches.length === 1) return { clusterId: only, others: withUploads.filter((id) => id !== only) };
-  const ids = matches.join(', ');
-  throw new RebuildError(`the object store contains multiple clusters: ${ids}; choose one with --cluster`);
+  const lines = [`the object store contains multiple clusters: ${matches.join(', ')}; choose one with --cluster`];
+  for (const id of matches) lines.push(await describeCluster({ objects, codec }, id));
+  throw new RebuildError(lines.join('\n'));
+}
+
+async function describeCluster(store: BackupStore, clusterId: ClusterId): Promise<string> {
+  let lastMs = -Infinity;
+  for await (const { modifiedMs } of listObjects(store, allCheckpointsPrefix(clusterId)))
+    lastMs = Math.max(lastMs, modifiedMs);
+  return lastMs === -Infinity
+    ? `cluster ${clusterId} has no checkpoint`
+    : `cluster ${clusterId} stored its last checkpoint at ${new Date(lastMs).toISOString()}`;
 }
 
 async function describeContents(objects: ObjectStore): Promise<string> {

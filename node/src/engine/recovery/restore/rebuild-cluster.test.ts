@@ -270,6 +270,19 @@ describe('a restore', () => {
     await expect(rebuild(old, { cluster: 'none' })).rejects.toThrow('no manifest for cluster none; it contains');
   });
 
+  it('shows the time of each cluster’s last checkpoint if the superseded-by marker is lost', async () => {
+    const old = await oldCluster();
+    const made = await rebuild(old);
+    const { from, clusterId } = made.report;
+    await checkpointed(await started(old, made));
+    for (const name of [`${from}/superseded-by`, ...old.objects(`${from}/checkpoints/`)]) old.bucket.delete(name);
+    const times = old.objects(`${clusterId}/checkpoints/`).map((name) => old.bucket.head(name)?.modifiedMs ?? 0);
+    const time = new Date(Math.max(...times)).toISOString();
+    const ambiguous = rebuild(old);
+    await expect(ambiguous).rejects.toThrow(`cluster ${from} has no checkpoint`);
+    await expect(ambiguous).rejects.toThrow(`cluster ${clusterId} stored its last checkpoint at ${time}`);
+  });
+
   it('fails on a corrupt chunk unless skipDamaged is set', async () => {
     const old = await oldCluster();
     const [chunk = ''] = old.objects('/chunks/');
