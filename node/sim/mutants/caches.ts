@@ -34,7 +34,7 @@ export const cacheMutants: readonly Mutant[] = [
   },
   {
     name: 'a cache command is repeated after an unknown outcome',
-    likelySeed: 11,
+    likelySeed: 19,
     knownFrom: 'invariant CA-I2: an increment would count twice',
     breaks: 'cached increments',
     alsoAccepts: ['cached values'],

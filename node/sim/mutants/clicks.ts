@@ -12,7 +12,7 @@ const profile = busyShard(['isolate', 'cut one way', 'break streams'], {
 export const clickMutants: readonly Mutant[] = [
   {
     name: 'a fold is applied although another has advanced the series',
-    likelySeed: 3,
+    likelySeed: 7,
     knownFrom: 'invariant CK-I1: a fold takes effect only at the position that its proposer read',
     breaks: 'clicks once',
     source: [
@@ -28,6 +28,7 @@ export const clickMutants: readonly Mutant[] = [
     name: 'a read counts entries that were already folded',
     knownFrom: 'invariant CK-I2: an entry counts only if it is beyond the position in the head',
     breaks: 'clicks once',
+    likelySeed: 4,
     source: [
       {
         file: 'services/clicks/read/read-series.ts',

@@ -85,7 +85,7 @@ export const collectorMutants: readonly Mutant[] = [
   },
   {
     name: 'an unreferenced object is deleted without a grace period',
-    likelySeed: 18,
+    likelySeed: 28,
     knownFrom: 'SlateDB #984: an object was deleted while readers of older versions still used it',
     breaks: 'garbage grace period',
     mutation: { chunkSettings: withoutAge },

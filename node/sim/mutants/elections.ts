@@ -19,7 +19,7 @@ export const electionMutants: readonly Mutant[] = [
   },
   {
     name: 'a candidate does not store its own vote',
-    likelySeed: 5,
+    likelySeed: 7,
     knownFrom: 'NebulaGraph #3415: after a crash, a candidate could take part in the same election again',
     breaks: 'durable term',
     source: [
@@ -47,7 +47,7 @@ export const electionMutants: readonly Mutant[] = [
   },
   {
     name: 'one vote too few elects a leader',
-    likelySeed: 2,
+    likelySeed: 6,
     knownFrom: 'xraft #27: a candidate counted more votes than it had received',
     breaks: 'election safety',
     source: [
@@ -61,7 +61,7 @@ export const electionMutants: readonly Mutant[] = [
   },
   {
     name: 'a replica votes twice in a term',
-    likelySeed: 4,
+    likelySeed: 14,
     knownFrom: 'NebulaGraph #2405, CCF #8094: a replica forgot its vote, and two candidates won the same term',
     breaks: 'one vote per term',
     source: [

@@ -172,7 +172,7 @@ export const fenceMutants: readonly Mutant[] = [
   },
   {
     name: 'exports are applied again without a fence',
-    likelySeed: 3,
+    likelySeed: 4,
     knownFrom: 'Redpanda #24574, #9618: metadata commands were replayed after recovery, and a segment was added twice',
     breaks: 'one object per generation',
     mutation: { alterMachine: takesEveryExport, chunkPorts: replayed },

@@ -97,7 +97,7 @@ function sweepsNothing(machine: ShardMachine): void {
 export const readMutants: readonly Mutant[] = [
   {
     name: 'an unavailable tier is treated as empty',
-    likelySeed: 3,
+    likelySeed: 8,
     knownFrom:
       'Bufstream 0.1.0 (Jepsen): storage failures were returned as empty results; Neon #5635: an indexed layer was missing',
     breaks: 'durability',

@@ -35,6 +35,7 @@ export const regionMutants: readonly Mutant[] = [
     name: 'a reader confirms a lease round for the quorum',
     knownFrom: 'invariant RG-I1: readers never count toward a quorum',
     breaks: 'linearizability',
+    likelySeed: 3,
     source: [
       {
         file: grantor,

@@ -55,6 +55,7 @@ export const requestMutants: readonly Mutant[] = [
     name: 'a read without a leader waits forever',
     knownFrom: 'invariant H-I9: a request to a running node completes by its deadline',
     breaks: 'deadlines',
+    likelySeed: 5,
     source: [
       {
         file: 'engine/host/read-tracker.ts',

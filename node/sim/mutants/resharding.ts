@@ -85,7 +85,7 @@ export const reshardingMutants: readonly Mutant[] = [
   },
   {
     name: 'the map of a completed split is published before the target shards have checkpoints',
-    likelySeed: 15,
+    likelySeed: 10,
     knownFrom: 'invariant SP-I5: a rebuild must not find empty shards',
     breaks: 'durability',
     alsoAccepts: ['linearizability', 'batches', 'rebuild'],

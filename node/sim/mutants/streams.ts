@@ -73,6 +73,7 @@ export const streamMutants: readonly Mutant[] = [
     name: 'a new reader trusts the nearest replica',
     knownFrom: 'docs/guarantees.md: a new reader sees the messages that were written before it connected',
     breaks: 'stream order',
+    likelySeed: 3,
     source: [
       {
         file: 'services/streams/stream-tails.ts',
