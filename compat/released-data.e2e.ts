@@ -6,6 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { startOidcProvider } from '../e2e/harness/oidc-provider.ts';
 import { freeBasePort } from '../e2e/harness/ports.ts';
 import { shortlink } from '../e2e/harness/program.ts';
+import { tailOf } from '../e2e/harness/test-cluster.ts';
 import type { TestCluster } from '../e2e/harness/test-cluster.ts';
 import { adminToken } from './tools/admin-token.ts';
 import { restoreBackup } from './tools/backup.ts';
@@ -24,7 +25,10 @@ const options = { timeout: 10 * 60_000 };
 /** Checks that the cluster returns the recorded responses. Additional fields are allowed at any depth. */
 async function expectResponses({ nodes }: TestCluster, answers: readonly QueryResult[]): Promise<void> {
   const questions = answers.map(({ question }) => question);
-  expect(await runQueries({ nodes, program: shortlink }, questions)).toMatchObject(answers);
+  const responses = await runQueries({ nodes, program: shortlink }, questions).catch((cause: unknown) => {
+    throw new Error(['a query failed', ...nodes.map(tailOf)].join('\n'), { cause });
+  });
+  expect(responses).toMatchObject(answers);
 }
 
 /** The recorded link has two clicks from Germany and a bot's visit, which cannot be filtered. A new click can. */

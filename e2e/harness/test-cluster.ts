@@ -238,12 +238,13 @@ export async function clusterStatus(node: { readonly api: string }): Promise<Clu
   }
 }
 
-function tailOf(node: TestNode): string {
+/** Returns the errors and the last lines of a node's log, for the message of a failed test. */
+export function tailOf(node: TestNode): string {
   try {
     const lines = node.log.split('\n');
     // Show all error lines in addition to the tail. The error that caused the exit may not be in the tail, because
     // other threads may log many lines after it.
-    const shown = lines.filter((line, i) => i >= lines.length - 15 || /^\{"level":[56]0,/.test(line));
+    const shown = lines.filter((line, i) => i >= lines.length - 15 || /^(?:\{"level":[56]0,|shortlink: )/.test(line));
     return `${node.folder}:\n${shown.slice(-30).join('\n')}`;
   } catch {
     return `${node.folder}: no log`;
