@@ -181,6 +181,13 @@ export const changedHistories: readonly ChangedHistory[] = [
     diverges: true,
   },
   {
+    wrong: 'A disabled or blocked link that had expired returned 404 or 410, depending on whether it was cached.',
+    releases: ['0.8.0'],
+    example: 'createLink; stopLink how=disable; stopLink how=expire; wait',
+    after: /how=expire.*wait/,
+    pattern: / visit\(.*\) status: 404 → 410$/,
+  },
+  {
     wrong: 'A request to turn a link into an alias only failed, so no program depends on its effect.',
     releases: ['0.8.0'],
     example: 'createLink; createLink; turnIntoAlias',

@@ -31,7 +31,7 @@ export type LinkResolution =
   | ({ readonly kind: 'found' } & Destination)
   | ConditionalLink
   /** The link never existed, unless `reason` is set. Visitors cannot distinguish a disabled link from an unknown code. */
-  | { readonly kind: 'notFound'; readonly reason?: 'disabled' | 'blocked' }
+  | { readonly kind: 'notFound'; readonly reason?: 'disabled' | 'blocked'; readonly expiresAtMs?: number | undefined }
   /** The link was deleted, unless `reason` is set. */
   | {
       readonly kind: 'gone';
@@ -45,8 +45,6 @@ export type LinkResolution =
 type Gone = Extract<LinkResolution, { readonly kind: 'gone' }>;
 
 const notFound: LinkResolution = { kind: 'notFound' };
-const disabled: LinkResolution = { kind: 'notFound', reason: 'disabled' };
-const blocked: LinkResolution = { kind: 'notFound', reason: 'blocked' };
 const deleted: Gone = { kind: 'gone' };
 const expired: Gone = { kind: 'gone', reason: 'expired' };
 
@@ -57,8 +55,8 @@ export function resolutionOf(result: ReadResult): LinkResolution {
     return result.isBlocked === true ? { ...gone, isBlocked: true } : gone;
   }
   if (result.kind !== 'link') return notFound;
-  if (result.link.disabled) return result.link.block === undefined ? disabled : blocked;
-  const { url, expiresAtMs, createRevision, resetRevision, creatorId } = result.link;
+  const { url, expiresAtMs, createRevision, resetRevision, creatorId, disabled, block } = result.link;
+  if (disabled) return { kind: 'notFound', reason: block === undefined ? 'disabled' : 'blocked', expiresAtMs };
   const options = optionsOf(result.link);
   if (options === undefined) return { kind: 'found', url, expiresAtMs, createRevision, resetRevision, creatorId };
   const isEarly = result.isEarly === true;
@@ -76,10 +74,14 @@ export function isLive(resolution: LinkResolution | undefined): resolution is Ex
 
 /** Re-evaluates an earlier resolution at `timeMs`, assuming that the link has not changed. */
 export function resolutionAt(resolution: LinkResolution, timeMs: number): LinkResolution {
-  if (!isLive(resolution)) return resolution;
-  const isExpired = resolution.expiresAtMs !== undefined && resolution.expiresAtMs <= timeMs;
-  if (resolution.kind === 'found') return isExpired ? expired : resolution;
-  const { expiredUrl, validFromMs = 0 } = resolution.options;
-  if (isExpired) return expiredTo(expiredUrl, resolution.url);
+  if (resolution.kind === 'gone') return resolution;
+  if (resolution.expiresAtMs !== undefined && resolution.expiresAtMs <= timeMs) return afterExpiry(resolution);
+  if (resolution.kind !== 'conditional') return resolution;
+  const { validFromMs = 0 } = resolution.options;
   return resolution.isEarly && validFromMs <= timeMs ? { ...resolution, isEarly: false } : resolution;
+}
+
+function afterExpiry(resolution: Exclude<LinkResolution, Gone>): Gone {
+  if (resolution.kind === 'conditional') return expiredTo(resolution.options.expiredUrl, resolution.url);
+  return resolution.kind === 'notFound' && resolution.reason === 'blocked' ? { ...expired, isBlocked: true } : expired;
 }
