@@ -240,6 +240,14 @@ export const changedHistories: readonly ChangedHistory[] = [
     diverges: true,
   },
   {
+    wrong: 'The next person at the former address of someone whom SCIM had renamed and deactivated could not sign in.',
+    releases: ['0.8.0'],
+    example: 'invite; changeAddress; deactivate; passAddressOn; singleSignOn who=newann',
+    after: /changeAddress.*(?:deactivate.*passAddressOn|passAddressOn.*deactivate)/,
+    pattern: /^singleSignOn: finishSignIn\(anonymous\) status: 403 → 303$/,
+    diverges: true,
+  },
+  {
     wrong:
       'A further key could replace its holder’s name and owner ID, at random among equal roles, so they lost their links.',
     releases: ['0.8.0'],

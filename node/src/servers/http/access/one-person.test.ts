@@ -63,6 +63,18 @@ describe.each([8, 9])('at level %i', (level) => {
   });
 });
 
+test('the next account at the old address of a renamed and deactivated person can sign in, as someone else', async () => {
+  const { api, invite, accept, singleSignOn, id } = await startPeople();
+  const ann = await accept(await invite());
+  const account = await api.scimUsers.create({ userName: email, externalId: 'ann' }, options);
+  for (const changes of [{ userName: 'married@example.com' }, { active: false }])
+    await api.scimUsers.update(account.id, (old) => ({ ...old, ...changes }), options);
+  const successor = await singleSignOn({}, 'successor');
+  expect(await rolesOf(ann, successor)).toEqual([401, 'member']);
+  expect((await successor.getSession()).userId).not.toBe(id);
+  await expect(singleSignOn({}, 'ann')).rejects.toThrow();
+});
+
 test('offboarding the next account at a renamed person’s old address only names that person', async () => {
   const { api, admin, invite, accept, addPerson, using, singleSignOn, id } = await startPeople();
   const ann = [await accept(await invite()), using(await addPerson())];
