@@ -55,3 +55,15 @@ test('V8 accepts every flag, and the launcher’s size no longer overrides that 
   const ended = spawnSync(process.execPath, ['--max-semi-space-size=8', '-e', script], { encoding: 'utf8' });
   expect(ended).toMatchObject({ status: 0, stderr: '', stdout: String((64 + 96) * mib) });
 });
+
+test('the first forced collection does not invalidate the compile cache of threads that start later', () => {
+  const script = `
+    import { cachedDataVersionTag } from 'node:v8';
+    import { collectGarbage, tuneHeaps } from '${new URL('v8-flags.ts', import.meta.url).href}';
+    tuneHeaps(${JSON.stringify(sizesAt(512))});
+    const tag = cachedDataVersionTag();
+    collectGarbage('regular');
+    process.stdout.write(String(cachedDataVersionTag() === tag));`;
+  const ended = spawnSync(process.execPath, ['--input-type=module', '-e', script], { encoding: 'utf8' });
+  expect(ended).toMatchObject({ status: 0, stderr: '', stdout: 'true' });
+});

@@ -39,6 +39,8 @@ export function tuneHeaps(
   setFlag('--no-concurrent-array-buffer-sweeping');
   // With plenty of memory, V8 would let a heap grow fourfold between collections, and stay at its peak size.
   setFlag('--heap-growing-percent=50');
+  // `collectGarbage` would set this flag later, but V8 rejects cached code that was compiled under other flags.
+  setFlag('--expose-gc');
   // Node.js 26 does not have the remaining flags.
   if (!nodeVersion.startsWith('24.')) return;
   // Buffers are outside the heap. V8 collects a young generation when its buffers reach four times this value.
