@@ -24,7 +24,7 @@ const fall = 'https://example.com/?utm_campaign=fall';
 const byTag: ClickQuery = { interval: 'day', top: 10, tag: 'red' };
 
 /** Ann's links `a` and `z` have 2 and 3 clicks. Her link `unvisited` has only an imported total. */
-async function setUp(indexSettings: Partial<IndexTools> = {}) {
+async function setUp(indexSettings: Partial<IndexTools> = {}, importedOfZ = 0) {
   const { shards, tools } = clickCluster();
   const links = newLinksService(tools, policy);
   const search = memorySearch(tools);
@@ -42,7 +42,7 @@ async function setUp(indexSettings: Partial<IndexTools> = {}) {
   const link = { url: spring, creatorId: 'ann', tags: ['red'] };
   const imported = [
     { ...link, code: 'a' },
-    { ...link, code: 'z' },
+    { ...link, code: 'z', clicks: importedOfZ },
     { ...link, code: 'unvisited', clicks: 1000 },
   ];
   await newImportExportService(tools, policy).import(imported, { ...options, onConflict: 'skip' });
@@ -96,17 +96,23 @@ test('the next report shows a transfer, a change of tags and a deletion', async 
   expect(await stats(byTag, 'bob')).toMatchObject({ allTime: { clicks: 0 }, coverage: { deleted: { clicks: 3 } } });
 });
 
-test('a visited link that joins the selection during a report does not displace a link without visits', async () => {
-  const { links, search, indexed } = await setUp();
-  await links.update('z', { tags: ['blue'] }, options);
-  const summarize = search.summarize.bind(search);
-  vi.spyOn(search, 'summarize').mockImplementationOnce(async (query) => {
-    const counted = await summarize(query, options);
-    await links.update('z', { tags: ['red'] }, options);
-    return counted;
-  });
-  expect(await indexed.stats(byTag, options)).toMatchObject({ allTime: { clicks: 1005 }, coverage: { links: 3 } });
-});
+test.each([0, 1000])(
+  'a link that joins during a report displaces no unvisited link (imported: %i)',
+  async (imported) => {
+    const { links, search, indexed } = await setUp({}, imported);
+    await links.update('z', { tags: ['blue'] }, options);
+    const summarize = search.summarize.bind(search);
+    vi.spyOn(search, 'summarize').mockImplementationOnce(async (query) => {
+      const counted = await summarize(query, options);
+      await links.update('z', { tags: ['red'] }, options);
+      return counted;
+    });
+    expect(await indexed.stats(byTag, options)).toMatchObject({
+      allTime: { clicks: 1005 + imported },
+      coverage: { links: 3 },
+    });
+  },
+);
 
 test('if time runs out while links without visits are listed, only the all-time figures are incomplete', async () => {
   const { shards, clock, links, search, indexed } = await setUp();

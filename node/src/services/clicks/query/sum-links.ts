@@ -62,9 +62,9 @@ async function sumSmall(
     // Waiting for the click index a second time would leave too little time for the rows.
     return sumListed(dependencies, { ...request, sums: { ...sums, skipsIndex: true } }, options);
   }
-  // A visited link may have joined the selection since it was counted, so equal counts alone can hide an imported total.
-  const hasAllMatches = visited.totals.linkCount === links && visited.totals.imported === matches.summary?.imported;
-  if (hasAllMatches) return { ...visited.totals, hasAllVisits: true };
+  // A visited link may have joined the selection since it was counted, so equal counts can hide an imported total.
+  const hasAllClicks = visited.totals.linkCount === links && matches.summary?.imported === 0;
+  if (hasAllClicks) return { ...visited.totals, hasAllVisits: true };
   const batches = new Batches(dependencies, request, options);
   const isComplete = await batches.addUnvisited(visited);
   return { ...batches.totals, isComplete, hasAllVisits: true };
