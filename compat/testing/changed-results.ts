@@ -184,7 +184,7 @@ export const changedHistories: readonly ChangedHistory[] = [
     wrong: 'A disabled or blocked link that had expired returned 404 or 410, depending on whether it was cached.',
     releases: ['0.8.0'],
     example: 'createLink; stopLink how=disable; stopLink how=expire; wait',
-    after: /how=expire.*wait/,
+    after: /(?=.*how=expire.*wait).*(?:stopLink(?![^;]* how=)|blockLink|banHost|banPerson)/,
     pattern: / visit\(.*\) status: 404 → 410$/,
   },
   {
