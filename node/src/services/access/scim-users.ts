@@ -23,7 +23,7 @@ import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.t
 import { requireLevel } from '../shared/require-level.ts';
 import { belongingsOf, directoryAt, isEnabled } from './directory.ts';
 import { hashOf } from './secrets.ts';
-import { rememberAccount, setDeactivated } from './user-lifecycle.ts';
+import { rememberAccount, restoreAddresses, setDeactivated } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
 import { addressIn, union } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
@@ -127,7 +127,9 @@ export class ScimUsers {
     let matched: readonly StoredUser[] = [];
     const createRecord = async (record: StoredRecord<Account> | undefined): Promise<Account> => {
       if (record !== undefined) throw taken('userName', attributes.userName, id);
-      matched = await this.#setActive(identityOf(id, attributes), active, options);
+      const identity = identityOf(id, attributes);
+      matched = await this.#setActive(identity, active, options);
+      await restoreAddresses(this.#stores, identity, options);
       return account;
     };
     await this.#store.update(id, createRecord, options);
@@ -164,6 +166,7 @@ export class ScimUsers {
           await this.#isDeactivated(old, options),
           options,
         );
+      await restoreAddresses(this.#stores, identity, options);
       return { ...old, attributes, modifiedAtMs: this.#nowMs() };
     };
     const { value } = await this.#store.update(id, changeRecord, options);

@@ -9,7 +9,7 @@ import { revokeKeys } from './address-keys.ts';
 import type { KeyStores } from './address-keys.ts';
 import { principalIdOf } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
-import { belongingsOf, directoryAt, isEnabled } from './directory.ts';
+import { belongingsOf, directoryAt, hasLostAddress, isEnabled } from './directory.ts';
 import type { PeopleStores } from './directory.ts';
 import { personalKeysOf } from './people.ts';
 import type { Sessions } from './sessions.ts';
@@ -135,6 +135,18 @@ export async function rememberAccount(
   // A profile keeps its address until the next sign-in, but a later provider knows the person only by the new one.
   for (const { id, invited } of await stores.users.withExternalId(account.externalId, options))
     if (invited === undefined) await setAccount(stores, id, change, options);
+}
+
+/** Returns its address to each person who lost it in a rename, if their SCIM account has it again. */
+export async function restoreAddresses(
+  stores: PeopleStores,
+  account: Required<ScimAccount>,
+  options: WriteOptions,
+): Promise<void> {
+  for (const user of await stores.users.withExternalId(account.externalId, options)) {
+    const isRegained = hasLostAddress(user) && account.addresses.some((one) => one === addressIn(user.email));
+    if (isRegained) await setAccount(stores, user.id, account, options);
+  }
 }
 
 /** Returns the stored entries among those that it deactivated. */

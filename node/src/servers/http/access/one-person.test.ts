@@ -72,7 +72,32 @@ test('the next account at the old address of a renamed and deactivated person ca
   const successor = await singleSignOn({}, 'successor');
   expect(await rolesOf(ann, successor)).toEqual([401, 'member']);
   expect((await successor.getSession()).userId).not.toBe(id);
-  await expect(singleSignOn({}, 'ann')).rejects.toThrow();
+  await expect(singleSignOn({}, 'ann')).rejects.toThrow('deactivated');
+});
+
+test.for([
+  { way: 'as a further address', changes: [{ emails: [{ value: email }] }, { active: false }] },
+  { way: 'with the deactivation', changes: [{ userName: email, active: false }] },
+  { way: 'after the deactivation', changes: [{ active: false }, { userName: email }] },
+])('a deactivated person denies other accounts at an address that they regained $way', async ({ changes }) => {
+  const { api, invite, singleSignOn } = await startPeople();
+  await invite();
+  const account = await api.scimUsers.create({ userName: email, externalId: 'ann' }, options);
+  for (const change of [{ userName: 'married@example.com' }, ...changes])
+    await api.scimUsers.update(account.id, (old) => ({ ...old, ...change }), options);
+  await expect(singleSignOn({}, 'other')).rejects.toThrow('deactivated');
+});
+
+test('a person regains their address with an account that is created again', async () => {
+  const { api, admin, invite } = await startPeople();
+  await invite();
+  const { id } = await api.scimUsers.create({ userName: email, externalId: 'ann' }, options);
+  const renamed = await api.scimUsers.update(id, (old) => ({ ...old, userName: 'married@example.com' }), options);
+  await api.scimUsers.delete(renamed, options);
+  const outdated = async () => (await admin.listUsers()).users.map(({ emailOutdated }) => emailOutdated);
+  expect(await outdated()).toEqual([true]);
+  await api.scimUsers.create({ userName: email, externalId: 'ann' }, options);
+  expect(await outdated()).toEqual([undefined]);
 });
 
 test('offboarding the next account at a renamed person’s old address only names that person', async () => {
