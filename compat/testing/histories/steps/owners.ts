@@ -112,7 +112,11 @@ function chooseRecipient(turn: Turn): string {
   const { name } = turn.item('to', [{ name: 'team' }, ...entries]);
   const recipient = entries.find((entry) => entry.name === name);
   turn.intent.recipient = recipient;
-  return recipient === undefined ? `team:${team}` : ownerIdOf(recipient);
+  if (recipient === undefined) return `team:${team}`;
+  // In a command, an address selects the person who has it now.
+  const ownerId = ownerIdOf(recipient);
+  const hasPassedOn = turn.world.people.humans.some((one) => one !== recipient.human && one.address === ownerId);
+  return hasPassedOn && turn.hasRelease('0.8') ? `user:${recipient.id}` : ownerId;
 }
 
 async function transferLink(turn: Turn): Promise<void> {

@@ -3,7 +3,9 @@ import type { Methods } from '@shortlink/client/api.gen.ts';
 import { findPeople, OwnerResolver } from '@shortlink/client/owners.ts';
 import type { FoundPerson } from '@shortlink/client/owners.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import type { Io } from '@shortlink/common/cli/io.ts';
 import { creatorIdOf, normalAddress, userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
+import { printWarnings } from '../output/print-warnings.ts';
 import { isForbidden } from './api-client.ts';
 
 /**
@@ -60,6 +62,13 @@ export async function selectOwner(client: Methods, text: string, among?: readonl
         `${text} selects ${owner}; it is also a creator ID of ${email} (person:${userId}), who is not affected`,
     ),
   };
+}
+
+/** Like `findOwner`, and warns if the text is an address that is also its predecessor's creator ID. @throws CliError */
+export async function findRecipient(client: Methods, io: Io, text: string): Promise<string> {
+  const owner = await findOwner(client, text);
+  if (owner !== text && text.includes('@')) printWarnings(io, await selectOwner(client, text));
+  return owner;
 }
 
 /** Like `findOwner`, but returns the user, if the caller may list users. @throws CliError */

@@ -6,7 +6,7 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clientOf, warningClientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { ackFlags, apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
-import { findOwner } from '../../client/find-owner.ts';
+import { findRecipient } from '../../client/find-owner.ts';
 import { codeArgument, codeOf } from '../../client/typed-codes.ts';
 import { ownerNames } from '../../output/owner-names.ts';
 import { printResult } from '../../output/print-result.ts';
@@ -46,7 +46,7 @@ export const linkTransfer = command({
     for (const name of ['dry-run', 'move-reports'] as const)
       if (flags[name] && code !== undefined) throw new CliError('usage', `--${name} requires --from`);
     const client = warningClientOf(apiOf(flags), io);
-    const to = await findOwner(client, flags.to);
+    const to = await findRecipient(client, io, flags.to);
     const toName = (await ownerNames(client, [to]))(to);
     await checkOwners(apiOf(flags), io, [to]);
     if (code !== undefined) {
