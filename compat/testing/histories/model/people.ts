@@ -104,6 +104,8 @@ export class Human {
   verified: 'true' | 'false' | 'unknown' | undefined;
   scimId: string | undefined;
   offboarded: 'disabled' | 'deactivated' | undefined;
+  /** Set while their SCIM account is deactivated, although an administrator has invited them again. */
+  isInvitedWithoutAccount = false;
   /** Set once a successor has taken their place. */
   hasLeft = false;
   /** Whether the team may still list their address, or one of their IDs. */

@@ -36,6 +36,7 @@ async function invite(turn: Turn): Promise<void> {
   });
   if (body.adopted) people.inherit(human, body.adopted.creatorIds);
   const entry = human.addEntry(body.userId, role);
+  if (human.offboarded === 'deactivated') human.isInvitedWithoutAccount = true;
   human.offboarded = undefined;
   const unclaimed = links.all.filter(({ fields }) => {
     const owner = people.owners.get(fields.creatorId);
@@ -153,6 +154,7 @@ export async function patchAccount(turn: Turn, human: Human, value: object): Pro
     const created = await connection.scim('POST', 'Users', { userName: human.address, externalId: human.name });
     human.scimId = (turn.accept(created).body as { readonly id: string }).id;
   }
+  human.isInvitedWithoutAccount = false;
   return turn.accept(
     await connection.scim('PATCH', `Users/${human.scimId}`, { Operations: [{ op: 'replace', value }] }),
   );
@@ -161,6 +163,8 @@ export async function patchAccount(turn: Turn, human: Human, value: object): Pro
 async function changeAddress(turn: Turn): Promise<void> {
   const { human } = turn.entry();
   const address = `${turn.name}@example.com`;
+  // Only an active account stands for the person who is invited at its address. Anyone else there may be a successor.
+  if (human.isInvitedWithoutAccount) await patchAccount(turn, human, { active: true });
   await patchAccount(turn, human, { userName: address });
   human.address = address;
 }
