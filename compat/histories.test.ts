@@ -72,5 +72,15 @@ test.for(oldRegressions)('the guarantees hold before and after an upgrade in: %s
   expect((await run(`${text}; upgrade`, oldLevel)).violations).toEqual([]);
 });
 
+test.for(['singleSignOn address=new', 'changeAddress'])(
+  'a successor does not adopt a key that was revoked before the upgrade and a step %s',
+  async (rename) => {
+    const before = 'addressKey; revokeKey; singleSignOn verified=unknown';
+    const text = `${before}; upgrade; ${rename}; passAddressOn; invite who=newann`;
+    const { violations, outcomes } = await run(text, oldLevel);
+    expect([...violations, ...rejectionsIn(outcomes)]).toEqual([]);
+  },
+);
+
 test.for([1, 2, 3, 4, 5, 6, 7, 8, 9])('the guarantees hold with seed %i', { timeout }, checkSeed);
 test.for(fullTierSeeds(300))('the guarantees hold with the further seed %i', { tags: ['slow'] }, checkSeed);

@@ -240,6 +240,23 @@ export const changedHistories: readonly ChangedHistory[] = [
     diverges: true,
   },
   {
+    wrong: 'The next person at the former address of a renamed account with single sign-on could not be invited.',
+    releases: ['0.8.0'],
+    example: 'singleSignOn; changeAddress; passAddressOn; invite who=newann',
+    after: /changeAddress.*passAddressOn/,
+    pattern: /^invite: inviteUser\(.*\) status: 412 → 201$/,
+    diverges: true,
+  },
+  {
+    wrong: 'Offboarding a renamed account also ended the access of the next person at its former address.',
+    releases: ['0.8.0'],
+    example: 'singleSignOn verified=unknown; changeAddress; passAddressOn; addressKey who=newann; disable who=ann',
+    after: /changeAddress.*passAddressOn/,
+    pattern:
+      /^(?:disable|deleteUser|deactivate): .*(?:(?:revokedKeys|alsoDisabledIds)\b.*(?:\(fewer\)|→ undefined)|getSession\(new.*\) status: 401 → 200)$/,
+    diverges: true,
+  },
+  {
     wrong: 'The next person at the former address of someone whom SCIM had renamed and deactivated could not sign in.',
     releases: ['0.8.0'],
     example: 'invite; changeAddress; deactivate; passAddressOn; singleSignOn who=newann',

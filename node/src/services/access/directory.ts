@@ -50,6 +50,7 @@ interface Account {
   readonly addresses: readonly (string | undefined)[];
 }
 
+type AddressState = Pick<StoredUser, 'invited' | 'email' | 'isEmailConfirmed' | 'otherAddresses'>;
 type Texts = readonly (string | undefined)[];
 type Lookup<T> = (texts: Texts) => readonly T[];
 
@@ -71,10 +72,14 @@ export function keyHolder({ users, apiKeys }: PeopleStores, id: string, keys: re
   return { ...user, creatorId, createdAtMs, lastSignInAtMs: lastUsedAtMs, isKeysOnly: true };
 }
 
-/** Offboarding grants nothing, so it also accepts the address of a provider that never reports verification. */
-export function accountOf(users: Users, user: Profile & Pick<StoredUser, 'invited'>): Account {
+/**
+ * Offboarding grants nothing, so it also accepts the address of a provider that never reports verification. After SCIM has
+ * renamed the account, its latest address applies, because the listed one may be a successor's.
+ */
+export function accountOf(users: Users, user: Profile & AddressState): Account {
   const hasAddress = user.invited === undefined && user.isEmailUnverified !== true;
-  return { externalId: users.externalIdOf(user), addresses: hasAddress ? [addressIn(user.email)] : [] };
+  const address = hasLostAddress(user) ? user.otherAddresses?.at(-1) : addressIn(user.email);
+  return { externalId: users.externalIdOf(user), addresses: hasAddress ? [address] : [] };
 }
 
 class Directory {
@@ -197,14 +202,14 @@ class Directory {
 }
 
 /** Whether SCIM has taken away the address under which a person is listed. It may be a successor's, so it gives no access. */
-export function hasLostAddress(user: StoredUser): boolean {
+export function hasLostAddress(user: AddressState): boolean {
   if (user.isEmailConfirmed !== undefined) return !user.isEmailConfirmed;
   // Release 0.8 stored only the new addresses.
   return isRenamed(user, { externalId: undefined, addresses: [addressIn(user.email)] });
 }
 
 /** Whether SCIM has moved an invited person away from an account's addresses with another account. */
-function isRenamed({ invited, otherAddresses = [] }: StoredUser, account: Account): boolean {
+function isRenamed({ invited, otherAddresses = [] }: AddressState, account: Account): boolean {
   if (invited?.externalId === undefined || invited.externalId === account.externalId) return false;
   // An account's ID can change, so the person must also have a new address that this account lacks.
   return otherAddresses.length > 0 && !otherAddresses.some((address) => account.addresses.includes(address));

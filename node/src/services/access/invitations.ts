@@ -89,15 +89,15 @@ export class Invitations {
     const expiresAtMs = this.#expiryOf(terms);
     const address = normalAddress(email);
     const id = await nextIdAt(stores, address, options);
-    const creatorId =
-      adoptedId === null ? undefined : (adoptedId ?? (await formerHolderAt(stores, address, id, options))?.creatorId);
+    const { people } = await matchesAt(stores, [address], options);
+    const hasAddress = (one: User): boolean => addressIn(one.email) === address && !hasLostAddress(one);
+    // If someone else has had the address, a revoked key there may have been theirs.
+    const holder = people.every(hasAddress) ? await formerHolderAt(stores, address, id, options) : undefined;
+    const creatorId = adoptedId === null ? undefined : (adoptedId ?? holder?.creatorId);
     const user = { ...stores.users.newInvited(id, address, name ?? address, role), creatorId };
     await stores.teams.requireAll(teams, options);
     await this.#requireNoProviderUser(user, options);
-    const { people } = await matchesAt(stores, [address], options);
-    const existing = people.find(
-      (one) => addressIn(one.email) === address && !hasLostAddress(one) && one.id !== stores.users.idOf(one),
-    );
+    const existing = people.find((one) => hasAddress(one) && one.id !== stores.users.idOf(one));
     const stored = existing ?? (await storePerson(stores, user, options));
     // The random epoch shows whether this request created the user.
     if (stored.invited?.sessionEpoch !== user.invited?.sessionEpoch)

@@ -10,7 +10,7 @@ import type { NewSession } from './sessions.ts';
 import { deletePersonalKeys, deleteSessions, storePerson } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
 import type { Profile, SignInProfile } from './user-policy.ts';
-import { withOtherAddresses } from './user-record.ts';
+import { idsOf, withOtherAddresses } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
 import { userNotFound } from './users.ts';
 import type { User } from './users.ts';
@@ -105,11 +105,12 @@ async function lostKeyHolderAt(
   return formerHolderAt(stores, address, await nextIdAt(stores, address, options), options);
 }
 
-/** Keeps a user's probable duplicates visible after the provider changes the address that they share. */
+/** Keeps a user connected to their probable duplicates and revoked keys after the provider changes their address. */
 async function rememberAddress(stores: UserStores, user: StoredUser, options: WriteOptions): Promise<void> {
   if (!stores.users.storesIdentity) return;
-  const { people, keys } = (await belongingsOf(stores, user, options)).duplicates;
-  if (people.length + keys.length === 0) return;
+  const { duplicates, keysEver } = await belongingsOf(stores, user, options);
+  const unclaimed = keysEver.filter((key) => !idsOf(user).includes(stores.apiKeys.holderIdOf(key) ?? user.id));
+  if (duplicates.people.length + duplicates.keys.length + unclaimed.length === 0) return;
   await stores.users.modify(user.id, options, (current = userNotFound(user.id)) =>
     withOtherAddresses(current, [user.email]),
   );

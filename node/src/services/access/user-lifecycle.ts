@@ -178,10 +178,11 @@ async function setAccount(
     const linked = { ...user, invited: user.invited && { ...user.invited, externalId } };
     if (!users.storesIdentity) return linked;
     const isOwn = (address: string): boolean => address === addressIn(user.email);
-    const known = withOtherAddresses(linked, addresses);
-    if (lostAddresses.some(isOwn)) return { ...known, isEmailConfirmed: false };
-    const isRegained = user.isEmailConfirmed === false && addresses.some(isOwn);
-    return isRegained ? { ...known, isEmailConfirmed: undefined } : known;
+    const otherAddresses = user.otherAddresses?.filter((address) => !lostAddresses.includes(address));
+    const known = withOtherAddresses({ ...linked, otherAddresses }, addresses);
+    const isLost = !addresses.some(isOwn) && (lostAddresses.some(isOwn) || hasLostAddress(user));
+    if (isLost) return { ...known, isEmailConfirmed: false };
+    return user.isEmailConfirmed === false ? { ...known, isEmailConfirmed: undefined } : known;
   });
 }
 

@@ -173,7 +173,7 @@ export class Users {
     );
   }
 
-  /** Returns a user of the current provider with this lower-case address, unless it is reported as unverified. */
+  /** Returns a user of the current provider with this lower-case address, unless it is unverified or outdated. */
   async providerUserAt(address: string, options: WriteOptions): Promise<StoredUser | undefined> {
     const users = (await this.#store.find([`email:${address}`], options)).map(({ value }) => value);
     return users.find(
@@ -181,6 +181,7 @@ export class Users {
         addressIn(user.email) === address &&
         !user.invited &&
         user.isEmailUnverified !== true &&
+        user.isEmailConfirmed !== false &&
         this.externalIdOf(user) !== undefined,
     );
   }

@@ -59,6 +59,25 @@ test.for([...methods, 'single sign-on'])(
   },
 );
 
+test('a transfer to an address selects its successor, and names the person whose owner ID it is', async () => {
+  const { admin, invite, singleSignOn, run, id } = await startRenamed('a key');
+  await singleSignOn({ email: 'lee@example.com' });
+  const { userId } = await invite();
+  const { code } = await admin.createLink({ body: { url } });
+  const { err } = await run(`link transfer ${code} --to ${email}`);
+  expect(await admin.getLink({ code })).toMatchObject({ creatorId: `user:${userId}` });
+  expect(err).toContain(`it is also a creator ID of lee@example.com (person:${id})`);
+});
+
+test.for(methods)('a second rename frees the intermediate address of a person who began with %s', async (method) => {
+  const people = await startRenamed(method);
+  const { api, admin, rename } = people;
+  await rename('kim');
+  await api.scimUsers.create({ userName: 'lee@example.com', externalId: 'next', active: false }, options);
+  const [ann] = (await admin.listUsers()).users;
+  expect([ann?.emailOutdated, ann?.deactivated]).toEqual([true, undefined]);
+});
+
 async function isSelected({ admin }: People): Promise<boolean> {
   const { owners } = await admin.resolveOwners({ name: [`person:${email}`, email], matching: 'all' });
   return owners.some(({ creatorId }) => creatorId.startsWith('user:'));
