@@ -6,6 +6,9 @@ import type { Life } from './life.ts';
 import { restore, runRestore } from './restore-command.ts';
 import { dayMs, daysText, minuteMs, sleep, trueTimeMs, yearMs } from './time.ts';
 
+/** The length of `{"checksum":"…","body":`. A document stays usable if only the JSON syntax around its body changes. */
+const documentPrefixBytes = 86;
+
 /** A node with a damaged database does not start. It rejoins empty or, without peers, is restored from its checkpoints. */
 export async function loseDatabase(life: Life): Promise<void> {
   const { cluster, users, random, world } = life;
@@ -57,7 +60,7 @@ export async function damageDisk(life: Life): Promise<void> {
   const sparesNewObjects = kind === 'chunks' || (kind === 'checkpoint-rows' && random.chance(0.5));
   const damaged = objects.names.filter((name) => name.includes(`/${kind}/`) && (!sparesNewObjects || isBackedUp(name)));
   life.note(`the databases are corrupt, and so are ${damaged.length} objects in ${kind}`);
-  for (const name of damaged) flipByte(life, objects, name);
+  for (const name of damaged) flipByte(life, objects, name, kind === 'checkpoints' ? documentPrefixBytes : 0);
   users.model.rollBack(sparesNewObjects ? checkpointedMs : backedUpMs);
   await life.checking('current backups restore', async () => {
     const output = await restoreDespiteKill(life, flags);

@@ -33,8 +33,9 @@ export function namesOf(machines: readonly Machine[]): string {
   return machines.map(({ name }) => name).join(', ');
 }
 
-export function flipByte({ random }: Life, { bucket }: Store, name: string): void {
-  bucket.corrupt(name, random.int(defined(bucket.head(name), name).size));
+/** Flips a byte that is at least `marginBytes` away from both ends of the object. */
+export function flipByte({ random }: Life, { bucket }: Store, name: string, marginBytes = 0): void {
+  bucket.corrupt(name, marginBytes + random.int(defined(bucket.head(name), name).size - 2 * marginBytes));
 }
 
 interface WrongClock {
