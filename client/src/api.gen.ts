@@ -1561,6 +1561,8 @@ export interface Changed {
   readonly revision: number;
   /** One result per part, in request order. */
   readonly results: ReadonlyArray<ChangeResult>;
+  /** Names the aliases of a link that the transaction stops. */
+  readonly warnings?: ReadonlyArray<string>;
 }
 
 export type Changes = ReadonlyArray<Change>;

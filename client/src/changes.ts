@@ -58,6 +58,8 @@ export interface Changed<Parts extends readonly Part[]> {
   /** The revision shared by everything that the transaction changed. */
   readonly revision: number;
   readonly results: { readonly [Place in keyof Parts]: ResultOf<Parts[Place]> };
+  /** Names the aliases of a link that the transaction stopped. */
+  readonly warnings?: readonly string[];
 }
 
 export async function change<const Parts extends readonly Part[]>(

@@ -8,7 +8,7 @@ import type { Permission } from '../permissions.ts';
 import { policy } from '../policy.ts';
 import { boundedArray, guarded, natural, positive, revision } from '../schemas.ts';
 import { keyFields, keyWritten, valueFields } from './keys.ts';
-import { link, linkChanges, linkCode, newLink } from './links.ts';
+import { link, linkChanges, linkCode, newLink, warnings } from './links.ts';
 
 const ifRevision = z.int().optional().meta({ minimum: 0, description: 'The required revision.' });
 const keyCondition = ifRevision.describe('The required revision; 0 requires that the key does not exist.');
@@ -102,6 +102,7 @@ export const changeOperations = {
         .object({
           revision: revision.describe('The revision of everything that the transaction changed.'),
           results: z.array(changeResult).describe('One result per part, in request order.'),
+          warnings: warnings.describe('Names the aliases of a link that the transaction stops.'),
         })
         .meta({ id: 'Changed' }),
     },

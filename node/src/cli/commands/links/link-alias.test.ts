@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { writeFileSync } from 'node:fs';
 import { transferWithUndo } from '@shortlink/client/link-aliases.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
@@ -132,16 +133,27 @@ test.each([
   expect((await get('a')).body).toMatchObject({ targetStatus });
 });
 
-test('an import, a restore and a transaction name the aliases that they stop', async () => {
-  const { cli, report, request } = await startWithAliases('a');
+test('an import and a restore name the aliases that they stop', async () => {
+  const { cli, report } = await startWithAliases('a');
   const warning = 'the aliases of menu: a';
   expect(JSON.stringify(await report(`code,url,disabled\nmenu,${url},true`, '--on-conflict=update'))).toContain(
     warning,
   );
   expect((await cli('link', 'restore', 'menu')).err).toBe('');
   expect((await cli('link', 'restore', 'menu')).err).toContain(warning);
-  const { headers } = await request('POST', '/api/v1/changes', { body: [{ deleteLink: { code: 'menu' } }] });
-  expect(headers.get('x-shortlink-warning')).toContain(warning);
+});
+
+test.each([
+  { deleteLink: { code: 'menu' } },
+  { updateLink: { code: 'menu', disabled: true } },
+  { updateLink: { code: 'menu', maxVisits: 1 } },
+])('the transaction %j names the aliases', async (part) => {
+  const { cli, input } = await startWithAliases('a');
+  writeFileSync(input, JSON.stringify([part]));
+  const { out, err } = await cli('change', input, '--output=json');
+  const warning = 'this also affects the aliases of menu: a';
+  expect(JSON.parse(out)).toMatchObject({ warnings: [warning] });
+  expect(err).toBe(`shortlink: warning: ${warning}`);
 });
 
 test('lists, QR codes, statistics and blocks of an alias refer to its target', async () => {

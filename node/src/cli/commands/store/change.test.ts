@@ -37,6 +37,13 @@ test('applies the changes in a file atomically', async () => {
   expect(JSON.parse(out)).toMatchObject({ results: [{ existed: true }] });
 });
 
+test('prints each warning about a saved link once', async () => {
+  const link = { code: 'literal', url: 'https://example.com/%s' };
+  const { exitCode, err } = await change(JSON.stringify([{ createLink: link }, { updateLink: link }]));
+  expect(exitCode).toBe(0);
+  expect(err).toMatch(/^shortlink: warning: "%s" in the destination .*$/);
+});
+
 test('reports a missing or invalid file', async () => {
   expect(await change('[')).toMatchObject({ exitCode: 2, err: expect.stringContaining('cannot read') });
   expect(await change('{}')).toMatchObject({ exitCode: 2, err: expect.stringContaining('must contain a JSON array') });

@@ -10,6 +10,7 @@ import { readSmallFile } from '@shortlink/common/read-small-file.ts';
 import { sendRequest } from '../../client/api-client.ts';
 import { ackFlags, apiOf, checkHeaderValue, clientFlags } from '../../client/client-flags.ts';
 import { printResult } from '../../output/print-result.ts';
+import { printWarnings } from '../../output/print-warnings.ts';
 
 export const changeCommand = command({
   path: ['change'],
@@ -36,6 +37,8 @@ export const changeCommand = command({
     const request = { method: 'POST', path: '/api/v1/changes', headers, body: readChanges(args.file) };
     const changed = (await sendRequest(apiOf(flags), request)) as Changed;
     printResult(io, flags.output, changed, () => `changed at revision ${changed.revision}`);
+    const warnings = [changed, ...changed.results].flatMap((one) => ('warnings' in one ? (one.warnings ?? []) : []));
+    printWarnings(io, { warnings: [...new Set(warnings)] });
   },
 });
 

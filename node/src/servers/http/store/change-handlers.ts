@@ -15,20 +15,22 @@ import { linkChangesOf, newLinkOf } from '../links/link-handlers.ts';
 import { linkJson } from '../links/link-json.ts';
 import type { Handlers } from '../request/handler.ts';
 import { compactJson, fieldOf, itemsOf } from '../request/json-source.ts';
-import { setWarningHeader } from '../request/warning-header.ts';
 
 type AppendFields = Extract<Part, { readonly type: 'appendStream' }>['fields'];
 
 export function changeHandlers(changes: ChangeService, shortUrls: ShortUrls): Handlers<typeof changeOperations> {
   return {
-    change: async ({ body }, { options, bodyText, reserveValues, setHeader }) => {
+    change: async ({ body }, { options, bodyText, reserveValues }) => {
       for (const { type, fields } of body)
         if (type === 'appendStream') await reserveValues(valueCosts.message * (fields.messages?.length ?? 0));
       const sources = body.some(({ type }) => type === 'appendStream') ? itemsOf(compactJson(bodyText)) : [];
       const parts = body.map((part, i) => changeOf(part, `parts[${i}].${part.type}`, sources[i] ?? ''));
-      const { revision, results, warnings = [] } = await changes.change(parts, options);
-      setWarningHeader({ setHeader }, warnings);
-      return { revision, results: results.map((result) => resultJson(result, shortUrls)) };
+      const { revision, results, warnings } = await changes.change(parts, options);
+      return {
+        revision,
+        results: results.map((result) => resultJson(result, shortUrls)),
+        ...(warnings && { warnings: [...warnings] }),
+      };
     },
   };
 }
