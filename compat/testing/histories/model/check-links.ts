@@ -144,9 +144,17 @@ async function wrongVisit(world: World, url: string, link: Link, isDropped: bool
       if (!mayStop) return `has stopped without notice, with status ${end}`;
     } else if (link.isBlocked || link.blockedWith !== undefined) return 'has escaped a block';
     else if (!ownIdentities.includes(identityOf(end.href))) return `leads to another link: ${end.href}`;
-    else if (!link.wasActive || target.fields.hasPassword) return 'redirects although its link is stopped or protected';
+    else if (!mayRedirect(world, link, end)) return 'redirects although its link is stopped or protected';
   }
   return undefined;
+}
+
+/** The rules of an alias bypass its target (docs/reference/links.md#aliases). The caller checks for blocks. */
+function mayRedirect({ links, nowMs }: World, link: Link, end: URL): boolean {
+  const { rules = [], hasPassword } = link.fields;
+  if (hasPassword) return false;
+  if (rules.some(({ url }) => identityOf(url) === identityOf(end.href))) return links.isOpen(link, nowMs);
+  return link.wasActive && !links.targetOf(link)?.fields.hasPassword;
 }
 
 /** Returns the URL at which a visitor leaves the cluster, or the status of the page on which they end. */

@@ -84,8 +84,15 @@ export class Links {
   /** Whether the fields of a link and of its target say that it redirects. */
   isActive(link: Link, nowMs: number): boolean {
     const target = this.targetOf(link);
-    if (target === undefined || !this.domainNames.includes(domainOf(link.code))) return false;
-    return isOpen(link, nowMs) && isOpen(target, nowMs) && this.targetOf(target) === target;
+    if (target === undefined || this.targetOf(target) !== target) return false;
+    return this.isOpen(link, nowMs) && this.isOpen(target, nowMs);
+  }
+
+  /** Like `isActive`, but ignores the target of an alias. */
+  isOpen(link: Link, nowMs: number): boolean {
+    const { disabled, blocked, validFrom } = link.fields;
+    if (!this.domainNames.includes(domainOf(link.code))) return false;
+    return isLive(link, nowMs) && !disabled && !blocked && !(validFrom && Date.parse(validFrom) > nowMs);
   }
 
   printedOn(host: string): readonly (readonly [string, PrintedUrl])[] {
@@ -95,9 +102,4 @@ export class Links {
 
 export function isLive({ isDeleted, fields: { expiresAt } }: Link, nowMs: number): boolean {
   return !isDeleted && !(expiresAt && Date.parse(expiresAt) <= nowMs);
-}
-
-function isOpen(link: Link, nowMs: number): boolean {
-  const { disabled, blocked, validFrom } = link.fields;
-  return isLive(link, nowMs) && !disabled && !blocked && !(validFrom && Date.parse(validFrom) > nowMs);
 }
