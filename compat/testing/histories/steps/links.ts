@@ -73,12 +73,17 @@ async function createLink(turn: Turn): Promise<void> {
 }
 
 async function addAlias(turn: Turn): Promise<void> {
-  const target = turn.link(exists).code;
+  const { code: target, entry } = turn.link(exists);
   const code = chooseCode(turn, domainOf(target));
   const url = `${aliasPrefix}${pathOf(target)}`;
   turn.actAsAnyone('create');
   expectLink(turn, code);
-  await turn.send({ createLink: { body: { code, url } }, 'shortlink link alias': [target, pathOf(code)] });
+  const { route } = await turn.send({
+    createLink: { body: { code, url } },
+    'shortlink link alias': [target, pathOf(code)],
+  });
+  // The command creates the alias for the owner of its target.
+  if (route !== 'createLink') turn.intent.recipient = entry;
 }
 
 async function update(turn: Turn, link: Link, { body, flags }: Edit): Promise<void> {
