@@ -251,7 +251,7 @@ export const changedHistories: readonly ChangedHistory[] = [
     wrong: 'Offboarding a renamed account also ended the access of the next person at its former address.',
     releases: ['0.8.0'],
     example: 'singleSignOn verified=unknown; changeAddress; passAddressOn; addressKey who=newann; disable who=ann',
-    after: /changeAddress.*passAddressOn/,
+    after: /changeAddress.*passAddressOn.*(?:invite|addressKey) who=new/,
     pattern:
       /^(?:disable|deleteUser|deactivate): .*(?:(?:revokedKeys|alsoDisabledIds)\b.*(?:\(fewer\)|→ undefined)|getSession\(new.*\) status: 401 → 200)$/,
     diverges: true,

@@ -50,7 +50,6 @@ interface Account {
   readonly addresses: readonly (string | undefined)[];
 }
 
-type AddressState = Pick<StoredUser, 'invited' | 'email' | 'isEmailConfirmed' | 'otherAddresses'>;
 type Texts = readonly (string | undefined)[];
 type Lookup<T> = (texts: Texts) => readonly T[];
 
@@ -72,14 +71,10 @@ export function keyHolder({ users, apiKeys }: PeopleStores, id: string, keys: re
   return { ...user, creatorId, createdAtMs, lastSignInAtMs: lastUsedAtMs, isKeysOnly: true };
 }
 
-/**
- * Offboarding grants nothing, so it also accepts the address of a provider that never reports verification. After SCIM has
- * renamed the account, its latest address applies, because the listed one may be a successor's.
- */
-export function accountOf(users: Users, user: Profile & AddressState): Account {
-  const hasAddress = user.invited === undefined && user.isEmailUnverified !== true;
-  const address = hasLostAddress(user) ? user.otherAddresses?.at(-1) : addressIn(user.email);
-  return { externalId: users.externalIdOf(user), addresses: hasAddress ? [address] : [] };
+/** Offboarding grants nothing, so it also accepts the address of a provider that never reports verification. */
+export function accountOf(users: Users, user: Profile & Pick<StoredUser, 'invited'>): Account {
+  const isTrusted = user.invited === undefined && user.isEmailUnverified !== true;
+  return { externalId: users.externalIdOf(user), addresses: isTrusted ? [addressIn(user.email)] : [] };
 }
 
 class Directory {
@@ -123,7 +118,9 @@ class Directory {
       held.map(({ creatorId }) => creatorId),
     ).filter((id) => id === creatorIdOf(user) || !this.#usersOf(id).some(isOther));
     const near = this.at(addressesOf(user));
-    const covered = this.coveredBy(accountOf(this.#stores.users, user));
+    // The rename of an account also renames its duplicates, so whoever has its former address now is a successor.
+    const successors = hasLostAddress(user) ? near.people.filter((one) => hasAddress(one, addressIn(user.email))) : [];
+    const covered = this.coveredBy(accountOf(this.#stores.users, user), successors);
     const others = covered.people.filter(isOther);
     const keysEver = distinct([...held, ...covered.keysEver]);
 
@@ -153,18 +150,18 @@ class Directory {
   }
 
   /** Returns the entries and keys at an account's addresses that no other account of the provider controls. */
-  coveredBy(account: Account): Matches & Pick<Belongings, 'keysEver'> {
+  coveredBy(account: Account, successors: readonly User[] = []): Matches & Pick<Belongings, 'keysEver'> {
     const near = this.at(account.addresses);
-    const people = near.people.filter((user) =>
+    const isCovered = (user: User): boolean =>
       user.invited === undefined
         ? account.externalId !== undefined && this.#stores.users.isProviderGone(user)
-        : !isRenamed(user, account),
-    );
+        : !isRenamed(user, account);
+    const people = near.people.filter((user) => isCovered(user) && !successors.includes(user));
     // The keys of an account that has been offboarded itself are left over, as after an interruption.
     const spared = near.people.filter((user) => !people.includes(user) && (user.invited || isEnabled(user)));
     const sparedKeys = this.#keysHeldBy(spared.flatMap(idsOf));
     const keys = near.keys.filter((key) => !sparedKeys.includes(key));
-    const unclaimed = this.#unclaimedKeysAt(account.addresses);
+    const unclaimed = this.#unclaimedKeysAt(account.addresses).filter((key) => !sparedKeys.includes(key));
     return { people, keys, keysEver: distinct([...keys, ...unclaimed, ...this.#keysHeldBy(people.flatMap(idsOf))]) };
   }
 
@@ -202,17 +199,24 @@ class Directory {
 }
 
 /** Whether SCIM has taken away the address under which a person is listed. It may be a successor's, so it gives no access. */
-export function hasLostAddress(user: AddressState): boolean {
+export function hasLostAddress(user: StoredUser): boolean {
   if (user.isEmailConfirmed !== undefined) return !user.isEmailConfirmed;
   // Release 0.8 stored only the new addresses.
   return isRenamed(user, { externalId: undefined, addresses: [addressIn(user.email)] });
 }
 
+/** Whether the person is listed under this address, which is in normal form, and still has it. */
+export function hasAddress(user: StoredUser, address: string | undefined): boolean {
+  return address !== undefined && addressIn(user.email) === address && !hasLostAddress(user);
+}
+
 /** Whether SCIM has moved an invited person away from an account's addresses with another account. */
-function isRenamed({ invited, otherAddresses = [] }: AddressState, account: Account): boolean {
+function isRenamed({ invited, otherAddresses = [] }: StoredUser, account: Account): boolean {
   if (invited?.externalId === undefined || invited.externalId === account.externalId) return false;
-  // An account's ID can change, so the person must also have a new address that this account lacks.
-  return otherAddresses.length > 0 && !otherAddresses.some((address) => account.addresses.includes(address));
+  // An account's ID can change, so this account must also lack the person's new addresses. Below feature level 10, those
+  // are not told apart from earlier ones.
+  const current = invited.addresses ?? (otherAddresses.length > 0 ? otherAddresses : undefined);
+  return current !== undefined && !current.some((address) => account.addresses.includes(address));
 }
 
 function adminNames(keys: readonly ApiKey[]): readonly string[] {

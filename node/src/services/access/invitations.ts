@@ -17,7 +17,7 @@ import { currentMap } from '../shared/find-shard.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { changeKeyRoles, inheritReports } from './address-keys.ts';
 import type { ApiKey } from './api-keys.ts';
-import { belongingsOf, hasLostAddress, matchesAt } from './directory.ts';
+import { belongingsOf, hasAddress, matchesAt } from './directory.ts';
 import { formerHolderAt, lostAddressWarnings, nextIdAt, requirePerson } from './people.ts';
 import { hashOf, newId, newToken } from './secrets.ts';
 import type { NewSession } from './sessions.ts';
@@ -90,14 +90,14 @@ export class Invitations {
     const address = normalAddress(email);
     const id = await nextIdAt(stores, address, options);
     const { people } = await matchesAt(stores, [address], options);
-    const hasAddress = (one: User): boolean => addressIn(one.email) === address && !hasLostAddress(one);
     // If someone else has had the address, a revoked key there may have been theirs.
-    const holder = people.every(hasAddress) ? await formerHolderAt(stores, address, id, options) : undefined;
+    const isFirst = people.every((one) => hasAddress(one, address));
+    const holder = isFirst ? await formerHolderAt(stores, address, id, options) : undefined;
     const creatorId = adoptedId === null ? undefined : (adoptedId ?? holder?.creatorId);
     const user = { ...stores.users.newInvited(id, address, name ?? address, role), creatorId };
     await stores.teams.requireAll(teams, options);
     await this.#requireNoProviderUser(user, options);
-    const existing = people.find((one) => hasAddress(one) && one.id !== stores.users.idOf(one));
+    const existing = people.find((one) => hasAddress(one, address) && one.id !== stores.users.idOf(one));
     const stored = existing ?? (await storePerson(stores, user, options));
     // The random epoch shows whether this request created the user.
     if (stored.invited?.sessionEpoch !== user.invited?.sessionEpoch)

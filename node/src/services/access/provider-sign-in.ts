@@ -4,7 +4,7 @@ import { userPrefix } from '@shortlink/common/user-ids.ts';
 import { SignInError } from '../../ports/identity-provider.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { inheritReports } from './address-keys.ts';
-import { accountOf, belongingsOf, directoryAt, hasLostAddress, isEnabled, matchesAt } from './directory.ts';
+import { accountOf, belongingsOf, directoryAt, hasAddress, isEnabled, matchesAt } from './directory.ts';
 import { formerHolderAt, nextIdAt } from './people.ts';
 import type { NewSession } from './sessions.ts';
 import { deletePersonalKeys, deleteSessions, storePerson } from './user-lifecycle.ts';
@@ -86,9 +86,7 @@ async function invitedAt(stores: UserStores, profile: SignInProfile, options: Wr
   const user =
     invited.find((one) => users.externalIdOf(one) === users.externalIdOf(profile)) ??
     // Another account cannot take over a person who has a SCIM account, but their deactivation denies its sign-in.
-    invited
-      .filter((one) => one.email === address && !hasLostAddress(one))
-      .find((one) => users.externalIdOf(one) === undefined || one.isDeactivated);
+    invited.find((one) => hasAddress(one, address) && (users.externalIdOf(one) === undefined || one.isDeactivated));
   // A deleted account gets its own ID back.
   if (user !== undefined || (await users.isTaken(users.idOf(profile), options))) return user;
   return lostKeyHolderAt(stores, address, options);

@@ -14,7 +14,7 @@ import type { PeopleStores } from './directory.ts';
 import { personalKeysOf } from './people.ts';
 import type { Sessions } from './sessions.ts';
 import type { Teams } from './teams.ts';
-import { addressesOf, addressIn, principalIdsOf, withOtherAddresses } from './user-record.ts';
+import { addressesOf, addressIn, principalIdsOf, union, withOtherAddresses } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
 import { distinct, userNotFound } from './users.ts';
 import type { User } from './users.ts';
@@ -171,18 +171,18 @@ async function deactivateCovered(
 async function setAccount(
   { users }: PeopleStores,
   id: string,
-  { externalId, addresses = [], lostAddresses = [] }: ScimAccount & { readonly lostAddresses?: readonly string[] },
+  { externalId, addresses, lostAddresses = [] }: ScimAccount & { readonly lostAddresses?: readonly string[] },
   options: WriteOptions,
 ): Promise<void> {
+  const current = addresses && users.storesAccountAddresses && { addresses: union(addresses.map(addressIn)) };
   await users.modify(id, options, (user = userNotFound(id)) => {
-    const linked = { ...user, invited: user.invited && { ...user.invited, externalId } };
-    if (!users.storesIdentity) return linked;
+    const linked = { ...user, invited: user.invited && { ...user.invited, externalId, ...current } };
+    if (!users.storesIdentity || addresses === undefined) return linked;
     const isOwn = (address: string): boolean => address === addressIn(user.email);
-    const otherAddresses = user.otherAddresses?.filter((address) => !lostAddresses.includes(address));
-    const known = withOtherAddresses({ ...linked, otherAddresses }, addresses);
-    const isLost = !addresses.some(isOwn) && (lostAddresses.some(isOwn) || hasLostAddress(user));
-    if (isLost) return { ...known, isEmailConfirmed: false };
-    return user.isEmailConfirmed === false ? { ...known, isEmailConfirmed: undefined } : known;
+    const known = withOtherAddresses(linked, addresses);
+    if (lostAddresses.some(isOwn)) return { ...known, isEmailConfirmed: false };
+    const isRegained = user.isEmailConfirmed === false && addresses.some(isOwn);
+    return isRegained ? { ...known, isEmailConfirmed: undefined } : known;
   });
 }
 

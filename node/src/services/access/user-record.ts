@@ -31,6 +31,8 @@ export interface Invited {
   readonly invitedBy: readonly string[];
   /** The SCIM account that has deactivated or changed the user's address. */
   readonly externalId?: string | undefined;
+  /** The addresses of that account since it was last renamed. */
+  readonly addresses?: readonly string[] | undefined;
   readonly invitation?: Invitation | undefined;
 }
 
@@ -77,6 +79,7 @@ const isInvited = hasFields<Invited>({
   sessionEpoch: isText,
   invitedBy: isListOf(isText),
   externalId: isOptional(isText),
+  addresses: isOptional(isListOf(isText)),
   invitation: isOptional(isInvitation),
 });
 

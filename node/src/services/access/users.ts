@@ -4,7 +4,7 @@
 // A lookup by ID follows it to the user who absorbed it, and lists omit it.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
-import { personLevel } from '@shortlink/common/levels.ts';
+import { accountAddressLevel, personLevel } from '@shortlink/common/levels.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { bareIssuer } from '@shortlink/common/user-ids.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
@@ -78,6 +78,10 @@ export class Users {
   /** Whether the feature level allows tombstones, former IDs and the holders of keys. */
   get storesIdentity(): boolean {
     return levelOf(this.#dependencies.shards.map()) >= personLevel;
+  }
+
+  get storesAccountAddresses(): boolean {
+    return levelOf(this.#dependencies.shards.map()) >= accountAddressLevel;
   }
 
   async requireLevel(options: WriteOptions): Promise<void> {
