@@ -7,7 +7,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { describe, expect, test } from 'vitest';
 import type { TestContext } from 'vitest';
 import { root } from '../e2e/harness/program.ts';
-import { changedHistories } from './testing/changed-results.ts';
+import { changedHistories } from './testing/changed-histories.ts';
 import { compareReleases } from './testing/histories/compare-releases.ts';
 import type { Comparison } from './testing/histories/compare-releases.ts';
 import { compareRestore, documentedDifferences } from './testing/histories/compare-restore.ts';
@@ -25,7 +25,7 @@ const restarts = ['changePublicUrl', 'changeProvider'];
 const diverging = ['importFromStaging', 'keyForPerson', 'nameSeveralPeople', 'turnIntoAlias'];
 const slow = { tags: ['slow'] };
 
-describe(`results are those of ${lastRelease}, unless changed-results.ts declares the change`, () => {
+describe(`results are those of ${lastRelease}, unless changed-histories.ts declares the change`, () => {
   const changes = changedHistories.filter(({ releases }) => releases.includes(lastRelease));
 
   async function compare(plan: Plan, { skip }: TestContext): Promise<Comparison> {

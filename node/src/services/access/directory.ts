@@ -11,9 +11,8 @@ import type { WriteOptions } from '../shared/dependencies.ts';
 import { isUnrevoked } from './api-keys.ts';
 import type { ApiKey, ApiKeys } from './api-keys.ts';
 import type { Profile } from './user-policy.ts';
-import { addressesOf, addressIn, idsOf, isLive, ownerIdsOf, principalIdsOf, union } from './user-record.ts';
+import { addressesOf, addressIn, distinct, idsOf, isLive, ownerIdsOf, principalIdsOf, union } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
-import { distinct } from './users.ts';
 import type { User, Users } from './users.ts';
 
 export interface PeopleStores {

@@ -14,9 +14,9 @@ import type { PeopleStores } from './directory.ts';
 import { personalKeysOf } from './people.ts';
 import type { Sessions } from './sessions.ts';
 import type { Teams } from './teams.ts';
-import { addressesOf, addressIn, principalIdsOf, union, withOtherAddresses } from './user-record.ts';
+import { addressesOf, addressIn, distinct, principalIdsOf, union, withOtherAddresses } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
-import { distinct, userNotFound } from './users.ts';
+import { userNotFound } from './users.ts';
 import type { User } from './users.ts';
 
 export interface UserStores extends KeyStores {

@@ -185,3 +185,7 @@ export function indexKeysOf(user: StoredUser): readonly string[] {
 export function union(...lists: readonly (readonly (string | undefined)[] | undefined)[]): readonly string[] {
   return [...new Set(lists.flat())].filter((text) => text !== undefined);
 }
+
+export function distinct<T extends { readonly id: string }>(items: readonly T[]): readonly T[] {
+  return [...new Map(items.map((item) => [item.id, item])).values()];
+}

@@ -24,6 +24,7 @@ import type { Profile, SignInProfile, UserPolicy } from './user-policy.ts';
 import {
   addressesOf,
   addressIn,
+  distinct,
   formerIdsMax,
   idsOf,
   ifKnownAs,
@@ -390,10 +391,6 @@ export class Users {
     const event = userEvent(before, after, (user) => this.roleOf(user));
     if (event !== undefined) this.#events?.record({ ...event, actor: actor?.name, credential: actor?.credential });
   }
-}
-
-export function distinct<T extends { readonly id: string }>(items: readonly T[]): readonly T[] {
-  return [...new Map(items.map((item) => [item.id, item])).values()];
 }
 
 export function userNotFound(id: string): never {

@@ -11,7 +11,7 @@ import type { Belongings, Matches, PeopleStores } from '../access/directory.ts';
 import { describePerson } from '../access/people.ts';
 import { isMember } from '../access/teams.ts';
 import type { Team } from '../access/teams.ts';
-import { distinct } from '../access/users.ts';
+import { distinct } from '../access/user-record.ts';
 import type { User } from '../access/users.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test } from 'vitest';
-import { changedHistories } from './changed-results.ts';
+import { changedHistories } from './changed-histories.ts';
 import type { Result } from './histories/connection.ts';
 import { differencesOf } from './histories/differences.ts';
 
@@ -10,6 +10,7 @@ test.for([
   ['addressKey; transferAll', 'transferAll: shortlink link transfer(root) transferred: 2 → 0'],
   ['addAlias; setOption option=rule', 'setOption: visit(https://go.example/sale) status: 302 → 404'],
   ['banHost', 'reads: listBans(root) bans.length: 1 → 2 (more)'],
+  ['createLink; stopLink link=menu how=expire; wait', 'wait: visit(https://go.example/menu) status: 404 → 410'],
   ['renameDomain; createLink site=b.example', 'createLink: createLinks(root) results[].status: 201 → 422'],
 ] as const)('after %s, no declared change covers %s', ([history, line]) => {
   const covering = changedHistories.filter(
