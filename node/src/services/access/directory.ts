@@ -117,7 +117,7 @@ class Directory {
       held.map(({ creatorId }) => creatorId),
     ).filter((id) => id === creatorIdOf(user) || !this.#usersOf(id).some(isOther));
     const near = this.at(addressesOf(user));
-    // The rename of an account also renames its duplicates, so whoever has its former address now is a successor.
+    // The rename of an account also renames its duplicates, so a person who has its former address now is a successor.
     const successors = hasLostAddress(user) ? near.people.filter((one) => hasAddress(one, addressIn(user.email))) : [];
     const covered = this.coveredBy(accountOf(this.#stores.users, user), successors);
     const others = covered.people.filter(isOther);
