@@ -40,8 +40,8 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'a checkpoint releases objects that it still needs',
     knownFrom: 'invariant M-I4: an object is never deleted while the newest checkpoint references it',
-    breaks: 'durability',
-    alsoAccepts: ['linearizability', 'batches'],
+    breaks: 'rebuild',
+    alsoAccepts: ['durability', 'linearizability', 'batches'],
     source: [
       {
         file: 'core/backup/checkpoint-plan.ts',
