@@ -19,13 +19,23 @@ function withoutScanCursor({ question, answer }: QueryResult): QueryResult {
   return { question, answer: JSON.parse(text) };
 }
 
+/** A link that was recorded between its expiry and its collection gets a new revision when it is collected. */
+function withoutPendingExpiry({ question, answer }: QueryResult): QueryResult {
+  const omitRevision = (_: string, value: { action?: string; revision?: number; link?: { revision: number } } | null) =>
+    value?.action === 'expired' && value.revision === value.link?.revision ? { ...value, revision: undefined } : value;
+  return { question, answer: JSON.parse(JSON.stringify(answer, omitRevision)) };
+}
+
 it.each(releasedVersions)(
   'a cluster with the data of release %s returns the recorded responses after its shards are merged and split',
   { timeout: 10 * 60_000 },
   async (version) => {
     const { data, nodes, env, clockMs, answers: all } = unpackVolumes(version);
     // Skip the recorded cluster view, because it lists the original shards.
-    const answers = all.filter(({ question }) => !('view' in question)).map(withoutScanCursor);
+    const answers = all
+      .filter(({ question }) => !('view' in question))
+      .map(withoutScanCursor)
+      .map(withoutPendingExpiry);
     await using cluster = await openVolumes(
       { data, nodes, env: { ...env, ...defaultChunkRate }, basePort: await freeBasePort(nodes) },
       clockMs,
