@@ -85,7 +85,7 @@ export async function findUser(
   });
   const people = all.filter((user) => among?.includes(creatorIdOf(user)) !== false);
   if (id !== undefined) return people[0];
-  const matches = withoutCoveredKeys(people);
+  const matches = selectedAmong(people);
   const ids = matches.map((user) => `${userPrefix}${user.id}`);
   if (ids.length > 1)
     throw new CliError('usage', `several users have the address ${text}; specify one of: ${ids.join(', ')}`);
@@ -100,7 +100,7 @@ export async function requireUserId(client: Methods, given: string): Promise<str
   const text = given.trim().toLowerCase();
   const id = idIn(text);
   if (id !== undefined) return id;
-  const ids = withoutCoveredKeys(await peopleNamed(client, text)).map((user) => user.id);
+  const ids = selectedAmong(await peopleNamed(client, text)).map((user) => user.id);
   if (ids.length > 1)
     throw new CliError(
       'usage',
@@ -121,8 +121,13 @@ export function idIn(text: string): string | undefined {
   return userIdOf(userPrefix + text.replace(/^(?:user|person):/, ''));
 }
 
-/** A single sign-on user also stands for the keys of their address, because offboarding that user revokes them. */
-export function withoutCoveredKeys(matches: readonly FoundPerson[]): readonly FoundPerson[] {
+/**
+ * Returns the people whom an address selects. Someone who has lost it counts only if nobody has it now. A single sign-on
+ * user also stands for the keys of their address, because offboarding that user revokes them.
+ */
+export function selectedAmong(named: readonly FoundPerson[]): readonly FoundPerson[] {
+  const current = named.filter(({ emailOutdated }) => !emailOutdated);
+  const matches = current.length > 0 ? current : named;
   const coversKeys = matches.some(({ invited, emailUnverified }) => !invited && !emailUnverified);
   return coversKeys ? matches.filter(({ keysOnly }) => !keysOnly) : matches;
 }

@@ -80,11 +80,11 @@ class Directory {
   /** In ID order. */
   readonly people: readonly User[];
   readonly keys: readonly ApiKey[];
+  /** The keys whose holder never had a record, and so is neither a predecessor nor another account. */
+  readonly unclaimedKeysAt: Lookup<ApiKey>;
   readonly #stores: PeopleStores;
   readonly #peopleAt: Lookup<User>;
   readonly #keysAt: Lookup<ApiKey>;
-  /** The keys whose holder never had a record, and so is neither a predecessor nor another account. */
-  readonly #unclaimedKeysAt: Lookup<ApiKey>;
   readonly #keysHeldBy: Lookup<ApiKey>;
   readonly #keysWritingAs: Lookup<ApiKey>;
   readonly #keysCreatedBy: Lookup<ApiKey>;
@@ -101,7 +101,7 @@ class Directory {
     this.keys = keys;
     this.#stores = stores;
     this.#keysAt = indexBy(keys, (key) => (key.isApplication ? [] : [addressIn(key.creatorId)]));
-    this.#unclaimedKeysAt = (addresses) => this.#keysAt(addresses).filter((key) => !takenIds.has(holderIdOf(key)));
+    this.unclaimedKeysAt = (addresses) => this.#keysAt(addresses).filter((key) => !takenIds.has(holderIdOf(key)));
     this.#keysHeldBy = indexBy(keys, (key) => [holderIdOf(key)]);
     this.#keysWritingAs = indexBy(keys, ({ creatorId }) => [creatorId]);
     this.#keysCreatedBy = indexBy(keys, ({ createdBy }) => [createdBy]);
@@ -117,9 +117,8 @@ class Directory {
       held.map(({ creatorId }) => creatorId),
     ).filter((id) => id === creatorIdOf(user) || !this.#usersOf(id).some(isOther));
     const near = this.at(addressesOf(user));
-    // The rename of an account also renames its duplicates, so a person who has its former address now is a successor.
-    const successors = hasLostAddress(user) ? near.people.filter((one) => hasAddress(one, addressIn(user.email))) : [];
-    const covered = this.coveredBy(accountOf(this.#stores.users, user), successors);
+    const account = accountOf(this.#stores.users, user);
+    const covered = hasLostAddress(user) ? this.#renamedWith(account) : this.coveredBy(account);
     const others = covered.people.filter(isOther);
     const keysEver = distinct([...held, ...covered.keysEver]);
 
@@ -149,18 +148,18 @@ class Directory {
   }
 
   /** Returns the entries and keys at an account's addresses that no other account of the provider controls. */
-  coveredBy(account: Account, successors: readonly User[] = []): Matches & Pick<Belongings, 'keysEver'> {
+  coveredBy(account: Account): Matches & Pick<Belongings, 'keysEver'> {
     const near = this.at(account.addresses);
     const isCovered = (user: User): boolean =>
       user.invited === undefined
         ? account.externalId !== undefined && this.#stores.users.isProviderGone(user)
         : !isRenamed(user, account);
-    const people = near.people.filter((user) => isCovered(user) && !successors.includes(user));
+    const people = near.people.filter(isCovered);
     // The keys of an account that has been offboarded itself are left over, as after an interruption.
     const spared = near.people.filter((user) => !people.includes(user) && (user.invited || isEnabled(user)));
     const sparedKeys = this.#keysHeldBy(spared.flatMap(idsOf));
     const keys = near.keys.filter((key) => !sparedKeys.includes(key));
-    const unclaimed = this.#unclaimedKeysAt(account.addresses).filter((key) => !sparedKeys.includes(key));
+    const unclaimed = this.unclaimedKeysAt(account.addresses);
     return { people, keys, keysEver: distinct([...keys, ...unclaimed, ...this.#keysHeldBy(people.flatMap(idsOf))]) };
   }
 
@@ -185,6 +184,14 @@ class Directory {
       this.#usersOf(creatorId)[0] ??
       people.find((user) => this.belongingsOf(user).creatorIds.includes(creatorId))
     );
+  }
+
+  /** Returns the entries that SCIM renamed together with an account. Anything else at its former address is a successor's. */
+  #renamedWith(account: Account): Pick<Matches, 'people'> & Pick<Belongings, 'keysEver'> {
+    const people = this.coveredBy(account).people.filter(
+      (user) => hasLostAddress(user) && (user.invited === undefined || user.invited.externalId === account.externalId),
+    );
+    return { people, keysEver: this.#keysHeldBy(people.flatMap(idsOf)) };
   }
 
   #usersOf(creatorId: string): readonly User[] {

@@ -147,8 +147,13 @@ export class ScimUsers {
       const identity = identityOf(id, attributes);
       const lost = identityOf(id, old.attributes).addresses.filter((one) => !identity.addresses.includes(one));
       // A renamed leaver must not deactivate a successor who has been invited at the old address.
-      if (lost.length > 0 && requested !== false && !(await this.#isDeactivated(old, options)))
-        await rememberAccount(this.#stores, identity, lost, options);
+      if ((lost.length > 0 || isMoved) && requested !== false && !(await this.#isDeactivated(old, options)))
+        await rememberAccount(
+          this.#stores,
+          identity,
+          { externalId: old.attributes.externalId, addresses: lost },
+          options,
+        );
       active = requested;
       if (requested !== undefined) {
         // Until this request, the account stood for the person with the old ID, so its deactivation covers them too.

@@ -2,12 +2,12 @@
 // Changes that involve a user together with their sessions, keys and personal reports. All functions throw ServiceError.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { userPrefix } from '@shortlink/common/user-ids.ts';
+import { normalAddress, userPrefix } from '@shortlink/common/user-ids.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { revokeKeys } from './address-keys.ts';
 import type { KeyStores } from './address-keys.ts';
-import { principalIdOf } from './api-keys.ts';
+import { isUnrevoked, principalIdOf } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
 import { belongingsOf, directoryAt, hasLostAddress, isEnabled } from './directory.ts';
 import type { PeopleStores } from './directory.ts';
@@ -116,25 +116,49 @@ export async function setDeactivated(
   return matches;
 }
 
-/** Stores which entries a SCIM account stands for, before it loses the addresses that suggest them. */
+/** Stores which entries and keys a SCIM account stands for, before it loses the addresses or the ID that suggest them. */
 export async function rememberAccount(
   stores: PeopleStores,
   account: ScimAccount,
-  lostAddresses: readonly string[],
+  { externalId: formerId, addresses: lostAddresses }: Required<ScimAccount>,
   options: WriteOptions,
 ): Promise<void> {
-  if (!stores.users.storesInvited) return;
-  const change = { ...account, lostAddresses };
+  const { users } = stores;
+  if (!users.storesInvited) return;
   const directory = await directoryAt(stores, lostAddresses, options);
   const { people } = directory.coveredBy({ ...account, addresses: lostAddresses });
+  const invited = (await users.withExternalId(formerId, options)).filter((user) => user.invited);
   // Moving a deactivated person to another account would reactivate them.
-  for (const person of people.filter(({ isDeactivated }) => !isDeactivated)) {
-    await storePerson(stores, person, options);
-    await setAccount(stores, person.id, change, options);
-  }
+  const covered = people.filter(({ isDeactivated }) => !isDeactivated);
+  for (const person of covered) await storePerson(stores, person, options);
   // A profile keeps its address until the next sign-in, but a later provider knows the person only by the new one.
-  for (const { id, invited } of await stores.users.withExternalId(account.externalId, options))
-    if (invited === undefined) await setAccount(stores, id, change, options);
+  const linked = [...(await users.withExternalId(account.externalId, options)), ...invited, ...covered];
+  const holders = await claimKeys(stores, lostAddresses, linked[0], options);
+  for (const { id } of distinct([...linked, ...holders]))
+    await setAccount(stores, id, { ...account, lostAddresses }, options);
+}
+
+/**
+ * Gives a person the unclaimed keys at these addresses, which would otherwise pass to the next person there. Those keys
+ * are revoked or have only individual grants. If there is no person, it stores and returns the holders of unrevoked keys.
+ */
+async function claimKeys(
+  stores: PeopleStores,
+  addresses: readonly string[],
+  person: StoredUser | undefined,
+  options: WriteOptions,
+): Promise<readonly StoredUser[]> {
+  const { users, apiKeys } = stores;
+  if (!users.storesIdentity) return [];
+  const holders: StoredUser[] = [];
+  for (const key of (await directoryAt(stores, addresses, options)).unclaimedKeysAt(addresses))
+    if (person !== undefined) await apiKeys.reassign(key.id, { holderId: person.id }, options);
+    else if (isUnrevoked(key)) {
+      const id = defined(apiKeys.holderIdOf(key), 'the holder');
+      const holder = users.newInvited(id, normalAddress(key.creatorId), key.name, 'member');
+      holders.push(await storePerson(stores, holder, options));
+    }
+  return holders;
 }
 
 /** Returns its address to each person who lost it in a rename, if their SCIM account has it again. */

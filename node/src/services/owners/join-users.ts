@@ -61,6 +61,7 @@ export function joined(users: Users, target: StoredUser, source: StoredUser): St
   const lead = leadOf(users, target, source);
   const { issuer, subject, objectId, name, email, isEmailUnverified, groups, invited, lastSignInAtMs } = lead;
   const isConfirmed = both.some((user) => users.confirmedAddressOf(user) === addressIn(email)) || undefined;
+  const linked = [invited, target.invited, source.invited].find((one) => one?.externalId !== undefined);
   return {
     ...withOtherAddresses(
       target,
@@ -76,7 +77,8 @@ export function joined(users: Users, target: StoredUser, source: StoredUser): St
     lastSignInAtMs,
     invited: invited && {
       ...invited,
-      externalId: invited.externalId ?? target.invited?.externalId ?? source.invited?.externalId,
+      externalId: linked?.externalId,
+      addresses: linked?.addresses,
       invitedBy: union(target.invited?.invitedBy, source.invited?.invitedBy),
     },
     isEmailConfirmed: hasLostAddress(lead) ? false : isConfirmed,

@@ -7,7 +7,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
 import { creatorIdOf, userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
 import { inheritReports, keysBeyond } from '../access/address-keys.ts';
-import { belongingsOf, directoryAt } from '../access/directory.ts';
+import { belongingsOf, directoryAt, hasAddress, hasLostAddress } from '../access/directory.ts';
 import { describePerson, findPerson, personalKeysOf, predecessorIdsAt, requirePerson } from '../access/people.ts';
 import { storePerson } from '../access/user-lifecycle.ts';
 import { addressIn, formerIdsMax, idsOf, ownerIdsOf, principalIdsOf, union } from '../access/user-record.ts';
@@ -152,6 +152,12 @@ function signInWarnings({ users }: OwnerServices, target: User, source: User): r
   if (lead.isEmailUnverified === true)
     warnings.push(
       `the provider reports the address of ${describePerson(lead)} as unverified; check who uses that account`,
+    );
+  const renamed = [target, source].find(hasLostAddress);
+  const successor = renamed && [target, source].find((user) => hasAddress(user, addressIn(renamed.email)));
+  if (renamed !== undefined && successor !== undefined)
+    warnings.push(
+      `${describePerson(renamed)} no longer has the address ${renamed.email}, so ${describePerson(successor)} may be someone else`,
     );
   return warnings;
 }

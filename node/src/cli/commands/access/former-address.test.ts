@@ -4,7 +4,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { expect, test } from 'vitest';
 import { adminToken } from '../../../servers/testing/api-fixture.ts';
-import { email, startPeople, statusOf } from '../../../servers/testing/people-fixture.ts';
+import { email, rolesOf, startPeople, statusOf } from '../../../servers/testing/people-fixture.ts';
 import type { People } from '../../../servers/testing/people-fixture.ts';
 import { runCli } from '../../testing/fake-io.ts';
 
@@ -27,7 +27,7 @@ async function startRenamed(method: string) {
     await api.users.modify(people.id, options, (user) => ({ ...defined(user, 'Ann'), isEmailConfirmed: undefined }));
   const run = async (line: string) =>
     runCli(line.split(' '), { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken });
-  return { ...people, code, run, rename };
+  return { ...people, ann, code, run, rename };
 }
 
 const methods = ['an invitation', 'a key', 'release 0.8'];
@@ -67,6 +67,25 @@ test('a transfer to an address selects its successor, and names the person whose
   const { err } = await run(`link transfer ${code} --to ${email}`);
   expect(await admin.getLink({ code })).toMatchObject({ creatorId: `user:${userId}` });
   expect(err).toContain(`it is also a creator ID of lee@example.com (person:${id})`);
+});
+
+test.for(['a key', 'an invitation'])(
+  'an address selects a successor with %s while the renamed person is still listed under it',
+  async (method) => {
+    const { admin, accept, invite, using, addPerson, run, ann } = await startRenamed('single sign-on');
+    const successor = method === 'a key' ? using(await addPerson()) : await accept(await invite());
+    const { code } = await admin.createLink({ body: { url } });
+    expect(await run(`link transfer ${code} --to ${email}`)).toMatchObject({ exitCode: 0 });
+    expect(await statusOf(successor.getLink({ code }))).toBe(200);
+    expect(await run(`user disable ${email}`)).toMatchObject({ exitCode: 0 });
+    expect(await rolesOf(ann, successor)).toEqual(['member', 401]);
+  },
+);
+
+test('the preview of a merge warns that a successor may be someone else', async () => {
+  const { invite, run } = await startRenamed('an invitation');
+  const { userId } = await invite();
+  expect((await run(`user merge ${email} --dry-run`)).err).toContain(`(user:${userId}) may be someone else`);
 });
 
 test.for(methods)('a second rename frees the intermediate address of a person who began with %s', async (method) => {

@@ -14,7 +14,7 @@ import type { Role } from '@shortlink/common/roles.ts';
 import { clientOf, warningClientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
 import { expiryFlags, expiryOf } from '../../client/expiry-flags.ts';
-import { idIn, peopleNamed, requireUserId, withoutCoveredKeys } from '../../client/find-owner.ts';
+import { idIn, peopleNamed, requireUserId, selectedAmong } from '../../client/find-owner.ts';
 import { cells } from '../../output/cells.ts';
 import { printResult } from '../../output/print-result.ts';
 import { printWarnings } from '../../output/print-warnings.ts';
@@ -138,7 +138,7 @@ export const userInvite = command({
     const client = clientOf(api);
     // The URL for a successor must not sign them in as the person who had the address.
     const named = await peopleNamed(client, email);
-    const people = withoutCoveredKeys(named.filter(({ emailOutdated }) => !emailOutdated || idIn(email) !== undefined));
+    const people = selectedAmong(named.filter(({ emailOutdated }) => !emailOutdated || idIn(email) !== undefined));
     const known =
       people.find(({ invited }) => invited) ??
       people.find(({ providerGone, emailUnverified }) => providerGone && !emailUnverified);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // After SCIM has renamed an account, offboarding still covers what it left at its former addresses, but not its successors.
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { email, rolesOf, startPeople, statusOf } from '../../testing/people-fixture.ts';
 
 const options = { deadlineMs: Infinity };
@@ -15,21 +15,72 @@ async function start() {
     const { id } = await scimUsers.create({ userName, externalId }, options);
     return async (changes: object) => scimUsers.update(id, (old) => ({ ...old, ...changes }), options);
   };
-  return { ...people, createAccount };
+  const addGrantsKey = async () =>
+    people.using(
+      await people.admin.createApiKey({ body: { name: 'A', creatorId: email, grants: ['read links=all'] } }),
+    );
+  return { ...people, createAccount, addGrantsKey };
 }
 
-test('a deactivation revokes a key with only grants at the former address, but not the key of a successor', async () => {
-  const { admin, using, addPerson, singleSignOn, createAccount } = await start();
-  const key = await admin.createApiKey({ body: { name: 'old', creatorId: email, grants: ['read links=all'] } });
-  await singleSignOn();
-  const updateAnn = await createAccount(email, 'ann');
-  await updateAnn({ userName: lee });
-  await updateAnn({ active: false });
-  expect(await rolesOf(using(key))).toEqual([401]);
-  const successor = using(await addPerson());
-  await updateAnn({ active: false });
-  expect(await rolesOf(successor)).toEqual(['member']);
+describe.for(['deactivated', 'disabled'])('if a renamed person with single sign-on is %s', (ending) => {
+  async function startWithKey() {
+    const people = await start();
+    const key = await people.addGrantsKey();
+    const { userId: id = '' } = await (await people.singleSignOn()).getSession();
+    const updateAnn = await people.createAccount(email, 'ann');
+    await updateAnn({ userName: lee });
+    const offboard = async () =>
+      ending === 'disabled' ? people.admin.updateUser({ id, body: { disabled: true } }) : updateAnn({ active: false });
+    return { ...people, key, offboard };
+  }
+
+  test.for(['nothing', 'a key for a successor', 'an invitation of a successor', 'the next sign-in'])(
+    'a key with only grants at the former address is revoked after %s',
+    async (event) => {
+      const { key, offboard, addPerson, invite, singleSignOn } = await startWithKey();
+      if (event === 'a key for a successor') await addPerson();
+      if (event === 'an invitation of a successor') await invite();
+      if (event === 'the next sign-in') await singleSignOn({ email: lee });
+      await offboard();
+      expect(await rolesOf(key)).toEqual([401]);
+    },
+  );
+
+  test('the keys of a successor keep working', async () => {
+    const { offboard, using, addPerson, addGrantsKey } = await startWithKey();
+    const first = await addGrantsKey();
+    await offboard();
+    const second = using(await addPerson());
+    await offboard();
+    expect(await rolesOf(first, second)).toEqual(['viewer', 'member']);
+  });
+
+  test('a colleague who was renamed to the former address is not affected', async () => {
+    const { admin, accept, using, offboard, createAccount } = await startWithKey();
+    const bob = 'bob@example.com';
+    const session = await accept(await admin.inviteUser({ body: { email: bob, role: 'member' } }));
+    const key = await admin.createApiKey({ body: { name: 'Bob', role: 'member', creatorId: `person:${bob}` } });
+    const updateBob = await createAccount(bob, 'bob');
+    await updateBob({ userName: email });
+    await offboard();
+    expect(await rolesOf(session, using(key))).toEqual(['member', 'member']);
+  });
 });
+
+test.for([true, false])(
+  'a key with only grants follows the account, not a successor (signed in: %s)',
+  async (isSignedIn) => {
+    const { admin, invite, singleSignOn, createAccount, addGrantsKey } = await start();
+    const key = await addGrantsKey();
+    if (isSignedIn) await singleSignOn();
+    const updateAnn = await createAccount(email, 'ann');
+    await updateAnn({ userName: lee });
+    await admin.updateUser({ id: (await invite()).userId, body: { disabled: true } });
+    expect(await rolesOf(key)).toEqual(['viewer']);
+    await updateAnn({ active: false });
+    expect(await rolesOf(key)).toEqual([401]);
+  },
+);
 
 test('a deactivation names the service key that a revoked key at the former address created', async () => {
   const { api, using, addPerson, singleSignOn, createAccount } = await start();
@@ -39,6 +90,7 @@ test('a deactivation names the service key that a revoked key at the former addr
   await api.apiKeys.revoke(key.id, options);
   const updateAnn = await createAccount(email, 'ann');
   await updateAnn({ userName: lee });
+  await addPerson();
   expect(await updateAnn({ active: false })).toMatchObject({ remainingKeys: [spare.id] });
 });
 
@@ -90,4 +142,42 @@ test.for([
   expect(await rolesOf(ann)).toEqual(['member']);
   await updateAnn({ active: false });
   expect(await rolesOf(ann)).toEqual([401]);
+});
+
+test.for([
+  { changes: [{ userName: lee }, { userName: 'kim' }, { userName: lee }, { externalId: 'new' }] },
+  { changes: [{ userName: 'kim' }, { externalId: 'new' }, { userName: email }] },
+  { changes: [{ userName: 'kim' }, { externalId: 'new', userName: email }] },
+  { changes: [{ userName: 'kim' }, { externalId: 'new' }] },
+])('a deactivation covers an invited person after the changes %j', async ({ changes }) => {
+  const { invite, accept, createAccount } = await start();
+  const ann = await accept(await invite());
+  const updateAnn = await createAccount(email, 'ann');
+  for (const change of changes) await updateAnn(change);
+  await updateAnn({ active: false });
+  expect(await rolesOf(ann)).toEqual([401]);
+});
+
+test('an invited person follows a rename through a name that is no address', async () => {
+  const { invite, singleSignOn, createAccount, id } = await start();
+  await invite();
+  const updateAnn = await createAccount(email, 'ann');
+  for (const userName of ['kim', lee]) await updateAnn({ userName });
+  expect(await (await singleSignOn({ email: lee })).getSession()).toMatchObject({ userId: id });
+});
+
+test('after a merge into the entry at the new address, another account at the former one cannot become the person', async () => {
+  const { admin, invite, accept, singleSignOn, createAccount, id: from } = await start();
+  await invite();
+  const updateAnn = await createAccount(email, 'ann');
+  await updateAnn({ userName: lee });
+  const invitation = await admin.inviteUser({ body: { email: lee, role: 'member' } });
+  const ann = await accept(invitation);
+  await admin.mergeUser({ id: invitation.userId, body: { from } });
+  const updateNext = await createAccount(email, 'next');
+  await updateNext({ userName: 'next@example.com' });
+  const successor = await singleSignOn({ email: 'next@example.com' }, 'next');
+  expect((await successor.getSession()).userId).not.toBe(invitation.userId);
+  await updateNext({ active: false });
+  expect(await rolesOf(ann)).toEqual(['member']);
 });
