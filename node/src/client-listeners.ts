@@ -43,6 +43,7 @@ import type { ChunkThreads } from './threads/chunk/chunk-threads.ts';
 import { ClicksWorker } from './threads/clicks/clicks-worker.ts';
 import type { EngineWorker } from './threads/engine/engine-worker.ts';
 import type { ClientAccess } from './threads/gateway/client-access.ts';
+import { newSalvageService } from './threads/gateway/salvage-service.ts';
 import { newServices } from './threads/gateway/services.ts';
 import type { Services } from './threads/gateway/services.ts';
 import { certificateProbe } from './threads/health/certificate-probe.ts';
@@ -139,10 +140,12 @@ export class ClientListeners {
     this.#redirects = dependencies.redirects;
     this.#startRedirects = async () => startRedirects(dependencies, pool, clicks.visits);
     this.#startJobs = () => startJobs(config, services, dependencies);
+    const salvage = newSalvageService(config, services.engine, shares);
     this.#newApis = () =>
       newApiServers(config, access, {
         ...services,
         ...dependencies.requests,
+        salvage,
         limits: grpcLimits(config),
         rooms: rooms.rooms,
         caches: new CacheService({

@@ -5,7 +5,6 @@ import type { MessagePort } from 'node:worker_threads';
 import type { LevelRequirement } from '@shortlink/common/features.ts';
 import { hmacSha256 } from '../../adapters/hmac.ts';
 import { GuardedHttpSender } from '../../adapters/outbound/guarded-http-sender.ts';
-import { attachReader } from '../../adapters/rocksdb/rocks-kv-engine.ts';
 import { newQueuedScrypt } from '../../adapters/system/queued-scrypt.ts';
 import { sha256 } from '../../adapters/system/sha256.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
@@ -14,6 +13,7 @@ import { systemTimers } from '../../adapters/system/system-timers.ts';
 import { memorySizes } from '../../config/memory-budget.ts';
 import type { Config } from '../../config/options.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
+import type { RemoteEngine } from '../../engine/client/remote-engine.ts';
 import { remoteSearch } from '../../engine/client/remote-search.ts';
 import type { Backups } from '../../ports/backups.ts';
 import { callWithin } from '../../ports/deadline.ts';
@@ -36,7 +36,6 @@ import type { MaintenanceService } from '../../services/admin/maintenance-servic
 import { noBackups } from '../../services/admin/no-backups.ts';
 import { newAdminService } from '../../services/admin/nodes.ts';
 import type { AdminService } from '../../services/admin/nodes.ts';
-import { SalvageJobs } from '../../services/admin/salvage-jobs.ts';
 import { AttentionService } from '../../services/attention/attention.ts';
 import { newBanService } from '../../services/bans/bans.ts';
 import type { BanService } from '../../services/bans/bans.ts';
@@ -101,6 +100,7 @@ import type { WebhookServices } from './webhook-services.ts';
 type JobListener = Pick<JobTools, 'onError' | 'onRound'>;
 
 export interface Services extends WebhookServices {
+  readonly engine: RemoteEngine;
   readonly shards: Shards;
   readonly links: LinksService;
   readonly titles: Titles | undefined;
@@ -142,7 +142,6 @@ export interface Services extends WebhookServices {
   readonly newExpiryJanitor: (listener: JobListener) => ExpiryJanitor;
   readonly streamTails: StreamTails;
   readonly admin: AdminService;
-  readonly salvage: SalvageJobs;
   readonly chunks: ChunkService;
   readonly maintenance: MaintenanceService;
   readonly backups: Backups;
@@ -216,6 +215,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     config,
   );
   return {
+    engine,
     shards,
     links,
     ...clicks,
@@ -242,10 +242,6 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     streamTails: new StreamTails({ ...timedDependencies, feeds, streams }),
     ...newWebhookServices(config.webhooks, { ...dependencies, events }, metrics),
     admin: newAdminService(dependencies),
-    salvage: new SalvageJobs(async (request, onRows) => {
-      const { runNodeSalvage } = await import('./run-salvage.ts');
-      return runNodeSalvage(config, { engine, reader: attachReader(shares.handle), onRows }, request);
-    }),
     maintenance: newMaintenanceService(maintenance),
     backups: ports.backups === undefined ? noBackups : connectBackups(ports.backups),
     requireLevel: async (requirement) =>
