@@ -192,7 +192,10 @@ export const invitationLevel = 8;
 /** From this level on, a user's record lists their former IDs and outlasts its deletion, and a key names its holder. */
 export const personLevel = 9;
 
-/** From this level on, the record of an invited user has the current addresses of their renamed SCIM account. */
+/**
+ * From this level on, the record of an invited user has the current addresses of their renamed SCIM account, and a SCIM
+ * account without a person lists the keys of its former addresses.
+ */
 export const accountAddressLevel = 10;
 
 /** From this level on, shards store SCIM groups. */

@@ -221,8 +221,12 @@ export class ApiKeys {
     this.#cache.set(id, undefined);
   }
 
+  async find(id: string, options: QueryOptions): Promise<ApiKey | undefined> {
+    return (await this.#store.get(id, options))?.value;
+  }
+
   async get(id: string, options: QueryOptions): Promise<ApiKey> {
-    return (await this.#store.get(id, options))?.value ?? notFound(id);
+    return (await this.find(id, options)) ?? notFound(id);
   }
 
   /** Lists keys in ID order. */

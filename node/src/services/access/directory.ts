@@ -188,8 +188,9 @@ class Directory {
 
   /** Returns the entries that SCIM renamed together with an account. Anything else at its former address is a successor's. */
   #renamedWith(account: Account): Pick<Matches, 'people'> & Pick<Belongings, 'keysEver'> {
-    const people = this.coveredBy(account).people.filter(
-      (user) => hasLostAddress(user) && (user.invited === undefined || user.invited.externalId === account.externalId),
+    const { externalId } = account;
+    const people = this.coveredBy(account).people.filter((user) =>
+      user.invited ? externalId !== undefined && user.invited.externalId === externalId : hasLostAddress(user),
     );
     return { people, keysEver: this.#keysHeldBy(people.flatMap(idsOf)) };
   }

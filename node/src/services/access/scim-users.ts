@@ -12,7 +12,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
-import { hasFields, isCount, isText } from '@shortlink/common/shape.ts';
+import { hasFields, isCount, isListOf, isOptional, isText } from '@shortlink/common/shape.ts';
 import { normalAddress } from '@shortlink/common/user-ids.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { IndexedRecords } from '../records/indexed-records.ts';
@@ -46,7 +46,10 @@ export interface ScimRecord<Attributes> {
   readonly modifiedAtMs: number;
 }
 
-type Account = ScimRecord<ScimAttributes>;
+interface Account extends ScimRecord<ScimAttributes> {
+  /** The keys that the account's former addresses had while it had no person. Its deactivation revokes them. */
+  readonly keyIds?: readonly string[] | undefined;
+}
 
 export interface ScimUser extends Account {
   readonly id: string;
@@ -78,6 +81,7 @@ const isAccount = hasFields<Account>({
   attributes: hasFields<Omit<ScimAttributes, 'emails'>>({ userName: isText, externalId: isText }),
   createdAtMs: isCount,
   modifiedAtMs: isCount,
+  keyIds: isOptional(isListOf(isText)),
 });
 
 const idDigits = 32;
@@ -145,15 +149,7 @@ export class ScimUsers {
       const isMoved = attributes.externalId !== old.attributes.externalId;
       if (isMoved || attributes.userName !== old.attributes.userName) await this.#checkUnique(attributes, id, options);
       const identity = identityOf(id, attributes);
-      const lost = identityOf(id, old.attributes).addresses.filter((one) => !identity.addresses.includes(one));
-      // A renamed leaver must not deactivate a successor who has been invited at the old address.
-      if ((lost.length > 0 || isMoved) && requested !== false && !(await this.#isDeactivated(old, options)))
-        await rememberAccount(
-          this.#stores,
-          identity,
-          { externalId: old.attributes.externalId, addresses: lost },
-          options,
-        );
+      const keyIds = await this.#remember(old, identity, requested, options);
       active = requested;
       if (requested !== undefined) {
         // Until this request, the account stood for the person with the old ID, so its deactivation covers them too.
@@ -164,6 +160,7 @@ export class ScimUsers {
         // Entra ID renames an account when it deactivates it, so the old addresses count too.
         const newUsers = await this.#setActive(identityOf(id, attributes, old.attributes), requested, options);
         matched = [...oldUsers, ...newUsers];
+        if (!requested) await this.#revokeKeys(old, options);
       } else if (isMoved)
         await setDeactivated(
           this.#stores,
@@ -172,7 +169,7 @@ export class ScimUsers {
           options,
         );
       await restoreAddresses(this.#stores, identity, options);
-      return { ...old, attributes, modifiedAtMs: this.#nowMs() };
+      return { ...old, attributes, keyIds, modifiedAtMs: this.#nowMs() };
     };
     const { value } = await this.#store.update(id, changeRecord, options);
     return active === undefined
@@ -183,8 +180,34 @@ export class ScimUsers {
   /** The person stays deactivated until the provider creates another account with the same `externalId`. */
   async delete(user: ScimUser, { deadlineMs, actor }: WriteOptions): Promise<ScimResult> {
     const matched = await this.#setActive(identityOf(user.id, user.attributes), false, { deadlineMs, actor });
+    await this.#revokeKeys(user, { deadlineMs, actor });
     await this.#store.delete(user.id, { deadlineMs, actor });
     return this.#resultOf({ ...user, active: false }, matched, { deadlineMs });
+  }
+
+  /** Prepares for a change of the account's addresses or `externalId`, and returns its new `keyIds`. */
+  async #remember(
+    old: Account,
+    identity: Identity,
+    active: boolean | undefined,
+    options: WriteOptions,
+  ): Promise<Account['keyIds']> {
+    const { externalId, addresses } = identityOf(identity.id, old.attributes);
+    const lost = addresses.filter((one) => !identity.addresses.includes(one));
+    const isChanged = lost.length > 0 || externalId !== identity.externalId;
+    // A renamed leaver must not deactivate a successor who has been invited at the old address.
+    if (!isChanged || active === false || (await this.#isDeactivated(old, options))) return old.keyIds;
+    const keys = await rememberAccount(this.#stores, identity, { externalId, addresses: lost }, options);
+    const ids = keys.map(({ id }) => id);
+    return ids.length > 0 && this.#stores.users.storesAccountAddresses ? union(old.keyIds, ids) : old.keyIds;
+  }
+
+  async #revokeKeys({ keyIds = [] }: Account, options: WriteOptions): Promise<void> {
+    const { apiKeys } = this.#stores;
+    for (const id of keyIds) {
+      const key = await apiKeys.find(id, linearizable(options));
+      if (key !== undefined && key.isApplication !== true) await apiKeys.revoke(id, options);
+    }
   }
 
   async #resultOf(account: ScimUser, matched: readonly StoredUser[], options: CallOptions): Promise<ScimResult> {

@@ -2,7 +2,7 @@
 // Changes that involve a user together with their sessions, keys and personal reports. All functions throw ServiceError.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { normalAddress, userPrefix } from '@shortlink/common/user-ids.ts';
+import { userPrefix } from '@shortlink/common/user-ids.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { revokeKeys } from './address-keys.ts';
@@ -116,49 +116,50 @@ export async function setDeactivated(
   return matches;
 }
 
-/** Stores which entries and keys a SCIM account stands for, before it loses the addresses or the ID that suggest them. */
+/**
+ * Stores which entries and keys a SCIM account stands for, before it loses the addresses or the ID that suggest them.
+ * Returns the unrevoked keys for which the account has no person.
+ */
 export async function rememberAccount(
   stores: PeopleStores,
   account: ScimAccount,
   { externalId: formerId, addresses: lostAddresses }: Required<ScimAccount>,
   options: WriteOptions,
-): Promise<void> {
-  const { users } = stores;
-  if (!users.storesInvited) return;
+): Promise<readonly ApiKey[]> {
+  const { users, apiKeys } = stores;
+  if (!users.storesInvited) return [];
   const directory = await directoryAt(stores, lostAddresses, options);
   const { people } = directory.coveredBy({ ...account, addresses: lostAddresses });
-  const invited = (await users.withExternalId(formerId, options)).filter((user) => user.invited);
   // Moving a deactivated person to another account would reactivate them.
   const covered = people.filter(({ isDeactivated }) => !isDeactivated);
   for (const person of covered) await storePerson(stores, person, options);
   // A profile keeps its address until the next sign-in, but a later provider knows the person only by the new one.
-  const linked = [...(await users.withExternalId(account.externalId, options)), ...invited, ...covered];
-  const holders = await claimKeys(stores, lostAddresses, linked[0], options);
-  for (const { id } of distinct([...linked, ...holders]))
-    await setAccount(stores, id, { ...account, lostAddresses }, options);
+  const own = await users.withExternalId(account.externalId, options);
+  // A new ID may be a successor's, so only someone whom no address would find follows it.
+  const moved = (await users.withExternalId(formerId, options)).filter((user) => user.invited?.addresses?.length === 0);
+  const linked = distinct([...own, ...moved, ...covered]);
+  const keys = users.storesIdentity ? await unclaimedKeys(stores, lostAddresses, linked, options) : [];
+  const [holder] = linked;
+  if (holder === undefined) return keys.filter(isUnrevoked);
+  for (const { id } of keys) await apiKeys.reassign(id, { holderId: holder.id }, options);
+  for (const { id } of linked) await setAccount(stores, id, { ...account, lostAddresses }, options);
+  return [];
 }
 
-/**
- * Gives a person the unclaimed keys at these addresses, which would otherwise pass to the next person there. Those keys
- * are revoked or have only individual grants. If there is no person, it stores and returns the holders of unrevoked keys.
- */
-async function claimKeys(
+/** Returns an account's keys that would pass to the next person at their address. They are revoked or have only grants. */
+async function unclaimedKeys(
   stores: PeopleStores,
   addresses: readonly string[],
-  person: StoredUser | undefined,
+  linked: readonly StoredUser[],
   options: WriteOptions,
-): Promise<readonly StoredUser[]> {
-  const { users, apiKeys } = stores;
-  if (!users.storesIdentity) return [];
-  const holders: StoredUser[] = [];
-  for (const key of (await directoryAt(stores, addresses, options)).unclaimedKeysAt(addresses))
-    if (person !== undefined) await apiKeys.reassign(key.id, { holderId: person.id }, options);
-    else if (isUnrevoked(key)) {
-      const id = defined(apiKeys.holderIdOf(key), 'the holder');
-      const holder = users.newInvited(id, normalAddress(key.creatorId), key.name, 'member');
-      holders.push(await storePerson(stores, holder, options));
-    }
-  return holders;
+): Promise<readonly ApiKey[]> {
+  const ownAddresses: string[] = [];
+  for (const address of addresses) {
+    // An account can list an alias that is already another account's address.
+    const isListed = linked.some((user) => addressesOf(user).includes(address));
+    if (isListed || (await stores.users.providerUserAt(address, options)) === undefined) ownAddresses.push(address);
+  }
+  return (await directoryAt(stores, ownAddresses, options)).unclaimedKeysAt(ownAddresses);
 }
 
 /** Returns its address to each person who lost it in a rename, if their SCIM account has it again. */

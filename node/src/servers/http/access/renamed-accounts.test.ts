@@ -11,8 +11,8 @@ async function start() {
   const people = await startPeople();
   const { scimUsers } = people.api;
   /** Returns a function that changes the new account. */
-  const createAccount = async (userName: string, externalId: string) => {
-    const { id } = await scimUsers.create({ userName, externalId }, options);
+  const createAccount = async (userName: string, externalId: string, more = {}) => {
+    const { id } = await scimUsers.create({ userName, externalId, ...more }, options);
     return async (changes: object) => scimUsers.update(id, (old) => ({ ...old, ...changes }), options);
   };
   const addGrantsKey = async () =>
@@ -67,20 +67,15 @@ describe.for(['deactivated', 'disabled'])('if a renamed person with single sign-
   });
 });
 
-test.for([true, false])(
-  'a key with only grants follows the account, not a successor (signed in: %s)',
-  async (isSignedIn) => {
-    const { admin, invite, singleSignOn, createAccount, addGrantsKey } = await start();
-    const key = await addGrantsKey();
-    if (isSignedIn) await singleSignOn();
-    const updateAnn = await createAccount(email, 'ann');
-    await updateAnn({ userName: lee });
-    await admin.updateUser({ id: (await invite()).userId, body: { disabled: true } });
-    expect(await rolesOf(key)).toEqual(['viewer']);
-    await updateAnn({ active: false });
-    expect(await rolesOf(key)).toEqual([401]);
-  },
-);
+test('disabling a successor does not revoke the key with only grants of the renamed person', async () => {
+  const { admin, invite, singleSignOn, createAccount, addGrantsKey } = await start();
+  const key = await addGrantsKey();
+  await singleSignOn();
+  const updateAnn = await createAccount(email, 'ann');
+  await updateAnn({ userName: lee });
+  await admin.updateUser({ id: (await invite()).userId, body: { disabled: true } });
+  expect(await rolesOf(key)).toEqual(['viewer']);
+});
 
 test('a deactivation names the service key that a revoked key at the former address created', async () => {
   const { api, using, addPerson, singleSignOn, createAccount } = await start();
@@ -180,4 +175,73 @@ test('after a merge into the entry at the new address, another account at the fo
   expect((await successor.getSession()).userId).not.toBe(invitation.userId);
   await updateNext({ active: false });
   expect(await rolesOf(ann)).toEqual(['member']);
+});
+
+test('a successor does not become an invited person whose account is reactivated and then gets their externalId', async () => {
+  const { invite, accept, createAccount, singleSignOn } = await start();
+  const { code } = await (await accept(await invite())).createLink({ body: { url } });
+  const update = await createAccount(email, 'ann');
+  for (const change of [{ active: false }, { active: true }, { externalId: 'next' }]) await update(change);
+  expect(await statusOf((await singleSignOn({}, 'next')).getLink({ code }))).toBe(404);
+});
+
+describe('if a renamed account has a key with only grants, but no person', () => {
+  async function startRenamed() {
+    const people = await start();
+    const key = await people.addGrantsKey();
+    const updateAnn = await people.createAccount(email, 'ann');
+    await updateAnn({ userName: lee });
+    return { ...people, key, updateAnn };
+  }
+
+  test('nobody is added to the people', async () => {
+    const { admin } = await startRenamed();
+    expect((await admin.listUsers()).users).toEqual([]);
+  });
+
+  test('a deactivation revokes the key, also after a successor was invited', async () => {
+    const { invite, key, updateAnn } = await startRenamed();
+    await invite();
+    await updateAnn({ active: false });
+    expect(await rolesOf(key)).toEqual([401]);
+  });
+
+  test('deleting the account revokes the key, also after a further rename', async () => {
+    const { api, key, updateAnn } = await startRenamed();
+    await api.scimUsers.delete(await updateAnn({ userName: 'kim' }), options);
+    expect(await rolesOf(key)).toEqual([401]);
+  });
+
+  test("a deactivation spares the key once it is an application's", async () => {
+    const { admin, key, updateAnn } = await startRenamed();
+    const { apiKeys } = await admin.listApiKeys();
+    for (const { id } of apiKeys) await admin.updateApiKey({ id, body: { application: true } });
+    await updateAnn({ active: false });
+    expect(await rolesOf(key)).toEqual(['viewer']);
+  });
+});
+
+test('disabling a person covers their invited duplicate after the account was renamed and renamed back', async () => {
+  const { admin, invite, accept, createAccount, singleSignOn } = await start();
+  const invited = await accept(await invite());
+  const updateAnn = await createAccount(email, 'ann');
+  await updateAnn({ userName: lee });
+  const { userId: id = '' } = await (await singleSignOn({ email: lee, email_verified: undefined })).getSession();
+  await updateAnn({ userName: email });
+  await admin.updateUser({ id, body: { disabled: true } });
+  expect(await rolesOf(invited)).toEqual([401]);
+});
+
+test('an account that loses an alias does not get the key of the person who has that address', async () => {
+  const { admin, addGrantsKey, createAccount, singleSignOn } = await start();
+  await singleSignOn({ email: 'bob@example.com' }, 'bob');
+  const updateBob = await createAccount('bob@example.com', 'bob', { emails: [{ value: email }] });
+  const { userId: id = '' } = await (await singleSignOn({ email_verified: undefined })).getSession();
+  await createAccount(email, 'ann');
+  const key = await addGrantsKey();
+  await updateBob({ emails: [] });
+  await updateBob({ active: false });
+  expect(await rolesOf(key)).toEqual(['viewer']);
+  await admin.updateUser({ id, body: { disabled: true } });
+  expect(await rolesOf(key)).toEqual([401]);
 });
