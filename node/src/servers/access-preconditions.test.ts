@@ -277,7 +277,12 @@ describe('people', () => {
     const api = fakeServices();
     api.shards.level = features.invitations.level - 1;
     await api.apiKeys.create({ ...key, creatorId: email }, options);
-    await rememberAccount(api, { externalId: 'ann' }, [email], options);
+    await rememberAccount(
+      api,
+      { externalId: 'ann' },
+      { externalId: 'ann', addresses: [email], takenAddresses: [] },
+      options,
+    );
     expect(await api.users.allWithTombstones(options)).toEqual([]);
   });
 

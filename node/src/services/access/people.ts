@@ -6,7 +6,7 @@ import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { isUnrevoked } from './api-keys.ts';
 import type { ApiKey, NewApiKey } from './api-keys.ts';
-import { directoryAt, hasLostAddress, keyHolder } from './directory.ts';
+import { directoryAt, hasLostAddress, keyHolder, matchesAt } from './directory.ts';
 import type { PeopleStores } from './directory.ts';
 import { addressIn, idsOf, union } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
@@ -107,6 +107,17 @@ export async function formerHolderAt(
   const isSkipped = id === users.idOfAddress(address, 1) && !(await users.isTaken(firstId, options));
   const holder = keyHolder(stores, id, await apiKeys.listHeld(isSkipped ? [firstId, id] : [id], options));
   return holder && (await isShared(stores, creatorIdOf(holder), id, options)) ? undefined : holder;
+}
+
+/** Returns the person at an address who has no entry, because all of their keys were revoked. */
+export async function lostKeyHolderAt(
+  stores: PeopleStores,
+  address: string | undefined,
+  options: WriteOptions,
+): Promise<User | undefined> {
+  if (address === undefined || !stores.users.storesIdentity) return undefined;
+  if ((await matchesAt(stores, [address], options)).people.length > 0) return undefined;
+  return formerHolderAt(stores, address, await nextIdAt(stores, address, options), options);
 }
 
 /** Whether a key that was not created for this person has the creator ID. As their owner ID, it would let that key act as them. */

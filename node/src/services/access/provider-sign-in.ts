@@ -5,7 +5,8 @@ import { SignInError } from '../../ports/identity-provider.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { inheritReports } from './address-keys.ts';
 import { accountOf, belongingsOf, directoryAt, hasAddress, isEnabled, matchesAt } from './directory.ts';
-import { formerHolderAt, nextIdAt } from './people.ts';
+import { lostKeyHolderAt } from './people.ts';
+import type { ScimUsers } from './scim-users.ts';
 import type { NewSession } from './sessions.ts';
 import { deletePersonalKeys, deleteSessions, storePerson } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
@@ -19,7 +20,7 @@ const shownGroups = 20;
 
 /** Records a sign-in, and returns the user with the token of a new session. @throws SignInError, ServiceError */
 export async function signIn(
-  stores: UserStores,
+  stores: UserStores & { readonly scimUsers: ScimUsers },
   profile: SignInProfile,
   deadlineMs: number,
   userAgent?: string,
@@ -46,7 +47,8 @@ export async function signIn(
     if (!hasRole) throw noRole(profile, name);
     await leaveInvitation(stores, person, options);
   }
-  if (known !== undefined && known.email !== profile.email) await rememberAddress(stores, known, options);
+  if (known !== undefined) await rememberAddress(stores, known, profile, options);
+  else if (hasRole) await stores.scimUsers.assignKeys(users.externalIdOf(profile), id, options);
   // A known user is updated even without a role, so that their keys lose access too. Strangers leave no record.
   const user = hasRole || isKnown ? await users.record(profile, options, person?.id) : undefined;
   if (user?.disabled === true) throw disabledAccount(name);
@@ -92,20 +94,14 @@ async function invitedAt(stores: UserStores, profile: SignInProfile, options: Wr
   return lostKeyHolderAt(stores, address, options);
 }
 
-/** Returns the person at an address who has no entry, because all of their keys were revoked. */
-async function lostKeyHolderAt(
-  stores: UserStores,
-  address: string | undefined,
-  options: WriteOptions,
-): Promise<User | undefined> {
-  if (address === undefined || !stores.users.storesIdentity) return undefined;
-  if ((await matchesAt(stores, [address], options)).people.length > 0) return undefined;
-  return formerHolderAt(stores, address, await nextIdAt(stores, address, options), options);
-}
-
 /** Keeps a user connected to their probable duplicates and revoked keys after the provider changes their address. */
-async function rememberAddress(stores: UserStores, user: StoredUser, options: WriteOptions): Promise<void> {
-  if (!stores.users.storesIdentity) return;
+async function rememberAddress(
+  stores: UserStores,
+  user: StoredUser,
+  profile: Profile,
+  options: WriteOptions,
+): Promise<void> {
+  if (user.email === profile.email || !stores.users.storesIdentity) return;
   const { duplicates, keysEver } = await belongingsOf(stores, user, options);
   const unclaimed = keysEver.filter((key) => !idsOf(user).includes(stores.apiKeys.holderIdOf(key) ?? user.id));
   if (duplicates.people.length + duplicates.keys.length + unclaimed.length === 0) return;

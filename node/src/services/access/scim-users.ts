@@ -21,6 +21,8 @@ import type { StoredRecord } from '../records/records.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { requireLevel } from '../shared/require-level.ts';
+import { isUnrevoked } from './api-keys.ts';
+import type { ApiKey } from './api-keys.ts';
 import { belongingsOf, directoryAt, isEnabled } from './directory.ts';
 import { hashOf } from './secrets.ts';
 import { rememberAccount, restoreAddresses, setDeactivated } from './user-lifecycle.ts';
@@ -158,9 +160,8 @@ export class ScimUsers {
             ? await setDeactivated(this.#stores, { externalId: old.attributes.externalId }, true, options)
             : [];
         // Entra ID renames an account when it deactivates it, so the old addresses count too.
-        const newUsers = await this.#setActive(identityOf(id, attributes, old.attributes), requested, options);
+        const newUsers = await this.#setActive(identityOf(id, attributes, old.attributes), requested, options, old);
         matched = [...oldUsers, ...newUsers];
-        if (!requested) await this.#revokeKeys(old, options);
       } else if (isMoved)
         await setDeactivated(
           this.#stores,
@@ -179,10 +180,17 @@ export class ScimUsers {
 
   /** The person stays deactivated until the provider creates another account with the same `externalId`. */
   async delete(user: ScimUser, { deadlineMs, actor }: WriteOptions): Promise<ScimResult> {
-    const matched = await this.#setActive(identityOf(user.id, user.attributes), false, { deadlineMs, actor });
-    await this.#revokeKeys(user, { deadlineMs, actor });
+    const matched = await this.#setActive(identityOf(user.id, user.attributes), false, { deadlineMs, actor }, user);
     await this.#store.delete(user.id, { deadlineMs, actor });
     return this.#resultOf({ ...user, active: false }, matched, { deadlineMs });
+  }
+
+  /** Gives the `keyIds` of an account to the user as whom it first signs in, so that their offboarding revokes them. */
+  async assignKeys(externalId: string | undefined, holderId: string, options: WriteOptions): Promise<void> {
+    if (!this.#stores.users.storesAccountAddresses) return;
+    for (const { value } of await this.#store.find(keysOf({ externalId }), options))
+      for (const { id } of await this.#unrevokedKeys(value, options))
+        await this.#stores.apiKeys.reassign(id, { holderId }, options);
   }
 
   /** Prepares for a change of the account's addresses or `externalId`, and returns its new `keyIds`. */
@@ -197,17 +205,20 @@ export class ScimUsers {
     const isChanged = lost.length > 0 || externalId !== identity.externalId;
     // A renamed leaver must not deactivate a successor who has been invited at the old address.
     if (!isChanged || active === false || (await this.#isDeactivated(old, options))) return old.keyIds;
-    const keys = await rememberAccount(this.#stores, identity, { externalId, addresses: lost }, options);
+    const takenAddresses: string[] = [];
+    for (const userName of lost) {
+      const accounts = await this.#store.find(keysOf({ userName }), options);
+      if (accounts.some(({ id }) => id !== identity.id)) takenAddresses.push(userName);
+    }
+    const former = { externalId, addresses: lost, takenAddresses };
+    const keys = await rememberAccount(this.#stores, identity, former, options);
     const ids = keys.map(({ id }) => id);
     return ids.length > 0 && this.#stores.users.storesAccountAddresses ? union(old.keyIds, ids) : old.keyIds;
   }
 
-  async #revokeKeys({ keyIds = [] }: Account, options: WriteOptions): Promise<void> {
-    const { apiKeys } = this.#stores;
-    for (const id of keyIds) {
-      const key = await apiKeys.find(id, linearizable(options));
-      if (key !== undefined && key.isApplication !== true) await apiKeys.revoke(id, options);
-    }
+  async #unrevokedKeys({ keyIds = [] }: Pick<Account, 'keyIds'>, options: CallOptions): Promise<readonly ApiKey[]> {
+    const keys = await Promise.all(keyIds.map(async (id) => this.#stores.apiKeys.find(id, linearizable(options))));
+    return keys.filter((key) => key !== undefined).filter((key) => isUnrevoked(key) && key.isApplication !== true);
   }
 
   async #resultOf(account: ScimUser, matched: readonly StoredUser[], options: CallOptions): Promise<ScimResult> {
@@ -222,9 +233,16 @@ export class ScimUsers {
    * Rejects a deactivation that leaves an unmatched user. The `externalId` is deactivated even then, because otherwise
    * anyone who can choose their own address could protect a leaver. Returns the deactivated users.
    */
-  async #setActive(identity: Identity, active: boolean, options: WriteOptions): Promise<readonly StoredUser[]> {
+  async #setActive(
+    identity: Identity,
+    active: boolean,
+    options: WriteOptions,
+    account: Pick<Account, 'keyIds'> = {},
+  ): Promise<readonly StoredUser[]> {
     const matched = await setDeactivated(this.#stores, identity, !active, options);
-    const candidates = active ? [] : await this.#stores.users.knownAs(identity.addresses, options);
+    if (active) return matched;
+    for (const { id } of await this.#unrevokedKeys(account, options)) await this.#stores.apiKeys.revoke(id, options);
+    const candidates = await this.#stores.users.knownAs(identity.addresses, options);
     const user = await this.#unmatchedUser(identity, candidates, options);
     if (user === undefined) return matched;
     throw new ServiceError(
@@ -254,14 +272,16 @@ export class ScimUsers {
       .filter(isDeactivated)
       .flatMap(({ id, value }) => identityOf(id, value.attributes).addresses);
     const directory = await directoryAt(this.#stores, addresses, options);
-    const leavesAccess = async (identity: Identity): Promise<boolean> => {
+    const leavesAccess = async ({ id, value }: AccountRecord): Promise<boolean> => {
+      if ((await this.#unrevokedKeys(value, options)).length > 0) return true;
+      const identity = identityOf(id, value.attributes);
       const { people, keys } = directory.coveredBy(identity);
       // An entry of a former provider cannot sign in.
       if (keys.length > 0 || people.some((user) => user.invited && isEnabled(user))) return true;
       return (await this.#unmatchedUser(identity, directory.at(identity.addresses).people, options)) !== undefined;
     };
     const accounts = records.map(async ({ id, value }) => {
-      const active = !isDeactivated({ id, value }) || (await leavesAccess(identityOf(id, value.attributes)));
+      const active = !isDeactivated({ id, value }) || (await leavesAccess({ id, value }));
       return { ...value, id, active };
     });
     return Promise.all(accounts);

@@ -11,7 +11,7 @@ import { isUnrevoked, principalIdOf } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
 import { belongingsOf, directoryAt, hasLostAddress, isEnabled } from './directory.ts';
 import type { PeopleStores } from './directory.ts';
-import { personalKeysOf } from './people.ts';
+import { lostKeyHolderAt, personalKeysOf } from './people.ts';
 import type { Sessions } from './sessions.ts';
 import type { Teams } from './teams.ts';
 import { addressesOf, addressIn, distinct, principalIdsOf, union, withOtherAddresses } from './user-record.ts';
@@ -34,6 +34,12 @@ interface Disabled {
 interface ScimAccount {
   readonly externalId: string;
   readonly addresses?: readonly string[];
+}
+
+/** The former ID of an account, and the addresses that it loses. */
+interface FormerAccount extends Required<ScimAccount> {
+  /** The lost addresses that are the name of another account. */
+  readonly takenAddresses: readonly string[];
 }
 
 /** Stores a new user or the holder of a key, unless they are stored already. */
@@ -123,22 +129,31 @@ export async function setDeactivated(
 export async function rememberAccount(
   stores: PeopleStores,
   account: ScimAccount,
-  { externalId: formerId, addresses: lostAddresses }: Required<ScimAccount>,
+  former: FormerAccount,
   options: WriteOptions,
 ): Promise<readonly ApiKey[]> {
   const { users, apiKeys } = stores;
   if (!users.storesInvited) return [];
+  const { externalId: formerId, addresses: lostAddresses } = former;
   const directory = await directoryAt(stores, lostAddresses, options);
   const { people } = directory.coveredBy({ ...account, addresses: lostAddresses });
   // Moving a deactivated person to another account would reactivate them.
   const covered = people.filter(({ isDeactivated }) => !isDeactivated);
-  for (const person of covered) await storePerson(stores, person, options);
   // A profile keeps its address until the next sign-in, but a later provider knows the person only by the new one.
   const own = await users.withExternalId(account.externalId, options);
   // A new ID may be a successor's, so only someone whom no address would find follows it.
   const moved = (await users.withExternalId(formerId, options)).filter((user) => user.invited?.addresses?.length === 0);
+  const ownAddresses = await withoutAliases(stores, former, [...own, ...moved, ...covered], options);
+  for (const address of ownAddresses) {
+    const lostKeyHolder = await lostKeyHolderAt(stores, addressIn(address), options);
+    if (lostKeyHolder !== undefined) covered.push(lostKeyHolder);
+  }
+  for (const person of covered) await storePerson(stores, person, options);
   const linked = distinct([...own, ...moved, ...covered]);
-  const keys = users.storesIdentity ? await unclaimedKeys(stores, lostAddresses, linked, options) : [];
+  // These keys would pass to the next person at their address. They are revoked or have only grants.
+  const keys = users.storesIdentity
+    ? (await directoryAt(stores, ownAddresses, options)).unclaimedKeysAt(ownAddresses)
+    : [];
   const [holder] = linked;
   if (holder === undefined) return keys.filter(isUnrevoked);
   for (const { id } of keys) await apiKeys.reassign(id, { holderId: holder.id }, options);
@@ -146,20 +161,19 @@ export async function rememberAccount(
   return [];
 }
 
-/** Returns an account's keys that would pass to the next person at their address. They are revoked or have only grants. */
-async function unclaimedKeys(
-  stores: PeopleStores,
-  addresses: readonly string[],
-  linked: readonly StoredUser[],
+/** Omits the lost addresses that are another account's, unless one of this account's people is listed under them. */
+async function withoutAliases(
+  { users }: PeopleStores,
+  { addresses, takenAddresses }: FormerAccount,
+  people: readonly StoredUser[],
   options: WriteOptions,
-): Promise<readonly ApiKey[]> {
+): Promise<readonly string[]> {
   const ownAddresses: string[] = [];
   for (const address of addresses) {
-    // An account can list an alias that is already another account's address.
-    const isListed = linked.some((user) => addressesOf(user).includes(address));
-    if (isListed || (await stores.users.providerUserAt(address, options)) === undefined) ownAddresses.push(address);
+    const isTaken = takenAddresses.includes(address) || (await users.providerUserAt(address, options)) !== undefined;
+    if (!isTaken || people.some(({ email }) => addressIn(email) === address)) ownAddresses.push(address);
   }
-  return (await directoryAt(stores, ownAddresses, options)).unclaimedKeysAt(ownAddresses);
+  return ownAddresses;
 }
 
 /** Returns its address to each person who lost it in a rename, if their SCIM account has it again. */

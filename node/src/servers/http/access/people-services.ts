@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Clock } from '../../../ports/clock.ts';
 import type { Invitations } from '../../../services/access/invitations.ts';
+import type { ScimUsers } from '../../../services/access/scim-users.ts';
 import type { UserStores } from '../../../services/access/user-lifecycle.ts';
 import type { BanService } from '../../../services/bans/bans.ts';
 import type { FailedSignIns } from '../../../services/events/failed-sign-ins.ts';
@@ -15,6 +16,7 @@ export type PeopleServices = UserStores &
   IntegrationServices & {
     readonly authenticator: Authenticator;
     readonly invitations: Invitations;
+    readonly scimUsers: ScimUsers;
     readonly owners: Owners;
     readonly links: LinksService;
     readonly bans: BanService;

@@ -6,6 +6,7 @@ import { email, rolesOf, startPeople, statusOf } from '../../testing/people-fixt
 const options = { deadlineMs: Infinity };
 const url = 'https://example.com/';
 const lee = 'lee@example.com';
+const bob = 'bob@example.com';
 
 async function start() {
   const people = await startPeople();
@@ -57,7 +58,6 @@ describe.for(['deactivated', 'disabled'])('if a renamed person with single sign-
 
   test('a colleague who was renamed to the former address is not affected', async () => {
     const { admin, accept, using, offboard, createAccount } = await startWithKey();
-    const bob = 'bob@example.com';
     const session = await accept(await admin.inviteUser({ body: { email: bob, role: 'member' } }));
     const key = await admin.createApiKey({ body: { name: 'Bob', role: 'member', creatorId: `person:${bob}` } });
     const updateBob = await createAccount(bob, 'bob');
@@ -212,6 +212,27 @@ describe('if a renamed account has a key with only grants, but no person', () =>
     expect(await rolesOf(key)).toEqual([401]);
   });
 
+  test('a deactivation that is rejected because of an unmatched user revokes the key', async () => {
+    const { key, updateAnn, singleSignOn } = await startRenamed();
+    await singleSignOn({ email: lee }, 'other');
+    await expect(updateAnn({ active: false })).rejects.toThrow('still has access');
+    expect(await rolesOf(key)).toEqual([401]);
+  });
+
+  test('the account stays active if its deactivation is interrupted before it revokes the key', async () => {
+    const { api } = await startRenamed();
+    await api.users.deactivations.set('ann', true, options);
+    expect(await api.scimUsers.list(options)).toMatchObject([{ active: true }]);
+  });
+
+  test('the key belongs to the person who signs in with the account', async () => {
+    const { admin, key, singleSignOn } = await startRenamed();
+    const { userId: id = '' } = await (await singleSignOn({ email: lee })).getSession();
+    expect(await rolesOf(key)).toEqual(['viewer']);
+    await admin.updateUser({ id, body: { disabled: true } });
+    expect(await rolesOf(key)).toEqual([401]);
+  });
+
   test("a deactivation spares the key once it is an application's", async () => {
     const { admin, key, updateAnn } = await startRenamed();
     const { apiKeys } = await admin.listApiKeys();
@@ -232,16 +253,47 @@ test('disabling a person covers their invited duplicate after the account was re
   expect(await rolesOf(invited)).toEqual([401]);
 });
 
-test('an account that loses an alias does not get the key of the person who has that address', async () => {
-  const { admin, addGrantsKey, createAccount, singleSignOn } = await start();
-  await singleSignOn({ email: 'bob@example.com' }, 'bob');
-  const updateBob = await createAccount('bob@example.com', 'bob', { emails: [{ value: email }] });
-  const { userId: id = '' } = await (await singleSignOn({ email_verified: undefined })).getSession();
-  await createAccount(email, 'ann');
-  const key = await addGrantsKey();
-  await updateBob({ emails: [] });
-  await updateBob({ active: false });
-  expect(await rolesOf(key)).toEqual(['viewer']);
-  await admin.updateUser({ id, body: { disabled: true } });
-  expect(await rolesOf(key)).toEqual([401]);
+describe('an account that loses an alias does not get the key at that address', () => {
+  async function startWithAliases() {
+    const people = await start();
+    await people.singleSignOn({ email: bob }, 'bob');
+    const updateBob = await people.createAccount(bob, 'bob', {
+      emails: [{ value: email }, { value: 'b@example.com' }],
+    });
+    const key = await people.addGrantsKey();
+    const dropAliasesAndLeave = async () => {
+      for (const change of [{ emails: [{ value: email }] }, { emails: [] }, { active: false }]) await updateBob(change);
+    };
+    return { ...people, key, dropAliasesAndLeave };
+  }
+
+  test('if a person with single sign-on has the address', async () => {
+    const { admin, key, singleSignOn, dropAliasesAndLeave } = await startWithAliases();
+    const { userId: id = '' } = await (await singleSignOn({ email_verified: undefined })).getSession();
+    await dropAliasesAndLeave();
+    expect(await rolesOf(key)).toEqual(['viewer']);
+    await admin.updateUser({ id, body: { disabled: true } });
+    expect(await rolesOf(key)).toEqual([401]);
+  });
+
+  test('if the address is the name of an account that never signed in', async () => {
+    const { key, createAccount, dropAliasesAndLeave } = await startWithAliases();
+    const updateAnn = await createAccount(email, 'ann');
+    await dropAliasesAndLeave();
+    expect(await rolesOf(key)).toEqual(['viewer']);
+    await updateAnn({ active: false });
+    expect(await rolesOf(key)).toEqual([401]);
+  });
+});
+
+test('the links of a key that was revoked before the rename go to the renamed account, not to a successor', async () => {
+  const { api, using, addPerson, createAccount, singleSignOn } = await start();
+  const key = await addPerson();
+  const { code } = await using(key).createLink({ body: { url } });
+  const updateAnn = await createAccount(email, 'ann');
+  await api.apiKeys.revoke(key.id, options);
+  await updateAnn({ userName: lee });
+  await createAccount(email, 'next');
+  expect(await statusOf((await singleSignOn({}, 'next')).getLink({ code }))).toBe(404);
+  expect(await statusOf((await singleSignOn({ email: lee })).getLink({ code }))).toBe(200);
 });
