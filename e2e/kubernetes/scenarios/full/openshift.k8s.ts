@@ -3,6 +3,23 @@ import { expect } from 'vitest';
 import { firstId, openShiftRule } from '../../../../operator/testing/neighbours/openshift-rule.ts';
 import { scenario } from '../../world/scenario.ts';
 import { condition } from '../../world/tested-cluster.ts';
+import type { World } from '../../world/world.ts';
+
+const violation = 'must be in the ranges';
+
+/** Returns the result of a dry run of a pod that satisfies every rule except OpenShift's. */
+async function tryPod({ provider, namespace }: World): Promise<string> {
+  const securityContext = {
+    runAsUser: 1,
+    runAsNonRoot: true,
+    allowPrivilegeEscalation: false,
+    capabilities: { drop: ['ALL'] },
+    seccompProfile: { type: 'RuntimeDefault' },
+  };
+  const overrides = JSON.stringify({ spec: { containers: [{ name: 'tried', image: 'none', securityContext }] } });
+  const flags = ['-n', namespace, '--image=none', '--dry-run=server', `--overrides=${overrides}`];
+  return provider.kubectl('run', 'tried', ...flags).catch(String);
+}
 
 scenario(
   'if OpenShift rejects the default user ID, the status reports it, and setting spec.userIDs lets the pods start',
@@ -11,10 +28,12 @@ scenario(
     const rule = openShiftRule(world.namespace);
     for (const [resource, object] of rule) await world.objects.apply(resource, object);
     try {
+      // A new policy takes a moment to become effective.
+      await expect.poll(async () => tryPod(world), { timeout: 60_000, interval: 500 }).toContain(violation);
       const cluster = await world.createWithoutWaiting({ replicas: 1 });
       await cluster.until(
         'the status to report the user ID violation',
-        (seen) => condition(seen, 'Degraded')?.message?.includes('must be in the ranges') === true,
+        (seen) => condition(seen, 'Degraded')?.message?.includes(violation) === true,
         120_000,
       );
       // If a pod specifies no IDs, OpenShift assigns these values. The process runs in the root group.
