@@ -47,8 +47,9 @@ describe(`results are those of ${lastRelease}, unless changed-histories.ts decla
     expect([...found].filter(({ diverges }) => diverges)).toEqual([]);
   });
 
-  test.for(changes)('a declared change occurs in: $example', slow, async (change, context) => {
-    expect([...(await compare(change.example, context)).found]).toContain(change);
+  const reproducible = changes.filter(({ example }) => example !== undefined);
+  test.for(reproducible)('a declared change occurs in: $example', slow, async (change, context) => {
+    expect([...(await compare(defined(change.example, 'the example'), context)).found]).toContain(change);
   });
 });
 

@@ -5,8 +5,8 @@ import type { KnownDifference } from './histories/compare-releases.ts';
 
 type ChangedHistory = Change &
   KnownDifference & {
-    /** A history in which the difference occurs. */
-    readonly example: string;
+    /** A history in which the difference occurs. It is omitted only if the last release's result depends on timing. */
+    readonly example?: string;
   };
 
 /** The causes for which generated histories have other results than on the last release. */
@@ -30,7 +30,6 @@ export const changedHistories: readonly ChangedHistory[] = [
   {
     wrong: 'A disabled or blocked link that had expired returned 404 or 410, depending on whether it was cached.',
     releases: ['0.8.0'],
-    example: 'createLink; stopLink how=disable; stopLink how=expire; wait',
     after: /(?=.*how=expire.*wait).*(?:stopLink(?![^;]* how=)|blockLink|banHost|banPerson)/,
     pattern: / visit\(.*\) status: 404 → 410$/,
   },
@@ -194,6 +193,14 @@ export const changedHistories: readonly ChangedHistory[] = [
     pattern:
       /^deactivate: (?:getSession\(.*held-key\+*\) status: 200 → 401|listUsers\(root\) users\[\]\.(?:addressKeys|keyIdsAboveRole)\.length: .*\(fewer\))/,
     diverges: true,
+  },
+  {
+    wrong: 'A deactivation did not match a person from a former provider, so it left their personal keys.',
+    releases: ['0.8.0'],
+    example: 'singleSignOn; personalKey; changeProvider; deactivate',
+    after: /changeProvider.*deactivate/,
+    pattern:
+      /^reads: (?:listApiKeys\(.*\) apiKeys\.length: .*\(fewer\)|getApiKey\(.*personal-key\+*\) status: 200 → 404|listEvents\(.*\) events\[\]\.details\.matchedUsers: 0 → 1)$/,
   },
   {
     wrong: 'Offboarding an account left the same person’s entry from a former provider enabled, with its keys.',

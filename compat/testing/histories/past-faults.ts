@@ -46,7 +46,7 @@ export const faultsOf08: readonly Fault[] = [
     history:
       'addressKey; importForPerson; singleSignOn; singleSignOn address=new; passAddressOn; singleSignOn who=newann; transferAll who=newann byAddress=yes',
     violation: /has moved to another owner/,
-    likelySeed: 24,
+    likelySeed: 71,
   },
   {
     name: 'an alias escapes the block of its target',

@@ -5,7 +5,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import type { Operation } from '../../../api/src/operation.ts';
 import { operations } from '../../../api/src/resources/all.ts';
 import { root } from './connection.ts';
-import type { OperationId, Result } from './connection.ts';
+import type { OperationId, OutputOf, Result } from './connection.ts';
 import { omissions } from './coverage.ts';
 import { team } from './model/people.ts';
 import type { World } from './model/world.ts';
@@ -53,6 +53,13 @@ function inputsOf(world: World, operation: Operation): readonly object[] {
   return [{}, ...filters];
 }
 
+/** A periodic scan records these events, so it depends on timing whether a response already has them. */
+function withoutExpiryEvents(result: Result): Result {
+  if (result.route !== 'listEvents' || !result.isAccepted) return result;
+  const body = result.body as OutputOf<'listEvents'>;
+  return { ...result, body: { ...body, events: body.events.filter(({ type }) => type !== 'link.expired') } };
+}
+
 /** `isOffered` selects the operations that the cluster's release has. */
 export async function readEverything(
   world: World,
@@ -66,7 +73,10 @@ export async function readEverything(
     for (const caller of personal.has(id) ? [root, ...callers] : [root]) {
       for (const input of inputsOf(world, operation)) {
         const result = await connection.call(caller, id as OperationId, input);
-        results.push({ ...result, subject: [caller.name, ...Object.entries(input).flat()].join(' ') });
+        results.push({
+          ...withoutExpiryEvents(result),
+          subject: [caller.name, ...Object.entries(input).flat()].join(' '),
+        });
       }
     }
   }
