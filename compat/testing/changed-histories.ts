@@ -73,7 +73,7 @@ export const changedHistories: readonly ChangedHistory[] = [
     example: 'invite; changeAddress; passAddressOn; addressKey who=newann',
     after: /changeAddress.*passAddressOn/,
     pattern:
-      /^addressKey: (?:createApiKey\(root\) id:|.* holderId:|listUsers\(root\) users(?:\.length: .*\(more\)|\[\]\.addressKeys\.length: .*\(fewer\)))/,
+      /^addressKey: (?:(?:createApiKey|shortlink api-key create)\(root\) id:|.* holderId:|listUsers\(root\) users(?:\.length: .*\(more\)|\[\]\.addressKeys\.length: .*\(fewer\)))/,
     diverges: true,
   },
   {
