@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs a history on a real node, restores a backup of it, and compares the responses of all read operations.
+import { setTimeout } from 'node:timers/promises';
 import type { OutputOf, Result } from './connection.ts';
 import { differencesOf } from './differences.ts';
 import { startIdentityProvider } from './drivers/identity-provider.ts';
-import { currentBuild, RealNode } from './drivers/real-node.ts';
+import { currentBuild, RealNode, recordingMs } from './drivers/real-node.ts';
 import { History } from './history.ts';
 import type { Plan } from './history.ts';
 import { readEverything } from './reads.ts';
@@ -43,6 +44,8 @@ export async function compareRestore(
   const node = await RealNode.start(provider, currentBuild);
   await using history = new History(node);
   const violations = await history.run(plan);
+  // The node records a shared public host again if the last step has assigned it to a domain.
+  await setTimeout(recordingMs);
   const before = (await readEverything(history.world)).map(withoutBackupEvent);
   history.world.connection.disconnect();
   await node.restoreFromBackup();

@@ -53,11 +53,21 @@ function inputsOf(world: World, operation: Operation): readonly object[] {
   return [{}, ...filters];
 }
 
-/** A periodic scan records these events, so it depends on timing whether a response already has them. */
-function withoutExpiryEvents(result: Result): Result {
+/**
+ * Removes the effects of timing from a list of events. A periodic scan records `link.expired`, and a bulk operation
+ * changes its links in no particular order.
+ */
+function withStableEvents(result: Result): Result {
   if (result.route !== 'listEvents' || !result.isAccepted) return result;
   const body = result.body as OutputOf<'listEvents'>;
-  return { ...result, body: { ...body, events: body.events.filter(({ type }) => type !== 'link.expired') } };
+  const runs: (typeof body.events)[number][][] = [];
+  for (const event of body.events.filter(({ type }) => type !== 'link.expired')) {
+    const run = runs.at(-1);
+    if (event.type.startsWith('link.') && run?.[0]?.type === event.type) run.push(event);
+    else runs.push([event]);
+  }
+  const events = runs.flatMap((run) => run.toSorted((a, b) => a.subject.localeCompare(b.subject)));
+  return { ...result, body: { ...body, events } };
 }
 
 /** `isOffered` selects the operations that the cluster's release has. */
@@ -74,7 +84,7 @@ export async function readEverything(
       for (const input of inputsOf(world, operation)) {
         const result = await connection.call(caller, id as OperationId, input);
         results.push({
-          ...withoutExpiryEvents(result),
+          ...withStableEvents(result),
           subject: [caller.name, ...Object.entries(input).flat()].join(' '),
         });
       }

@@ -41,7 +41,7 @@ export async function releasedBuild(version: ReleasedVersion, skip: (reason: str
 const load = createRequire(import.meta.url);
 
 /** A node records its public host every two seconds, and no response shows when it has done so. */
-const recordingMs = 4000;
+export const recordingMs = 4000;
 
 export class RealNode implements Driver {
   readonly level: number;
