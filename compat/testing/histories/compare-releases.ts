@@ -40,7 +40,7 @@ const backgroundFields = new Set(['lastUsedAt', 'lastResult', 'lagSeconds', 'nex
 /** Only the type of these values is compared. */
 const opaqueFields = new Set(['token', 'secret', 'revision', 'cursor', 'nextCursor', 'passwordHash', 'ttlSeconds']);
 /** These lists are in the order of random IDs. */
-const unorderedFields = /(?:[kK]eys|[rR]eports|[kK]eyIds\w*|webhooks|sessions|remainingAccess|candidates)$/;
+const unorderedFields = /(?:[kK]eys|[rR]eports|[kK]eyIds\w*|webhooks|sessions|remainingAccess|candidates|creatorIds)$/;
 
 export async function compareReleases(
   [olderBuild, newerBuild]: readonly [Build, Build],
