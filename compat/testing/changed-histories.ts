@@ -94,6 +94,21 @@ export const changedHistories: readonly ChangedHistory[] = [
     diverges: true,
   },
   {
+    wrong: 'The former address of someone whom SCIM had renamed still selected them as an owner.',
+    releases: ['0.8.0'],
+    example: 'singleSignOn; changeAddress; passAddressOn',
+    after: /changeAddress.*passAddressOn/,
+    pattern:
+      /^reads: resolveOwners\(.*\) owners\[\]\.(?:creatorId: "user:\w+" → "\S+@\S+"|label: .* → undefined|candidates\[\]\.label: .*, unverified\)")$/,
+  },
+  {
+    wrong: 'The candidates for an address omitted the person who has it as a further creator ID.',
+    releases: ['0.8.0'],
+    example: 'invite; addressKey; singleSignOn; singleSignOn address=new; passAddressOn; invite who=newann adopt=yes',
+    after: /(?:addressKey|merge).*passAddressOn/,
+    pattern: /^reads: resolveOwners\(.*\) owners\[\]\.candidates\.length: .*\(more\)$/,
+  },
+  {
     wrong: 'Offboarding a renamed account also ended the access of the next person at its former address.',
     releases: ['0.8.0'],
     example: 'singleSignOn verified=unknown; changeAddress; passAddressOn; addressKey who=newann; disable who=ann',
@@ -257,7 +272,7 @@ export const changedHistories: readonly ChangedHistory[] = [
     example: 'changePublicUrl; createLink site=go.example',
     after: /(?:changePublicUrl|renameDomain).* site=[^;]*$/,
     pattern:
-      /status: (?:422 → 20[01]|[12] → 0|"invalid" → "\w+")$| (?:createLinks|importLinks)\(.*\) results\[\]\.(?:error|field|reason): .* → undefined$/,
+      /status: (?:422 → (?:20[01]|403)|[12] → 0|"invalid" → "\w+")$| (?:createLinks|importLinks)\(.*\) results\[\]\.(?:error|field|reason): .* → undefined$/,
     diverges: true,
   },
   {
