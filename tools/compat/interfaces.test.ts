@@ -44,7 +44,7 @@ beforeAll(async () => {
 
 describe('the public interfaces', () => {
   test('are compatible with every release, except as listed in compat/exceptions.json', () => {
-    expect(releases).toEqual(expect.arrayContaining(['0.1', '0.2', '0.3', '0.4', '0.5', '0.6', '0.7', '0.8']));
+    expect(releases).toEqual(expect.arrayContaining(['0.1', '0.2', '0.3', '0.4', '0.5', '0.6', '0.7', '0.8', '0.9']));
     const breaks = found.filter((line) => !Object.hasOwn(exceptions, line));
     expect(breaks, 'keep the released interface, and offer the new behavior as an option').toEqual([]);
   });
