@@ -7,7 +7,7 @@ import type { NodeId } from './ids.ts';
 export const firstLevel = 1;
 
 /** The highest level that this program supports. */
-export const newestLevel = 10;
+export const newestLevel = 11;
 
 /** From this level on, the cluster map contains the public keys with which nodes verify each other's signed tokens. */
 export const signedTokenLevel = 3;
@@ -306,6 +306,7 @@ export const levelReleases: Readonly<Record<number, string>> = {
   8: '0.7',
   9: '0.8',
   10: '0.9',
+  11: '0.10',
 };
 
 /** Returns the release that a level requires, for messages such as "release 0.2 or later". */
