@@ -241,21 +241,11 @@ describe('shared reports', () => {
     expect(await read(stopped)).toBe(404);
   });
 
-  test('move only to an owner who has their link, and whose links the caller may share', async () => {
-    const { api, admin, invite, accept, run, id } = await start();
+  test('fail a transfer with --move-reports if their link belongs to a third owner', async () => {
+    const { admin, invite, accept, run } = await start();
     const ann = await accept(await invite());
-    await admin.setTeam({ name: 'sales', body: { members: [id] } });
     const { code } = await ann.createLink({ body: { url } });
     const ofLink = await ann.createSharedReport({ body: { code } });
-    const ofTag = await ann.createSharedReport({ body: { tag: 'sale' } });
-    const stale = await api.sharedReports.get(ofTag.id, options);
-    const move = async (report: { id: string }, creatorId: string, client = ann) =>
-      statusOf(client.updateSharedReport({ id: report.id, body: { creatorId } }));
-    expect(await move(ofTag, 'bob')).toBe(403);
-    expect(await move(ofLink, 'team:sales')).toBe(412);
-    expect(await move(ofTag, 'team:sales')).toBe(200);
-    expect(await move(await admin.createSharedReport({ body: { tag: 'sale' } }), 'bob', admin)).toBe(412);
-    await expect(api.sharedReports.update(stale, { tag: 'secret' }, options)).rejects.toThrow('just been moved');
     await admin.transferLink({ body: { code, creatorId: 'bob' } });
     expect(await run(`link transfer --from ${email} --to archive --move-reports`)).toMatchObject({
       exitCode: 1,

@@ -118,6 +118,22 @@ test.for([{ tag: 'secret' }, { takeOver: true }])('%o needs the permission to sh
   expect(await statusesFor()).toEqual([404, 404, 403, 403]);
 });
 
+test('a report moves only to an owner who has its link, and whose links the caller may share', async () => {
+  const { api, admin, invite, accept, id } = await start();
+  const ann = await accept(await invite());
+  await admin.setTeam({ name: 'sales', body: { members: [id] } });
+  const { code } = await ann.createLink({ body: { url: 'https://example.com/' } });
+  const ofLink = await share(ann, { code });
+  const ofTag = await share(ann, { tag: 'sale' });
+  const options = { deadlineMs: Infinity };
+  const stale = await api.sharedReports.get(ofTag.id, options);
+  expect(await statusOf(update(ann, ofTag, { creatorId: 'bob' }))).toBe(403);
+  expect(await statusOf(update(ann, ofLink, { creatorId: team }))).toBe(412);
+  expect(await statusOf(update(ann, ofTag, { creatorId: team }))).toBe(200);
+  expect(await statusOf(update(admin, await share(admin, { tag: 'sale' }), { creatorId: 'bob' }))).toBe(412);
+  await expect(api.sharedReports.update(stale, { tag: 'secret' }, options)).rejects.toThrow('just been moved');
+});
+
 test('a change is rejected if it is empty, adds a tag, exceeds the limit or needs a higher feature level', async () => {
   const { api, admin } = await start();
   const report = await share(admin, { tag: 'a' });
