@@ -16,42 +16,57 @@ import type { Plan } from './testing/histories/history.ts';
 import { fullTierSeeds } from './testing/histories/seeds.ts';
 import { tours } from './testing/histories/tours.ts';
 import { releasedVersions } from './tools/releases.ts';
+import type { ReleasedVersion } from './tools/releases.ts';
 
 const lastRelease = defined(releasedVersions.at(-1), 'the last release');
 const length = 40;
 /** These steps would take most of the time in CI. */
 const restarts = ['changePublicUrl', 'changeProvider'];
-/** These steps usually have a declared change that ends the comparison. */
-const diverging = ['importFromStaging', 'keyForPerson', 'nameSeveralPeople', 'turnIntoAlias'];
 const slow = { tags: ['slow'] };
 
-describe(`results are those of ${lastRelease}, unless changed-histories.ts declares the change`, () => {
-  const changes = changedHistories.filter(({ releases }) => releases.includes(lastRelease));
+/** `diverging` lists the steps that usually have a declared change that ends the comparison. */
+const compared: readonly { release: ReleasedVersion; seeds: number; diverging: readonly string[] }[] = [
+  { release: lastRelease, seeds: 60, diverging: [] },
+  {
+    release: '0.8.0',
+    seeds: 20,
+    diverging: ['importFromStaging', 'keyForPerson', 'nameSeveralPeople', 'turnIntoAlias'],
+  },
+];
 
-  async function compare(plan: Plan, { skip }: TestContext): Promise<Comparison> {
-    const comparison = await compareReleases([await releasedBuild(lastRelease, skip), currentBuild], plan, changes);
-    expect([...comparison.undeclared, ...comparison.violations], `after: ${comparison.text}`).toEqual([]);
-    return comparison;
-  }
+describe.each(compared)(
+  'results are those of $release, unless a change is declared',
+  ({ release, seeds, diverging }) => {
+    // A difference from a later release can also be one from this release.
+    const sinceRelease = releasedVersions.slice(releasedVersions.indexOf(release));
+    const changes = changedHistories.filter(({ releases }) => releases.some((one) => sinceRelease.includes(one)));
 
-  // The first run installs the release.
-  test.for([1, 2, 3])('with seed %i', { timeout: 900_000 }, async (seed, context) => {
-    await compare({ seed, length, omitted: [...restarts, ...diverging] }, context);
-  });
-  test.for(fullTierSeeds(60))('with the further seed %i', slow, async (seed, context) => {
-    await compare({ seed, length, omitted: seed % 2 === 0 ? diverging : [] }, context);
-  });
+    async function compare(plan: Plan, { skip }: TestContext): Promise<Comparison> {
+      const comparison = await compareReleases([await releasedBuild(release, skip), currentBuild], plan, changes);
+      expect([...comparison.undeclared, ...comparison.violations], `after: ${comparison.text}`).toEqual([]);
+      return comparison;
+    }
 
-  test.for(tours)('in the whole tour of $name', slow, async ({ text }, context) => {
-    const { found } = await compare(text, context);
-    expect([...found].filter(({ diverges }) => diverges)).toEqual([]);
-  });
+    async function compareWhole(plan: Plan, context: TestContext): Promise<void> {
+      const { isComplete, text } = await compare(plan, context);
+      expect(isComplete, `a declared change ended the comparison after: ${text}`).toBe(true);
+    }
 
-  const reproducible = changes.filter(({ example }) => example !== undefined);
-  test.for(reproducible)('a declared change occurs in: $example', slow, async (change, context) => {
-    expect([...(await compare(defined(change.example, 'the example'), context)).found]).toContain(change);
-  });
-});
+    // The first run installs the release.
+    test.for(release === lastRelease ? [1, 2, 3] : [])('with seed %i', { timeout: 900_000 }, async (seed, context) =>
+      compareWhole({ seed, length, omitted: restarts }, context),
+    );
+    test.for(fullTierSeeds(seeds))('with the further seed %i', slow, async (seed, context) => {
+      await compare({ seed, length, omitted: seed % 2 === 0 ? diverging : [] }, context);
+    });
+    test.for(tours)('in the whole tour of $name', slow, async ({ text }, context) => compareWhole(text, context));
+
+    const reproducible = changes.filter(({ example, releases }) => example !== undefined && releases.includes(release));
+    test.for(reproducible)('a declared change occurs in: $example', slow, async (change, context) => {
+      expect([...(await compare(defined(change.example, 'the example'), context)).found]).toContain(change);
+    });
+  },
+);
 
 describe('a restored backup gives the same responses', () => {
   async function compare(plan: Plan): Promise<void> {

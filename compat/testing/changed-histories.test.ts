@@ -1,8 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { changedHistories } from './changed-histories.ts';
+import { changedOutcomes, changedResults } from './changed-results.ts';
 import type { Result } from './histories/connection.ts';
 import { differencesOf } from './histories/differences.ts';
+
+test.for([...changedResults, ...changedOutcomes, ...changedHistories])(
+  'a later release than $releases has this passage in the changelog: $changelog',
+  ({ changelog, releases }) => {
+    const text = readFileSync(new URL('../../CHANGELOG.md', import.meta.url), 'utf8').replaceAll(/\s+/g, ' ');
+    const [later] = text.split(`## ${releases.at(-1)} `);
+    expect(changelog.split(' ').length).toBeGreaterThan(2);
+    expect(later?.includes(changelog)).toBe(true);
+  },
+);
 
 test.for([
   ['invite; singleSignOn', 'singleSignOn: getSession(ann) userId: "a" → "b"'],

@@ -11,12 +11,14 @@ interface Conflict {
   readonly option?: string;
 }
 
-/** `wrong` says why no program could rely on the former result. */
+/** `wrong` says what the former result lost, exposed or falsely confirmed. The change may cover only those inputs. */
 type Justification = { readonly wrong: string } | { readonly conflict: Conflict };
 
 export type Change = Justification & {
   /** The releases whose result is not kept. */
   readonly releases: readonly ReleasedVersion[];
+  /** The passage of `CHANGELOG.md` that tells users about the change, word for word. */
+  readonly changelog: string;
 };
 
 type ChangedResult = Change & {
@@ -33,6 +35,7 @@ export const changedResults: readonly ChangedResult[] = [
     wrong:
       'The import silently dropped query forwarding and the destinations for devices, so visitors reached the wrong page.',
     releases: ['0.3.0'],
+    changelog: 'Query forwarding, destinations for iOS and Android, and the targets of hyperlinks were dropped.',
     cases: ['import shlink.csv', 'import dub.csv'],
   },
   {
@@ -42,6 +45,7 @@ export const changedResults: readonly ChangedResult[] = [
       option: 'Accept: application/json',
     },
     releases: ['0.1.0', '0.2.0', '0.3.0', '0.4.0', '0.5.0'],
+    changelog: 'A create returns only the short URL if its `Accept` header prefers `text/plain` to JSON.',
     cases: ['POST links as-text'],
   },
   {
@@ -51,6 +55,7 @@ export const changedResults: readonly ChangedResult[] = [
       option: '--format csv',
     },
     releases: ['0.5.0'],
+    changelog: '`link export-clicks --out` writes NDJSON if the name ends in `.json`',
     cases: [`link export-clicks hello ${day} --out clicks.json`],
   },
   {
@@ -60,6 +65,7 @@ export const changedResults: readonly ChangedResult[] = [
       option: '--columns code=',
     },
     releases: ['0.4.0', '0.5.0'],
+    changelog: 'An import asks whether `Keyword`, `Source` or `Path` is the code',
     cases: ['import url-keyword.csv'],
   },
   {
@@ -69,16 +75,19 @@ export const changedResults: readonly ChangedResult[] = [
       option: '--ignore',
     },
     releases: ['0.4.0', '0.5.0'],
+    changelog: 'An import reads `Source` and `Campaign` as UTM values even without a `Medium`',
     cases: ['import source-campaign.csv', 'import named-columns.csv'],
   },
   {
     conflict: { kept: '0.5.0', difference: 'The count column of statistics has only numbers.' },
     releases: ['0.6.0'],
+    changelog: 'The `selection` rows in the CSV of statistics have the count 0',
     cases: [`link stats hello ${day} --output csv`, `GET clicks?code=hello&${dayQuery}&format=csv`],
   },
   {
     conflict: { kept: '0.5.0', difference: 'A filter that can never match returns an empty result instead of 422.' },
     releases: ['0.6.0'],
+    changelog: 'A filter that can never match returns its empty result instead of 422.',
     cases: [
       'GET links:search?url=example.org',
       'GET links:search?tag=a,b',
@@ -92,11 +101,13 @@ export const changedResults: readonly ChangedResult[] = [
   {
     wrong: 'A campaign omitted the clicks of its links that went to a rule without UTM values.',
     releases: ['0.6.0'],
+    changelog: 'A campaign includes the clicks of rules and templates that have no UTM values.',
     cases: [`GET clicks?utmCampaign=launch&${dayQuery}`],
   },
   {
     conflict: { kept: '0.6.0', difference: 'A CSV file of clicks starts with a byte order mark.', option: '--no-bom' },
     releases: ['0.5.0'],
+    changelog: '`link export-clicks --out` starts a CSV file with a byte order mark.',
     cases: [`link export-clicks hello ${day} --out clicks.csv`],
   },
   {
@@ -106,22 +117,26 @@ export const changedResults: readonly ChangedResult[] = [
       option: '--match-owners',
     },
     releases: ['0.6.0'],
+    changelog: 'An import keeps a `creatorId` column as written',
     cases: ['import creator-ids.csv', 'import owners.csv'],
   },
   {
     conflict: { kept: '0.5.0', difference: 'A list with a keyword or source column is imported without a question.' },
     releases: ['0.6.0'],
+    changelog: 'Lists such as `keyword,url,campaign` and `source,url` keep their codes without a question.',
     cases: ['import keyword-campaign.csv', 'import source-url.csv'],
   },
   {
     wrong: 'Labels in the file replaced the UTM values of a finished URL, so clicks went to the wrong campaign.',
     releases: ['0.5.0', '0.6.0'],
+    changelog: 'labels under `Source` or `Campaign` no longer overwrite the UTM values of a finished URL',
     cases: ['import labels.csv'],
     result: { first: { exitCode: 0 }, links: [{ url: 'https://example.com/?utm_source=fb&utm_campaign=sale' }] },
   },
   {
     wrong: 'A formula error was published as a UTM value.',
     releases: ['0.5.0', '0.6.0'],
+    changelog: 'A formula error, such as `#REF!` or `#N/A`, in an imported column makes its row invalid.',
     cases: ['import formula-error.csv'],
     result: { first: { exitCode: 2 }, links: [] },
   },
@@ -132,6 +147,7 @@ export const changedResults: readonly ChangedResult[] = [
       option: '--strict',
     },
     releases: ['0.7.0'],
+    changelog: "An import reports `exists` if the link has the row's destination",
     cases: ['import growing.csv'],
   },
 ];
@@ -150,6 +166,7 @@ export const changedOutcomes: readonly ChangedOutcome[] = [
       option: '--strict',
     },
     releases: ['0.7.0'],
+    changelog: "An import reports `exists` if the link has the row's destination",
     request: ['POST /links:import', { links: [{ url: 'https://example.com/', code: 'x', clicks: 1 }] }],
     outcome: { status: 200, shape: { results: [{ status: 'exists', code: 'string' }] } },
   },

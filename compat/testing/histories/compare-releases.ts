@@ -4,6 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
+import type { Change } from '../changed-results.ts';
 import type { Result } from './connection.ts';
 import { differencesOf } from './differences.ts';
 import { startIdentityProvider } from './drivers/identity-provider.ts';
@@ -16,7 +17,7 @@ import { readEverything } from './reads.ts';
 import { steps } from './steps/all.ts';
 import { isOffered } from './turn.ts';
 
-export interface KnownDifference {
+interface KnownDifference {
   /** Matches lines such as `blockLink: getLink(root) disabled: false → true`, which start with the step. */
   readonly pattern: RegExp;
   /** Must match the history so far, if the same difference could have another cause. */
@@ -25,9 +26,17 @@ export interface KnownDifference {
   readonly diverges?: true;
 }
 
+export type ChangedHistory = Change &
+  KnownDifference & {
+    /** A history in which the difference occurs. It is omitted only if the release's result depends on timing. */
+    readonly example?: string;
+  };
+
 export interface Comparison {
   /** The steps that were compared. */
   readonly text: string;
+  /** Whether every step and the final reads were compared. */
+  readonly isComplete: boolean;
   readonly found: ReadonlySet<KnownDifference>;
   readonly undeclared: readonly string[];
   /** The guarantees that the newer node has broken. */
@@ -39,8 +48,9 @@ const proseFields = new Set(['message', 'notices', 'warnings', 'detail', 'proble
 const backgroundFields = new Set(['lastUsedAt', 'lastResult', 'lagSeconds', 'nextAttemptAt']);
 /** Only the type of these values is compared. */
 const opaqueFields = new Set(['token', 'secret', 'revision', 'cursor', 'nextCursor', 'passwordHash', 'ttlSeconds']);
-/** These lists are in the order of random IDs. */
-const unorderedFields = /(?:[kK]eys|[rR]eports|[kK]eyIds\w*|webhooks|sessions|remainingAccess|candidates|creatorIds)$/;
+/** These lists are in the order of random IDs, or of concurrent requests. */
+const unorderedFields =
+  /(?:[kK]eys|[rR]eports|[kK]eyIds\w*|webhooks|sessions|remainingAccess|candidates|creatorIds|failures)$/;
 
 export async function compareReleases(
   [olderBuild, newerBuild]: readonly [Build, Build],
@@ -53,7 +63,13 @@ export async function compareReleases(
   const found = new Set<KnownDifference>();
   const undeclared: string[] = [];
   const hasDiverged = (): boolean => [...found].some(({ diverges }) => diverges);
-  const comparison = (): Comparison => ({ text: older.text, found, undeclared, violations: newer.world.violations });
+  const comparison = (isComplete: boolean): Comparison => ({
+    text: older.text,
+    isComplete,
+    found,
+    undeclared,
+    violations: newer.world.violations,
+  });
   const findUndeclared = (step: string, before: readonly Result[], after: readonly Result[]): readonly string[] => {
     const lines = differencesOf(normalized(older.world, before), normalized(newer.world, after)).map(
       (line) => `${step}: ${line}`,
@@ -67,12 +83,12 @@ export async function compareReleases(
     undeclared.push(...findUndeclared(stepOf(before.line), before.results, after.results));
     const inChecks = findUndeclared(stepOf(before.line), before.checks, after.checks);
     if (!hasDiverged()) undeclared.push(...inChecks);
-    if (hasDiverged() || undeclared.length > 0) return comparison();
+    if (hasDiverged() || undeclared.length > 0) return comparison(false);
   }
   const olderRoutes = readFileSync(join(olderBuild.tree, 'client/src/api-routes.gen.ts'), 'utf8');
   const read = async ({ world }: History) => readEverything(world, (id) => olderRoutes.includes(` ${id}: `));
   undeclared.push(...findUndeclared('reads', await read(older), await read(newer)));
-  return comparison();
+  return comparison(true);
 }
 
 /** Removes the steps that the older release lacks, and the one whose results depend on timing. */
