@@ -1326,6 +1326,8 @@ export interface BackupStatus {
     readonly reason: "BackupDamaged" | "BackupOverdue" | "BackupUnlocked" | "VerificationOverdue";
     readonly message: string;
   };
+  /** Present if other clusters have backups in the store, so that a restore must name its cluster. */
+  readonly warning?: string;
   /** Pending and recent jobs, oldest first. */
   readonly jobs: ReadonlyArray<BackupJob>;
 }

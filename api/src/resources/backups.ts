@@ -63,6 +63,10 @@ const status = z
       })
       .optional()
       .describe('Absent while backups are current.'),
+    warning: z
+      .string()
+      .optional()
+      .describe('Present if other clusters have backups in the store, so that a restore must name its cluster.'),
     jobs: z.array(job).describe('Pending and recent jobs, oldest first.'),
   })
   .meta({ id: 'BackupStatus' });

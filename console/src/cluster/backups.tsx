@@ -36,6 +36,7 @@ export function Backups(): VNode | null {
       {error !== undefined && <Notice tone="warn">Could not load the status of backups.</Notice>}
       {gap && <Notice tone="warn">{gap}</Notice>}
       {status?.problem !== undefined && <Notice tone="warn">{capitalize(status.problem.message)}.</Notice>}
+      {status?.warning !== undefined && <Notice tone="warn">{capitalize(status.warning)}.</Notice>}
       {status && (
         <Table
           rows={rowsOf(status)}

@@ -30,6 +30,8 @@ export interface BackupStatus extends BackupPolicy {
   readonly lockedUntilMs: number | undefined;
   readonly verification: Verification | undefined;
   readonly problem: BackupProblem | undefined;
+  /** Set if the backups are current, but a restore of `latest` would have to name this cluster. */
+  readonly warning?: string | undefined;
   /** Pending and recent jobs, oldest first. */
   readonly jobs: readonly BackupJob[];
 }

@@ -5,7 +5,11 @@ import { lastAttempt } from './backup-state.ts';
 import type { BackupState } from './backup-state.ts';
 
 export type Inspection =
-  | { readonly result: 'present' }
+  | {
+      readonly result: 'present';
+      /** Set if other clusters have backups here too, so that a restore of `latest` must name its cluster. */
+      readonly warning?: string | undefined;
+    }
   | {
       /** `unreadable`: the store rejects a request permanently. `unavailable`: the inspection was inconclusive. */
       readonly result: 'missing' | 'damaged' | 'unreadable' | 'unavailable';
@@ -39,6 +43,10 @@ const resolvedByBackup: ReadonlySet<Inspection['result']> = new Set(['missing', 
 /** Returns the description of another copy's backups, if the inspection has found any. */
 export function divergenceOf(inspection: Inspection | undefined): string | undefined {
   return inspection?.result === 'overtaken' || inspection?.result === 'diverged' ? inspection.message : undefined;
+}
+
+export function warningOf(inspection: Inspection | undefined): string | undefined {
+  return inspection?.result === 'present' ? inspection.warning : undefined;
 }
 
 /** Returns whether there is evidence against the newest backup, so that it must be replaced. */

@@ -35,7 +35,8 @@ export function backupHandlers(
   });
   return {
     getBackupStatus: unary(context, method.getBackupStatus, async (_request, deadlineMs) => {
-      const { windowMs, earliestMs, url, last, verification, problem, jobs } = await backups.status({ deadlineMs });
+      const status = await backups.status({ deadlineMs });
+      const { windowMs, earliestMs, url, last, verification, problem, warning = '', jobs } = status;
       return create(GetBackupStatusResponseSchema, {
         windowMs: BigInt(windowMs),
         ...(earliestMs === undefined ? {} : { earliestTime: timestampOf(earliestMs) }),
@@ -43,6 +44,7 @@ export function backupHandlers(
         ...(last === undefined ? {} : { last: backupMessage(last) }),
         ...(verification === undefined ? {} : { verification: verificationMessage(verification) }),
         ...(problem === undefined ? {} : { problem }),
+        warning,
         jobs: jobs.map(jobMessage),
       });
     }),

@@ -84,7 +84,7 @@ export const backupStatus = command({
   summary: 'Show the retention window, the last backup and verification, and pending jobs',
   details: [
     'Exits with code 1 if the newest backup is missing, unreadable or damaged, failed its verification or could not be ' +
-      'locked, if another copy of the cluster has backups in the same store, or if a scheduled backup or verification is overdue. It only warns if backup.url is not set or no backup has been made yet.',
+      'locked, if a clone or a restore of the cluster competes with its backups, or if a scheduled backup or verification is overdue. It only warns if backup.url is not set, if no backup has been made yet, or if a restore would need --cluster.',
     'It also warns of the health states that affect backups, and exits with code 1 if one of them is critical.',
   ],
   args: [],
@@ -96,6 +96,7 @@ export const backupStatus = command({
     if (status.url === undefined) io.err(`warning: ${noBackupsText}`);
     else if (status.last === undefined && status.problem === undefined)
       io.err('warning: this cluster has no backup yet');
+    if (status.warning !== undefined) io.err(`warning: ${status.warning}`);
     for (const { reason, severity, affects, meaning, message = meaning } of health?.problems ?? []) {
       if (!affects.includes('backups') || reason === status.problem?.reason || message === status.problem?.message)
         continue;

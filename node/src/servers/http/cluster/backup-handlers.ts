@@ -24,6 +24,7 @@ export function backupHandlers(backups: Backups): Handlers<typeof backupOperatio
         lockedUntil: lockedUntilMs === undefined ? undefined : formatTimestamp(lockedUntilMs),
         verification: verification && verificationJson(verification),
         problem,
+        warning: status.warning,
         jobs: status.jobs.map(jobJson),
       };
     },

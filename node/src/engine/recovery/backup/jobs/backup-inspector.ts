@@ -15,7 +15,7 @@
 // minute 10. Two more limits only bound waiting: `stateReadTimeoutMs` within an inspection, and a request's `waitMs`.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { detectionMs, detectionMsFor, divergenceOf } from '../../../../core/backup/backup-evidence.ts';
+import { detectionMs, detectionMsFor, divergenceOf, warningOf } from '../../../../core/backup/backup-evidence.ts';
 import type { InspectedState, Inspection } from '../../../../core/backup/backup-evidence.ts';
 import { rebuiltOf } from '../../../../core/backup/backup-heads.ts';
 import { lastAttempt } from '../../../../core/backup/backup-state.ts';
@@ -51,7 +51,7 @@ export class BackupInspector {
   #running: Promise<void> | undefined;
   /** The length of a lease, which follows the size of the store. */
   #detectionMs = detectionMs;
-  #leaseUntilMs = -Infinity;
+  #lease: { readonly inspection: Inspection; readonly untilMs: number } | undefined;
 
   constructor(context: ChunkContext, ports: BackupPorts) {
     this.#context = context;
@@ -60,7 +60,9 @@ export class BackupInspector {
 
   /** Adds the current evidence. A success stays valid during a short outage, and while the next backup is inspected. */
   inspected(state: BackupState): InspectedState {
-    if (this.#context.clock.monotonicMs() < this.#leaseUntilMs) return { ...state, inspection: { result: 'present' } };
+    const lease = this.#lease;
+    if (lease !== undefined && this.#context.clock.monotonicMs() < lease.untilMs)
+      return { ...state, inspection: lease.inspection };
     const inspection = this.#completedFor(state)?.inspection;
     // A success whose lease has expired is no longer evidence.
     return { ...state, inspection: inspection?.result === 'present' ? undefined : inspection };
@@ -95,7 +97,8 @@ export class BackupInspector {
   /** Inspects the store now. If it is unavailable, the earlier evidence decides. */
   async hasDiverged(state: BackupState): Promise<boolean> {
     const inspection = state.last && (await this.#inspectStore(state, state.last));
-    return divergenceOf(inspection?.result === 'unavailable' ? this.#completed?.inspection : inspection) !== undefined;
+    const evidence = inspection?.result === 'unavailable' ? this.#completed?.inspection : inspection;
+    return (divergenceOf(evidence) ?? warningOf(evidence)) !== undefined;
   }
 
   /** Returns the last inspection, unless a job has outdated it. */
@@ -137,7 +140,7 @@ export class BackupInspector {
       this.#completed = { subject, inspection, nextDueAtMs: clock.monotonicMs() + retryMs };
     } else {
       this.#completed = { subject, inspection, nextDueAtMs: startMs + this.#detectionMs / 2 };
-      this.#leaseUntilMs = inspection.result === 'present' ? startMs + this.#detectionMs : -Infinity;
+      this.#lease = inspection.result === 'present' ? { inspection, untilMs: startMs + this.#detectionMs } : undefined;
     }
     this.#running = undefined;
   }

@@ -3,7 +3,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { checkBackupName, latestBackup } from '@shortlink/common/backup-name.ts';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import { backupLevel, backupLineageLevel, resumableVerificationLevel } from '@shortlink/common/levels.ts';
-import { reportedState } from '../../../../core/backup/backup-evidence.ts';
+import { reportedState, warningOf } from '../../../../core/backup/backup-evidence.ts';
 import { backupManifestName } from '../../../../core/backup/backup-names.ts';
 import { backupProblem } from '../../../../core/backup/backup-policy.ts';
 import { pendingJobs, pendingJobsMax, withJob } from '../../../../core/backup/backup-state.ts';
@@ -76,6 +76,7 @@ export class BackupRequests implements Backups {
       lockedUntilMs: state?.lock?.untilMs,
       verification: state?.verification,
       problem: inspected && backupProblem(inspected, policy, this.#context.clock.nowMs()),
+      warning: warningOf(inspected?.inspection),
       jobs: state?.jobs ?? [],
     };
   }

@@ -15,10 +15,14 @@ function backup(sequence: number, lineage?: Lineage, clusterId = 'original'): Ba
   return { ...sizes, ...position, name: `backup${sequence}`, clusterId, rebuilt, version, lineage };
 }
 
-function resultOf(last: BackupEntry, others: readonly BackupEntry[], allowOtherClusters = false): string {
+function inspect(last: BackupEntry, others: readonly BackupEntry[], allowOtherClusters = false) {
   const state = { ...emptyBackupState(last.clusterId, 0), last, lineage: last.lineage };
   const policy = { intervalMs: 0, verifyIntervalMs: 0, keepMs: 0, allowOtherClusters };
-  return inspectLatest({ heads: headsOf([last, ...others]) }, state, policy).result;
+  return inspectLatest({ heads: headsOf([last, ...others]) }, state, policy);
+}
+
+function resultOf(...args: Parameters<typeof inspect>): string {
+  return inspect(...args).result;
 }
 
 const upgraded = backup(5, [impliedVersion('original', 5), { branch: 'a', number: 1, id: 'a' }]);
@@ -38,4 +42,12 @@ it('tolerates another cluster only if that is allowed, and is not chosen silentl
   expect(resultOf(upgraded, [backup(4, undefined, 'rehearsal')])).toBe('diverged');
   expect(resultOf(upgraded, [backup(4, undefined, 'rehearsal')], true)).toBe('present');
   expect(resultOf(upgraded, [backup(6, undefined, 'rehearsal')], true)).toBe('overtaken');
+});
+
+it('only warns of a --copy, on both the original and the copy', () => {
+  const restored = backup(6, undefined, 'rehearsal');
+  const copy = { ...restored, rebuilt: { ...restored.rebuilt, isCopy: true } };
+  expect(inspect(upgraded, [copy])).toEqual({ result: 'present', warning: expect.stringContaining('rehearsal') });
+  expect(inspect(copy, [upgraded])).toEqual({ result: 'present', warning: expect.stringContaining('original') });
+  expect(resultOf(upgraded, [copy, backup(7)])).toBe('diverged');
 });

@@ -9,15 +9,19 @@ import type { Latest } from '../../restore/latest-backup.ts';
 
 export function inspectLatest({ heads, damaged }: Latest, state: BackupState, policy: BackupPolicy): Inspection {
   const own = heads.find((head) => isOwn(head, state));
-  const isTolerated = ({ clusterId }: BackupEntry): boolean =>
-    policy.allowOtherClusters === true && own !== undefined && clusterId !== state.clusterId;
+  // A restore never chooses between a cluster and its `--copy`, so neither can take the other's place unnoticed.
+  const isTolerated = ({ clusterId, rebuilt }: BackupEntry): boolean =>
+    own !== undefined &&
+    clusterId !== state.clusterId &&
+    (policy.allowOtherClusters === true || rebuilt.isCopy === true || own.rebuilt.isCopy === true);
   const other = heads.find((head) => head !== own && !isTolerated(head));
   if (other !== undefined) {
     // Without a lineage, two copies would overtake each other forever.
     const result = own === undefined && state.lineage !== undefined ? 'overtaken' : 'diverged';
     return { result, message: divergenceText(other, state) };
   }
-  if (damaged === undefined) return { result: 'present' };
+  const copy = policy.allowOtherClusters === true ? undefined : heads.find((head) => head !== own);
+  if (damaged === undefined) return { result: 'present', warning: copy && divergenceText(copy, state) };
   const message = `the manifest of backup ${damaged.name} is damaged or archived, which stops pruning and a restore of the latest backup; run "shortlink backup delete ${damaged.name}"`;
   return { result: 'obscured', message };
 }
