@@ -13,7 +13,7 @@ const scope = { shard: 1, slot: 1 };
 const firstKey = Uint8Array.of(namespaces.link, 1);
 
 /** Looks up a row in a chunk whose read fails with `error`. The query's timeout passes once it has reported a bug. */
-async function queryFailingWith(error: Error) {
+async function queryFailingWith(failure: Error) {
   const reader = new FakeDisk(new FakePlatter());
   const object = { ...chunkObject('a'), firstKey, lastKey: firstKey };
   const chunk = { object, firstGeneration: 1, lastGeneration: 1, level: 0, addedVersion: 1, holders: [] };
@@ -28,7 +28,7 @@ async function queryFailingWith(error: Error) {
   };
   const onMissing = vi.fn<(message: string) => void>();
   const onFatal = vi.fn<(error: unknown) => void>(() => timeout.resolve());
-  const library = { with: async () => Promise.reject(error) } as unknown as ChunkLibrary;
+  const library = { with: async () => Promise.reject(failure) } as unknown as ChunkLibrary;
   const clock = { monotonicMs: () => 0 };
   const cold = new ColdService({ reader, library, clock, timers: { after }, onMissing, onFatal });
   const needs = [{ kind: 'row', namespace: namespaces.link, suffix: firstKey.subarray(1) }] as const;
