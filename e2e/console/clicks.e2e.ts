@@ -93,12 +93,8 @@ test('dev --demo fills the overview with labelled sample data', async () => {
 
   await navigate(page, 'Links');
   await field(page, 'Sort').selectOption('Most clicked');
-  const sales = await site.api.searchLinks({ q: 'spring-sale', sort: 'clicks' });
-  await expectCodes(page, [
-    ...['launch', 'docs', 'newsletter', 'pricing', 'jobs', 'meetup'].map((name) => `demo-${name}`),
-    ...sales.links.map(({ code }) => code),
-    'demo-flyer',
-  ]);
+  await field(page, 'Search links').fill('launch');
+  await expectCodes(page, ['demo-launch', 'demo-newsletter']);
 });
 
 test('filters analytics by tag and by local date range, and compares links', async () => {

@@ -81,12 +81,12 @@ async function saveForManual(page: Page, name: string, height: number): Promise<
 
 test('the link list, analytics and link screens pass the accessibility checks', { timeout }, async () => {
   const page = await openAs('root');
-  await capture(page, 'links', '1–11 of 11');
+  await capture(page, 'links', '1–37 of 37');
   await saveForManual(page, 'links-desktop-light', 850);
   await navigate(page, 'Analytics');
   await capture(page, 'analytics', 'Sample: Community meetup');
   await saveForManual(page, 'overview-desktop-light', 1100);
-  const { period, topLinks = [] } = await site.api.getClicks({ top: 11 });
+  const { period, topLinks = [] } = await site.api.getClicks({ top: 37 });
   expect(topLinks.reduce((sum, { clicks }) => sum + clicks, 0)).toBe(period.clicks);
   await page.goto('console/#/overview?tag=marketing&country=DE');
   await capture(page, 'analytics-filtered', 'Without filters');

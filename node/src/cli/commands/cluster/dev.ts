@@ -65,7 +65,7 @@ const flags = {
   demo: {
     kind: 'bool',
     default: false,
-    help: 'Add sample people, teams and links, with two years of invented clicks.',
+    help: 'Add sample people, teams, domains and links, with two years of invented clicks and a few problems to fix.',
   },
   set: settingsFlag('Set an option on new nodes. Can be repeated.'),
 } as const;
