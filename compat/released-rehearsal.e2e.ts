@@ -1,3 +1,4 @@
+// SPDX-License-Identifier: Apache-2.0
 // A nightly `backup status` must pass after a rehearsal whose copy has made a backup in production's backup store.
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it, vi } from 'vitest';
 import { FakeDisk, FakePlatter } from '../../../../sim/disk/disk.ts';
+import { MemoryChunkFiles } from '../../../../sim/disk/memory-chunk-files.ts';
+import { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts';
+import { SimObjectStore } from '../../../../sim/object-store/sim-object-store.ts';
+import { codec } from '../../../core/chunk/testing/chunks.ts';
 import { encodeChunkRecord } from '../../../core/lifecycle/records-codec.ts';
 import { namespaces, objectKey, shardStateKey } from '../../../core/statemachine/rows/keys.ts';
 import { encodeShardState, initialShardState } from '../../../core/statemachine/state/shard-state.ts';
 import { chunkObject } from '../../../core/statemachine/testing/lifecycle.ts';
 import { ObjectMissingError } from '../object-store/object-source.ts';
-import type { ChunkLibrary } from './chunk-library.ts';
+import { ChunkLibrary } from './chunk-library.ts';
 import { ColdService } from './cold-service.ts';
 
 const scope = { shard: 1, slot: 1 };
@@ -28,8 +32,20 @@ async function queryFailingWith(failure: Error) {
   };
   const onMissing = vi.fn<(message: string) => void>();
   const onFatal = vi.fn<(error: unknown) => void>(() => timeout.resolve());
-  const library = { with: async () => Promise.reject(failure) } as unknown as ChunkLibrary;
-  const clock = { monotonicMs: () => 0 };
+  const clock = { nowMs: () => 0, monotonicMs: () => 0 };
+  const library = new ChunkLibrary({
+    files: new MemoryChunkFiles(),
+    peers: { read: async () => undefined },
+    self: 'self',
+    objects: new SimObjectStore({ bucket: new MemoryBucket(), clock, timers: { after } }),
+    codec,
+    clock,
+    tailCacheBytes: 0,
+    blockCacheBytes: 0,
+    onRead: () => {},
+    onCorruptCopy: () => {},
+  });
+  vi.spyOn(library, 'with').mockRejectedValue(failure);
   const cold = new ColdService({ reader, library, clock, timers: { after }, onMissing, onFatal });
   const needs = [{ kind: 'row', namespace: namespaces.link, suffix: firstKey.subarray(1) }] as const;
   return { response: await cold.query({ ...scope, version: 1, needs }, 1000), onMissing, onFatal };
