@@ -7,4 +7,24 @@ import type { ChangedHistory } from './histories/compare-releases.ts';
 export const changedHistories: readonly ChangedHistory[] = [
   ...changedSince08,
   // Differences from release 0.9 follow.
+  {
+    conflict: {
+      kept: '0.8.0',
+      difference: 'The former address of a renamed person selects them while nobody else has it.',
+    },
+    releases: ['0.9.0'],
+    changelog: 'selects them by their former address again',
+    example: 'singleSignOn; changeAddress; passAddressOn',
+    after: /changeAddress.*passAddressOn/,
+    pattern:
+      /^reads: resolveOwners\(.*\) owners\[\]\.(?:creatorId: "\S+@\S+" → "user:\w+"|label: undefined → .*no longer has.*)$/,
+  },
+  {
+    conflict: { kept: '0.8.0', difference: 'A team is saved although one member names several people.' },
+    releases: ['0.9.0'],
+    changelog: 'A team or a domain is saved even if its list has',
+    example: 'invite; singleSignOn verified=unknown; nameSeveralPeople via=setTeam',
+    pattern: /^nameSeveralPeople: setTeam\(root\) status: 409 → 200$/,
+    diverges: true,
+  },
 ];

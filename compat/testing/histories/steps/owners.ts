@@ -164,18 +164,19 @@ async function transferAll(turn: Turn): Promise<void> {
   turn.accept(result);
 }
 
-/** Uses `person:ADDRESS` although several entries have that address. Such a name would apply to nobody. */
+/** Uses `person:ADDRESS` although several entries have that address. Only a list may accept it, with a warning. */
 async function nameSeveralPeople(turn: Turn): Promise<void> {
   const { human } = turn.entry(
     (entry) => sharesAddress(turn, entry) && entry.human.entries.filter((one) => addressOf(one)).length > 1,
   );
   const name = `person:${human.address}`;
-  await turn.send({
+  const { route } = await turn.send({
     createApiKey: { body: { name: turn.name, role: 'member', creatorId: name } },
     setTeam: { name: turn.name, body: { members: [name] } },
     putBan: { kind: 'owner', value: name },
   });
-  turn.world.require(false, `${name} was accepted, although it names several people`);
+  const isWarned = route === 'setTeam' && turn.intent.names('several people');
+  turn.world.require(isWarned, `${name} was accepted, although it names several people`);
 }
 
 export const ownerSteps = {

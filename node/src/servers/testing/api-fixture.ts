@@ -177,14 +177,15 @@ export function servicesOver(
     bans: newBanService({ ...dependencies, search, policy: linkPolicy }),
   };
   const clicks = clickServices({ ...dependencies, links, search, reader: newClickReader(dependencies) });
+  const scimUsers = new ScimUsers(dependencies, { ...stored, ...clicks });
   return {
     ...stored,
     managedKeys: new ManagedKeys(dependencies, stored.apiKeys),
     presets: new Presets(dependencies),
     scimGroups: new ScimGroups(dependencies),
-    owners: new Owners({ ...dependencies, ...stored, ...clicks, links }),
+    owners: new Owners({ ...dependencies, ...stored, ...clicks, links, scimUsers }),
     invitations: new Invitations(dependencies, { ...stored, ...clicks }),
-    scimUsers: new ScimUsers(dependencies, { ...stored, ...clicks }),
+    scimUsers,
     authenticator: newAuthenticator(
       () => testTokens,
       false,

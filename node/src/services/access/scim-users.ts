@@ -119,6 +119,11 @@ export class ScimUsers {
     return Promise.all(records.map(async (record) => this.#withState(record, options)));
   }
 
+  /** Returns the `externalId` of each account that has an address. */
+  async externalIdsAt(address: string, options: CallOptions): Promise<readonly string[]> {
+    return (await this.#accountsAt([address], options)).map(({ externalId }) => externalId);
+  }
+
   async get(id: string, options: CallOptions): Promise<ScimUser> {
     return this.#withState((await this.#store.get(id, linearizable(options))) ?? notFound(id), options);
   }
@@ -214,6 +219,12 @@ export class ScimUsers {
     const keys = await rememberAccount(this.#stores, identity, former, options);
     const ids = keys.map(({ id }) => id);
     return ids.length > 0 && this.#stores.users.storesAccountAddresses ? union(old.keyIds, ids) : old.keyIds;
+  }
+
+  /** Reads all accounts, because `emails` has no index. */
+  async #accountsAt(addresses: readonly string[], options: CallOptions): Promise<readonly Identity[]> {
+    const accounts = (await this.#store.all(options)).map(({ id, value }) => identityOf(id, value.attributes));
+    return accounts.filter((account) => account.addresses.some((address) => addresses.includes(address)));
   }
 
   async #unrevokedKeys({ keyIds = [] }: Pick<Account, 'keyIds'>, options: CallOptions): Promise<readonly ApiKey[]> {

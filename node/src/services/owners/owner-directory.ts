@@ -33,6 +33,7 @@ export interface Entry {
   readonly claimedNames?: readonly string[];
   /** The names that never replace a creator ID. */
   readonly hints?: readonly string[];
+  readonly outdatedAddress?: string | undefined;
 }
 
 interface Decision {
@@ -75,6 +76,7 @@ export function personEntry(user: User, creatorIds = ownerIdsOf(user)): Entry {
     names: [...idsOf(user), ...(emailUnverified || hasLostAddress(user) ? [] : addresses)],
     // A person who was invited without a name has their address as one.
     claimedNames: hasLostAddress(user) && name === email ? [] : [name],
+    outdatedAddress: hasLostAddress(user) ? email : undefined,
     hints: [
       ...principalIdsOf(user),
       ...addresses,
@@ -127,13 +129,16 @@ async function decide(owners: Owners, text: string, found: readonly Entry[], opt
   if (found.some(({ owner }) => owner.creatorId === text))
     return { creatorId: text, problem: ambiguityOf(text, found) };
   const { creatorId, person, warning } = await owners.resolve(text, options);
-  if (warning !== undefined) return { creatorId, problem: warning };
-  if (person !== undefined)
-    return creatorId === text ? { creatorId } : { creatorId, label: found[0]?.owner.label ?? person.name };
+  if (person !== undefined && creatorId !== text) {
+    const label = found.find(({ owner }) => owner.userId === person.id)?.owner.label ?? person.name;
+    return { creatorId, label, problem: warning };
+  }
+  if (person !== undefined || warning !== undefined) return { creatorId, problem: warning };
   const ownsLinks = options.mayListLinks(text) && (await owners.ownsLinks(text, options));
   const quoted = JSON.stringify(text.slice(0, 128));
   const has = (names: readonly string[] = []): boolean => names.map(folded).includes(folded(text));
-  const named = found.filter(({ names, claimedNames }) => has(names) || has(claimedNames));
+  const entries = await withFormerHolder(owners, text, found, options);
+  const named = entries.filter(({ names, claimedNames }) => has(names) || has(claimedNames));
   const choices = [...Map.groupBy(named, ({ owner }) => owner.creatorId).values()].flatMap((same) => same.slice(0, 1));
   const [first] = choices;
   if (first === undefined) {
@@ -150,6 +155,22 @@ async function decide(owners: Owners, text: string, found: readonly Entry[], opt
     return { creatorId: first.owner.creatorId, label: first.owner.label };
   const advice = choices.slice(0, suggestionsMax).map(({ owner }) => `for ${owner.label}, use ${owner.creatorId}`);
   return { creatorId, problem: `${quoted} is a separate creator ID; ${advice.join('; ')}` };
+}
+
+/** An outdated address is a name of its former holder while `person:ADDRESS` selects them. */
+async function withFormerHolder(
+  owners: Owners,
+  text: string,
+  found: readonly Entry[],
+  options: MatchOptions,
+): Promise<readonly Entry[]> {
+  if (!found.some(({ outdatedAddress }) => outdatedAddress && folded(outdatedAddress) === folded(text))) return found;
+  const { person } = await owners.resolve(`${personPrefix}${text}`, options);
+  return found.map(({ owner, ...entry }) =>
+    entry.outdatedAddress !== undefined && owner.userId === person?.id
+      ? { ...entry, owner: { ...owner, label: `${owner.label}, who no longer has that address` }, names: [text] }
+      : { ...entry, owner },
+  );
 }
 
 /** Describes an address that is one person's owner ID, but has passed to another. */

@@ -5,8 +5,9 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { RateLimiter } from '@shortlink/common/rate-limiter.ts';
 import { creatorIdOf, userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
 import { shortened } from '../../ports/deadline.ts';
-import { directoryAt, hasLostAddress, matchesAt } from '../access/directory.ts';
+import { directoryAt, hasAddress, hasLostAddress, matchesAt } from '../access/directory.ts';
 import { describePerson, findPerson } from '../access/people.ts';
+import type { ScimUsers } from '../access/scim-users.ts';
 import { addressesOf, addressIn } from '../access/user-record.ts';
 import type { User } from '../access/users.ts';
 import { linearizable } from '../shared/dependencies.ts';
@@ -22,8 +23,14 @@ export interface ResolveOptions extends WriteOptions {
   readonly viewer: Viewer;
   /** Set if the text selects existing links, in which case a former ID that still has links stays literal. */
   readonly isFilter?: boolean;
-  /** Set if the request gives or withdraws access, in which case an address of several people is an error. */
+  /** Set if the request would have no effect without one person, in which case an address of several is an error. */
   readonly mustBeUnique?: boolean;
+  /** Set if a credential would act as the person, in which case only the address that lists them selects them. */
+  readonly isCredential?: boolean;
+}
+
+interface Services extends OwnerServices {
+  readonly scimUsers: Pick<ScimUsers, 'externalIdsAt'>;
 }
 
 export interface ResolvedOwner {
@@ -39,10 +46,10 @@ const sampledAddressesMax = 20;
 
 /** All methods throw ServiceError. */
 export class Owners {
-  readonly #services: OwnerServices;
+  readonly #services: Services;
   readonly #samples = new RateLimiter(1);
 
-  constructor(services: OwnerServices) {
+  constructor(services: Services) {
     this.#services = services;
   }
 
@@ -55,11 +62,12 @@ export class Owners {
       const nobody = options.viewer.seesPeople ? 'no person' : 'no person that you can see';
       const whom =
         person === undefined ? nobody : `several people (${people.map(({ id }) => `${personPrefix}${id}`).join(', ')})`;
+      const advice = person === undefined ? '' : '; specify one of them, or merge them';
       if (person !== undefined && options.mustBeUnique === true && !(await this.ownsLinks(text, options)))
-        throw new ServiceError('conflict', `"${text}" matches ${whom}; specify one of them, or merge them`);
+        throw new ServiceError('conflict', `"${text}" matches ${whom}${advice}`);
       return {
         creatorId: text,
-        warning: isExplicit ? `"${text}" matches ${whom}, so it is a literal creator ID` : undefined,
+        warning: isExplicit ? `"${text}" matches ${whom}, so it is a literal creator ID${advice}` : undefined,
       };
     }
     const creatorId = creatorIdOf(person);
@@ -69,7 +77,8 @@ export class Owners {
         creatorId: text,
         warning: `"${text}" has links of its own, so it is a literal creator ID; for ${person.name}, use ${creatorId}`,
       };
-    return { creatorId, person };
+    const isRenamed = 'address' in (personIn(text) ?? {}) && hasLostAddress(person);
+    return { creatorId, person, warning: isRenamed ? renameWarning(text, person) : undefined };
   }
 
   /**
@@ -149,19 +158,29 @@ export class Owners {
   async #named(text: string, options: ResolveOptions): Promise<readonly User[]> {
     const { users } = this.#services;
     const name = personIn(text) ?? { id: text.slice(userPrefix.length) };
-    if ('address' in name) {
-      const people = await this.#visibleAt([name.address], options);
-      // Some providers let an account claim any address.
-      return people.filter(
-        (user) =>
-          !hasLostAddress(user) &&
-          (user.isEmailUnverified === true ? users.confirmedAddressOf(user) : addressIn(user.email)) === name.address,
-      );
-    }
+    if ('address' in name) return this.#at(name.address, options);
     const person = await (options.viewer.seesPeople
       ? findPerson(this.#services, name.id, options)
       : users.find(name.id, linearizable(options)));
     return person === undefined ? [] : [person];
+  }
+
+  /** Returns the people who have an address. If nobody has it, it can select one person whom SCIM has renamed. */
+  async #at(address: string, options: ResolveOptions): Promise<readonly User[]> {
+    const { users, scimUsers } = this.#services;
+    const people = await this.#visibleAt([address], options);
+    // Some providers let an account claim any address.
+    const isListed = (user: User): boolean =>
+      (user.isEmailUnverified === true ? users.confirmedAddressOf(user) : addressIn(user.email)) === address;
+    const current = people.filter((user) => hasAddress(user, address));
+    if (current.length > 0 || !people.some(hasLostAddress)) return current.filter(isListed);
+
+    const externalIds = await scimUsers.externalIdsAt(address, options);
+    const renamed = people
+      .filter((user) => hasLostAddress(user) && externalIds.every((id) => id === users.externalIdOf(user)))
+      // The rename may have been the correction of another person's account.
+      .filter((user) => isListed(user) || (externalIds.length > 0 && options.isCredential !== true));
+    return renamed.length === 1 ? renamed : [];
   }
 
   async #visibleAt(addresses: readonly string[], options: ResolveOptions): Promise<readonly User[]> {
@@ -170,4 +189,8 @@ export class Owners {
     const own = userId === undefined ? undefined : this.#services.users.peek(userId);
     return own === undefined ? [] : [own];
   }
+}
+
+function renameWarning(text: string, user: User): string {
+  return `"${text}" selects ${describePerson(user)}, who no longer has the address ${user.email}; if that is intended, use ${personPrefix}${user.id}`;
 }

@@ -281,12 +281,13 @@ function accessServices(
   };
   const managedKeys = new ManagedKeys(dependencies, stores.apiKeys);
   const invitations = new Invitations(dependencies, { ...stores, sharedReports });
-  const owners = new Owners({ ...dependencies, ...stores, sharedReports, links });
+  const scimUsers = new ScimUsers(dependencies, { ...stores, sharedReports });
+  const owners = new Owners({ ...dependencies, ...stores, sharedReports, links, scimUsers });
   return {
     ...stores,
     managedKeys,
     owners,
     invitations,
-    scimUsers: new ScimUsers(dependencies, { ...stores, sharedReports }),
+    scimUsers,
   };
 }

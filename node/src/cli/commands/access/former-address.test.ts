@@ -49,9 +49,52 @@ test.for(methods)('user invite does not sign a successor in as a person who bega
 });
 
 test.for([...methods, 'single sign-on'])(
-  'person: and a former address do not select a person who began with %s',
+  'both addresses select a renamed person who began with %s, with a warning',
   async (method) => {
-    const { admin, using, run, code } = await startRenamed(method);
+    const { admin, ann, using, code } = await startRenamed(method);
+    const { creatorId } = await ann.getSession();
+    const warnings = [expect.stringContaining(`no longer has the address ${email}`)];
+    for (const name of [`person:${email}`, 'person:lee@example.com']) {
+      const team = await admin.setTeam({ name: 'sales', body: { members: [name] } });
+      expect(team).toMatchObject({ members: [creatorId], warnings });
+      expect(await admin.createLink({ body: { url, creatorId: name } })).toMatchObject({ creatorId, warnings });
+      expect((await admin.listLinks({ creatorId: name })).links.map((link) => link.code)).toContain(code);
+    }
+    expect((await admin.resolveOwners({ name: [email], matching: 'verified' })).owners).toMatchObject([{ creatorId }]);
+
+    const keyFor = async (address: string) =>
+      admin.createApiKey({ body: { name: 'laptop', role: 'member', creatorId: `person:${address}` } });
+    const key = await keyFor(email);
+    expect(key.warnings?.join()).toContain(`no longer has the address ${email}`);
+    expect(await statusOf(using(key).getLink({ code }))).toBe(200);
+    expect(await statusOf(using(await keyFor('lee@example.com')).getLink({ code }))).toBe(404);
+  },
+);
+
+test('an address of several people does not fail a list, but fails a transfer', async () => {
+  const { admin, invite, singleSignOn } = await startPeople();
+  await invite();
+  await singleSignOn({ email_verified: undefined });
+  const { userId } = await admin.inviteUser({ body: { email: 'bob@example.com', role: 'member' } });
+  const names = ['person:bob@example.com', `person:${email}`];
+  const applied = [`user:${userId}`, `person:${email}`];
+  const warnings = [expect.stringMatching(/matches several people .* specify one of them, or merge them/)];
+  await admin.setTeam({ name: 'sales', body: { members: ['leaver'] } });
+  expect(await admin.setTeam({ name: 'sales', body: { members: names } })).toMatchObject({
+    members: applied,
+    warnings,
+  });
+  const domain = await admin.putDomain({ domain: 'brand.example', body: { creators: names } });
+  expect(domain).toMatchObject({ creators: applied, warnings: expect.arrayContaining(warnings) });
+  const { code } = await admin.createLink({ body: { url } });
+  expect(await statusOf(admin.transferLink({ body: { code, creatorId: `person:${email}` } }))).toBe(409);
+});
+
+test.for([...methods, 'single sign-on'])(
+  'a former address does not select a person who began with %s once another account has it',
+  async (method) => {
+    const { api, admin, using, run, code } = await startRenamed(method);
+    await api.scimUsers.create({ userName: 'next', externalId: 'next', emails: [{ value: email }] }, options);
     const key = await admin.createApiKey({ body: { name: 'next', role: 'member', creatorId: `person:${email}` } });
     expect(await statusOf(using(key).getLink({ code }))).toBe(404);
     expect(key.warnings?.join()).toContain('matches no person');
@@ -97,9 +140,9 @@ test.for(methods)('a second rename frees the intermediate address of a person wh
   expect([ann?.emailOutdated, ann?.deactivated]).toEqual([true, undefined]);
 });
 
-async function isSelected({ admin }: People): Promise<boolean> {
-  const { owners } = await admin.resolveOwners({ name: [`person:${email}`, email], matching: 'all' });
-  return owners.some(({ creatorId }) => creatorId.startsWith('user:'));
+async function hasAddress({ admin }: People): Promise<boolean> {
+  const { owners } = await admin.resolveOwners({ name: [`person:${email}`], matching: 'all' });
+  return owners.some(({ creatorId, problem }) => creatorId.startsWith('user:') && problem === undefined);
 }
 
 test.for(['an invitation', 'single sign-on'])(
@@ -107,9 +150,9 @@ test.for(['an invitation', 'single sign-on'])(
   async (method) => {
     const people = await startRenamed(method);
     await people.rename(email);
-    expect(await isSelected(people)).toBe(true);
+    expect(await hasAddress(people)).toBe(true);
     await people.rename('kim@example.com');
-    expect(await isSelected(people)).toBe(false);
+    expect(await hasAddress(people)).toBe(false);
   },
 );
 
@@ -122,7 +165,7 @@ test.for([true, false])(
     const { userId: from } = await admin.inviteUser({ body: { email: 'private@example.com', role: 'member' } });
     await admin.mergeUser({ id, body: { from } });
     await api.scimUsers.create({ userName: email, externalId: 'next', active: false }, options);
-    expect(await isSelected(people)).toBe(!isRenamed);
+    expect(await hasAddress(people)).toBe(!isRenamed);
   },
 );
 

@@ -13,9 +13,11 @@ import { JsonText, RawResponse, StreamedText } from './handler.ts';
 /**
  * - `filter` selects links, and `link` is the owner of a new one.
  * - `grant` receives existing links or a permission, so it fails if the person cannot be looked up.
+ * - `item` is a `grant` in a list, whose other items must apply even if this one is ambiguous.
  * - `exact` is compared with other creator IDs, so only `person:` is resolved.
+ * - `key` is an `exact` field of a new key.
  */
-type Use = 'filter' | 'link' | 'grant' | 'exact';
+type Use = 'filter' | 'link' | 'grant' | 'item' | 'exact' | 'key';
 
 interface OwnerField {
   readonly text: string;
@@ -41,7 +43,7 @@ function field<T extends object>(parent: T, key: keyof T, use: Use): readonly Ow
 }
 
 function items(list: readonly string[] = []): readonly OwnerField[] {
-  return list.flatMap((_, i) => field(list, i, 'grant'));
+  return list.flatMap((_, i) => field(list, i, 'item'));
 }
 
 function grantOwners(grants: readonly string[] = []): readonly OwnerField[] {
@@ -50,7 +52,7 @@ function grantOwners(grants: readonly string[] = []): readonly OwnerField[] {
     if (grant === undefined) return [];
     const set = (value: string): void =>
       void Reflect.set(grants, i, value === grant.value ? given : formatGrant({ ...grant, value }));
-    return { text: grant.value, use: 'exact', set };
+    return { text: grant.value, use: 'key', set };
   });
 }
 
@@ -81,7 +83,7 @@ export const bodyOwners: {
   transferLink: (body) => [...field(body, 'creatorId', 'grant'), ...field(body, 'ifCreatorId', 'exact')],
   createSharedReport: (body) => field(body, 'creatorId', 'filter'),
   updateSharedReport: (body) => field(body, 'creatorId', 'grant'),
-  createApiKey: (body) => [...field(body, 'creatorId', 'exact'), ...grantOwners(body.grants)],
+  createApiKey: (body) => [...field(body, 'creatorId', 'key'), ...grantOwners(body.grants)],
   putDomain: ({ creators }) => items(creators),
   setTeam: ({ members }) => items(members),
 };
@@ -98,9 +100,10 @@ export async function resolveOwnerFields(
   options: ResolveOptions,
 ): Promise<ResolvedFields> {
   const resolve = async ({ text, use }: OwnerField): Promise<ResolvedOwner> => {
-    if (use === 'exact' && !text.startsWith(personPrefix)) return { creatorId: text };
-    if (use === 'exact' || use === 'grant') return owners.resolve(text, { ...options, mustBeUnique: true });
-    return owners.resolveIfAvailable(text, { ...options, isFilter: use === 'filter' });
+    if (use === 'filter' || use === 'link')
+      return owners.resolveIfAvailable(text, { ...options, isFilter: use === 'filter' });
+    if ((use === 'exact' || use === 'key') && !text.startsWith(personPrefix)) return { creatorId: text };
+    return owners.resolve(text, { ...options, mustBeUnique: use !== 'item', isCredential: use === 'key' });
   };
   const results = new Map<string, Promise<ResolvedOwner>>();
   const replacing = fields.map(async (one) => {
@@ -118,7 +121,7 @@ export async function resolveOwnerFields(
   const found = await Promise.all([Promise.all(replacing), checking]);
   // This warning is the same for every address, so it reveals nobody.
   const general = literal
-    .filter(({ use }) => use === 'grant' && !options.viewer.seesPeople)
+    .filter(({ use }) => (use === 'grant' || use === 'item') && !options.viewer.seesPeople)
     .map(
       ({ text }) =>
         `"${text}" is a literal creator ID, which may not be that of the person at this address; for a person, use user:ID`,
