@@ -9,7 +9,7 @@ import { TimeZone } from './fields/time-zone.ts';
 import { bookmarkEntries } from './formats/bookmarks.ts';
 import { readCsv } from './formats/csv.ts';
 import type { TableRow } from './formats/csv.ts';
-import { formatOf } from './formats/detect-format.ts';
+import { formatOf, isCaddyfile } from './formats/detect-format.ts';
 import { listsOf, parseJson, parseYaml, yamlMaxBytes } from './formats/documents.ts';
 import { UnreadListError } from './formats/json-entries.ts';
 import { entriesInLine, jsonLayout, jsonRows } from './formats/json-rows.ts';
@@ -109,6 +109,7 @@ export async function openImport(file: ImportFile, options: ReadOptions & Parser
       isOwnExport: layout?.isOwnExport,
       productStatus: product.status,
       onStatusLost: (status: number): void => void lostStatuses.add(status),
+      notices,
     };
     const checkWildcards = tableWildcards();
     let count = 0;
@@ -286,7 +287,13 @@ async function parseCsv({ options, notices, encoding, head }: TextContext): Prom
     `cannot tell whether a ${separator} separates the cells or is part of a value`,
     'separator',
   );
-  return { format: 'csv', layout, table, error: isAmbiguous ? error : layout.error, rows };
+  const problem = isAmbiguous ? error : layout.error;
+  if (options.format === undefined && isCaddyfile(lines)) {
+    const message = 'the file is a Caddyfile, which is not supported; copy its paths and URLs to a CSV file';
+    if ((problem ?? layout.doubt) !== undefined || layout.mapping.url === undefined) throw new ImportError(message);
+    notices.add(`${message} if it is misread as a table`);
+  }
+  return { format: 'csv', layout, table, error: problem, rows };
 }
 
 async function parseWorkbook({ file, options, notices }: Context): Promise<Parsed> {

@@ -72,6 +72,8 @@ export interface ImportSummary {
   editedHere?: SomeCodes;
   /** The links that the reports name as `leftBehind`, if any. */
   leftBehind?: SomeCodes;
+  /** The existing links that an update disables because of a word that is neither true nor false, if any. */
+  disabledByGuess?: SomeCodes;
   /** The number of conflicts in which the existing link differs from its row, if any. */
   differing?: number;
   /** The number of created links whose rows name no owner. */
@@ -296,16 +298,18 @@ function withHostOfCode(row: Extract<LinkRow, { link: ImportedLink }>, domains: 
   return { ...row, mayStartWithHost: false, warnings: [...row.warnings, warning] };
 }
 
-function tally(summary: ImportSummary, { link }: LinkRow, result: ImportResult): void {
+function tally(summary: ImportSummary, row: LinkRow, result: ImportResult): void {
   const { status, code, reason, leftBehind, differences = [] } = result;
   const { counts, changes } = summary;
   counts[status]++;
   if (status === 'conflict' && differences.length > 0) summary.differing = (summary.differing ?? 0) + 1;
   if (reason === 'editedHere' && code !== undefined) summary.editedHere = withCode(summary.editedHere, code);
   if (leftBehind !== undefined) summary.leftBehind = withCode(summary.leftBehind, leftBehind);
-  if ((status === 'created' || status === 'renamed') && link?.creatorId === undefined) summary.unowned++;
-  if (status === 'updated' || status === 'restored')
-    for (const field of differences) changes.set(field, (changes.get(field) ?? 0) + 1);
+  if ((status === 'created' || status === 'renamed') && row.link?.creatorId === undefined) summary.unowned++;
+  if (status !== 'updated' && status !== 'restored') return;
+  for (const field of differences) changes.set(field, (changes.get(field) ?? 0) + 1);
+  if (row.link !== undefined && row.guesses?.mayDisable === true && differences.includes('disabled') && code !== undefined)
+    summary.disabledByGuess = withCode(summary.disabledByGuess, code);
 }
 
 function withCode(codes: SomeCodes | undefined, code: string): SomeCodes {
@@ -319,7 +323,7 @@ function listed({ count, first }: SomeCodes): string {
 
 /** Summarizes an update, because one changed restriction is easily overlooked among thousands of rows. */
 export function changeNotices(
-  { changes, editedHere, leftBehind }: ImportSummary,
+  { changes, editedHere, leftBehind, disabledByGuess }: ImportSummary,
   keepEdits = false,
 ): readonly string[] {
   const fields = Array.from(changes, ([field, count]) => `${field} (${count})`);
@@ -330,6 +334,8 @@ export function changeNotices(
         ? `the import keeps the ${edits}; omit --keep-edits to overwrite them`
         : `the import overwrites ${edits}; pass --keep-edits to keep them`),
     fields.length === 0 ? undefined : `the file changes these fields of existing links: ${fields.join(', ')}`,
+    disabledByGuess &&
+      `a word that is neither true nor false disables existing links ${listed(disabledByGuess)}; write "false" to keep them enabled`,
     leftBehind &&
       `an earlier import left links with the same codes on the default domain ${listed(leftBehind)}; delete them if they were a trial`,
   ].filter((notice) => notice !== undefined);

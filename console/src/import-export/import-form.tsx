@@ -3,8 +3,10 @@
 import { ImportError } from '@shortlink/client/import-export/model/source.ts';
 import type { RowReport } from '@shortlink/client/import-export/run-import.ts';
 import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
 import { capitalize, plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
+import { Dialog } from '../ui/dialog.tsx';
 import { Table } from '../ui/layout.tsx';
 import { ErrorNotice, Notice } from '../ui/states.tsx';
 import { forConsole, noticeForConsole } from './console-wording.ts';
@@ -176,11 +178,7 @@ function Actions({ session }: Props): VNode | null {
       {isDryRun && state === 'failed' && !(error instanceof ImportError) && (
         <Button onClick={() => changeImport({})}>Check again</Button>
       )}
-      {isDryRun && state !== 'failed' && (
-        <Button variant="primary" icon="upload" disabled={written(counts) === 0} onClick={startImport}>
-          Import {plural(written(counts), 'link')}
-        </Button>
-      )}
+      {isDryRun && state !== 'failed' && <ImportButton session={session} />}
       {!isDryRun && (state === 'stopped' || state === 'failed') && (
         <Button variant="primary" onClick={startImport}>
           Resume
@@ -192,6 +190,31 @@ function Actions({ session }: Props): VNode | null {
         </a>
       )}
     </div>
+  );
+}
+
+function ImportButton({ session: { run } }: Props): VNode {
+  const { counts, disabledByGuess = 0 } = run;
+  const [isAsking, setAsking] = useState(false);
+  const start = (): void => (disabledByGuess > 0 ? setAsking(true) : startImport());
+  return (
+    <>
+      <Button variant="primary" icon="upload" disabled={written(counts) === 0} onClick={start}>
+        Import {plural(written(counts), 'link')}
+      </Button>
+      {isAsking && (
+        <Dialog
+          title={`Disable ${plural(disabledByGuess, 'existing link')}?`}
+          action={{ label: 'Import and disable', isDangerous: true, run: async () => startImport() }}
+          onClose={() => setAsking(false)}
+        >
+          <p>
+            A column that disables links has a word that is neither true nor false, which counts as true. To keep such a
+            link enabled, write "false" in its row. The report lists the rows.
+          </p>
+        </Dialog>
+      )}
+    </>
   );
 }
 

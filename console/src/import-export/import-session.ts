@@ -43,6 +43,8 @@ export interface ImportRun {
   readonly counts: Counts;
   /** The conflicts in which the existing link differs from its row. */
   readonly differing?: number | undefined;
+  /** The existing links that a word which is neither true nor false disables. */
+  readonly disabledByGuess?: number | undefined;
   /** From 0 to 1. */
   readonly progress: number;
   readonly reports: readonly RowReport[];
@@ -180,6 +182,7 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
     update({
       counts: { ...summary.counts },
       differing: summary.differing,
+      disabledByGuess: summary.disabledByGuess?.count,
       progress,
       reports,
       notices: noticesOf(summary),

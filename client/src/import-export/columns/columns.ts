@@ -10,7 +10,7 @@ import {
   utmParameters,
 } from '../fields/campaigns.ts';
 import { originalsHeading } from '../fields/converted-text.ts';
-import { isUnknownFlag, uncertainFlags } from '../fields/flags.ts';
+import { disablingColumns, isUnknownFlag } from '../fields/flags.ts';
 import { stricterStatus } from '../fields/link-state.ts';
 import { isPasswordFlag, restrictions, suspicionOf } from '../fields/restrictions.ts';
 import type { Suspicion } from '../fields/restrictions.ts';
@@ -167,7 +167,7 @@ export function rowOf(line: number, cells: readonly string[], columns: Columns, 
     line,
     fields: values,
     raw: { cells, mapping: columns.mapping },
-    guesses: guessedFlags(cells, values, columns),
+    guesses: guessedFlags(cells, columns),
     isExact: isOwnExport,
     impliedUtm: columns.implied,
     hasOwnerId: /^\W*creator[\W_]*id/i.test(cellAt(headings, columns.mapping.creatorId)),
@@ -175,7 +175,7 @@ export function rowOf(line: number, cells: readonly string[], columns: Columns, 
   };
 }
 
-function guessedFlags(cells: readonly string[], values: Fields, columns: Columns): Guesses | undefined {
+function guessedFlags(cells: readonly string[], columns: Columns): Guesses | undefined {
   const { headings, mapping, fallbacks, secrets } = columns;
   const all = [...(Object.entries(mapping) as [Field, number][]), ...fallbacks];
   const isUnknown = ([field, i]: readonly [Field, number]): boolean =>
@@ -184,12 +184,9 @@ function guessedFlags(cells: readonly string[], values: Fields, columns: Columns
   if (unknown.length === 0) return undefined;
   const messages = unknown.map(
     ([, i]) =>
-      `${excerpt(cellAt(cells, i))} in the column ${labelOf(headings, i)} is neither true nor false; it counts as true, but not for an existing link`,
+      `${excerpt(cellAt(cells, i))} in the column ${labelOf(headings, i)} is neither true nor false; it counts as true`,
   );
-  // Another column may set the same field.
-  const certain = new Map(all.filter((column) => !isUnknown(column) && isSet(cells[column[1]])));
-  const uncertain = unknown.map(([field]) => field).filter((field) => !certain.has(field));
-  return { messages, fields: uncertainFlags(values, uncertain) };
+  return { messages, mayDisable: unknown.some(([field]) => disablingColumns.has(field)) };
 }
 
 export function isUsed({ mapping, fallbacks }: Columns, index: number): boolean {

@@ -31,6 +31,8 @@ test.each([
   ['10-12', '10月12日'],
   ['10-12', '10월 12일'],
   ['10-12', '10.gru'],
+  ['10-3', '10. Mrz'],
+  ['10-2', '10-févr'],
   ['10-12', '10.дек'],
   ['MAR1', '3月1日'],
   ['oct-2024', '01.10.2024'],
@@ -61,6 +63,10 @@ test.each([
   ['2.0.1', '2.1.0'],
   ['sale-1', 'promo1'],
   ['sale-2024', 'sale-24'],
+  ['sale-2026', 'Sale-26'],
+  ['sale-1', '1-sale'],
+  ['sale-2026', '2026-01'],
+  ['2024-10', 'Sale-24'],
 ])('keeps the edit of %s to "%s"', (original, cell) => {
   expect(codesOf(original, cell)).toEqual([cell, cell]);
 });

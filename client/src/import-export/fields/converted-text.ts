@@ -2,11 +2,12 @@
 // A spreadsheet converts text that looks like a number, a date or a boolean when it opens a CSV file, so the code `007`
 // is saved as `7`. Escaping such cells would change them for every other program. The export therefore repeats them in
 // one more column, as JSON, and the import restores each cell that is a conversion of its original and not an edit.
-// It compares dates by their numbers, and takes any word for a month, so that the language does not matter.
+// It compares dates by their numbers, so that the language of the month does not matter.
 import { cellAt, isOff, isOn, jsonListOf } from '../model/cells.ts';
 import { excerpt, isObject } from '../model/source.ts';
 import type { Guesses } from '../model/source.ts';
 import { pathCode } from './link-names.ts';
+import { isMonthName } from './month-names.ts';
 
 export const originalsHeading = 'original_text';
 export const textHeadings = ['code', 'title', 'tags', 'notes', 'creator_id'];
@@ -51,13 +52,12 @@ export function guessedCells(
   const code = cellOf('code');
   const isExported =
     originalsIn(cellOf(originalsHeading))['code'] === code || pathCode(cellOf('short_url')).endsWith(`/${code}`);
-  if (isExported || !(isBoolean(code) || isDateLike(code) || numbersOf(code).length > 0))
-    return { messages, fields: [] };
+  if (isExported || !(isBoolean(code) || isDateLike(code) || numbersOf(code).length > 0)) return { messages };
   if (cellOf('short_url') !== '' || 'code' in originalsIn(cellOf(originalsHeading)))
     messages.push(
       `the code ${excerpt(code)} is not the exported one, and was read as an edit; check that a spreadsheet did not convert it`,
     );
-  return { messages, fields: ['code'] };
+  return { messages, isCodeUncertain: true };
 }
 
 function originalsIn(cell: string): Readonly<Record<string, unknown>> {
@@ -70,7 +70,7 @@ function codeIn(shortUrl: string, cell: string): string {
   if (pathCode(shortUrl).endsWith(`/${cell}`)) return cell;
   const segments = shortUrl.split('/').slice(3);
   const codes = [3, 2, 1].map((count) => pathCode(segments.slice(-count).join('/')));
-  // Any word could be a month, so `sale-2024` is restored only from a usual format, such as `01.05.24` or `Mai 24`.
+  // A code such as `mai-2024` is restored only from a usual format, such as `01.05.24` or `Mai 24`.
   const hasDateFormat = /^\d\d?\D|^\d{4}\D\d|^\p{Lu}\p{L}+[ .-]+\d\d$/u.test(cell);
   const matches = codes.filter(
     (code) => (hasDateFormat || isConvertible(code) || isBoolean(code)) && isConversion(code, cell),
@@ -96,6 +96,7 @@ function isConversion(original: string, cell: string): boolean {
   const after = numbersOf(cell);
   if (before.length > 0 && after.length > 0)
     return before.some((a) => after.some((b) => Math.abs(a - b) <= Math.abs(a) * roundingOf(cell)));
+  if (![original, cell].flatMap(monthsOf).every(isMonthName)) return false;
   // A date or time without a format is a number of days.
   return isDateLike(original) && (/^(?:\d{5}|0[.,]\d+)$/.test(cell) || isDateOf(original, cell));
 }

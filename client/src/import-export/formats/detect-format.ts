@@ -15,6 +15,12 @@ const nginx =
 const apache =
   /^(?:Redirect(?:Match|Permanent|Temp)?\s+(?:(?:\d{3}|permanent|temp|seeother|gone)\s+)?["']?[(^/.]|Rewrite(?:Engine\s+o|Rule\s+\S+\s|Cond\s+["%])|<(?:IfModule|VirtualHost)\s)/i;
 
+const caddy = /^(?:map\s+\{[\w.]+\}\s+\{\w+\}|redir\s+(?:[/@*{]|https?:))/;
+
+export function isCaddyfile(head: readonly Line[]): boolean {
+  return head.some(({ text = '' }) => caddy.test(text.trim()));
+}
+
 /** `head` has the first lines. @throws ImportError for a format that is recognized, but not supported */
 export function formatOf(given: ReadOptions['format'], name: string, head: readonly Line[]): TextFormat {
   const lines = head

@@ -120,7 +120,6 @@ describe.each([
   test.each([
     [{ base: '/obo', entries: [{ ...entries[0], tests }, entries[1]] }, 'entries.tests'],
     [{ base: '/obo', entries, tests }, 'tests'],
-    [{ entries, redirects: tests }, 'redirects'],
   ])('a larger list that would not be read stops the import of %j', async (value, smaller) => {
     const text = render(value);
     await expect(read(text)).rejects.toThrow(`"entries" has more links (2) than "${smaller}" (1)`);
@@ -132,6 +131,23 @@ describe.each([
       rows: [{ link: { code: 'test' } }],
       notices: matching('the list "entries" was not read'),
     });
+  });
+
+  test.each([
+    [{ links: [menu], visits: [1, 2].map(() => ({ path: '/jobs', referrer: offer.url })) }, 'visits'],
+    [{ redirects: [menu], links: [offer, offer] }, 'links'],
+    [{ rows: [menu], urls: [offer.url, offer.url] }, 'urls'],
+  ])('a larger list is only reported if the one that is read is evident in %j', async (value, larger) => {
+    expect(await readRows(render(value))).toMatchObject({
+      rows: [{ link: menu }],
+      notices: matching(`the list "${larger}" was not read`),
+    });
+  });
+
+  test('a map with one URL and a placeholder is read as one link, with a note', async () => {
+    const { notices } = await readRows(render({ gh: menu.url, run: 'Not live yet' }));
+    expect(notices).toEqual(matching('if "gh" is a code, remove the entries that have no URL'));
+    expect((await readRows(render(menu))).notices).toBe('');
   });
 
   test('a larger list of deleted links does not stop the import', async () => {

@@ -5,7 +5,7 @@ import { redirectStatusOf } from '../fields/source-status.ts';
 import { checkJsonSize, itemsMax, tooMany } from '../model/bounds.ts';
 import { excerpt, ImportError } from '../model/source.ts';
 import type { Entry, Notices, Parsers } from '../model/source.ts';
-import { isSingleLink, linkListsOf } from './json-entries.ts';
+import { isSingleLink, linkListsOf, possibleCodeIn } from './json-entries.ts';
 import type { Path } from './json-entries.ts';
 import { Pages } from './pages.ts';
 
@@ -28,8 +28,11 @@ export const yamlMaxBytes = 4 * 1024 * 1024;
 export function listsOf({ value, locate }: Document, notices: Notices, wanted?: string): readonly EntryList[] {
   const lists = linkListsOf(value, notices, wanted);
   if (lists.length === 0) {
-    if (isSingleLink(value)) return [{ name: '', entries: [{ line: 1, value }] }];
-    throw new ImportError('the document has no list of links or redirects');
+    if (!isSingleLink(value)) throw new ImportError('the document has no list of links or redirects');
+    const key = possibleCodeIn(value);
+    if (key !== undefined)
+      notices.add(`the file was read as one link; if ${excerpt(key)} is a code, remove the entries that have no URL`);
+    return [{ name: '', entries: [{ line: 1, value }] }];
   }
   if (lists.reduce((sum, { items }) => sum + items.length, 0) > itemsMax) throw tooMany(itemsMax, 'links');
   const pages = new Pages();

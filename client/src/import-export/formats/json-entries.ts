@@ -1,7 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the links in a JSON or YAML value by its structure. A link is a source with a destination: either an object with
 // a field for each, or a key with its value. Lists of links can be at any depth. The lists with the best evidence are
-// read, and every other list of links is reported. If that is the larger one, the user must choose.
+// read, and every other list of links is reported. These shapes are recognized, from the best evidence to the least:
+//
+//   { "redirects": [{ "from": "/a", "to": URL }] }   The name of the list says that its items redirect.
+//   { "links": [{ "code": "a", "url": URL }] }       The list has a known name, and its items have sources.
+//   { "links": { "a": URL } }                        The keys of such a map are the sources.
+//   { "data": { "code": "a", "url": URL } }          An API has wrapped one link.
+//   { "rows": [{ "code": "a", "url": URL }] }        The items have sources. So do those of { "a": URL, "b": URL }.
+//   { "urls": [URL] }                                The list has a known name, but the codes must be generated.
+//   { "rows": [{ "exact": "/a", "into": URL }] }     The keys are unknown, so the user must name the columns.
+//   { "deleted": [{ "code": "a", "url": URL }] }     The name restricts the links, so any other list is preferred.
+//
+// The lists of pages or sites are read together, as in [{ "links": […] }, { "links": […] }].
 import { restrictions, suspicionOf } from '../fields/restrictions.ts';
 import { isAddress, isOff, isPath } from '../model/cells.ts';
 import { isHeadingOf, nameFields, normalizeHeading } from '../model/headings.ts';
@@ -25,7 +36,7 @@ export interface LinkList {
   readonly hasUnknownLinks?: boolean;
 }
 
-/** A list that was not read has more links than those that were. */
+/** A list with unknown keys has more links than those that would be read, which have no known name either. */
 export class UnreadListError extends ImportError {
   /** The values of the option `sheet` that select the lists. */
   readonly names: readonly string[];
@@ -204,9 +215,10 @@ function chooseLists(all: readonly LinkList[], notices: Notices, wanted: string 
   const lists = chosen.length > 0 ? chosen : bestOf(all);
   const size = sizeOf(lists);
   const unread = unreadLists(all, new Set(lists));
+  const isDoubtful = chosen.length === 0 && !lists.some(({ name }) => isNamed(name));
   for (const [label, group] of unread) {
     // Deleted or private links are left out on purpose, however many they are.
-    if (chosen.length === 0 && sizeOf(group) > size && group.some((list) => rankOf(list) >= 0)) {
+    if (isDoubtful && sizeOf(group) > size && group.some((list) => list.hasUnknownLinks === true && rankOf(list) >= 0)) {
       const labels = [...new Set(lists.map(labelOf))];
       throw new UnreadListError(
         `the list ${excerpt(label)} has more links (${sizeOf(group)}) than ${excerpt(labels.join(', '))} (${size}), but would not be read`,
@@ -280,4 +292,10 @@ export function surroundingsOf(value: unknown, lists: readonly LinkList[]): read
 /** Whether a value without a list of links is one link, or the tombstone of one. */
 export function isSingleLink(value: unknown): boolean {
   return isObject(value) && (Object.values(value).some(isTarget) || 'removalReason' in value);
+}
+
+/** Returns the key of a URL in a single link without a known field for it, which may be a map of codes instead. */
+export function possibleCodeIn(value: unknown): string | undefined {
+  if (!isObject(value) || isLink(value)) return undefined;
+  return Object.keys(value).find((key) => isTarget(value[key]) && !isSourceField(key));
 }

@@ -76,13 +76,14 @@ export interface RawRow {
   readonly mapping: Readonly<Partial<Record<Field, number>>>;
 }
 
-export type UncertainField = NonNullable<RowSource['uncertainFields']>[number];
-
 /** What may have been misread in a row. */
 export interface Guesses {
   /** Unlike warnings, these are reported even if the link already exists. */
   readonly messages: readonly string[];
-  readonly fields: readonly UncertainField[];
+  /** Whether a spreadsheet may have converted the code. */
+  readonly isCodeUncertain?: boolean;
+  /** Whether a word that is neither true nor false disables the link. */
+  readonly mayDisable?: boolean;
 }
 
 /** One row of any format, before its values are interpreted. */
@@ -135,8 +136,8 @@ export function withWarning(row: SourceRow, warning: string): SourceRow {
 
 export function withGuesses(row: SourceRow, more: Guesses | undefined): SourceRow {
   if (more === undefined) return row;
-  const { messages = [], fields = [] } = row.guesses ?? {};
-  return { ...row, guesses: { messages: [...messages, ...more.messages], fields: [...fields, ...more.fields] } };
+  const { messages = [] } = row.guesses ?? {};
+  return { ...row, guesses: { ...row.guesses, ...more, messages: [...messages, ...more.messages] } };
 }
 
 const noticesMax = 50;

@@ -15,7 +15,7 @@ import type { StatusPolicy } from '../fields/source-status.ts';
 import type { TimeZone } from '../fields/time-zone.ts';
 import { countOf, isNull, isOff, isSet, jsonListOf, startsWithHost, tagsOf } from '../model/cells.ts';
 import { excerpt, isObject } from '../model/source.ts';
-import type { Fields, ReadOptions, SourceRow } from '../model/source.ts';
+import type { Fields, Notices, ReadOptions, SourceRow } from '../model/source.ts';
 
 export type LinkRow =
   | {
@@ -52,6 +52,7 @@ export interface RowContext extends StatusPolicy, Pick<ReadOptions, 'dateOrder' 
   /** Whether the source forwards the query of links that do not say otherwise. */
   readonly forwardsQuery?: boolean | undefined;
   readonly isOwnExport?: boolean | undefined;
+  readonly notices: Notices;
   /** Returns the time zone of start and end dates that have none. */
   readonly zoneOf: (precision: 'day' | 'clock') => TimeZone | undefined;
 }
@@ -65,6 +66,8 @@ type LinkFields = { -readonly [Name in keyof ImportedLink]?: ImportedLink[Name] 
 const endOfDayMs = (23 * 60 + 59) * 60_000;
 export const fixedQueryWarning =
   "a visitor cannot override the destination's query parameters, although the source may have allowed it";
+const sharedTotalNotice =
+  'the click total of a row with a custom link went to its first short URL, such as the one on bit.ly, so the custom link starts with 0 clicks';
 const dateOrderHint = 'could be day/month or month/day; pass --date-order dmy or mdy';
 
 export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[] {
@@ -93,6 +96,7 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
   const isInherited =
     context.forwardQuery === undefined && context.isOwnExport !== true && link.urlTemplate === undefined;
   if (isInherited && link.forwardQuery === true && /^[^?#]*\?[^#]/.test(link.url ?? '')) warn(fixedQueryWarning);
+  if (names.length > 1 && (link.clicks ?? 0) > 0) context.notices.add(sharedTotalNotice);
   return names.map(({ code, host, path = '' }, i): LinkRow => {
     if (code === '') return { line, status: 'skipped', message: 'the short URL is the root of its domain' };
     if (code?.includes('@') === true)

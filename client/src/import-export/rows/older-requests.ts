@@ -31,12 +31,9 @@ function olderLink(link: ImportedLink): ImportedLink {
   return { ...link, source: missingDomain === undefined ? source : { ...source, isRepeat: true } };
 }
 
-/** Release 0.8 takes every code for uncertain. It would apply an uncertain flag, unless the row is a repeated one. */
+/** Release 0.8 takes every code for uncertain. */
 function withoutUncertainFields(link: ImportedLink): ImportedLink {
-  if (link.source?.uncertainFields === undefined) return link;
-  const { uncertainFields, ...source } = link.source;
-  return {
-    ...link,
-    source: uncertainFields.every((field) => field === 'code') ? source : { ...source, isRepeat: true },
-  };
+  if (link.source === undefined) return link;
+  const { uncertainFields: _uncertainFields, ...source } = link.source;
+  return { ...link, source };
 }

@@ -63,11 +63,11 @@ function withoutPaths({ row, result }: Sent): LinkRow | undefined {
 
 function asCopy({ row, result }: Sent): LinkRow | undefined {
   if (row.link === undefined || row.copy?.link === undefined || result?.status !== 'invalid') return undefined;
-  const { link, guesses: { messages = [], fields = [] } = {} } = row.copy;
+  const { link, guesses } = row.copy;
   const { source } = row.link;
   return {
     ...row.copy,
     link: { ...link, ...(source && { source }) },
-    guesses: { messages: [...messages, `it is not an alias, because ${result.message}`], fields },
+    guesses: { ...guesses, messages: [...(guesses?.messages ?? []), `it is not an alias, because ${result.message}`] },
   };
 }

@@ -57,7 +57,7 @@ export class RowSources {
     const isExport = isOwnExport || hasExactOwner;
     // The unknown host of another shortener is meant to use the default domain.
     const isMissing = host !== undefined && (isExport || retiredHosts?.has(hostNameOf(host)) === true);
-    const uncertainFields = guesses?.fields ?? [];
+    const uncertainFields = guesses?.isCodeUncertain === true ? (['code'] as const) : [];
     return {
       ...(isExport && { isExport }),
       ...((isExport || uncertainFields.length > 0) && { uncertainFields }),

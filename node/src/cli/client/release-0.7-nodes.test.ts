@@ -50,8 +50,8 @@ test('a strict import and a transfer are repeated without their newer fields', a
   expect((await get('sale')).body).toMatchObject({ creatorId: 'bob' });
 });
 
-test('an unknown word in a flag column does not disable a link', async () => {
+test('an unknown word in a flag column disables a link', async () => {
   const { report, get } = await startOlder();
-  expect(await report(`code,url,disabled\nmenu,${url},UONGO`, '--on-conflict=update')).toMatchObject({ conflict: 1 });
-  expect((await get('menu')).body).toMatchObject({ disabled: false });
+  expect(await report(`code,url,disabled\nmenu,${url},UONGO`, '--on-conflict=update')).toMatchObject({ updated: 1 });
+  expect((await get('menu')).body).toMatchObject({ disabled: true });
 });

@@ -164,7 +164,7 @@ test.each([
   ['has_password', 'disabled'],
   ['confirm_visit', 'confirmVisit'],
   ['forward_query', 'forwardQuery'],
-])('an unknown word under %s is reported, and sets %s only for a new link', async (column, flag) => {
+])('an unknown word under %s is reported, and sets %s', async (column, flag) => {
   const { report, get } = await startWith('a');
   const file = `code,url,${column}\na,${url},UONGO\nb,${url},UONGO\n`;
   const message: unknown = expect.stringContaining(`"UONGO" in the column "${column}"`);
@@ -174,8 +174,30 @@ test.each([
   ];
   expect(await report(file, update)).toMatchObject({ updated: 1, created: 1, rows });
   expect(await report(file, update)).toMatchObject({ exists: 2, rows });
-  expect((await get('a')).body).not.toMatchObject({ [flag]: true });
+  expect((await get('a')).body).toMatchObject({ [flag]: true });
   expect((await get('b')).body).toMatchObject({ [flag]: true });
+});
+
+test('the preview of an update names the links that an unknown word disables', async () => {
+  const { importText } = await startWith('a', 'b');
+  const { out } = await importText(`code,url,disabled\na,${url},phishing\nb,${url},yes\nc,${url},paused`, update, '--dry-run');
+  expect(out).toContain('a word that is neither true nor false disables existing links (1): a;');
+});
+
+test.each([
+  ['out', `${url}a`],
+  ['err', 'a'],
+] as const)('a Caddyfile is named as unsupported in std%s', async (stream, target) => {
+  const { importText } = await startWith();
+  const result = await importText(`go.example {\n\tmap {path} {target} {\n\t\t/a ${target}\n\t\t/b ${target}\n\t}\n\tredir {target}\n}\n`);
+  expect(result).toMatchObject({ exitCode: 2, [stream]: expect.stringContaining('is a Caddyfile') });
+});
+
+test('a note says which short URL of a Bitly row has its clicks', async () => {
+  const { importText } = await startWith();
+  const file = (clicks: number) => `Bitlink,Custom Link,Long URL,Engagements\nbit.ly/3abc,go.example.com/launch,${url},${clicks}`;
+  expect((await importText(file(0), '--dry-run')).out).not.toContain('click total');
+  expect((await importText(file(1520))).out).toContain('the custom link starts with 0 clicks');
 });
 
 test.each(['banned', 'inactive'])('an unknown word under %s does not cancel another column', async (column) => {
