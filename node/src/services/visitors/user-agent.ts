@@ -57,7 +57,7 @@ const ambiguousClients =
 
 /**
  * The default headers of mobile apps' HTTP libraries. Most begin with the name of the app, in which `isbot` would match
- * words such as `news`. They get no system, because a rule for it typically leads to the store page of that very app.
+ * words such as `news`.
  */
 const appClients =
   /^[^/()]+(?:\/\S+| \(unknown version\)) cfnetwork\/\S+ darwin\/\S+(?: \(\w+\))?$|\) alamofire\/\S+$|^[^/()]+\/\S+ \([^()]*; scale\/[\d.]+\)$|^dalvik\/\S+ \(.*\)$|^dart\/\S+ \(dart:io\)$|^ktor[ -]client$/i;
@@ -87,9 +87,12 @@ export function classifyUserAgent(header: string): UserAgent {
   if (httpClients.test(text)) return { kind: 'person', browser: 'HTTP client' };
   if (ambiguousClients.test(text)) return { kind: 'person', browser: 'HTTP client', isAmbiguous: true };
   const resemblesBot = isbot(text);
-  if (appClients.test(text) && !crawlerWords.test(text) && !officeFetchers.test(text))
-    return { kind: 'person', browser: 'HTTP client', isAmbiguous: resemblesBot };
-  if (resemblesBot && !isMobileBrowser(text)) return { kind: 'bot' };
+  const parsed: UserAgent = resemblesBot && !isMobileBrowser(text) ? { kind: 'bot' } : parse(text, resemblesBot);
+  const isApp = appClients.test(text) && !crawlerWords.test(text) && !officeFetchers.test(text);
+  return isApp ? { ...parsed, kind: 'person', browser: 'HTTP client', isAmbiguous: resemblesBot } : parsed;
+}
+
+function parse(text: string, resemblesBot: boolean): UserAgent {
   try {
     const parser = Bowser.getParser(text, true);
     const [browser, platform] = [parser.getBrowserName(), parser.getPlatformType()];

@@ -69,8 +69,6 @@ test.each([
   ['Shop/42 CFNetwork/1498.700.2 Darwin/23.6.0', false],
   ['Daily%20News/42 CFNetwork/1498.700.2 Darwin/23.6.0', true],
   ['Daily News/1.0 (com.example.news; build:1; iOS 18.3.0) Alamofire/5.9.1', true],
-  ['Shop/1.0 (iPhone; iOS 18.3; Scale/3.00)', false],
-  ['Dalvik/2.1.0 (Linux; U; Android 14; Pixel 8 Build/AP2A.240805.005)', false],
   ['Dart/3.4 (dart:io)', false],
   ['Ktor client', true],
   ['ktor-client', true],
@@ -78,6 +76,15 @@ test.each([
   const visitor = classify([`User-Agent: ${userAgent}`]);
   expect(visitor).toMatchObject({ kind: 'person', browser: 'HTTP client', device: undefined, system: undefined });
   expect(mayBeAutomatic(visitor)).toBe(mustConfirm);
+});
+
+test.each([
+  ['Shop/1.0 (iPhone; iOS 18.3; Scale/3.00)', 'ios'],
+  ['Dalvik/2.1.0 (Linux; U; Android 14; Pixel 8 Build/AP2A.240805.005)', 'android'],
+])('the app %s matches the rules for %s', (userAgent, system) => {
+  const visitor = classify([`User-Agent: ${userAgent}`]);
+  expect(visitor).toMatchObject({ kind: 'person', browser: 'HTTP client', device: expect.any(String), system });
+  expect(mayBeAutomatic(visitor)).toBe(false);
 });
 
 test('ignores the Referer header of a POST request', () => {
