@@ -96,6 +96,9 @@ export const domainHostLevel = 9;
 /** From this level on, a domain retires the hosts that it drops, and releases the reserved hosts that it takes. */
 export const hostMoveLevel = 10;
 
+/** From this level on, a host that the default domain drops is unassigned, instead of becoming a former host. */
+export const defaultHostDropLevel = 11;
+
 /** From this level on, a domain can have its own visitor pages and app association files. */
 export const domainSiteLevel = 9;
 

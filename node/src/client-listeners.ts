@@ -360,9 +360,9 @@ function startJobs({ links }: Config, services: Services, dependencies: Listener
       services.shards,
       links.publicUrl,
       { clock: systemClock, timers: systemTimers, onError },
-      async (host, options) => {
-        for (const warning of await services.domains.destinationWarnings(host, options))
-          dependencies.logger.warn({}, warning);
+      {
+        warningsFor: async (host, options) => services.domains.destinationWarnings(host, options),
+        warn: (warning) => dependencies.logger.warn({}, warning),
       },
     ),
     services.newStreamJanitor({ onError, onRound: jobs.onRound }),

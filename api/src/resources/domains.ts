@@ -7,7 +7,7 @@ import { boundedArray } from '../schemas.ts';
 
 const url = z.string().meta({ format: 'uri', maxLength: domainLimits.urlMaxBytes });
 const aliases = boundedArray(z.string(), domainLimits.aliases).describe(
-  'Additional hosts that serve the same links. A host that leaves this list is retired, or becomes a former host of the default domain.',
+  'Additional hosts that serve the same links. A host that leaves this list is retired, or unassigned if this is the default domain.',
 );
 const primaryHost = z.string().describe('The host that short URLs show, instead of the name or `links.publicUrl`.');
 const hosts = {

@@ -11,7 +11,7 @@ import { RedirectServer } from '../../../../node/src/servers/redirect/redirect-s
 import { ServedHosts } from '../../../../node/src/servers/served-hosts.ts';
 import { servicesOver, testKeys } from '../../../../node/src/servers/testing/api-fixture.ts';
 import type { DomainService } from '../../../../node/src/services/domains/domains.ts';
-import { recordPublicHost } from '../../../../node/src/services/domains/public-url.ts';
+import { recordPublicHost, takeDroppedHost } from '../../../../node/src/services/domains/public-url.ts';
 import { LinkGate } from '../../../../node/src/services/links/visit/link-gate.ts';
 import { newRedirectService } from '../../../../node/src/services/links/visit/redirect.ts';
 import { currentMap } from '../../../../node/src/services/shared/find-shard.ts';
@@ -72,8 +72,9 @@ export class InProcess implements Driver {
 
   async recordPublicHost(): Promise<string> {
     const options = { deadlineMs: Infinity };
+    const released = (await takeDroppedHost(this.#shards, this.#publicUrl, options)) ?? '';
     const host = await recordPublicHost(this.#shards, this.#publicUrl, options);
-    return host === undefined ? '' : String(await this.#domains?.destinationWarnings(host, options));
+    return host === undefined ? released : `${released} ${String(await this.#domains?.destinationWarnings(host, options))}`;
   }
 
   /** Also distributes the cluster map, as a node does in the background. */

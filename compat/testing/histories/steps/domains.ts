@@ -33,6 +33,12 @@ function assign({ world: { links }, intent }: Turn, domain: string, assigned: re
     for (const [url, { link }] of links.printedOn(host)) if (domainOf(link.code) !== domain) links.printed.delete(url);
 }
 
+/** The printed URLs on a host may lead to other links once a notice has said that it was released. */
+function forgetIfReleased({ world: { links }, intent }: Turn, host: string): void {
+  if (![`${host}, which this change released`, `${host}, which links.publicUrl released`].some((text) => intent.notices.includes(` ${text}`))) return;
+  for (const [url, { isDropped }] of links.printedOn(host)) if (isDropped) links.printed.delete(url);
+}
+
 function drop({ world }: Turn, dropped: readonly string[]): void {
   for (const host of dropped) for (const [, printed] of world.links.printedOn(host)) printed.isDropped = true;
 }
@@ -64,10 +70,9 @@ async function setHosts(turn: Turn): Promise<void> {
     'shortlink domain update': [name, '--alias', aliases.join()],
   });
   assign(turn, name, aliases);
-  drop(
-    turn,
-    before.filter((host) => !aliases.includes(host) && turn.intent.names(host)),
-  );
+  const dropped = before.filter((host) => !aliases.includes(host) && turn.intent.names(host));
+  drop(turn, dropped);
+  for (const host of dropped) forgetIfReleased(turn, host);
 }
 
 async function restrictDomain(turn: Turn): Promise<void> {
@@ -145,7 +150,9 @@ function changingHosts(run: Step['run']): Step['run'] {
       world.publicHost = 'recorded';
     }
     await run(turn);
-    if (world.publicHost === 'changed') intent.notices += ` ${await connection.driver.recordPublicHost()}`;
+    if (world.publicHost !== 'changed') return;
+    intent.notices += ` ${await connection.driver.recordPublicHost()}`;
+    forgetIfReleased(turn, new URL(world.settings.publicUrl).host);
   };
 }
 

@@ -10,7 +10,7 @@ import { changedSite, siteLimits } from '@shortlink/common/domain-site.ts';
 import { defaultDomain, domainLimits, findDomain, hostsOf, restrictionsMax } from '@shortlink/common/domains.ts';
 import { features, requiresLevel } from '@shortlink/common/features.ts';
 import type { LevelRequirement } from '@shortlink/common/features.ts';
-import { domainHostLevel, hostMoveLevel } from '@shortlink/common/levels.ts';
+import { defaultHostDropLevel, domainHostLevel, hostMoveLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from './cluster-map.ts';
 import type { ClusterMap, Domain, RetiredHost } from './cluster-map.ts';
 import type { DomainCommand } from './meta-commands.ts';
@@ -63,17 +63,18 @@ export function applyDomainCommand(state: MetaState, map: ClusterMap, command: D
 
 /** Returns the new directory, or why the command is rejected. */
 function applyTo(directory: Directory, command: DomainCommand, level: number): Directory | string {
-  const assign = level >= hostMoveLevel ? moveHosts : store;
+  const assign = (domain: Domain): Directory | string =>
+    level >= hostMoveLevel ? moveHosts(directory, domain, level) : store(directory, domain);
   switch (command.type) {
     case 'putDomain': {
       const { primaryHost, ...settings } = withKeptSettings(command.domain, directory.domains);
       const domain = { ...settings, ...keptHosts(directory, settings.name) };
-      return assign(directory, primaryHost === undefined ? domain : renamed(domain, primaryHost));
+      return assign(primaryHost === undefined ? domain : renamed(domain, primaryHost));
     }
     case 'renameDomain': {
       const domain = named(directory, command.name);
       if (domain === undefined) return `the domain ${command.name} does not exist`;
-      return assign(directory, renamed({ ...domain, managed: undefined }, command.primaryHost));
+      return assign(renamed({ ...domain, managed: undefined }, command.primaryHost));
     }
     case 'updateDomainSite': {
       const domain = named(directory, command.name);
@@ -119,7 +120,7 @@ function renamed(domain: Domain, host: string): Domain {
 }
 
 /** Stores a domain, releases the reserved hosts that it gains, and retires those that it loses. */
-function moveHosts(directory: Directory, domain: Domain): Directory | string {
+function moveHosts(directory: Directory, domain: Domain, level: number): Directory | string {
   const stored = named(directory, domain.name);
   const before = stored === undefined ? [] : hostsOf(stored);
   const after = hostsOf(domain);
@@ -130,9 +131,11 @@ function moveHosts(directory: Directory, domain: Domain): Directory | string {
     formerHosts: unlessEmpty(one.formerHosts?.filter(stays) ?? []),
   }));
   const released = { ...directory, domains, retiredHosts: directory.retiredHosts.filter(({ host }) => stays(host)) };
-  // The default domain has always served the hosts that it dropped, so they become former hosts instead.
-  if (domain.name === defaultDomain)
-    return store(released, { ...domain, formerHosts: unlessEmpty([...dropped, ...(domain.formerHosts ?? [])]) });
+  // An unassigned host serves the default domain too, so that domain retires none.
+  if (domain.name === defaultDomain) {
+    const kept = level >= defaultHostDropLevel ? [] : dropped;
+    return store(released, { ...domain, formerHosts: unlessEmpty([...kept, ...(domain.formerHosts ?? [])]) });
+  }
   const retiredHosts = [...released.retiredHosts, ...dropped.map((host) => ({ host, domain: domain.name }))];
   if (retiredHosts.length > domainLimits.retiredHosts) return tooManyRetired;
   const sharedHosts = directory.sharedHosts.filter(stays);

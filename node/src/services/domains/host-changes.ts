@@ -39,7 +39,7 @@ export async function hostWarnings(
     const { links, isUnused } = await usageOf(dependencies, domain, options);
     return isUnused ? [] : [`${links ? counted(links, 'link') : 'all links'} of the domain ${domain} ${text}`];
   };
-  const effects = [...lossEffects(change), ...gainEffects(change, gained, publicHost)];
+  const effects = [...lossEffects(change, publicHost), ...gainEffects(change, gained, publicHost)];
   const warnings = await Promise.all([...effects.map(describe), destinationWarnings(dependencies, gained, options)]);
   return warnings.flat();
 }
@@ -63,15 +63,18 @@ function hostsIn({ domains = [] }: DomainMap, name: string): readonly string[] {
   return domains.filter((one) => one.name === name).flatMap(hostsOf);
 }
 
-function lossEffects(change: HostChange): readonly Effect[] {
+function lossEffects(change: HostChange, publicHost: string | undefined): readonly Effect[] {
   const { name, before, after } = change;
   const dropped = hostsIn(before, name).filter((host) => !hostsIn(after, name).includes(host));
-  if (dropped.length === 0 || name === defaultDomain) return [];
+  if (dropped.length === 0) return [];
+  const hosts = dropped.join(', ');
+  if (name === defaultDomain)
+    return [{ domain: name, text: `no longer get a certificate on ${hosts}, which this change released to any domain` }];
   const result =
-    retiredBy(change).length === dropped.length
+    retiredBy(change).length === dropped.length && !dropped.some((host) => host === publicHost)
       ? '; a retired host returns 404 until you assign or release it'
       : ', where visitors can now reach another domain';
-  return [{ domain: name, text: `stopped resolving on ${dropped.join(', ')}${result}` }];
+  return [{ domain: name, text: `stopped resolving on ${hosts}${result}` }];
 }
 
 function gainEffects(

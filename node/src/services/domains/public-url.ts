@@ -16,6 +16,12 @@ import type { JobTools } from '../shared/leader-jobs.ts';
 
 export type DomainMap = Pick<ClusterMap, 'domains' | 'retiredHosts' | 'sharedHosts'>;
 
+interface Reporter {
+  /** Returns the warnings about a host that the default domain has gained. */
+  readonly warningsFor: (host: string, options: CallOptions) => Promise<readonly string[]>;
+  readonly warn: (warning: string) => void;
+}
+
 const recordIntervalMs = 2000;
 const recordTimeoutMs = 10_000;
 
@@ -71,20 +77,35 @@ export async function recordPublicHost(
   return isShared ? undefined : host;
 }
 
+/**
+ * Releases the host of the public URL if another domain has dropped it, and returns a warning in that case. The hosts of
+ * a removed domain stay retired, because adding that domain again restores them. @throws ServiceError
+ */
+export async function takeDroppedHost(shards: Shards, publicUrl: string, options: CallOptions): Promise<string | undefined> {
+  const { domains = [], retiredHosts = [] } = shards.map() ?? {};
+  const host = publicHostOf(publicUrl);
+  const retired = retiredHosts.find((one) => one.host === host && domains.some(({ name }) => name === one.domain));
+  if (retired === undefined || captorOf(publicUrl, { retiredHosts }) === undefined) return undefined;
+  await changeMap(shards, { type: 'changeDomains', command: { type: 'releaseHost', host: retired.host } }, options);
+  return `the links of the domain ${retired.domain} can now lead to other links on ${retired.host}, which links.publicUrl released`;
+}
+
 /** Keeps checking, because the feature level can rise and a captured host can be released at any time. */
 export function startPublicHostRecorder(
   shards: Shards,
   publicUrl: string,
   { clock, timers, onError }: JobTools,
-  onGained: (host: string, options: CallOptions) => Promise<void>,
+  { warningsFor, warn }: Reporter,
 ): { stop(): void } {
   let isStopped = false;
   let cancel: CancelTimer | undefined;
   const round = async (): Promise<void> => {
     try {
       const options = callWithin(clock, recordTimeoutMs);
+      const released = await takeDroppedHost(shards, publicUrl, options);
+      if (released !== undefined) warn(released);
       const host = await recordPublicHost(shards, publicUrl, options);
-      if (host !== undefined) await onGained(host, options);
+      if (host !== undefined) for (const warning of await warningsFor(host, options)) warn(warning);
     } catch (error) {
       if (!(error instanceof ServiceError) && !isStopped) onError(error);
     }

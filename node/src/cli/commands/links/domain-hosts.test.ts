@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { domainHostLevel, hostMoveLevel } from '@shortlink/common/levels.ts';
+import { defaultHostDropLevel, domainHostLevel, hostMoveLevel } from '@shortlink/common/levels.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { adminToken } from '../../../servers/testing/api-fixture.ts';
 import { captureProblem } from '../../../services/domains/public-url.ts';
@@ -151,6 +151,18 @@ test('a dropped host is retired, unless its links keep working or never existed'
   await run('domain release m.a.example');
   expect((await run('domain add www.go.example')).err).toContain('which this change released');
   expect(await menus('www.a', 'm.a')).toEqual([brand, plain]);
+});
+
+test('the default domain can change its additional host any number of times', async () => {
+  const { run, menus, shards } = await start({ level: defaultHostDropLevel });
+  await run('domain update default --alias pr-0.example');
+  for (let i = 1; i <= 25; i++)
+    expect(await run(`domain update default --alias pr-${i}.example`)).toMatchObject({
+      exitCode: 0,
+      err: expect.stringContaining(`certificate on pr-${i - 1}.example, which this change released`),
+    });
+  expect(await menus('pr-0')).toEqual([plain]);
+  expect(shards.map()?.domains?.find(({ name }) => name === 'default')?.formerHosts).toEqual(['go.example']);
 });
 
 test.each(['add n.example --alias', 'update default --alias', 'rename default'])(
