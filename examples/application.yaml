@@ -33,6 +33,7 @@ spec:
       containers:
         - name: create-link
           image: shortlink/node:dev
+          imagePullPolicy: Never # This name is not published. Remove the line if you use your registry.
           args: [link, create, 'https://example.com/sale', --domain=go.example.com, --code=sale, --idempotency-key=sale]
           envFrom:
             - secretRef: { name: shop }

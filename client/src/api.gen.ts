@@ -1988,7 +1988,7 @@ export interface Document {
 export interface Domain {
   /** A host name, or default for the domain of all other hosts. */
   readonly name: string;
-  /** Additional hosts that serve the same links. A host that leaves this list is retired, or becomes a former host of the default domain. */
+  /** Additional hosts that serve the same links. A host that leaves this list is retired, or unassigned if this is the default domain. */
   readonly aliases: ReadonlyArray<string>;
   /** The host that short URLs show, instead of the name or `links.publicUrl`. */
   readonly primaryHost?: string;
@@ -2044,7 +2044,7 @@ export interface DomainRename {
 }
 
 export interface DomainSettings {
-  /** Additional hosts that serve the same links. A host that leaves this list is retired, or becomes a former host of the default domain. */
+  /** Additional hosts that serve the same links. A host that leaves this list is retired, or unassigned if this is the default domain. */
   readonly aliases?: ReadonlyArray<string>;
   /** The host that short URLs show, instead of the name or `links.publicUrl`. */
   readonly primaryHost?: string;

@@ -15,7 +15,7 @@ import { checkProxy, clientThrough, visitThrough } from '../kubernetes/proxies/p
 import type { Proxy } from '../kubernetes/proxies/proxy-checks.ts';
 import { buildLimitMs, composeInstallation, currentImage } from './compose-installation.ts';
 
-const release = '0.8.0';
+const release = '0.9.0';
 const releasedImage = `shortlink/node:${release}`;
 const url = 'https://example.com/';
 const redirect = { status: 302, location: url };

@@ -308,7 +308,12 @@ function tally(summary: ImportSummary, row: LinkRow, result: ImportResult): void
   if ((status === 'created' || status === 'renamed') && row.link?.creatorId === undefined) summary.unowned++;
   if (status !== 'updated' && status !== 'restored') return;
   for (const field of differences) changes.set(field, (changes.get(field) ?? 0) + 1);
-  if (row.link !== undefined && row.guesses?.mayDisable === true && differences.includes('disabled') && code !== undefined)
+  if (
+    row.link !== undefined &&
+    row.guesses?.mayDisable === true &&
+    differences.includes('disabled') &&
+    code !== undefined
+  )
     summary.disabledByGuess = withCode(summary.disabledByGuess, code);
 }
 

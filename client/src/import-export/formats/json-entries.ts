@@ -218,7 +218,11 @@ function chooseLists(all: readonly LinkList[], notices: Notices, wanted: string 
   const isDoubtful = chosen.length === 0 && !lists.some(({ name }) => isNamed(name));
   for (const [label, group] of unread) {
     // Deleted or private links are left out on purpose, however many they are.
-    if (isDoubtful && sizeOf(group) > size && group.some((list) => list.hasUnknownLinks === true && rankOf(list) >= 0)) {
+    if (
+      isDoubtful &&
+      sizeOf(group) > size &&
+      group.some((list) => list.hasUnknownLinks === true && rankOf(list) >= 0)
+    ) {
       const labels = [...new Set(lists.map(labelOf))];
       throw new UnreadListError(
         `the list ${excerpt(label)} has more links (${sizeOf(group)}) than ${excerpt(labels.join(', '))} (${size}), but would not be read`,

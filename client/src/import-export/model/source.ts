@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The input of an import, the options that resolve its ambiguities, and the rows that all formats produce.
 import type * as Yaml from 'yaml';
-import type { RowSource } from '../../api.gen.ts';
 import type { Field } from './headings.ts';
 
 export const fileFormats = [

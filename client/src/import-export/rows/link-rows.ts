@@ -52,7 +52,7 @@ export interface RowContext extends StatusPolicy, Pick<ReadOptions, 'dateOrder' 
   /** Whether the source forwards the query of links that do not say otherwise. */
   readonly forwardsQuery?: boolean | undefined;
   readonly isOwnExport?: boolean | undefined;
-  readonly notices: Notices;
+  readonly notices?: Notices;
   /** Returns the time zone of start and end dates that have none. */
   readonly zoneOf: (precision: 'day' | 'clock') => TimeZone | undefined;
 }
@@ -96,7 +96,7 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
   const isInherited =
     context.forwardQuery === undefined && context.isOwnExport !== true && link.urlTemplate === undefined;
   if (isInherited && link.forwardQuery === true && /^[^?#]*\?[^#]/.test(link.url ?? '')) warn(fixedQueryWarning);
-  if (names.length > 1 && (link.clicks ?? 0) > 0) context.notices.add(sharedTotalNotice);
+  if (names.length > 1 && (link.clicks ?? 0) > 0) context.notices?.add(sharedTotalNotice);
   return names.map(({ code, host, path = '' }, i): LinkRow => {
     if (code === '') return { line, status: 'skipped', message: 'the short URL is the root of its domain' };
     if (code?.includes('@') === true)

@@ -7,7 +7,7 @@ import { staysTrueFor } from '../../../harness/wait.ts';
 import { scenario } from '../../world/scenario.ts';
 import type { World } from '../../world/world.ts';
 
-const release = '0.8.0';
+const release = '0.9.0';
 const releasedLevel = levelOf(release);
 /** Long enough for the new operator to reconcile the cluster several times. */
 const watchedMs = 20_000;

@@ -69,7 +69,9 @@ function lossEffects(change: HostChange, publicHost: string | undefined): readon
   if (dropped.length === 0) return [];
   const hosts = dropped.join(', ');
   if (name === defaultDomain)
-    return [{ domain: name, text: `no longer get a certificate on ${hosts}, which this change released to any domain` }];
+    return [
+      { domain: name, text: `no longer get a certificate on ${hosts}, which this change released to any domain` },
+    ];
   const result =
     retiredBy(change).length === dropped.length && !dropped.some((host) => host === publicHost)
       ? '; a retired host returns 404 until you assign or release it'

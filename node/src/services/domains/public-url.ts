@@ -81,7 +81,11 @@ export async function recordPublicHost(
  * Releases the host of the public URL if another domain has dropped it, and returns a warning in that case. The hosts of
  * a removed domain stay retired, because adding that domain again restores them. @throws ServiceError
  */
-export async function takeDroppedHost(shards: Shards, publicUrl: string, options: CallOptions): Promise<string | undefined> {
+export async function takeDroppedHost(
+  shards: Shards,
+  publicUrl: string,
+  options: CallOptions,
+): Promise<string | undefined> {
   const { domains = [], retiredHosts = [] } = shards.map() ?? {};
   const host = publicHostOf(publicUrl);
   const retired = retiredHosts.find((one) => one.host === host && domains.some(({ name }) => name === one.domain));

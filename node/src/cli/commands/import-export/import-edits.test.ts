@@ -180,7 +180,11 @@ test.each([
 
 test('the preview of an update names the links that an unknown word disables', async () => {
   const { importText } = await startWith('a', 'b');
-  const { out } = await importText(`code,url,disabled\na,${url},phishing\nb,${url},yes\nc,${url},paused`, update, '--dry-run');
+  const { out } = await importText(
+    `code,url,disabled\na,${url},phishing\nb,${url},yes\nc,${url},paused`,
+    update,
+    '--dry-run',
+  );
   expect(out).toContain('a word that is neither true nor false disables existing links (1): a;');
 });
 
@@ -189,13 +193,16 @@ test.each([
   ['err', 'a'],
 ] as const)('a Caddyfile is named as unsupported in std%s', async (stream, target) => {
   const { importText } = await startWith();
-  const result = await importText(`go.example {\n\tmap {path} {target} {\n\t\t/a ${target}\n\t\t/b ${target}\n\t}\n\tredir {target}\n}\n`);
+  const result = await importText(
+    `go.example {\n\tmap {path} {target} {\n\t\t/a ${target}\n\t\t/b ${target}\n\t}\n\tredir {target}\n}\n`,
+  );
   expect(result).toMatchObject({ exitCode: 2, [stream]: expect.stringContaining('is a Caddyfile') });
 });
 
 test('a note says which short URL of a Bitly row has its clicks', async () => {
   const { importText } = await startWith();
-  const file = (clicks: number) => `Bitlink,Custom Link,Long URL,Engagements\nbit.ly/3abc,go.example.com/launch,${url},${clicks}`;
+  const file = (clicks: number) =>
+    `Bitlink,Custom Link,Long URL,Engagements\nbit.ly/3abc,go.example.com/launch,${url},${clicks}`;
   expect((await importText(file(0), '--dry-run')).out).not.toContain('click total');
   expect((await importText(file(1520))).out).toContain('the custom link starts with 0 clicks');
 });

@@ -2,7 +2,8 @@
 // Every destination here is a loopback server that the test starts.
 import { connect } from '@shortlink/client';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { GuardedHttpSender } from '../../../adapters/outbound/guarded-http-sender.ts';
 import { startLoopback } from '../../../adapters/outbound/testing/loopback.ts';
 import { adminToken, startApi } from '../../../servers/testing/api-fixture.ts';
 import type { ApiFixture } from '../../../servers/testing/api-fixture.ts';
@@ -97,9 +98,12 @@ test('--tag-broken tags an expired link by its fallback URL, and does not revive
   expect(await run()).toMatchObject({ action: 'expired', link: { tags: ['docs'] } });
 });
 
-test.each(['--tag-broken a,b', '--allow-network intranet', '--host-delay 2'])('rejects %s', async (flags) => {
-  expect((await check(flags)).exitCode).toBe(2);
-});
+test.each(['--tag-broken a,b', '--allow-network intranet', '--host-delay 2', '--scheduled --no-report'])(
+  'rejects %s',
+  async (flags) => {
+    expect((await check(flags)).exitCode).toBe(2);
+  },
+);
 
 test('Needs attention lists a destination from when it is found dead until it works, and a failed report only warns', async () => {
   let status = 404;
@@ -131,4 +135,74 @@ test('a read-only key and a cluster without Needs attention get no warning', asy
   // An earlier release responds with 404.
   vi.spyOn(api.attention, 'reportChecks').mockRejectedValue(new ServiceError('notFound', 'no such operation'));
   expect(await check(local)).toEqual(expected);
+});
+
+test.each([{ maxVisits: 1 }, { confirmVisit: true }, { password: 'secret' }])(
+  'opens only the fallback URL of a link with %j, unless --open-protected is passed',
+  async (protection) => {
+    const { origin, requests } = await startLoopback();
+    const rules = [{ devices: ['ios'], url: `${origin}/rule` }];
+    const body = { url: `${origin}/once`, rules, expiredUrl: `${origin}/fallback`, ...protection };
+    expect((await api.request('POST', '/api/v1/links', { body, token: adminToken })).status).toBe(201);
+    const { out, err } = await check(`${local} --output json`);
+    expect(JSON.parse(out)).toMatchObject({ links: 1, notOpened: 1 });
+    expect(err).toContain('only compared with the host lists');
+    expect(requests.splice(0).map(({ path }) => path)).toEqual(['/fallback']);
+    await check(`${local} --open-protected`);
+    expect(requests.map(({ path }) => path)).toEqual(['/once', '/fallback', '/rule']);
+  },
+);
+
+test('a scheduled check stores dead links and succeeds, and omits those that are exempt or have not started', async () => {
+  const { origin, requests } = await startLoopback(() => 404);
+  const validFromMs = Math.max(Date.now(), api.shards.nowMs) + 86_400_000;
+  await api.links.create({ code: 'dead', url: `${origin}/dead` }, options);
+  await api.links.create({ code: 'soon', url: `${origin}/soon`, validFromMs }, options);
+  await api.links.create({ code: 'private', url: `${origin}/private`, tags: ['No-Check'] }, options);
+  const listed = async () => (await api.attention.list(10, options)).entries.map(({ code }) => code).toSorted();
+  expect((await check(local)).exitCode).toBe(1);
+  expect(await listed()).toEqual(expect.arrayContaining(['dead', 'private']));
+  requests.length = 0;
+  expect((await check(`${local} --scheduled`)).exitCode).toBe(0);
+  expect(requests.map(({ path }) => path)).toEqual(['/dead', '/dead']);
+  expect(await listed()).toEqual(['dead']);
+});
+
+test.each(['viewer', 'contributor'] as const)(
+  'a scheduled check fails if the key of a %s cannot store it',
+  async (role) => {
+    const { origin } = await startLoopback(() => 404);
+    await api.links.create({ code: 'page', url: origin, creatorId: 'ann' }, options);
+    const { token } = await connect({ nodes: [api.origin], token: adminToken }).api.createApiKey({
+      body: { name: 'check', role },
+    });
+    expect(await check(`${local} --scheduled`, token)).toMatchObject({
+      exitCode: 1,
+      err: expect.stringMatching(/Needs attention.*not all results were stored/s),
+    });
+  },
+);
+
+test('a scheduled check of no links succeeds', async () => {
+  expect((await check('--scheduled')).exitCode).toBe(0);
+});
+
+test('no link is dead while none of several host names resolves', async () => {
+  const existing = new Set(['127.0.0.1']);
+  const send = vi
+    .spyOn(GuardedHttpSender.prototype, 'send')
+    .mockImplementation(async ({ url }) =>
+      existing.has(new URL(url).hostname)
+        ? ({ kind: 'response', status: 200 } as never)
+        : { kind: 'unknownHost', message: 'no such host' },
+    );
+  onTestFinished(() => send.mockRestore());
+  for (const host of ['a.test', 'b.test', 'c.test', '127.0.0.1'])
+    await api.links.create({ url: `http://${host}/` }, options);
+  const { exitCode, out, err } = await check('--host-delay 0 --scheduled --output json');
+  expect([exitCode, JSON.parse(out)]).toMatchObject([1, { ok: 1, dead: 0, unknown: 3 }]);
+  expect(err).toContain('no host name could be resolved');
+  expect((await api.attention.list(10, options)).entries).toEqual([]);
+  existing.add('c.test');
+  expect(JSON.parse((await check('--host-delay 0 --output json')).out)).toMatchObject({ ok: 2, dead: 2 });
 });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `shortlink link check`: finds links whose destinations are dead or blocked.
-import type { Methods } from '@shortlink/client/api.gen.ts';
+import type { ExportedLink, Methods } from '@shortlink/client/api.gen.ts';
 import { checksPerReport } from '@shortlink/common/attention.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
@@ -14,7 +14,7 @@ import type { Destination } from '@shortlink/common/link-destinations.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { checkAddressRange } from '../../../config/addresses.ts';
 import { checkFromHere } from '../../../offline/check-from-here.ts';
-import { blockedVerdict } from '../../../services/link-check/check-destinations.ts';
+import { blockedVerdict, resolverFailure } from '../../../services/link-check/check-destinations.ts';
 import type { Verdict } from '../../../services/link-check/check-destinations.ts';
 import { HostLists } from '../../../services/links/fields/host-lists.ts';
 import { version } from '../../../telemetry/version.ts';
@@ -27,6 +27,8 @@ import { printResult } from '../../output/print-result.ts';
 interface Candidate {
   readonly code: string;
   readonly destinations: readonly Destination[];
+  /** The destinations that are requested. The others are only compared with the host lists. */
+  readonly opened: readonly Destination[];
   /** Undefined for an expired link whose fields were discarded. */
   readonly tags: readonly string[] | undefined;
 }
@@ -36,13 +38,22 @@ interface Checked extends Candidate {
   readonly problems: readonly (Destination & Verdict & { readonly code: string })[];
 }
 
+interface Selection {
+  readonly 'creator-id': string | undefined;
+  readonly scheduled: boolean;
+  readonly 'open-protected': boolean;
+}
+
+const exemptTag = 'no-check';
+
 export const linkCheck = command({
   path: ['link', 'check'],
   summary: 'Find links whose destinations are dead or blocked',
   details: [
     'Requests every destination from this machine, one request at a time for each host. Disabled, blocked and deleted links are skipped.',
+    'The destinations of a link with a visit limit, a confirmation or a password are only compared with the host lists, because they may work only once.',
     'A destination is dead if it returns 404 or 410, or its host name does not exist, twice. Other failures are reported as unknown.',
-    'Exits with 1 if a destination is dead or blocked.',
+    'Exits with 1 if a destination is dead or blocked, unless you pass --scheduled, or if none of several host names resolves.',
   ],
   args: [],
   flags: {
@@ -51,6 +62,16 @@ export const linkCheck = command({
       kind: 'string',
       unit: 'TAG',
       help: 'Add this tag to links with a dead or blocked destination, and remove it from links that work.',
+    },
+    scheduled: {
+      kind: 'bool',
+      default: false,
+      help: `For a recurring job: open no link that has not started or has the tag ${exemptTag}, and exit with 0 if the results were stored under Needs attention.`,
+    },
+    'open-protected': {
+      kind: 'bool',
+      default: false,
+      help: 'Also request the destinations of links with a visit limit, a confirmation or a password, which can use them up.',
     },
     'no-report': { kind: 'bool', default: false, help: 'Do not update the dead destinations under Needs attention.' },
     'allow-network': {
@@ -74,13 +95,15 @@ export const linkCheck = command({
     timeout: { ...clientFlags.timeout, help: 'Timeout for each request.' },
   },
   run: async ({ flags, io }) => {
+    if (flags.scheduled && flags['no-report'])
+      throw new CliError('usage', '--scheduled cannot be combined with --no-report');
     const tag = tagOf(flags['tag-broken']);
     const client = clientOf(apiOf(flags));
     const progress = longProgress(io);
     const hosts = new HostLists(await client.getDestinationPolicy());
-    const links = await readCandidates(client, flags['creator-id'], (count) => progress(`${count} links read`, 0, 0));
+    const links = await readCandidates(client, flags, (count) => progress(`${count} links read`, 0, 0));
     if (links.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);
-    const requested = links.flatMap(({ destinations }) => destinations.filter(({ field }) => field !== 'urlTemplate'));
+    const requested = links.flatMap(({ opened }) => opened);
     const verdicts = await checkFromHere(new Set(requested.map(({ url }) => url)), flags['allow-network'], {
       hosts,
       userAgent: `shortlink-link-check/${version}`,
@@ -90,22 +113,34 @@ export const linkCheck = command({
       onProgress: (phase, done, total) => progress(`${phase} destinations`, done, total),
     });
     clearProgress(io);
-    const checked = links.map((link) => judge(link, (url) => verdicts.get(url) ?? blockedVerdict(url, hosts)));
+    const checked = links.map((link) => judge(link, verdicts, hosts));
     const count = (status: Checked['status']): number => checked.filter((link) => link.status === status).length;
     const totals = { ok: count('ok'), dead: count('dead'), blocked: count('blocked'), unknown: count('unknown') };
     const problems = checked.flatMap((link) => link.problems);
+    const notOpened = links.filter(isWithheld).length;
     if (flags.output === 'json' || problems.length > 0)
-      printResult(io, flags.output, { links: links.length, ...totals, problems }, () =>
-        renderTable(
-          ['code', 'status', 'field', 'url', 'detail'],
-          problems.map(({ code, status, field, url, detail }) => [code, status, field, url, detail]),
-        ),
+      printResult(
+        io,
+        flags.output,
+        { links: links.length, ...totals, ...(notOpened > 0 && { notOpened }), problems },
+        () =>
+          renderTable(
+            ['code', 'status', 'field', 'url', 'detail'],
+            problems.map(({ code, status, field, url, detail }) => [code, status, field, url, detail]),
+          ),
       );
-    if (!flags['no-report']) await report(client, io, checked);
+    if (notOpened > 0)
+      io.err(
+        `note: the destinations of ${counted(notOpened, 'protected or exempt link')} were only compared with the host lists`,
+      );
+    const isStored = !flags['no-report'] && (await report(client, io, checked, flags.scheduled));
     if (tag !== undefined) await updateTags(client, io, checked, tag);
     const counts = Object.entries(totals).map(([status, total]) => `${total} ${status}`);
     const summary = `checked ${links.length} ${links.length === 1 ? 'link' : 'links'}: ${counts.join(', ')}`;
-    if (totals.dead + totals.blocked > 0) throw new CliError('failed', summary);
+    if ([...verdicts.values()].includes(resolverFailure))
+      throw new CliError('failed', `${summary}; ${resolverFailure.detail}, so check the DNS settings of this machine`);
+    if (flags.scheduled && !isStored) throw new CliError('failed', `${summary}; not all results were stored`);
+    if (!flags.scheduled && totals.dead + totals.blocked > 0) throw new CliError('failed', summary);
     io.err(summary);
   },
 });
@@ -120,9 +155,10 @@ function tagOf(given: string | undefined): string | undefined {
 
 async function readCandidates(
   client: Methods,
-  creatorId: string | undefined,
+  selection: Selection,
   onCount: (count: number) => void,
 ): Promise<readonly Candidate[]> {
+  const { 'creator-id': creatorId } = selection;
   const candidates: Candidate[] = [];
   let cursor: string | undefined;
   do {
@@ -132,7 +168,9 @@ async function readCandidates(
       const redirects = link.disabled !== true && link.blocked !== true && destinations.length > 0;
       if (!redirects || (creatorId !== undefined && creatorId !== link.creatorId)) continue;
       const state = link.url === undefined ? link.history?.[0] : link;
-      candidates.push({ code: link.code, destinations, tags: state && (state.tags ?? []) });
+      const tags = state && (state.tags ?? []);
+      const opened = destinations.filter(({ field }) => mayOpen({ ...link, ...(tags && { tags }) }, field, selection));
+      candidates.push({ code: link.code, destinations, opened, tags });
     }
     onCount(candidates.length);
     cursor = page.nextCursor;
@@ -140,10 +178,26 @@ async function readCandidates(
   return candidates;
 }
 
+/** A template is never opened, so it is not worth a note. */
+function isWithheld({ destinations, opened }: Candidate): boolean {
+  return opened.length < destinations.filter(({ field }) => field !== 'urlTemplate').length;
+}
+
+function mayOpen(link: ExportedLink, field: string, selection: Selection): boolean {
+  const { tags = [], validFrom, maxVisits, confirmVisit, hasPassword, passwordHash } = link;
+  const hasStarted = validFrom === undefined || Date.parse(validFrom) <= Date.now();
+  if (field === 'urlTemplate' || (selection.scheduled && (!hasStarted || tags.includes(exemptTag)))) return false;
+  const isProtected = confirmVisit === true || hasPassword === true || (maxVisits ?? passwordHash) !== undefined;
+  // Any client is redirected to the fallback URL.
+  return !isProtected || field === 'expiredUrl' || selection['open-protected'];
+}
+
 /** A link has the status of its worst destination. */
-function judge(link: Candidate, verdictOf: (url: string) => Verdict | undefined): Checked {
+function judge(link: Candidate, verdicts: ReadonlyMap<string, Verdict>, hosts: HostLists): Checked {
   const problems = link.destinations.flatMap((destination) => {
-    const verdict = verdictOf(destination.url);
+    const verdict = link.opened.includes(destination)
+      ? verdicts.get(destination.url)
+      : blockedVerdict(destination.url, hosts);
     const isFine = verdict === undefined || verdict.status === 'ok' || verdict.status === 'skipped';
     return isFine ? [] : [{ code: link.code, ...destination, ...verdict }];
   });
@@ -156,21 +210,24 @@ function isReportUnsupported({ cause }: CliError): boolean {
   return isRecord(cause) && [403, 404, 412].includes(Number(cause['status']));
 }
 
-/** A failure never changes the exit code, which describes the destinations. */
-async function report(client: Methods, io: Io, checked: readonly Checked[]): Promise<void> {
+/** Returns whether all results were stored. Unless `isRequired`, a key or cluster that cannot store any is no cause for a warning. */
+async function report(client: Methods, io: Io, checked: readonly Checked[], isRequired: boolean): Promise<boolean> {
   const results = checked.flatMap(({ code, status, problems }) => {
     const deadUrls = problems.filter((problem) => problem.status === 'dead').map(({ url }) => url);
     return status === 'ok' || deadUrls.length > 0 ? [{ code, deadUrls }] : [];
   });
   try {
     let skipped = 0;
-    while (results.length > 0)
-      skipped += (await client.reportLinkChecks({ body: { links: results.splice(0, checksPerReport) } })).skipped;
+    // Even an empty report shows whether the key may store results.
+    do skipped += (await client.reportLinkChecks({ body: { links: results.splice(0, checksPerReport) } })).skipped;
+    while (results.length > 0);
     if (skipped > 0) io.err(`warning: Needs attention omits ${counted(skipped, 'dead link')} that you may not change`);
+    return skipped === 0;
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
-    if (isReportUnsupported(error)) return;
-    io.err(`warning: cannot update Needs attention (--no-report skips it): ${error.message}`);
+    if (isRequired || !isReportUnsupported(error))
+      io.err(`warning: cannot update Needs attention${isRequired ? '' : ' (--no-report skips it)'}: ${error.message}`);
+    return false;
   }
 }
 
