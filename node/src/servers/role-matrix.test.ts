@@ -87,7 +87,7 @@ async function outcomeOf(request: Promise<unknown>): Promise<unknown> {
   );
 }
 
-describe.each(roles)('a caller with the %s role', { tags: ['slow'] }, (role) => {
+describe.each(roles)('a caller with the %s role', { tags: ['integration'] }, (role) => {
   test('can access exactly the permitted links, and a denied operation changes nothing', async () => {
     const { services, links, caller, newTarget } = await start(role);
     for (const { name, needs, run } of linkOperations) {
