@@ -27,4 +27,23 @@ export const changedHistories: readonly ChangedHistory[] = [
     pattern: /^nameSeveralPeople: setTeam\(root\) status: 409 → 200$/,
     diverges: true,
   },
+  {
+    conflict: { kept: '0.8.0', difference: 'A host that the default domain drops does not become a former host.' },
+    releases: ['0.9.0'],
+    changelog: 'a host that you drop from the default domain is unassigned',
+    example: 'setHosts alias=b.example; createLink; setHosts',
+    after: /setHosts(?![^;]* domain=)[^;]* alias=.*; setHosts(?![^;]* domain=)/,
+    pattern: /\bformerHosts(?:\.length: .*\(fewer\)|: .* → undefined)$/,
+  },
+  {
+    conflict: { kept: '0.8.0', difference: 'The public URL takes a host that another domain has dropped.' },
+    releases: ['0.9.0'],
+    changelog: '`links.publicUrl` takes a host that another domain has dropped',
+    example:
+      'addDomain alias=b.example; createLink domain=a.example; setHosts domain=a.example; changePublicUrl host=b.example',
+    after: /setHosts[^;]* domain=.*changePublicUrl|changePublicUrl.*setHosts[^;]* domain=/,
+    pattern:
+      /^(?:changePublicUrl|setHosts): listDomains\(root\) retiredHosts(?:\.length: .*\(fewer\)|: .* → undefined)$/,
+    diverges: true,
+  },
 ];
