@@ -66,8 +66,6 @@ type LinkFields = { -readonly [Name in keyof ImportedLink]?: ImportedLink[Name] 
 const endOfDayMs = (23 * 60 + 59) * 60_000;
 export const fixedQueryWarning =
   "a visitor cannot override the destination's query parameters, although the source may have allowed it";
-const sharedTotalNotice =
-  'the click total of a row with a custom link went to its first short URL, such as the one on bit.ly, so the custom link starts with 0 clicks';
 const dateOrderHint = 'could be day/month or month/day; pass --date-order dmy or mdy';
 
 export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[] {
@@ -96,7 +94,7 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
   const isInherited =
     context.forwardQuery === undefined && context.isOwnExport !== true && link.urlTemplate === undefined;
   if (isInherited && link.forwardQuery === true && /^[^?#]*\?[^#]/.test(link.url ?? '')) warn(fixedQueryWarning);
-  if (names.length > 1 && (link.clicks ?? 0) > 0) context.notices?.add(sharedTotalNotice);
+  noteSharedTotal(link, names.length, context);
   return names.map(({ code, host, path = '' }, i): LinkRow => {
     if (code === '') return { line, status: 'skipped', message: 'the short URL is the root of its domain' };
     if (code?.includes('@') === true)
@@ -119,6 +117,13 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
       link: withoutUndefined({ ...link, code, clicks }),
     };
   });
+}
+
+function noteSharedTotal({ clicks = 0 }: LinkFields, nameCount: number, { notices }: RowContext): void {
+  if (nameCount > 1 && clicks > 0)
+    notices?.add(
+      'the click total of a row with a custom link went to its first short URL, such as the one on bit.ly, so the custom link starts with 0 clicks',
+    );
 }
 
 function addCampaign(link: LinkFields, row: SourceRow, warn: Reading['warn']): void {
