@@ -8,8 +8,10 @@ export const changedSince08: readonly ChangedHistory[] = [
     releases: ['0.8.0'],
     changelog: 'While a link is blocked, its aliases cannot be pointed elsewhere',
     example: 'createLink; addAlias; blockLink; editLink link=sale',
-    after: /addAlias.*(?:blockLink|banHost|banPerson)/,
-    pattern: /^(?:editLink|turnIntoAlias|setOption|stopLink|resumeLink|restoreLink): .* status: (?:\d+ → 403|\d → 1)$/,
+    after:
+      /addAlias.*(?:blockLink|banHost|banPerson).*; (?:setOption[^;]* option=(?:rule|maxVisits)|(?!setOption))[^;]*$/,
+    pattern:
+      /^(?:editLink|turnIntoAlias|setOption|stopLink|resumeLink|restoreLink): (?:updateLink|restoreLink|change|shortlink (?:link (?:update|restore)|change))\(.*\) status: (?:(?:200|4\d\d) → 403|[02] → 1)$/,
     diverges: true,
   },
   {
@@ -17,19 +19,23 @@ export const changedSince08: readonly ChangedHistory[] = [
     releases: ['0.8.0'],
     changelog: 'their own rules, templates and fallback URLs stop',
     example: 'createLink; addAlias; setOption link=sale option=rule; blockLink',
-    after: /addAlias.*option=rule.*(?:blockLink|banHost|banPerson)/,
+    after: /addAlias.*option=rule.*(?:blockLink|banHost|banPerson)[^;]*$/,
     pattern: / visit\(.*\) (?:location: "\S+\/de\?|status: 302 → 404$)/,
     diverges: true,
   },
   {
-    wrong: 'A disabled or blocked link that had expired returned 404 or 410, depending on whether it was cached.',
+    conflict: {
+      kept: '0.9.0',
+      difference:
+        'A disabled or blocked link that has expired returns 410. Release 0.8 also returned 404, if it was cached.',
+    },
     releases: ['0.8.0'],
     changelog: 'A disabled or blocked link returns 410 once it has expired',
     after: /(?=.*how=expire.*wait).*(?:stopLink(?![^;]* how=)|blockLink|banHost|banPerson)/,
     pattern: / visit\(.*\) status: 404 → 410$/,
   },
   {
-    wrong: 'A request to turn a link into an alias only failed, so no program depends on its effect.',
+    conflict: { kept: '0.9.0', difference: 'A link can become an alias. Release 0.8 rejected that request.' },
     releases: ['0.8.0'],
     changelog: 'an existing link can become an alias',
     example: 'createLink; createLink; turnIntoAlias',
@@ -38,9 +44,10 @@ export const changedSince08: readonly ChangedHistory[] = [
     diverges: true,
   },
   {
-    wrong: 'A new key silently shared its links with the key of someone else. The history revokes a key that is named.',
+    wrong:
+      "A new key silently gave access to someone else's links. The history revokes the key that the warning names.",
     releases: ['0.8.0'],
-    changelog: 'their application keys no longer act as a successor who begins with a key for the same address',
+    changelog: "a new key warns if it shares its links with someone else's",
     example: 'singleSignOn; addressKey; singleSignOn address=new; passAddressOn; addressKey who=newann',
     after: /passAddressOn|deleteUser/,
     pattern:
@@ -51,7 +58,7 @@ export const changedSince08: readonly ChangedHistory[] = [
     wrong:
       'A successor with a key for their address got an owner ID under which the key of a predecessor acted as them.',
     releases: ['0.8.0'],
-    changelog: 'their application keys no longer act as a successor who begins with a key for the same address',
+    changelog: "a deleted person's keys do not pass to the next holder of the address, or act as them",
     example: 'invite; addressKey; detachKey; deleteUser; addressKey',
     after: /passAddressOn|deleteUser/,
     pattern: /^addressKey: listUsers\(root\) users\[\]\.creatorId: "\S+@\S+" → undefined$/,
@@ -60,7 +67,7 @@ export const changedSince08: readonly ChangedHistory[] = [
   {
     wrong: 'Enabling a person revoked the keys that had been created for their address while they were disabled.',
     releases: ['0.8.0'],
-    changelog: 'Enabling a person no longer revokes their address keys',
+    changelog: 'Enabling a person no longer revokes the keys that were created for their address',
     example: 'addressKey; changeAddress; passAddressOn; disable who=ann; addressKey who=newann; readmit',
     after: /passAddressOn.*addressKey/,
     pattern: /^readmit: (?:getSession\(.*held-key\+*\) status: 401 → 200|listUsers.*addressKeys\.length: .*\(more\))/,
@@ -69,45 +76,55 @@ export const changedSince08: readonly ChangedHistory[] = [
   {
     wrong: 'A key for the former address of a person whom SCIM had renamed was given to that person.',
     releases: ['0.8.0'],
-    changelog: 'An address that SCIM has taken from a person no longer selects them',
+    changelog: 'the old one no longer selects them in `person:ADDRESS` or `user invite`',
     example: 'invite; changeAddress; passAddressOn; addressKey who=newann',
-    after: /changeAddress.*passAddressOn/,
+    after: /changeAddress.*passAddressOn.*addressKey who=new[^;]*$/,
     pattern:
       /^addressKey: (?:(?:createApiKey|shortlink api-key create)\(root\) id:|.* holderId:|listUsers\(root\) users(?:\.length: .*\(more\)|\[\]\.addressKeys\.length: .*\(fewer\)))/,
     diverges: true,
   },
   {
-    wrong:
-      'The next person at the former address of someone whom SCIM had renamed could only be invited as that person.',
+    conflict: {
+      kept: '0.9.0',
+      difference:
+        'The next person at the former address of an invited person can be invited. Release 0.8 rejected that.',
+    },
     releases: ['0.8.0'],
-    changelog: 'inviting the address creates a new person',
+    changelog: 'The new holder can be invited and can sign in',
     example: 'invite; changeAddress; passAddressOn; invite who=newann',
-    after: /changeAddress.*passAddressOn/,
+    after: /changeAddress.*passAddressOn.*invite who=new[^;]*$/,
     pattern: /^invite: inviteUser\(.*\) status: 409 → 201$/,
     diverges: true,
   },
   {
-    wrong: 'The next person at the former address of a renamed account with single sign-on could not be invited.',
+    conflict: {
+      kept: '0.9.0',
+      difference:
+        'The next person at the former address of a single sign-on can be invited. Release 0.8 rejected that.',
+    },
     releases: ['0.8.0'],
-    changelog: 'inviting the address creates a new person',
+    changelog: 'The new holder can be invited and can sign in',
     example: 'singleSignOn; changeAddress; passAddressOn; invite who=newann',
-    after: /changeAddress.*passAddressOn/,
+    after: /changeAddress.*passAddressOn.*invite who=new[^;]*$/,
     pattern: /^invite: inviteUser\(.*\) status: 412 → 201$/,
     diverges: true,
   },
   {
-    wrong: 'The former address of someone whom SCIM had renamed still selected them as an owner.',
+    wrong: 'An address that someone else had taken over still selected its former holder as an owner.',
     releases: ['0.8.0'],
-    changelog: 'An address that SCIM has taken from a person no longer selects them',
+    changelog: 'the old one no longer selects them in `person:ADDRESS` or `user invite`',
     example: 'singleSignOn; changeAddress; passAddressOn',
     after: /changeAddress.*passAddressOn/,
     pattern:
       /^reads: resolveOwners\(.*\) owners\[\]\.(?:creatorId: "user:\w+" → "\S+@\S+"|label: .* → undefined|candidates\[\]\.label: .*, unverified\)")$/,
   },
   {
-    wrong: 'The candidates for an address omitted the person who has it as a further creator ID.',
+    conflict: {
+      kept: '0.9.0',
+      difference: 'The candidates for an address include a person who has it as a further creator ID.',
+    },
     releases: ['0.8.0'],
-    changelog: 'for a `person:ADDRESS` that several people have',
+    changelog: 'When an email address passes to someone else, the two people stay separate.',
     example: 'invite; addressKey; singleSignOn; singleSignOn address=new; passAddressOn; invite who=newann adopt=yes',
     after: /(?:addressKey|merge).*passAddressOn/,
     pattern: /^reads: resolveOwners\(.*\) owners\[\]\.candidates\.length: .*\(more\)$/,
@@ -115,7 +132,7 @@ export const changedSince08: readonly ChangedHistory[] = [
   {
     wrong: 'Offboarding a renamed account also ended the access of the next person at its former address.',
     releases: ['0.8.0'],
-    changelog: 'Offboarding someone whom SCIM renamed no longer disables the next person at their former address',
+    changelog: 'Offboarding the predecessor no longer disables the new holder or revokes their keys',
     example: 'singleSignOn verified=unknown; changeAddress; passAddressOn; addressKey who=newann; disable who=ann',
     after: /changeAddress.*passAddressOn.*(?:invite|addressKey) who=new/,
     pattern:
@@ -123,12 +140,15 @@ export const changedSince08: readonly ChangedHistory[] = [
     diverges: true,
   },
   {
-    wrong: 'The next person at the former address of someone whom SCIM had renamed and deactivated could not sign in.',
+    conflict: {
+      kept: '0.9.0',
+      difference:
+        'The next person at the address of a renamed and deactivated one can sign in. Release 0.8 rejected that.',
+    },
     releases: ['0.8.0'],
-    changelog:
-      'The next person at the former address of someone whom SCIM renamed, and later deactivated, can sign in.',
+    changelog: 'can sign in, even if their predecessor was deactivated',
     example: 'invite; changeAddress; deactivate; passAddressOn; singleSignOn who=newann',
-    after: /changeAddress.*(?:deactivate.*passAddressOn|passAddressOn.*deactivate)/,
+    after: /changeAddress.*(?:deactivate.*passAddressOn|passAddressOn.*deactivate).*singleSignOn who=new[^;]*$/,
     pattern: /^singleSignOn: finishSignIn\(anonymous\) status: 403 → 303$/,
     diverges: true,
   },
@@ -136,7 +156,7 @@ export const changedSince08: readonly ChangedHistory[] = [
     wrong:
       'A further key could replace its holder’s name and owner ID, at random among equal roles, so they lost their links.',
     releases: ['0.8.0'],
-    changelog: 'A further key with another spelling of their address does not change their owner ID.',
+    changelog: 'A further key with another spelling of their address does not change their owner ID',
     example: 'addressKey; addressKey role=admin upperCase=yes',
     after: /addressKey.*(?:addressKey|keyForPerson)/,
     pattern:
@@ -162,18 +182,18 @@ export const changedSince08: readonly ChangedHistory[] = [
     pattern: /\b(?:values|alsoBanned|bans)\.length: .*\(more\)$/,
   },
   {
-    wrong: 'A key, team or ban for a person:ADDRESS that several people have was accepted, but applied to nobody.',
+    wrong: 'A key or ban for a person:ADDRESS that several people have was confirmed, but applied to nobody.',
     releases: ['0.8.0'],
     changelog: 'for a `person:ADDRESS` that several people have fails with 409',
     example: 'invite; singleSignOn verified=unknown; nameSeveralPeople',
-    pattern: /^nameSeveralPeople: (?:createApiKey|setTeam|putBan)\(root\) status: 20[01] → 409$/,
+    pattern: /^nameSeveralPeople: (?:createApiKey|putBan)\(root\) status: 20[01] → 409$/,
     diverges: true,
   },
   {
     wrong:
       'A key for person:… did not belong to that person, so it kept its access after their demotion or offboarding.',
     releases: ['0.8.0'],
-    changelog: "A key for `person:…` follows that person's role, and offboarding revokes it.",
+    changelog: "A key for `person:…` is now limited when that person's role changes, and offboarding revokes it.",
     example: 'invite; keyForPerson by=person',
     pattern: /^keyForPerson: listUsers\(root\) users\[\]\.addressKeys\.length: .*\(more\)$/,
     diverges: true,
@@ -181,15 +201,16 @@ export const changedSince08: readonly ChangedHistory[] = [
   {
     wrong: 'The lists of remaining access omitted service keys, and what a person had set up with them.',
     releases: ['0.8.0'],
-    changelog: 'Role changes, team removals, bans and offboarding name the service keys',
+    changelog: 'offboarding also name the service keys that the person created or that have their ID',
     example: 'invite role=admin; singleSignOn role=admin verified=unknown; serviceKey; changeRole role=viewer',
+    after: /serviceKey|keyForPerson|detachKey|application=yes/,
     pattern:
       /(?:\bremainingAccess|[iI]ntegrations.*\b(?:serviceKeys|sharedReports|invitedUsers|webhooks))\.length: .*\(more\)$/,
   },
   {
-    wrong: 'A transfer of all links of a person left those of their other creator IDs behind.',
+    wrong: 'A transfer of all links of a person reported success, but left those of their other creator IDs behind.',
     releases: ['0.8.0'],
-    changelog: '`link transfer --from`',
+    changelog: 'a transfer of all their links includes those of all their IDs',
     example: 'invite; addressKey; createLink as=ann-held-key; transferAll by=person',
     after: /addressKey|merge/,
     pattern:
@@ -199,7 +220,7 @@ export const changedSince08: readonly ChangedHistory[] = [
   {
     wrong: 'A transfer from an address also moved the links of its former holder.',
     releases: ['0.8.0'],
-    changelog: '`link transfer --from` and `ban add` no longer affect someone who had the address earlier.',
+    changelog: '`link transfer --from` and `ban add` no longer affect the predecessor',
     example:
       'addressKey; importForPerson; singleSignOn; singleSignOn address=new; passAddressOn; singleSignOn who=newann; transferAll who=newann byAddress=yes',
     after: /passAddressOn.* byAddress=yes[^;]*$/,
@@ -207,22 +228,20 @@ export const changedSince08: readonly ChangedHistory[] = [
     diverges: true,
   },
   {
-    wrong:
-      'A verified sign-in created a second, empty entry after SCIM had renamed the person, or their only key was revoked.',
+    wrong: 'A person whose only key had been revoked lost their links at their first verified sign-in.',
     releases: ['0.8.0'],
-    changelog: 'keeps their links at their first verified single sign-on',
-    example: 'invite; changeAddress; singleSignOn',
-    after: /changeAddress|revokeKey|expireKey/,
+    changelog: 'A person keeps their links at their first verified single sign-on',
+    example: 'addressKey; revokeKey; singleSignOn',
+    after: /addressKey.*(?:revokeKey|expireKey).*singleSignOn(?![^;]* verified=)[^;]*$/,
     pattern: /^singleSignOn: getSession\(.*\) (?:userId|creatorId|userCreatorId):/,
     diverges: true,
   },
   {
     wrong: 'The keys of a person from a former provider kept working after the current provider had deactivated them.',
     releases: ['0.8.0'],
-    changelog:
-      "After a change of provider, deactivating the new account revokes the keys of the person's former entry.",
+    changelog: 'It now also revokes the keys from before a change of identity provider',
     example: 'singleSignOn; addressKey; changeProvider; deactivate',
-    after: /changeProvider/,
+    after: /changeProvider.*deactivate[^;]*$/,
     pattern:
       /^deactivate: (?:getSession\(.*held-key\+*\) status: 200 → 401|listUsers\(root\) users\[\]\.(?:addressKeys|keyIdsAboveRole)\.length: .*\(fewer\))/,
     diverges: true,
@@ -230,8 +249,7 @@ export const changedSince08: readonly ChangedHistory[] = [
   {
     wrong: 'A deactivation did not match a person from a former provider, so it left their personal keys.',
     releases: ['0.8.0'],
-    changelog:
-      "After a change of provider, deactivating the new account revokes the keys of the person's former entry.",
+    changelog: 'It now also revokes the keys from before a change of identity provider',
     example: 'singleSignOn; personalKey; changeProvider; deactivate',
     after: /changeProvider.*deactivate/,
     pattern:
@@ -240,8 +258,7 @@ export const changedSince08: readonly ChangedHistory[] = [
   {
     wrong: 'Offboarding an account left the same person’s entry from a former provider enabled, with its keys.',
     releases: ['0.8.0'],
-    changelog:
-      "After a change of provider, deactivating the new account revokes the keys of the person's former entry.",
+    changelog: 'It now also revokes the keys from before a change of identity provider',
     example: 'singleSignOn; changeProvider; singleSignOn; disable who=ann+',
     after: /changeProvider.*singleSignOn/,
     pattern:
@@ -251,7 +268,7 @@ export const changedSince08: readonly ChangedHistory[] = [
   {
     wrong: 'Adopting the links of a deleted or renamed person gave that person’s keys to their successor.',
     releases: ['0.8.0'],
-    changelog: "A deleted person's keys no longer pass to a successor",
+    changelog: "a deleted person's keys do not pass to the next holder of the address",
     example: 'invite; createLink as=ann-session; keyForPerson; deleteUser; invite adopt=yes',
     after: /deleteUser|detachKey.*passAddressOn|passAddressOn.*detachKey/,
     pattern: /^(?:invite|reads): .* adopt(?:ed|able)(?:\.keys\.length:|: .*"keys":\[\{.* → undefined)/,
@@ -271,17 +288,8 @@ export const changedSince08: readonly ChangedHistory[] = [
     releases: ['0.8.0'],
     changelog: 'a host that is dropped from a domain returns 404',
     example: 'addDomain alias=b.example; createLink domain=a.example; setHosts domain=a.example',
-    after: /alias=.*;/,
+    after: /alias=.*; setHosts[^;]* domain=[^;]*$/,
     pattern: /^setHosts: listDomains\(root\) retiredHosts\.length: .*\(more\)$/,
-    diverges: true,
-  },
-  {
-    wrong: 'A host that was dropped from the default domain lost its certificate, so its printed links failed.',
-    releases: ['0.8.0'],
-    changelog: 'a host that is dropped from a domain returns 404',
-    example: 'setHosts alias=b.example; createLink; setHosts',
-    after: /setHosts alias=.*; setHosts(?! domain=)[^;]*$/,
-    pattern: /^setHosts: .*\bformerHosts\.length: .*\(more\)$/,
     diverges: true,
   },
   {
