@@ -44,7 +44,8 @@ const set = [
 
 const levelTooHigh = new RegExp(`level ${newestLevel}`);
 const releases = [
-  { version: '0.8.0', tags: [], rejection: levelTooHigh },
+  { version: '0.9.0', tags: [], rejection: levelTooHigh },
+  { version: '0.8.0', tags: ['slow'], rejection: levelTooHigh },
   { version: '0.7.0', tags: ['slow'], rejection: levelTooHigh },
   { version: '0.6.0', tags: ['slow'], rejection: levelTooHigh },
   { version: '0.5.0', tags: ['slow'], rejection: levelTooHigh },

@@ -17,7 +17,7 @@ import { streamsReady } from './tools/streams-ready.ts';
 const options = { timeout: 10 * 60_000 };
 const url = 'https://example.com/';
 /** Release 0.1 has no client. */
-const versions = ['0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0'] as const;
+const versions = ['0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0', '0.9.0'] as const;
 
 async function release(version: ReleasedVersion, { skip }: Pick<TestContext, 'skip'>): Promise<string> {
   const tree = await releasedTree(commitOf(version));

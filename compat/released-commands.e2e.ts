@@ -45,7 +45,7 @@ const releases: readonly Release[] = [
       'consumer-groups.e2e.ts': ['follows the manual with the CLI, and reports the lag as a metric'],
     },
   },
-  ...(['0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0'] as const).map((version) => ({
+  ...(['0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0', '0.9.0'] as const).map((version) => ({
     version,
     scenarios: {
       'command-line.e2e.ts': [

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Records how a release applies log entries: make-effects.ts VERSION FILE. See compat/README.md.
 import { writeFileSync } from 'node:fs';
-import { gzipSync } from 'node:zlib';
+import { constants, zstdCompressSync } from 'node:zlib';
 import { featureCommands, inheritCommands, withExtension } from './feature-commands.ts';
 import { loadRelease } from './released-machine.ts';
 import type { Command, Shard, Step } from './released-machine.ts';
@@ -35,10 +35,13 @@ for (const [i, steps] of release.sample(release.coldHistory, { numRuns: plainHis
 }
 for (const [i, steps] of release.sample(release.coldHistory, { numRuns: splitHistories, seed: 2 }).entries())
   recorded.push(...(await recordSplit(steps, i)));
-writeFileSync(file, gzipSync(JSON.stringify(recorded), { level: 9 }));
+writeFileSync(
+  file,
+  zstdCompressSync(JSON.stringify(recorded), { params: { [constants.ZSTD_c_compressionLevel]: 19 } }),
+);
 
 /**
- * Runs the steps on a source shard, with additional commands from feature levels 4 to 9. Then copies that shard into a target
+ * Runs the steps on a source shard, with additional commands from feature levels 4 to 10. Then copies that shard into a target
  * shard, and runs the steps again on the target.
  */
 async function recordSplit(steps: readonly Step[], history: number): Promise<object[]> {
@@ -86,7 +89,8 @@ function startRecording(history: number, initialFields?: object): Recording {
   const entries: object[] = [];
   const apply = shard.applyEntries.bind(shard);
   shard.applyEntries = (plain) => {
-    const given = history % 5 === 4 && entries.length > 0 ? plain.map(withWrongClock) : plain;
+    const given =
+      history % 5 === 4 && entries.length > 0 ? plain.map((one) => withWrongClock(one, history % 2 === 1)) : plain;
     const results = apply(given);
     const data = given.map((one) => hex(one.data));
     entries.push({ data, results: results.map((one) => hex(release.encodeResult(one))), hash: shard.state.stateHash });
@@ -95,11 +99,14 @@ function startRecording(history: number, initialFields?: object): Recording {
   return { shard, finish: () => ({ initial, entries, state: hex(release.encodeShardState(shard.state)) }) };
 }
 
-/** Holds retention, and dates each correction before shard time, so that the correction lowers that time. */
-function withWrongClock(entry: { readonly data: Uint8Array }): { readonly data: Uint8Array } {
+/**
+ * Holds retention, optionally except for links, and dates each correction before shard time, so that the correction
+ * lowers that time.
+ */
+function withWrongClock(entry: { readonly data: Uint8Array }, expiresLinks: boolean): { readonly data: Uint8Array } {
   const content = release.decodeEntry(entry.data);
   const behindMs = content.commands.some(({ type }) => type === 'correctTime') ? 50 : 0;
-  const times = { timeMs: content.timeMs - behindMs, heldAtMs: content.timeMs - 200 };
+  const times = { timeMs: content.timeMs - behindMs, heldAtMs: content.timeMs - 200, expiresLinks };
   return { ...entry, data: release.encodeEntry({ ...content, ...times }) };
 }
 

@@ -74,7 +74,9 @@ export class InProcess implements Driver {
     const options = { deadlineMs: Infinity };
     const released = (await takeDroppedHost(this.#shards, this.#publicUrl, options)) ?? '';
     const host = await recordPublicHost(this.#shards, this.#publicUrl, options);
-    return host === undefined ? released : `${released} ${String(await this.#domains?.destinationWarnings(host, options))}`;
+    return host === undefined
+      ? released
+      : `${released} ${String(await this.#domains?.destinationWarnings(host, options))}`;
   }
 
   /** Also distributes the cluster map, as a node does in the background. */

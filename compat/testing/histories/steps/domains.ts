@@ -35,7 +35,12 @@ function assign({ world: { links }, intent }: Turn, domain: string, assigned: re
 
 /** The printed URLs on a host may lead to other links once a notice has said that it was released. */
 function forgetIfReleased({ world: { links }, intent }: Turn, host: string): void {
-  if (![`${host}, which this change released`, `${host}, which links.publicUrl released`].some((text) => intent.notices.includes(` ${text}`))) return;
+  if (
+    ![`${host}, which this change released`, `${host}, which links.publicUrl released`].some((text) =>
+      intent.notices.includes(` ${text}`),
+    )
+  )
+    return;
   for (const [url, { isDropped }] of links.printedOn(host)) if (isDropped) links.printed.delete(url);
 }
 

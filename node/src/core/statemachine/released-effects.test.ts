@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
+import { gunzipSync, zstdDecompressSync } from 'node:zlib';
 import { fromHex, toHex } from '@shortlink/common/bytes.ts';
 import { expect, it } from 'vitest';
 import { encodeResult } from './results/result-codec.ts';
@@ -28,11 +28,14 @@ interface History {
 
 // During an upgrade, replicas of the old and the new release apply the same entries. A code change that fails this test
 // needs a feature level (docs/adr/0034-feature-levels.md). Never change the test data.
-it.each(['0.1', '0.2', '0.3', '0.4', '0.5', '0.6', '0.7', '0.8'])(
+it.each(['0.1', '0.2', '0.3', '0.4', '0.5', '0.6', '0.7', '0.8', '0.9'])(
   'entries have the same effects and results as in release %s',
   (release) => {
-    const file = join(import.meta.dirname, 'testdata', `effects-${release}.json.gz`);
-    const histories = JSON.parse(gunzipSync(readFileSync(file)).toString()) as readonly History[];
+    const file = join(import.meta.dirname, 'testdata', `effects-${release}.json`);
+    const json = existsSync(`${file}.gz`)
+      ? gunzipSync(readFileSync(`${file}.gz`))
+      : zstdDecompressSync(readFileSync(`${file}.zst`));
+    const histories = JSON.parse(json.toString()) as readonly History[];
     expect(histories.length).toBeGreaterThan(0);
     for (const [i, { initial, entries, state }] of histories.entries()) {
       const shard = new TestShard(1, initial === undefined ? undefined : decodeShardState(fromHex(initial)));
