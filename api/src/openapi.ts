@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the OpenAPI 3.1 document from the operations.
+import { releaseNumber } from '@shortlink/common/version.ts';
 import type { z } from 'zod';
 import { headerOptions } from './headers.ts';
 import { toJsonSchema } from './json-schema.ts';
 import type { JsonSchema } from './json-schema.ts';
 import { errorsOf, isPathParameter, tags } from './operation.ts';
-import type { Operation, Operations } from './operation.ts';
+import type { Operation, Operations, OutgoingRequest } from './operation.ts';
 import { problemType, statusOf } from './problems.ts';
 import { problem } from './schemas.ts';
 
@@ -19,17 +20,50 @@ export interface Parameter {
   readonly schema: JsonSchema;
 }
 
+const securitySchemes = {
+  token: {
+    type: 'http',
+    scheme: 'bearer',
+    description: 'An API key, a signed token, or a token from the tokens file.',
+  },
+  // As a parameter, this header would add an argument to the generated Go methods that have no parameters yet.
+  team: {
+    type: 'apiKey',
+    in: 'header',
+    name: 'X-Shortlink-Team',
+    description: 'Optional, in addition to the token: the name of a team to act for. The caller must be a member.',
+  },
+};
+
+const sharedHeaders = {
+  RequestId: {
+    description: 'Identifies the request in the node’s log. Every response has this header, and a request can set it.',
+    schema: { type: 'string' },
+  },
+  RetryAfter: { description: 'The number of seconds to wait before a retry.', schema: { type: 'integer' } },
+};
+const requestId = { 'X-Request-Id': { $ref: '#/components/headers/RequestId' } };
+const retryAfter = { 'Retry-After': { $ref: '#/components/headers/RetryAfter' } };
+/** Declaring the request ID for every status would make a generated Go client half as large again. */
+const errorHeaders: Readonly<Record<number, object>> = {
+  429: { headers: retryAfter },
+  500: { headers: requestId },
+  503: { headers: { ...requestId, ...retryAfter } },
+};
+
 export function openApiDocument(operations: Operations) {
   const schemas: Components = {};
   const paths: Record<string, Record<string, unknown>> = {};
   for (const [id, operation] of Object.entries(operations))
     (paths[operation.path] ??= {})[operation.method.toLowerCase()] = operationObject(id, operation, schemas);
-  const description = 'An API key, a signed token, or a token from the tokens file.';
+  const webhooks = Object.values(operations).flatMap(({ webhook }) => webhook ?? []);
   return {
     openapi: '3.1.1',
     info: {
       title: 'Shortlink',
+      // The version of the API, as in /api/v1. Releases only add to it.
       version: '1.0.0',
+      'x-release': releaseNumber,
       summary: 'A self-hosted, highly available URL shortener.',
       license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
     },
@@ -37,7 +71,28 @@ export function openApiDocument(operations: Operations) {
     servers: [{ url: '.' }],
     tags: Object.entries(tags).map(([name, text]) => ({ name, description: text })),
     paths,
-    components: { schemas, securitySchemes: { token: { type: 'http', scheme: 'bearer', description } } },
+    webhooks: Object.fromEntries(webhooks.map((webhook) => [webhook.id, { post: webhookObject(webhook, schemas) }])),
+    components: { schemas, headers: sharedHeaders, securitySchemes },
+  };
+}
+
+function webhookObject({ id, headers, body, ...texts }: OutgoingRequest, components: Components): object {
+  return {
+    operationId: id,
+    tags: ['webhooks'],
+    ...texts,
+    parameters: Object.entries(headers).map(([name, description]) => ({
+      name,
+      in: 'header',
+      required: true,
+      description,
+      schema: { type: 'string' },
+    })),
+    requestBody: {
+      required: true,
+      content: { 'application/json': { schema: toJsonSchema(body, components) } },
+    },
+    responses: { '2XX': { description: 'The event was received. After any other status, it is sent again.' } },
   };
 }
 
@@ -78,15 +133,16 @@ function operationObject(operationId: string, operation: Operation, components: 
     ...(Object.keys(forms).length > 0 && { content: forms }),
   };
   const problemContent = content('application/problem+json', problem);
-  const errors = [...Map.groupBy(errorsOf(operation), statusOf)].map(
-    ([status, kinds]) => [status, { description: kinds.map(problemType).join(', '), content: problemContent }] as const,
-  );
+  const errors = [...Map.groupBy(errorsOf(operation), statusOf)].map(([status, kinds]) => {
+    const types = kinds.map(problemType).join(', ');
+    return [status, { description: types, ...errorHeaders[status], content: problemContent }] as const;
+  });
   return {
     operationId,
     tags: [tag],
     summary,
     ...(description === undefined ? {} : { description }),
-    security: access === 'public' ? [] : [{ token: [] }],
+    security: access === 'public' ? [] : [{ token: [] }, { token: [], team: [] }],
     parameters: [
       ...parametersOf(operation, components),
       ...headers.map((option) => ({ ...headerOptions[option], in: 'header' })),

@@ -31,6 +31,16 @@ type Input<P extends Parameters, Body extends z.ZodType> = { readonly [Name in k
   readonly body: z.output<Body>;
 };
 
+/** A POST request from the cluster to a user's server. */
+export interface OutgoingRequest {
+  readonly id: string;
+  readonly summary: string;
+  readonly description: string;
+  /** Descriptions by header name. */
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: z.ZodType;
+}
+
 export interface Operation<
   P extends Parameters = Parameters,
   Body extends z.ZodType = z.ZodType,
@@ -65,6 +75,8 @@ export interface Operation<
     /** Descriptions by header name. The server derives `ETag` from the `revision` of the response. */
     readonly headers?: Readonly<Record<string, string>>;
   };
+  /** The request that the operation subscribes to. */
+  readonly webhook?: OutgoingRequest;
   /** Errors beyond those that `errorsOf` derives from the rest of the definition. */
   readonly errors?: readonly ProblemKind[];
   /** The scope that allows the operation. `authenticated` admits any valid token, and `public` needs none. */

@@ -5,10 +5,10 @@ import type { ErrorKind } from '@shortlink/common/errors.ts';
 
 /** Errors that exist only over HTTP. The others are in common/src/errors.ts. */
 export const httpProblems = {
-  noSuchResource: { status: 404, title: 'Unknown path' },
-  methodNotAllowed: { status: 405, title: 'Method not allowed' },
-  requestTimeout: { status: 408, title: 'Request body not received' },
-  unsupportedMediaType: { status: 415, title: 'Unsupported media type' },
+  noSuchResource: { status: 404, retryable: false, title: 'Unknown path' },
+  methodNotAllowed: { status: 405, retryable: false, title: 'Method not allowed' },
+  requestTimeout: { status: 408, retryable: true, title: 'Request body not received' },
+  unsupportedMediaType: { status: 415, retryable: false, title: 'Unsupported media type' },
 } as const;
 
 export type HttpProblemKind = keyof typeof httpProblems;

@@ -1448,8 +1448,10 @@ export interface CacheList {
 
 export interface CachePage {
   readonly entries: ReadonlyArray<CacheEntry>;
-  /** Cursor for the next page; null on the last page. */
+  /** The same as nextCursor, but null on the last page. */
   readonly cursor: string | null;
+  /** Cursor for the next page; absent on the last page. */
+  readonly nextCursor?: string;
 }
 
 export interface Change {
@@ -1594,8 +1596,10 @@ export interface ChunkObject {
 
 export interface ChunkPage {
   readonly shards: ReadonlyArray<ShardChunks>;
-  /** Cursor for the next page; null on the last page. */
+  /** The same as nextCursor, but null on the last page. */
   readonly cursor: string | null;
+  /** Cursor for the next page; absent on the last page. */
+  readonly nextCursor?: string;
 }
 
 export interface ClickCombination {
@@ -2118,6 +2122,8 @@ export interface EventPage {
   readonly events: ReadonlyArray<AuditEvent>;
   /** Continues after this page. In oldest-first order, it also returns later events. */
   readonly cursor: string;
+  /** The same as cursor, but absent unless more is true. */
+  readonly nextCursor?: string;
   /** Whether more events can be read now, even if this page is empty. */
   readonly more: boolean;
   /** Whether unread events may have expired since the given cursor was returned. */
@@ -2603,8 +2609,10 @@ export interface Key {
 
 export interface KeyPage {
   readonly keys: ReadonlyArray<Key>;
-  /** Cursor for the next page; null on the last page. */
+  /** The same as nextCursor, but null on the last page. */
   readonly cursor: string | null;
+  /** Cursor for the next page; absent on the last page. */
+  readonly nextCursor?: string;
 }
 
 export interface KeyWritten {
@@ -2802,8 +2810,10 @@ export interface LinkImport {
 
 export interface LinkPage {
   readonly links: ReadonlyArray<Link>;
-  /** Cursor for the next page; null on the last page. */
+  /** The same as nextCursor, but null on the last page. */
   readonly cursor: string | null;
+  /** Cursor for the next page; absent on the last page. */
+  readonly nextCursor?: string;
   /** Why an owner may not be the intended one. */
   readonly warnings?: ReadonlyArray<string>;
 }
@@ -3805,8 +3815,10 @@ export interface Stream {
 
 export interface StreamPage {
   readonly streams: ReadonlyArray<string>;
-  /** Cursor for the next page; null on the last page. */
+  /** The same as nextCursor, but null on the last page. */
   readonly cursor: string | null;
+  /** Cursor for the next page; absent on the last page. */
+  readonly nextCursor?: string;
 }
 
 export interface StreamTrimmed {

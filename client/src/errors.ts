@@ -74,8 +74,13 @@ export function isFinal(error: unknown): boolean {
 export function hadNoEffect(error: unknown): boolean {
   if (error instanceof ShortlinkError)
     return ['overloaded', 'rate-limited', 'request-timeout', 'unauthenticated', 'unavailable'].includes(error.kind);
-  const cause: unknown = error instanceof TypeError ? error.cause : undefined;
-  return cause instanceof Error && 'code' in cause && cause.code === 'ECONNREFUSED';
+  return error instanceof TypeError && [error, error.cause].some(isConnectionRefused);
+}
+
+/** Bun sets the code on the error of `fetch`, and Node.js on its cause. Deno has only a message. */
+function isConnectionRefused(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
+  return ('code' in error && error.code === 'ECONNREFUSED') || error.message.includes('(Connect): tcp connect error: ');
 }
 
 /** Converts the rejection of a write of which another attempt may have taken effect. */

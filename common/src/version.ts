@@ -7,6 +7,9 @@ export interface Files {
   readFileSync(path: string, encoding: 'utf8'): string;
 }
 
+/** Such as `0.2.0` or `0.2.0-dev`. */
+export const releaseNumber: string = manifest.version;
+
 const commitDigits = /^([\da-f]{12})[\da-f]{28}/;
 
 /**
@@ -14,7 +17,7 @@ const commitDigits = /^([\da-f]{12})[\da-f]{28}/;
  * image, the commit comes from the REVISION file. In a checkout, it is read directly from Git's files, without spawning
  * a process.
  */
-export function buildVersion(files: Files, root: string, number: string = manifest.version): string {
+export function buildVersion(files: Files, root: string, number: string = releaseNumber): string {
   if (!number.includes('-')) return number;
   const revision = readLine(files, `${root}/REVISION`) ?? checkedOutCommit(files, root) ?? 'unknown';
   return `${number}+${revision.replace(commitDigits, '$1')}`;

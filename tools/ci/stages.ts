@@ -34,6 +34,7 @@ const files = {
   mixedVersions: 'compat/mixed-versions.e2e.ts',
   node20: 'e2e/package/node-20.e2e.ts',
   browser: 'e2e/console/smoke.e2e.ts',
+  clients: 'e2e/clients/clients.e2e.ts',
   memoryLimits: 'e2e/memory/limits.e2e.ts',
   memoryRequests: 'e2e/memory/requests.e2e.ts',
   incidents: 'e2e/monitoring/incidents.e2e.ts',
@@ -94,6 +95,7 @@ export function integrationStages(): Stage[] {
   return [
     ...Object.keys(storageServers).map((server) => stage(`build-${server}`, [node, 'tools/ci/s3-servers.ts', server])),
     onKind(stage('build-kind', ['kind', 'version'])),
+    { ...stage('build-client-tools', [node, 'tools/ci/client-tools.ts']), isBackground: true },
     { ...simulatorUntil('sim-more', '2..25', '--min-marks=31'), isBackground: true },
     { ...lives('lives', '--seeds=1..3'), isBackground: true },
     vitest('s3', ['object-store']),
@@ -114,6 +116,7 @@ export function integrationStages(): Stage[] {
     ),
     vitest('features', ['bundles'], ...inPairs, '--tagsFilter=smoke', ...taggedFiles('e2e/**/*.e2e.ts', 'smoke')),
     vitest('browser', ['processes'], files.browser),
+    vitest('clients', ['processes'], files.clients),
     onKind(vitest('kind', ['kubernetes'], ...integrationScenarios), 'smoke'),
   ];
 }

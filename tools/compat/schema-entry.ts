@@ -11,7 +11,15 @@ export interface Dialect {
   readonly resolve: (reference: string) => Entry;
 }
 
-const ignoredKeywords = ['description', 'title', '$comment', '$schema', 'x-kubernetes-validations', 'contentEncoding'];
+const ignoredKeywords = [
+  'description',
+  'title',
+  '$comment',
+  '$schema',
+  'x-kubernetes-validations',
+  'contentEncoding',
+  'x-omitempty',
+];
 const limits = [
   ...['minimum', 'minLength', 'minItems', 'minProperties'],
   ...['maximum', 'maxLength', 'maxItems', 'maxProperties'],

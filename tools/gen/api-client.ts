@@ -19,7 +19,7 @@ export function apiClientFiles(): readonly Generated[] {
   const types = Object.entries(components)
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, schema]) =>
-      schema.properties === undefined
+      schema.properties === undefined || schema.anyOf !== undefined
         ? `export type ${name} = ${typeOf(schema)};`
         : `export interface ${name} ${typeOf(schema)}`,
     );

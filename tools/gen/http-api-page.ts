@@ -12,13 +12,14 @@ import { code, page, table } from './base/markdown.ts';
 import { withMinimumReleases } from './base/minimum-releases.ts';
 
 const conventions = `Every node serves this API on \`api.address\`, and its OpenAPI 3.1 document at \`/openapi.json\`. The typed client exposes
-each operation that returns a result as \`api.OPERATION_ID()\`.
+each operation that returns a result as \`api.OPERATION_ID()\`, and you can [generate clients](../other-languages.md) for other languages.
 
-- Authenticate with \`Authorization: Bearer TOKEN\`.
+- Authenticate with \`Authorization: Bearer TOKEN\`. To [act for a team](../teams.md#act-for-a-team), add \`X-Shortlink-Team: NAME\`.
 - Request bodies are uncompressed \`application/json\` in UTF-8. Unknown fields are rejected.
 - Responses are UTF-8. If your HTTP library needs a charset in \`Content-Type\`, send \`Accept: application/json; charset=utf-8\`.
 - Responses may gain fields, so clients must ignore those that they do not know.
-- [Errors](errors.md) have a [Problem](#problem) body (RFC 9457).
+- [Errors](errors.md) have a [Problem](#problem) body (RFC 9457). A 429 or 503 has \`Retry-After\`, and every response has \`X-Request-Id\`.
+- To get the next page of a list, send its \`nextCursor\` as \`cursor\`. The last page has none.
 - A read that returns an \`ETag\` honors \`If-None-Match\` (304) and \`If-Match\` (412).
 - A write rejects a conditional header that it cannot honor with 422. An operation that does not list \`Idempotency-Key\` accepts the
   header only if it is safe to repeat anyway.`;
@@ -44,7 +45,7 @@ export function httpApiPage(): string {
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([name, schema]) => [
       `### ${name}`,
-      schema.properties === undefined
+      schema.properties === undefined || schema.anyOf !== undefined
         ? `Type: ${typeOf(schema)}.`
         : table(['Field', 'Type', 'Description'], fieldRows(schema, '')),
     ]);

@@ -31,6 +31,7 @@ import { levelsPage } from './levels-page.ts';
 import { metricsPage, operatorMetricsPage } from './metrics-page.ts';
 import { nodeOptionsFile } from './node-options.ts';
 import { nodeRules } from './node-rules.ts';
+import { openApiFile } from './openapi-file.ts';
 import { operatorPage } from './operator-page.ts';
 
 const root = dirname(dirname(import.meta.dirname));
@@ -52,6 +53,7 @@ const outputs: readonly Generated[] = [
   { path: 'docs/reference/shortlinkcluster.md', text: clusterPage(crd, minimalCluster) },
   ...[clusterDashboard, nodeDashboard, operatorDashboard].map(dashboardFile),
   { path: 'docs/reference/http-api.md', text: httpApiPage() },
+  openApiFile(),
   ...apiClientFiles(),
   booleanOptionsFile(),
   ...[

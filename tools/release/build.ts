@@ -7,7 +7,7 @@ import { debianPackages } from './bill/debian.ts';
 import { bindingParts, nodeProgram } from './bill/native.ts';
 import { npmBill } from './bill/npm.ts';
 import { writeChecksums } from './checksums.ts';
-import { architectures, billFile, charts, crdFiles, imageFile, platforms, programs } from './contents.ts';
+import { architectures, billFile, charts, crdFiles, imageFile, openApiFile, platforms, programs } from './contents.ts';
 import { ImageArchive } from './image-archive.ts';
 import { imageArguments, reasonsNotARelease } from './origin.ts';
 import type { BaseImages } from './origin.ts';
@@ -44,6 +44,7 @@ export async function buildRelease(root: string, { bindings, ...bases }: Sources
   run(root, 'make', 'krew', `PLATFORMS=${platforms.join(' ')}`);
   for (const chart of charts) run(root, 'helm', 'package', join('charts', chart), '--destination', dist);
   for (const file of crdFiles) copyFileSync(join(root, 'crds', file), join(dist, file));
+  copyFileSync(join(root, 'api', openApiFile), join(dist, openApiFile));
   for (const architecture of architectures) {
     run(root, 'make', 'images', `TAG=${version}`, `DOCKER_FLAGS=--platform linux/${architecture} ${flags}`);
     for (const program of programs) {

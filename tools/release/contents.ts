@@ -11,6 +11,9 @@ export const crdFiles = [
   'shortlink.dev_shortlinkapikeys.yaml',
 ];
 
+/** The name of the OpenAPI document, in `api` and in a release. */
+export const openApiFile = 'openapi.json';
+
 /** The krew manifest of the kubectl plugin. */
 const krewManifest = 'shortlink.yaml';
 /** The platforms of the npm package and the plugin, in Node.js notation. */
@@ -43,6 +46,7 @@ export function releaseFiles(version: string): string[] {
     ...programs.flatMap((program) => architectures.map((one) => imageFile(program, version, one))),
     ...charts.map((chart) => `${chart}-${version}.tgz`),
     ...crdFiles,
+    openApiFile,
     ...platforms.map((platform) => `kubectl-shortlink-${version}-${platform}.tar.gz`),
     krewManifest,
     billFile(version),

@@ -10,6 +10,7 @@ const versioned = [
   '{.,*}/package.json',
   'package-lock.json',
   'Dockerfile',
+  'api/openapi.json',
   'charts/*/Chart.yaml',
   'e2e/charts/testdata/*',
 ];

@@ -15,6 +15,7 @@ const versionPatterns: Readonly<Record<string, RegExp>> = {
   'package.json': /(?<=^ {2}"version": ")[^"]+/m,
   '*/package.json': /(?<=^ {2}"version": ")[^"]+/m,
   'charts/*/Chart.yaml': /(?<=^(?:version|appVersion): )\S+/gm,
+  'api/openapi.json': /(?<=^ {4}"x-release": ")[^"]+/m,
   Dockerfile: /(?<=^ARG VERSION=)\S+/gm,
 };
 
@@ -28,7 +29,7 @@ const renderedVersionPattern =
   /(?<=app\.kubernetes\.io\/version: |helm\.sh\/chart: shortlink-(?:cluster|operator)-|shortlink\/(?:node|operator):)\d\S+/g;
 
 /**
- * Sets the version of the packages, the lock file, the charts and the images under `root`.
+ * Sets the version of the packages, the lock file, the charts, the images and the OpenAPI document under `root`.
  * @throws Error if a file's version differs from that of the root package.json. No file is changed in that case.
  */
 export function setVersion(root: string, version: string): void {

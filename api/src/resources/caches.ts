@@ -4,7 +4,7 @@ import { cacheLimits, cacheNamePattern } from '@shortlink/common/cache-limits.ts
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { policy } from '../policy.ts';
-import { cursor, cursorOrNull, natural, pageLimit } from '../schemas.ts';
+import { bothCursors, cursor, natural, pageLimit } from '../schemas.ts';
 import { keyFields, valueFields } from './keys.ts';
 
 const sizeBytes = natural.meta({
@@ -88,7 +88,7 @@ export const cacheOperations = {
     response: {
       status: 200,
       description: 'A page of entries in byte order.',
-      schema: z.object({ entries: z.array(cacheEntry), cursor: cursorOrNull }).meta({ id: 'CachePage' }),
+      schema: z.object({ entries: z.array(cacheEntry), ...bothCursors }).meta({ id: 'CachePage' }),
     },
     permissions: policy.cache.read,
   }),

@@ -4,8 +4,8 @@ import { limits } from '@shortlink/common/limits.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import {
+  bothCursors,
   cursor,
-  cursorOrNull,
   describedEnum,
   natural,
   nodeId,
@@ -149,7 +149,7 @@ export const chunkOperations = {
     response: {
       status: 200,
       description: 'A page of chunks, grouped by shard in key order. A shard may continue on the next page.',
-      schema: z.object({ shards: z.array(shardChunks), cursor: cursorOrNull }).meta({ id: 'ChunkPage' }),
+      schema: z.object({ shards: z.array(shardChunks), ...bothCursors }).meta({ id: 'ChunkPage' }),
     },
     errors: ['notFound'],
     access: 'admin',

@@ -3,7 +3,7 @@
 import { eventTypes, listMaxEvents } from '@shortlink/common/events.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
-import { cursor, filterWarnings, natural, pageLimit, timestamp, timestampMs } from '../schemas.ts';
+import { cursor, filterWarnings, natural, nextCursor, pageLimit, timestamp, timestampMs } from '../schemas.ts';
 
 export const eventType = z.enum(eventTypes).meta({ id: 'EventType' });
 
@@ -72,6 +72,7 @@ export const eventOperations = {
           cursor: z
             .string()
             .describe('Continues after this page. In oldest-first order, it also returns later events.'),
+          nextCursor: nextCursor.describe('The same as cursor, but absent unless more is true.'),
           more: z.boolean().describe('Whether more events can be read now, even if this page is empty.'),
           missed: z.boolean().describe('Whether unread events may have expired since the given cursor was returned.'),
           warnings: filterWarnings,

@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { keyText, read } from '../permissions.ts';
 import { policy } from '../policy.ts';
-import { base64, cursor, cursorOrNull, pageLimit, positive, revision } from '../schemas.ts';
+import { base64, bothCursors, cursor, pageLimit, positive, revision } from '../schemas.ts';
 
 export const keyFields = { key: z.string().optional(), keyBase64: base64.optional() };
 export const valueFields = { value: z.string().optional(), valueBase64: base64.optional() };
@@ -47,7 +47,7 @@ export const keyOperations = {
     response: {
       status: 200,
       description: 'A page of keys in byte order. A page before the last may be empty.',
-      schema: z.object({ keys: z.array(keyValue), cursor: cursorOrNull }).meta({ id: 'KeyPage' }),
+      schema: z.object({ keys: z.array(keyValue), ...bothCursors }).meta({ id: 'KeyPage' }),
     },
     access: 'api',
     permissions: ({ prefix = '' }) => [read('prefix', keyText(prefix))],

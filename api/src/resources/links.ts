@@ -9,9 +9,9 @@ import { optionChangeFields, optionFields } from '../link-options.ts';
 import { operation } from '../operation.ts';
 import { policy } from '../policy.ts';
 import {
+  bothCursors,
   boundedArray,
   cursor,
-  cursorOrNull,
   errorStatus,
   ownerWarnings,
   pageLimit,
@@ -163,14 +163,18 @@ export const linkOperations = {
     path: '/api/v1/links',
     tag: 'links',
     summary: 'List the links of a creator',
-    parameters: { creatorId: z.string().describe('The creator.'), limit: pageLimit(1, limits.listMaxLinks), cursor },
+    parameters: {
+      creatorId: z
+        .string('is required; to list the links of all creators, use GET /api/v1/links:search')
+        .describe('The creator.'),
+      limit: pageLimit(1, limits.listMaxLinks),
+      cursor,
+    },
     headers: ['consistency'],
     response: {
       status: 200,
       description: 'A page of links, oldest first.',
-      schema: z
-        .object({ links: z.array(link), cursor: cursorOrNull, warnings: ownerWarnings })
-        .meta({ id: 'LinkPage' }),
+      schema: z.object({ links: z.array(link), ...bothCursors, warnings: ownerWarnings }).meta({ id: 'LinkPage' }),
     },
     access: 'api',
     permissions: policy.link.list,

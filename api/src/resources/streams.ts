@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { policy } from '../policy.ts';
-import { base64, cursor, cursorOrNull, natural, positive, timestamp } from '../schemas.ts';
+import { base64, bothCursors, cursor, natural, positive, timestamp } from '../schemas.ts';
 
 const retention = {
   keepMessages: natural.describe('Number of messages to retain; 0 means no limit.'),
@@ -96,7 +96,7 @@ export const streamOperations = {
     response: {
       status: 200,
       description: 'A page of names in byte order.',
-      schema: z.object({ streams: z.array(z.string()), cursor: cursorOrNull }).meta({ id: 'StreamPage' }),
+      schema: z.object({ streams: z.array(z.string()), ...bothCursors }).meta({ id: 'StreamPage' }),
     },
     access: 'api',
     permissions: policy.stream.list,

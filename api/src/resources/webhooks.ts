@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { boundedArray, describedEnum, natural, timestamp } from '../schemas.ts';
 import { eventType } from './events.ts';
+import { webhookRequest } from './webhook-request.ts';
 
 const id = z.string().regex(/^[0-9a-f]{16}$/, 'must be 16 hexadecimal digits, as shown in the list of webhooks');
 const url = z
@@ -73,6 +74,7 @@ export const webhookOperations = {
       description: 'The webhook and its signing secret.',
       schema: withSecret,
     },
+    webhook: webhookRequest,
     errors: ['conflict', 'preconditionFailed'],
   }),
   listWebhooks: operation({

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { openApiDocument } from '@shortlink/api/openapi.ts';
 import { operations as definitions } from '@shortlink/api/resources/all.ts';
+import { defined } from '@shortlink/common/assert.ts';
 import { entry, listOf } from '../entry.ts';
 import type { Entries, Entry } from '../entry.ts';
 import { schemaEntry } from '../schema-entry.ts';
@@ -11,7 +12,11 @@ interface Content {
 }
 
 interface Response extends Content {
-  readonly headers?: Readonly<Record<string, { readonly schema: JsonSchema }>>;
+  readonly headers?: Readonly<Record<string, Header | { readonly $ref: string }>>;
+}
+
+interface Header {
+  readonly schema: JsonSchema;
 }
 
 interface Parameter {
@@ -32,7 +37,10 @@ interface Operation {
 
 interface Document {
   readonly paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>;
-  readonly components: { readonly schemas: Readonly<Record<string, JsonSchema>> };
+  readonly components: {
+    readonly schemas: Readonly<Record<string, JsonSchema>>;
+    readonly headers?: Readonly<Record<string, Header>>;
+  };
 }
 
 const dialect = { isOpen: true, resolve: (reference: string): Entry => ({ types: [nameOf(reference)] }) };
@@ -43,7 +51,8 @@ export function apiDocument(): Document {
 }
 
 /** Describes the HTTP operations and their request and response schemas. */
-export function httpEntry({ paths, components: { schemas } }: Document): Entry {
+export function httpEntry({ paths, components }: Document): Entry {
+  const { schemas } = components;
   const operations = Object.entries(paths).flatMap(([path, methods]) =>
     Object.entries(methods).map(([method, operation]) => ({ name: `${method.toUpperCase()} ${path}`, operation })),
   );
@@ -52,14 +61,16 @@ export function httpEntry({ paths, components: { schemas } }: Document): Entry {
   const read = reachable(schemas, JSON.stringify(all.map(({ responses }) => responses)));
   return {
     parts: {
-      operations: { parts: Object.fromEntries(operations.map((one) => [one.name, operationEntry(one.operation)])) },
+      operations: {
+        parts: Object.fromEntries(operations.map((one) => [one.name, operationEntry(one.operation, components)])),
+      },
       'sent schemas': { use: 'sent', ...listOf(sent, (schema) => schemaEntry(schema, dialect)) },
       'read schemas': listOf(read, (schema) => schemaEntry(schema, dialect)),
     },
   };
 }
 
-function operationEntry(operation: Operation): Entry {
+function operationEntry(operation: Operation, components: Document['components']): Entry {
   const { operationId, tags, security, parameters = [], requestBody, responses } = operation;
   const sent: Entries = {
     token: entry({ required: security.length > 0 || undefined }),
@@ -72,7 +83,9 @@ function operationEntry(operation: Operation): Entry {
     fixed: { operationId, tags },
     parts: {
       request: { use: 'sent', parts: sent },
-      ...Object.fromEntries(Object.entries(responses).map(([status, one]) => [`status ${status}`, responseEntry(one)])),
+      ...Object.fromEntries(
+        Object.entries(responses).map(([status, one]) => [`status ${status}`, responseEntry(one, components)]),
+      ),
     },
   };
 }
@@ -81,8 +94,11 @@ function parameterEntry({ required, schema }: Parameter): Entry {
   return { ...schemaEntry(schema, dialect), ...(required === true ? { required } : {}) };
 }
 
-function responseEntry({ content = {}, headers = {} }: Response): Entry {
-  const named = Object.entries(headers).map(([name, { schema }]) => [`header ${name}`, schemaEntry(schema, dialect)]);
+function responseEntry({ content = {}, headers = {} }: Response, components: Document['components']): Entry {
+  const named = Object.entries(headers).map(([name, header]) => {
+    const { schema } = '$ref' in header ? defined(components.headers?.[nameOf(header.$ref)], header.$ref) : header;
+    return [`header ${name}`, schemaEntry(schema, dialect)];
+  });
   return { parts: { ...listOf(content, contentEntry).parts, ...Object.fromEntries(named) } };
 }
 
@@ -107,5 +123,5 @@ function reachable(schemas: Readonly<Record<string, JsonSchema>>, text: string):
 }
 
 function nameOf(reference: string): string {
-  return reference.replace('#/components/schemas/', '');
+  return reference.slice(reference.lastIndexOf('/') + 1);
 }

@@ -12,6 +12,12 @@ function components(): Readonly<Record<string, unknown>> {
   return asObject(asObject(document['components'])['schemas']);
 }
 
+function objectsIn(value: unknown): ReturnType<typeof asObject>[] {
+  return typeof value === 'object' && value !== null
+    ? [asObject(value), ...Object.values(value).flatMap(objectsIn)]
+    : [];
+}
+
 describe('the OpenAPI document', () => {
   test('uses OpenAPI 3.1, and has unique operation IDs, only declared tags and no dangling references', () => {
     expect(document['openapi']).toMatch(/^3\.1\./);
@@ -38,6 +44,36 @@ describe('the OpenAPI document', () => {
       expect(declared.map((parameter) => parameter['name'])).toEqual(inPath);
       expect(declared.every((parameter) => parameter['required'] === true)).toBe(true);
     }
+  });
+
+  test('lets generated clients omit every optional field that can be null', () => {
+    const nullable = objectsIn(document).flatMap(({ properties, required }) =>
+      Object.entries(asObject(properties))
+        .filter(([name]) => !asArray(required).includes(name))
+        .map(([name, field]) => ({ name, field: asObject(field) }))
+        .filter(({ field }) => JSON.stringify([field['type'], field['anyOf']]).includes('"null"')),
+    );
+    expect(nullable.map(({ name }) => name)).toContain('password');
+    expect(nullable.filter(({ field }) => field['x-omitempty'] !== true)).toEqual([]);
+  });
+
+  test('has no default in the body of a PATCH, because generated clients would send it', () => {
+    const bodies = objectsIn(document['paths']).flatMap(({ patch }) => objectsIn(asObject(patch)['requestBody']));
+    const named = bodies.flatMap(({ $ref }) =>
+      objectsIn(components()[String($ref).replace('#/components/schemas/', '')]),
+    );
+    expect(named).toContainEqual(components()['LinkChanges']);
+    expect([...bodies, ...named].filter((schema) => 'default' in schema)).toEqual([]);
+  });
+
+  test('gives a nextCursor to every response that has a cursor', () => {
+    const responses = JSON.stringify(operations().map(({ operation }) => operation['responses']));
+    const pages = Object.entries(components())
+      .filter(([name]) => responses.includes(`/${name}"`))
+      .map(([, schema]) => asObject(asObject(schema)['properties']))
+      .filter((fields) => 'cursor' in fields);
+    expect(pages.length).toBeGreaterThan(0);
+    expect(pages.filter((fields) => !('nextCursor' in fields))).toEqual([]);
   });
 
   test('documents success and the common errors for every operation', () => {

@@ -43,8 +43,8 @@ export function problemResponse(error: unknown): ProblemResponse {
 
 function describe(error: unknown): { readonly problem: Problem } & Pick<ProblemResponse, 'headers'> {
   if (error instanceof HttpError) {
-    const { status, title } = httpProblems[error.kind];
-    const problem = { type: problemType(error.kind), title, status, detail: error.message, retryable: status === 408 };
+    const { status, title, retryable } = httpProblems[error.kind];
+    const problem = { type: problemType(error.kind), title, status, detail: error.message, retryable };
     return { problem, headers: error.headers };
   }
   if (!(error instanceof ServiceError))

@@ -9,7 +9,7 @@ type JsonObject = Readonly<Record<string, unknown>>;
 /** Returns a function that lists how a value violates a schema. Undocumented fields count as violations. */
 export function newSchemaChecker(components: JsonObject): (schema: unknown, value: unknown) => string[] {
   const formats = { uri: (text: string) => URL.canParse(text), 'date-time': /^\d{4}-\d\d-\d\dT[\d:.]+Z$/ };
-  const ajv = new Ajv2020({ formats, strictTypes: false });
+  const ajv = new Ajv2020({ formats, strictTypes: false, keywords: ['x-omitempty'] });
   for (const [name, schema] of Object.entries(components))
     ajv.addSchema(name === 'Document' ? asObject(schema) : closed(schema), name);
   const compiled = new Map<unknown, ValidateFunction>();

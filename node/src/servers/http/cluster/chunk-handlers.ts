@@ -20,7 +20,7 @@ export function chunkHandlers(chunks: ChunkService): Handlers<typeof chunkOperat
     }),
     listChunks: async (query, { options }) => {
       const page = await chunks.list(query, options);
-      return { shards: page.shards.map(shardJson), cursor: page.cursor ?? null };
+      return { shards: page.shards.map(shardJson), cursor: page.cursor ?? null, nextCursor: page.cursor };
     },
   };
 }

@@ -24,7 +24,7 @@ export function eventHandlers(service: EventService, stores: KeyStores): Handler
         cursor,
       };
       const page = await service.list(query, options);
-      return { ...page, events: page.events.map(eventJson) };
+      return { ...page, events: page.events.map(eventJson), nextCursor: page.more ? page.cursor : undefined };
     }),
   };
 }

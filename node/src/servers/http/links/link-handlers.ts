@@ -50,6 +50,7 @@ export function linkHandlers(
       return {
         links: page.links.map((link) => ({ ...linkJson(link, shortUrls), targetStatus: targets.get(link.code) })),
         cursor: page.cursor ?? null,
+        nextCursor: page.cursor,
       };
     },
     getLink: async ({ code }, { options }) => {

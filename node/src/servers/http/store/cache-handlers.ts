@@ -21,7 +21,8 @@ export function cacheHandlers(caches: CacheService): Handlers<typeof cacheOperat
         end: keyText(end),
       };
       const { items, next } = await caches.scan({ cache, limit, ...range }, options);
-      return { entries: items.map(entryJson), cursor: next === undefined ? null : cursorOf(next) };
+      const nextCursor = next === undefined ? undefined : cursorOf(next);
+      return { entries: items.map(entryJson), cursor: nextCursor ?? null, nextCursor };
     },
     getCacheKey: async ({ cache, key }, { options }) => {
       const item = await caches.get({ cache, key: keyText(key) }, options);

@@ -15,7 +15,7 @@ export function keyHandlers(kv: KvService): Handlers<typeof keyOperations> {
       const gte = utf8(prefix);
       const range = gte.length === 0 ? {} : { gte, lt: prefixEnd(gte) };
       const page = await kv.range({ ...range, limit, cursor, reverse: false, keysOnly: false }, options);
-      return { keys: page.rows.map(keyJson), cursor: page.cursor ?? null };
+      return { keys: page.rows.map(keyJson), cursor: page.cursor ?? null, nextCursor: page.cursor };
     },
     getKey: async ({ key }, { options }) => {
       const { row } = await kv.get(utf8(key), options);

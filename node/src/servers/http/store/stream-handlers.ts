@@ -20,7 +20,7 @@ export function streamHandlers(streams: StreamService, ttlRefresher: TtlRefreshe
   return {
     listStreams: async ({ prefix = '', cursor }, { options }) => {
       const page = await streams.list({ prefix, cursor }, options);
-      return { streams: page.names, cursor: page.cursor ?? null };
+      return { streams: page.names, cursor: page.cursor ?? null, nextCursor: page.cursor };
     },
     getStream: async ({ stream }, { options }) => {
       const head = await streams.head(stream, options);
