@@ -51,6 +51,7 @@ export const routes = {
   getLinkActivity: { method: 'GET', path: '/api/v1/clicks:activity', hasIdempotencyKey: false },
   createSharedReport: { method: 'POST', path: '/api/v1/shared-reports', hasIdempotencyKey: false, isAtMostOnce: true },
   listSharedReports: { method: 'GET', path: '/api/v1/shared-reports', hasIdempotencyKey: false },
+  listReportDomains: { method: 'GET', path: '/api/v1/shared-reports:domains', hasIdempotencyKey: false },
   updateSharedReport: { method: 'PATCH', path: '/api/v1/shared-reports/{id}', hasIdempotencyKey: false },
   revokeSharedReport: { method: 'DELETE', path: '/api/v1/shared-reports/{id}', hasIdempotencyKey: false },
   readSharedReport: { method: 'POST', path: '/api/v1/shared-reports:read', hasIdempotencyKey: false },

@@ -442,7 +442,16 @@ export interface Methods {
     /** The cursor returned with the previous page. */
     readonly cursor?: string | undefined;
   }, options?: CallOptions) => Promise<SharedReportPage>;
-  /** Change the tag, owner or sender of a shared report. The URL and the expiry stay the same. The caller must be permitted to create the resulting report. Needs feature level 9. */
+  /** List the domains that a shared report would cover. Use it to choose the domain of a new report, or to find out whether an existing one spans several. Members see only their own links. */
+  readonly listReportDomains: (input?: {
+    /** Only links with this tag. */
+    readonly tag?: string | undefined;
+    /** Only links that have had this utm_campaign. */
+    readonly utmCampaign?: string | undefined;
+    /** Only links of this owner. */
+    readonly creatorId?: string | undefined;
+  }, options?: CallOptions) => Promise<ReportDomains>;
+  /** Change the tag, owner, domain or sender of a shared report. The URL and the expiry stay the same. The caller must be permitted to create the resulting report. Needs feature level 9. */
   readonly updateSharedReport: (input: {
     /** The report ID. */
     readonly id: string;
@@ -1891,8 +1900,10 @@ export interface CreatedSharedReport {
   readonly code?: string;
   readonly tag?: string;
   readonly utmCampaign?: string;
-  /** True if the report covers all links of its owner. */
+  /** True if the report covers all links of its owner or domain. */
   readonly allLinks?: boolean;
+  /** The name of the domain to which the report is limited. */
+  readonly domain?: string;
   readonly title?: string;
   /** The domain whose brand the sender chose. */
   readonly brandDomain?: string;
@@ -3051,8 +3062,10 @@ export interface NewSharedReport {
   readonly tag?: string;
   /** The report covers this utm_campaign, in any case. Needs feature level 7. */
   readonly utmCampaign?: string;
-  /** The report covers the links that creatorId owns when it is read. Needs feature level 9. */
+  /** The report covers all links that creatorId, domain or both select when it is read. Needs feature level 9. */
   readonly allLinks?: boolean;
+  /** Only links on this domain, given by any of its hosts or as default. The limit follows a rename. Needs feature level 11. */
+  readonly domain?: string;
   /** The heading of the page. Needs feature level 7. */
   readonly title?: string;
   /** The page has the name, logo and color of this domain, which must be default or have one of the links. Otherwise it has those of the domain that has all of the links, or else of the default domain. Needs feature level 10. */
@@ -3336,6 +3349,15 @@ export interface ReplicaStatus {
   readonly shardTime: string;
   readonly stateHash: string;
   readonly healthy: boolean;
+}
+
+export interface ReportDomains {
+  readonly domains: ReadonlyArray<{
+    readonly name: string;
+    readonly links: number;
+  }>;
+  /** Whether the feature level allows a report to be limited to a domain. */
+  readonly canLimit: boolean;
 }
 
 export interface ReportedChecks {
@@ -3646,8 +3668,10 @@ export interface SharedReport {
   readonly code?: string;
   readonly tag?: string;
   readonly utmCampaign?: string;
-  /** True if the report covers all links of its owner. */
+  /** True if the report covers all links of its owner or domain. */
   readonly allLinks?: boolean;
+  /** The name of the domain to which the report is limited. */
+  readonly domain?: string;
   readonly title?: string;
   /** The domain whose brand the sender chose. */
   readonly brandDomain?: string;
@@ -3678,6 +3702,8 @@ export interface SharedReportChanges {
   readonly tag?: string;
   /** Replaces the owner of the links, as after a transfer. A report of several links then covers all matching links of this owner. */
   readonly creatorId?: string;
+  /** Limits the report to this domain, and drops the chosen brand of another. Null removes the limit. Needs feature level 11. */
+  readonly domain?: string | null;
   /** Makes the caller the sender, on whose access the report depends. This resumes a suspended report. */
   readonly takeOver?: boolean;
 }
@@ -3749,6 +3775,8 @@ export interface SharedStats {
   readonly title?: string;
   /** The shared campaign. */
   readonly utmCampaign?: string;
+  /** The name of the domain to which the report is limited. */
+  readonly domain?: string;
   /** True if total, bots and previews cover only the period, because those of all time could include other campaigns. */
   readonly hidesTotals?: boolean;
   /** With the caveat linksOmitted, at least this many links of the report are not included. */
@@ -4123,8 +4151,10 @@ export interface UserIntegrations {
     readonly code?: string;
     readonly tag?: string;
     readonly utmCampaign?: string;
-    /** True if the report covers all links of its owner. */
+    /** True if the report covers all links of its owner or domain. */
     readonly allLinks?: boolean;
+    /** The name of the domain to which the report is limited. */
+    readonly domain?: string;
     readonly title?: string;
     /** The domain whose brand the sender chose. */
     readonly brandDomain?: string;

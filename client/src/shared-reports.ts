@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { allPages } from './all-pages.ts';
-import type { CreatedSharedReport, Methods, SharedReport } from './api.gen.ts';
+import type { CreatedSharedReport, Methods, ReportDomains, SharedReport } from './api.gen.ts';
 import { isUnknownField } from './errors.ts';
 
 type NewReport = Parameters<Methods['createSharedReport']>[0]['body'];
@@ -39,7 +39,31 @@ export function reportUrl(
   return view ? `${page}?${view}` : page;
 }
 
+/**
+ * Returns the domains of the reports that have links on several, by report ID. It only describes the reports, so after a
+ * failure, as on a node without search or of an earlier release, it returns what it has found.
+ */
+export async function spannedDomains(
+  api: Methods,
+  reports: readonly SharedReport[],
+  options?: { readonly signal: AbortSignal },
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  const spanned = new Map<string, readonly string[]>();
+  const bySelection = new Map<string, ReportDomains>();
+  for (const { id, code, domain, tag, utmCampaign, creatorId } of reports) {
+    if ((code ?? domain) !== undefined) continue;
+    const query = { tag, utmCampaign, creatorId };
+    const key = JSON.stringify(query);
+    const found = bySelection.get(key) ?? (await api.listReportDomains(query, options).catch(() => undefined));
+    if (found === undefined) break;
+    bySelection.set(key, found);
+    if (found.domains.length > 1) spanned.set(id, found.domains.map(({ name }) => name));
+  }
+  return spanned;
+}
+
 /** Names the links of a report, as in "tag sale". */
-export function reportSubject({ code, tag, utmCampaign }: Pick<SharedReport, 'code' | 'tag' | 'utmCampaign'>): string {
-  return code ?? (tag && `tag ${tag}`) ?? (utmCampaign && `campaign ${utmCampaign}`) ?? 'all links';
+export function reportSubject({ code, tag, utmCampaign, domain }: Pick<SharedReport, 'code' | 'tag' | 'utmCampaign' | 'domain'>): string {
+  const links = code ?? (tag && `tag ${tag}`) ?? (utmCampaign && `campaign ${utmCampaign}`) ?? 'all links';
+  return domain === undefined ? links : `${links} on the domain ${domain}`;
 }

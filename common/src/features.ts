@@ -42,6 +42,7 @@ import {
   importUpdateLevel,
   linkAliasLevel,
   linkVisitLevel,
+  reportDomainLevel,
   reportKeyLevel,
   reportUpdateLevel,
   reuseLevel,
@@ -184,6 +185,11 @@ export const features = {
     level: reportKeyLevel,
     feature: 'shared reports with a chosen brand',
     page: 'analytics.md#share-statistics',
+  },
+  reportDomains: {
+    level: reportDomainLevel,
+    feature: 'shared reports that are limited to a domain',
+    page: 'analytics.md#limit-a-report-to-a-domain',
   },
   reportUpdates: {
     level: reportUpdateLevel,

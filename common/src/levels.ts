@@ -189,6 +189,9 @@ export const reportUpdateLevel = 9;
 /** From this level on, the token of a shared report is derived from a stored key, and a report has a brand and a view. */
 export const reportKeyLevel = 10;
 
+/** From this level on, a shared report may be limited to a domain. */
+export const reportDomainLevel = 11;
+
 /** From this level on, users can be invited and inherit the reports of keys, and a session records its browser. */
 export const invitationLevel = 8;
 

@@ -16,6 +16,8 @@ export const sharingPermissions: readonly Permission[] = [read('links', 'all'), 
 const code = z.string().trim().min(1).optional();
 const campaign = z.string().trim().min(1).max(256).optional();
 const tag = z.string().trim().min(1).max(256).optional();
+const domain = z.string().trim().min(1).max(256).optional();
+const limitedDomain = z.string().optional().describe('The name of the domain to which the report is limited.');
 
 export const sharedReport = z
   .object({
@@ -23,7 +25,8 @@ export const sharedReport = z
     code: z.string().optional(),
     tag: z.string().optional(),
     utmCampaign: z.string().optional(),
-    allLinks: z.boolean().optional().describe('True if the report covers all links of its owner.'),
+    allLinks: z.boolean().optional().describe('True if the report covers all links of its owner or domain.'),
+    domain: limitedDomain,
     title: z.string().optional(),
     brandDomain: z.string().optional().describe('The domain whose brand the sender chose.'),
     creatorId: z.string().optional().describe('The owner of the links. Absent if the report covers all owners.'),
@@ -87,6 +90,7 @@ export const sharedStats = clickStats
       .describe('The current hosts of the renamed domains in the codes of this report, by domain name.'),
     title: z.string().optional().describe('The title of the report, or else of the shared link.'),
     utmCampaign: z.string().optional().describe('The shared campaign.'),
+    domain: limitedDomain,
     hidesTotals: z
       .boolean()
       .optional()
@@ -122,7 +126,10 @@ export const sharedReportOperations = {
         allLinks: z
           .boolean()
           .optional()
-          .describe('The report covers the links that creatorId owns when it is read. Needs feature level 9.'),
+          .describe('The report covers all links that creatorId, domain or both select when it is read. Needs feature level 9.'),
+        domain: domain.describe(
+          'Only links on this domain, given by any of its hosts or as default. The limit follows a rename. Needs feature level 11.',
+        ),
         title: z
           .string()
           .trim()
@@ -130,13 +137,7 @@ export const sharedReportOperations = {
           .refine((text) => !/\p{Cc}/u.test(text), 'must not contain line breaks or control characters')
           .optional()
           .describe('The heading of the page. Needs feature level 7.'),
-        brandDomain: z
-          .string()
-          .trim()
-          .min(1)
-          .max(256)
-          .optional()
-          .describe(
+        brandDomain: domain.describe(
             'The page has the name, logo and color of this domain, which must be default or have one of the links. Otherwise it has those of the domain that has all of the links, or else of the default domain. Needs feature level 10.',
           ),
         view: z
@@ -199,11 +200,37 @@ export const sharedReportOperations = {
     access: 'api',
     permissions: () => [read('links', 'all')],
   }),
+  listReportDomains: operation({
+    ...reports,
+    method: 'GET',
+    path: '/api/v1/shared-reports:domains',
+    summary: 'List the domains that a shared report would cover',
+    description:
+      'Use it to choose the domain of a new report, or to find out whether an existing one spans several. Members see only their own links.',
+    parameters: {
+      tag: tag.describe('Only links with this tag.'),
+      utmCampaign: campaign.describe('Only links that have had this utm_campaign.'),
+      creatorId: z.string().max(limits.creatorIdMaxBytes).optional().describe('Only links of this owner.'),
+    },
+    response: {
+      status: 200,
+      description: 'The domains of the matching links, except deleted and blocked ones, with the most links first.',
+      schema: z
+        .object({
+          domains: z.array(z.object({ name: z.string(), links: positive })),
+          canLimit: z.boolean().describe('Whether the feature level allows a report to be limited to a domain.'),
+        })
+        .meta({ id: 'ReportDomains' }),
+    },
+    errors: ['preconditionFailed', 'searchDisabled'],
+    access: 'api',
+    permissions: () => [read('links', 'all')],
+  }),
   updateSharedReport: operation({
     ...reports,
     method: 'PATCH',
     path: '/api/v1/shared-reports/{id}',
-    summary: 'Change the tag, owner or sender of a shared report',
+    summary: 'Change the tag, owner, domain or sender of a shared report',
     description:
       'The URL and the expiry stay the same. The caller must be permitted to create the resulting report. Needs feature level 9.',
     parameters: { id: z.string().describe('The report ID.') },
@@ -216,6 +243,11 @@ export const sharedReportOperations = {
           .optional()
           .describe(
             'Replaces the owner of the links, as after a transfer. A report of several links then covers all matching links of this owner.',
+          ),
+        domain: domain
+          .nullable()
+          .describe(
+            'Limits the report to this domain, and drops the chosen brand of another. Null removes the limit. Needs feature level 11.',
           ),
         takeOver: z
           .boolean()

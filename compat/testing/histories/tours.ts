@@ -11,6 +11,7 @@ const templates = {
     blockLink via=*; unblockLink via=*; banHost via=*; liftBan via=*; transferLink via=*
     deleteLink via=*; restoreLink via=*; purgeLink link=7 via=*; stopLink link=1000 how=expire; wait; resumeLink
     addDomain via=*; createLink domain=a.example; setHosts domain=a.example alias=c.example via=*
+    shareDomain domain=a.example via=*; limitReport lift=yes via=*; limitReport domain=a.example via=*
     customizeDomain via=*; renameDomain domain=a.example host=b.example via=*; removeDomain via=*
     releaseHost host=b.example via=*; addDomain; changePreset; changePreset via=deleteUtmPreset
     changePreset via=setQrDesign; createWebhook via=*; changeWebhook via=*; changeWebhook action=pause via=*

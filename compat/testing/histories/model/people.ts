@@ -83,6 +83,8 @@ export interface Credential extends Access, Caller {
   isTemporary?: boolean;
   /** Set for a held key that has had another role than its holder. */
   hasOwnRole?: boolean;
+  /** The domain to which a report is limited. */
+  domain?: string | undefined;
   seen?: Observation | undefined;
 }
 

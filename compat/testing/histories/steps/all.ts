@@ -14,6 +14,7 @@ import { signInSteps } from './sign-in.ts';
 
 const { createLink, addClicks } = linkSteps;
 const { importForPerson } = importSteps;
+const { shareDomain, limitReport } = integrationSteps;
 const { invite } = signInSteps;
 const { upgrade } = settingSteps;
 const aboutPeople = {
@@ -32,5 +33,5 @@ export const steps: Steps = { ...aboutPeople, ...aboutLinks, ...attentionSteps, 
 export const themes: readonly Steps[] = [
   steps,
   { ...aboutPeople, createLink, addClicks, importForPerson, upgrade },
-  { ...aboutLinks, invite, upgrade },
+  { ...aboutLinks, invite, upgrade, shareDomain, limitReport },
 ];

@@ -114,6 +114,10 @@ async function renameDomain(turn: Turn): Promise<void> {
   const { links } = await turn.connection.asRoot('searchLinks', { domain: name });
   for (const { shortUrl } of links)
     turn.world.require(String(shortUrl).includes(`//${host}/`), `${shortUrl} does not show the new host ${host}`);
+  for (const report of turn.world.people.credentials.filter(({ domain, seen }) => domain !== undefined && seen)) {
+    const before = report.seen?.clicks;
+    turn.intent.afterwards.push(() => turn.world.require(report.seen?.clicks === before, `${report.name} has changed`));
+  }
 }
 
 async function removeDomain(turn: Turn): Promise<void> {

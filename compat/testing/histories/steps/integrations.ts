@@ -1,17 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
 // The steps for shared reports, webhooks and watches, through which data keeps leaving the cluster.
 import { setTimeout } from 'node:timers/promises';
+import type { Api } from '@shortlink/client';
 import { defined } from '@shortlink/common/assert.ts';
 import { anonymous, headersOf, root } from '../connection.ts';
 import { observeRequest, works } from '../model/check-access.ts';
-import { tag } from '../model/links.ts';
+import { domainOf, hostsOf, tag } from '../model/links.ts';
 import { takeOver } from '../model/people.ts';
+import type { Credential } from '../model/people.ts';
 import { Rejection } from '../turn.ts';
 import type { Steps, Turn } from '../turn.ts';
 import { issueByCaller } from './issue.ts';
 
 /** Only ends the wait for a watch that stays open. */
 const closeTimeoutMs = 30_000;
+
+/** Chooses a domain, and one of the hosts that name it. */
+function chooseLimit(turn: Turn): { readonly name: string; readonly host: string } {
+  const { domains, domainNames } = turn.world.links;
+  const name = turn.choose('domain', domainNames);
+  const hosts = domains.filter((domain) => domain.name === name).flatMap(hostsOf);
+  return { name, host: turn.choose('by', [...new Set([name, ...hosts])]) };
+}
+
+/** Returns a function that reads a report, and checks that it shows only the clicks of its domain. */
+function readerOf({ world, connection, name }: Turn, { id, token }: Api.CreatedSharedReport): Credential['observe'] {
+  return async () => {
+    const domain = world.people.credentials.find((one) => one.id === id)?.domain;
+    const query = { ...(domain !== undefined && { top: 100 }), body: { token } };
+    const report = await connection.tryCall({ ...anonymous, name }, 'readSharedReport', query);
+    if (report !== undefined && domain !== undefined) {
+      const own = (report.topLinks ?? []).filter(({ code }) => domainOf(code) === domain);
+      const ownClicks = own.reduce((sum, { clicks }) => sum + clicks, 0);
+      world.require(report.period.clicks === ownClicks, `a report of ${domain} shows the clicks of another domain`);
+    }
+    return report && { ...works, clicks: report.total };
+  };
+}
 
 async function shareReport(turn: Turn): Promise<void> {
   const actor = turn.actWith('session', 'personal key', 'held key');
@@ -25,13 +50,34 @@ async function shareReport(turn: Turn): Promise<void> {
     link: code === undefined ? undefined : { subject: { code }, args: [code] },
   });
   const { body } = await turn.send({ createSharedReport: { body: subject }, 'shortlink report share': args });
-  const reader = { ...anonymous, name: turn.name };
-  const observe = async () => {
-    const report = await turn.connection.tryCall(reader, 'readSharedReport', { body: { token: body.token } });
-    return report && { ...works, clicks: report.total };
-  };
+  const observe = readerOf(turn, body);
   const parent = body.keyId === undefined ? undefined : actor;
   await issueByCaller(turn, { kind: 'report', id: body.id, parent, isTemporary: 'code' in subject, observe });
+}
+
+async function shareDomain(turn: Turn): Promise<void> {
+  const { name, host } = chooseLimit(turn);
+  const { subject, args } = turn.option<{ subject: object; args: readonly string[] }>('of', {
+    tag: { subject: { tag }, args: ['--tag', tag] },
+    all: { subject: { allLinks: true }, args: ['--all-links'] },
+  });
+  const { body } = await turn.send({
+    createSharedReport: { body: { ...subject, domain: host } },
+    'shortlink report share': [...args, '--domain', host],
+  });
+  await issueByCaller(turn, { kind: 'report', id: body.id, domain: name, observe: readerOf(turn, body) });
+}
+
+async function limitReport(turn: Turn): Promise<void> {
+  const report = turn.credential('report', ['report']);
+  const id = defined(report.id, 'the ID');
+  const limit = report.domain !== undefined && turn.flag('lift') ? undefined : chooseLimit(turn);
+  turn.actAsAnyone('create');
+  await turn.send({
+    updateSharedReport: { id, body: { domain: limit?.host ?? null } },
+    'shortlink report update': [id, ...(limit === undefined ? ['--all-domains'] : ['--domain', limit.host])],
+  });
+  report.domain = limit?.name;
 }
 
 async function takeOverReport(turn: Turn): Promise<void> {
@@ -107,6 +153,8 @@ async function watch(turn: Turn): Promise<void> {
 
 export const integrationSteps = {
   shareReport: { weight: 3, run: shareReport },
+  shareDomain: { weight: 2, since: '0.10', run: shareDomain },
+  limitReport: { weight: 2, since: '0.10', run: limitReport },
   takeOverReport: { weight: 1, since: '0.8', run: takeOverReport },
   revokeReport: { weight: 1, run: revokeReport },
   createWebhook: { weight: 1, run: createWebhook },

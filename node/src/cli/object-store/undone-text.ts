@@ -4,7 +4,8 @@ import type { Undone } from '../../engine/recovery/restore/find-undone.ts';
 import type { LostHost } from '../../engine/recovery/restore/lost-hosts.ts';
 
 /** The lists are never shortened, because the newer state may be deleted after the restore. */
-export function undoneParagraphs({ hosts, bans, blocks, reports, pausedWebhooks }: Undone): readonly string[] {
+export function undoneParagraphs(undone: Undone): readonly string[] {
+  const { hosts, bans, blocks, reports, reportLimits, pausedWebhooks } = undone;
   const lists = { hosts, bans, blocks, 'shared reports': reports };
   const unknown = Object.entries(lists).flatMap(([name, list]) => (list === undefined ? name : []));
   return [
@@ -15,6 +16,10 @@ export function undoneParagraphs({ hosts, bans, blocks, reports, pausedWebhooks 
     ),
     ...section('These links are no longer blocked. Block them with "shortlink link block":', blocks),
     ...section('These shared reports open again. Revoke them with "shortlink report revoke":', reports),
+    ...section(
+      'These shared reports have lost their limit to a domain. Set it again with "shortlink report update ID --domain HOST":',
+      reportLimits,
+    ),
     ...section('These webhooks are paused. Resume them with "shortlink webhook resume":', pausedWebhooks),
     ...(pausedWebhooks === undefined ? ['All webhooks are paused; see "shortlink webhook list".'] : []),
     ...(unknown.length === 0

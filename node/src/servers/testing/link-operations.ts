@@ -163,6 +163,9 @@ export const linkOperations: readonly LinkOperation[] = [
     api.createSharedReport({ body: { tag: code, creatorId } }),
   ),
   http('listSharedReports', 'read', async (api, { code }) => api.listSharedReports({ code })),
+  http('listReportDomains', 'read', async (api, { creatorId }) =>
+    api.listReportDomains({ creatorId }).then(({ domains }) => domains.length > 0),
+  ),
   http('updateSharedReport', 'create', async (api, { reportId }) =>
     api.updateSharedReport({ id: reportId, body: { takeOver: true } }),
   ),

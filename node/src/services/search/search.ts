@@ -35,7 +35,12 @@ import type { LinkSource, LinkState } from './read-links.ts';
 import { withCodes } from './short-urls.ts';
 import type { ShortUrlBases } from './short-urls.ts';
 
-export interface SearchQuery extends LinkFilter {
+export interface SearchFilter extends LinkFilter {
+  /** If true, `domain` is not resolved as a host. The name of a removed domain can become a host of another one. */
+  readonly isDomainName?: boolean | undefined;
+}
+
+export interface SearchQuery extends SearchFilter {
   /** If true, the links are sorted by their all-time clicks, and each link includes its click count. */
   readonly byClicks?: boolean | undefined;
   /** If true, links whose code is the text come first. */
@@ -91,7 +96,7 @@ export interface CreatorPage {
 export interface SearchService {
   links(query: SearchQuery, options: SearchOptions): Promise<SearchPage>;
   summarize(
-    query: LinkFilter & SummaryFilter & Pick<SearchQuery, 'byClicks'>,
+    query: SearchFilter & SummaryFilter & Pick<SearchQuery, 'byClicks'>,
     options: SearchOptions,
   ): Promise<SearchSummary>;
   /** Reads links of any status without the index. Omits those that are no longer kept, or hidden from the caller. */
@@ -208,7 +213,7 @@ function filterConverter(
   dependencies: ServiceDependencies,
   queryIndex: (request: IndexRequest, options: SearchOptions) => Promise<IndexResponse>,
   bases: ShortUrlBases,
-): (filter: LinkFilter, options: SearchOptions) => Promise<LinkFilter> {
+): (filter: SearchFilter, options: SearchOptions) => Promise<LinkFilter> {
   /** Returns the name under which the index has the links of a host. */
   const domainFilter = async (given: string, options: SearchOptions): Promise<string> => {
     const host = checkHost(given, 'domain');
@@ -222,10 +227,10 @@ function filterConverter(
     if (complete) options.onWarning?.(`the domain ${host} is not configured`);
     return host;
   };
-  return async ({ tags, ...fields }, options) => {
+  return async ({ tags, isDomainName = false, ...fields }, options) => {
     const text = fields.text && withCodes(fields.text, bases, dependencies.shards.map()?.domains ?? []);
-    const domain =
-      fields.domain === defaultDomain ? fields.domain : fields.domain && (await domainFilter(fields.domain, options));
+    const isStored = isDomainName || fields.domain === defaultDomain;
+    const domain = isStored ? fields.domain : fields.domain && (await domainFilter(fields.domain, options));
     const url = fields.url && orWarning(fields.url, urlFilter, options);
     return { ...fields, text, domain, url, tags: tags?.map((tag) => orWarning(tag, tagFilter, options)) };
   };

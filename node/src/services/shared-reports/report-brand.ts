@@ -1,24 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which domain lends a report its name, logo and color.
 import type { DomainSite } from '@shortlink/common/domain-site.ts';
-import { defaultDomain, splitCode } from '@shortlink/common/domains.ts';
+import { defaultDomain } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
 import type { CallOptions } from '../../ports/shards.ts';
-import { listLinks, summarizeLinks } from '../clicks/query/link-selection.ts';
 import type { SelectionDependencies } from '../clicks/query/link-selection.ts';
-import { restrictLinks } from '../clicks/query/restrict-links.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { requireLevel } from '../shared/require-level.ts';
-import type { Report, Subject } from './storage/report-records.ts';
+import { countLinks, domainOf, firstDomain } from './report-selection.ts';
+import type { Selection } from './report-selection.ts';
+import type { Report } from './storage/report-records.ts';
 
 export type BrandDependencies = ServiceDependencies & SelectionDependencies;
-type Selection = Pick<Report, keyof Subject | 'creatorId'>;
 
-/** One link is enough, but a page loses its blocked links. */
-const firstPage = { limit: 50, cursor: undefined };
-
-/** A sender must not pose as a brand that the links do not have. @throws ServiceError */
+/** @throws ServiceError */
 export async function checkBrand(
   dependencies: BrandDependencies,
   selection: Selection,
@@ -26,17 +22,18 @@ export async function checkBrand(
   options: CallOptions,
 ): Promise<void> {
   await requireLevel(dependencies, features.reportBrands, options);
-  if (domain === defaultDomain) return;
-  const hasLink =
-    selection.code === undefined
-      ? (await countLinks(dependencies, { ...selection, domain }, options)) > 0
-      : splitCode(selection.code).domain === domain;
-  if (!hasLink)
+  if (!(await mayHaveBrand(dependencies, selection, domain, options)))
     throw new ServiceError(
       'preconditionFailed',
       `no link of this report is on ${domain}; choose the brand of another domain`,
       { field: 'brandDomain' },
     );
+}
+
+/** A report that is limited to a domain loses the chosen brand of any other, which may be another client's. */
+export function withDomain(report: Report, domain: string | undefined): Report {
+  const keepsBrand = domain === undefined || domain === report.domain || domain === report.brandDomain;
+  return { ...report, domain, brandDomain: keepsBrand ? report.brandDomain : undefined };
 }
 
 /** @throws ServiceError */
@@ -47,37 +44,37 @@ export async function siteOfReport(
 ): Promise<DomainSite | undefined> {
   const domains = dependencies.shards.map()?.domains ?? [];
   if (domains.every(({ site }) => site === undefined)) return undefined;
-  const domain = report.brandDomain ?? (await commonDomain(dependencies, report, options)) ?? defaultDomain;
+  const domain = report.brandDomain ?? (await impliedBrand(dependencies, report, options));
   return domains.find(({ name }) => name === domain)?.site;
 }
 
-/** Returns the custom domain that has all of the links, if there is one. */
-async function commonDomain(
+/** A sender must not pose as a brand that the links do not have. */
+async function mayHaveBrand(
   dependencies: BrandDependencies,
-  { code, tag, utmCampaign, creatorId }: Selection,
+  selection: Selection,
+  domain: string,
+  options: CallOptions,
+): Promise<boolean> {
+  if (domain === defaultDomain) return true;
+  if (selection.code !== undefined) return domainOf(selection.code) === domain;
+  if ((selection.domain ?? domain) !== domain) return false;
+  return (await countLinks(dependencies, { ...selection, domain }, options)) > 0;
+}
+
+/** Returns the domain that has all of the links. Only a report without a limit falls back to the default domain. */
+async function impliedBrand(
+  dependencies: BrandDependencies,
+  selection: Selection,
   options: CallOptions,
 ): Promise<string | undefined> {
-  if (code !== undefined) return splitCode(code).domain;
-  const selector = { tag, utmCampaign, creatorId };
-  const { links } = await listLinks(withoutBlocked(dependencies), selector, firstPage, options);
-  const domain = links[0] && splitCode(links[0].code).domain;
-  if (domain === undefined) return undefined;
+  if (selection.code !== undefined) return domainOf(selection.code);
+  if (selection.domain !== undefined)
+    return (await mayHaveBrand(dependencies, selection, selection.domain, options)) ? selection.domain : undefined;
+  const domain = (await firstDomain(dependencies, selection, options)) ?? defaultDomain;
+  if (domain === defaultDomain) return domain;
   const [all, onDomain] = await Promise.all([
-    countLinks(dependencies, selector, options),
-    countLinks(dependencies, { ...selector, domain }, options),
+    countLinks(dependencies, selection, options),
+    countLinks(dependencies, { ...selection, domain }, options),
   ]);
-  return all === onDomain ? domain : undefined;
-}
-
-async function countLinks(
-  dependencies: BrandDependencies,
-  selector: Selection & { readonly domain?: string },
-  options: CallOptions,
-): Promise<number> {
-  const { summary } = await summarizeLinks(withoutBlocked(dependencies), selector, {}, options);
-  return summary?.links ?? 0;
-}
-
-function withoutBlocked(dependencies: SelectionDependencies): SelectionDependencies {
-  return { ...dependencies, ...restrictLinks(dependencies, () => true) };
+  return all === onDomain ? domain : defaultDomain;
 }

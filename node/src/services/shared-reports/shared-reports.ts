@@ -5,7 +5,7 @@
 import type { DomainSite } from '@shortlink/common/domain-site.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
-import { reportKeyLevel } from '@shortlink/common/levels.ts';
+import { reportDomainLevel, reportKeyLevel } from '@shortlink/common/levels.ts';
 import { RateLimiter } from '@shortlink/common/rate-limiter.ts';
 import { teamNameOf } from '@shortlink/common/team-names.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
@@ -17,21 +17,23 @@ import { hashOf, idOfToken, newToken } from '../access/secrets.ts';
 import type { ClickQuery, ClickService, ClickStats } from '../clicks/clicks.ts';
 import { checkCreatorId, checkExpiry } from '../links/fields/link-fields.ts';
 import type { OwnerRestriction } from '../links/fields/link-fields.ts';
-import { codeFilter, orWarning, tagFilter } from '../links/fields/link-filters.ts';
+import { orWarning } from '../links/fields/link-filters.ts';
 import type { FilterOptions } from '../links/fields/link-filters.ts';
 import type { LinksService } from '../links/links.ts';
 import type { RecordStore } from '../records/records.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { foreignLink } from '../shared/result-errors.ts';
-import { checkBrand, siteOfReport } from './report-brand.ts';
+import { checkBrand, siteOfReport, withDomain } from './report-brand.ts';
 import type { BrandDependencies } from './report-brand.ts';
+import { covers, isAlike, isOwnedBy, linksByDomain, normalized, selectorOf } from './report-selection.ts';
+import type { DomainLinks, Selection } from './report-selection.ts';
 import { ReportTokens } from './report-tokens.ts';
 import type { TokenDependencies } from './report-tokens.ts';
 import { findReports, newReportId, reportStore } from './storage/report-records.ts';
 import type { Report, StoredReport, Subject } from './storage/report-records.ts';
 
-interface NewReport extends Subject, Pick<Report, 'creatorId' | 'issuerId' | 'title' | 'brandDomain' | 'view'> {
+interface NewReport extends Selection, Pick<Report, 'issuerId' | 'title' | 'brandDomain' | 'view'> {
   /** Who can get the token again. */
   readonly identity?: string | undefined;
   readonly allLinks?: boolean | undefined;
@@ -41,6 +43,8 @@ interface NewReport extends Subject, Pick<Report, 'creatorId' | 'issuerId' | 'ti
 interface ReportChanges {
   readonly tag?: string | undefined;
   readonly creatorId?: string | undefined;
+  /** Null removes the limit. */
+  readonly domain?: string | null | undefined;
   /** The caller's principal, if it takes over the report. */
   readonly issuerId?: string | undefined;
 }
@@ -52,7 +56,7 @@ interface Dependencies extends TokenDependencies, Pick<BrandDependencies, 'searc
 
 type Options = WriteOptions & OwnerRestriction;
 
-/** For each link, and for each tag or campaign and owner. */
+/** For each link, and for each combination of tag, campaign, owner and domain. */
 export const reportsPerSubjectMax = 20;
 export const readsPerMinute = 60;
 const idPattern = /^[0-9a-f]{16}$/;
@@ -83,6 +87,7 @@ export class SharedReports {
     if ((title ?? request.utmCampaign) !== undefined)
       await requireLevel(dependencies, features.campaignReports, options);
     if (request.allLinks === true) await requireLevel(dependencies, features.ownerReports, options);
+    if (request.domain !== undefined) await requireLevel(dependencies, features.reportDomains, options);
     const selection = await this.#selectionOf(request, options);
     if (brandDomain !== undefined) await checkBrand(dependencies, selection, brandDomain, call);
     const id = newReportId(dependencies, selection);
@@ -102,25 +107,30 @@ export class SharedReports {
   /** The caller must be permitted to share the links of the report's owner, and those of a new one. */
   async update(report: StoredReport, changes: ReportChanges, options: WriteOptions): Promise<StoredReport> {
     const call = { deadlineMs: options.deadlineMs, actor: options.actor };
-    const { issuerId, creatorId } = changes;
+    const { issuerId, creatorId, domain } = changes;
     const { tag } = normalized(changes);
-    if ((tag ?? creatorId ?? issuerId) === undefined)
-      throw new ServiceError('invalid', 'nothing to change; specify tag, creatorId or takeOver', { field: 'tag' });
+    if ((tag ?? creatorId ?? issuerId) === undefined && domain === undefined)
+      throw new ServiceError('invalid', 'nothing to change; specify tag, creatorId, domain or takeOver', { field: 'tag' });
     await requireLevel(this.#dependencies, features.reportUpdates, options);
     const { value: old } = report;
     if (tag !== undefined && old.tag === undefined)
       throw new ServiceError('preconditionFailed', 'this report has no tag to replace', { field: 'tag' });
     if (creatorId !== undefined) await this.#checkMove(old, creatorId, call);
-    const wanted = { ...old, tag: tag ?? old.tag, creatorId: creatorId ?? old.creatorId };
-    const isSameSubject = wanted.tag === old.tag && wanted.creatorId === old.creatorId;
-    if (!isSameSubject && (await this.#countAlike(wanted, call)) >= reportsPerSubjectMax) throw tooManyReports(wanted);
+    if (domain !== undefined) await this.#checkLimit(old, domain, call);
+    const changed = (stored: Report): Report => ({
+      ...(domain === undefined ? stored : withDomain(stored, domain ?? undefined)),
+      tag: tag ?? stored.tag,
+      creatorId: creatorId ?? stored.creatorId,
+    });
+    const wanted = changed(old);
+    if (!isAlike(wanted, old) && (await this.#countAlike(wanted, call)) >= reportsPerSubjectMax) throw tooManyReports(wanted);
     const sender = issuerId === undefined ? {} : { issuerId, createdBy: call.actor?.name ?? '', heirId: undefined };
     const { value, revision } = await this.#store.update(
       report.id,
       (current) => {
         if (current !== undefined && current.value.creatorId !== old.creatorId)
           throw new ServiceError('conflict', 'this shared report has just been moved to another owner');
-        return current && { ...current.value, ...sender, tag: tag ?? current.value.tag, creatorId: wanted.creatorId };
+        return current && { ...changed(current.value), ...sender };
       },
       { ...call, expiryOf: () => report.expiresAtMs },
     );
@@ -257,19 +267,29 @@ export class SharedReports {
     return siteOfReport(this.#dependencies, report, { deadlineMs });
   }
 
+  /** Returns the domains of the links that a report without a limit would cover, and whether it can have one. */
+  async domainsOf(
+    { creatorId, ...subject }: Omit<Selection, 'code' | 'domain'>,
+    { deadlineMs, ifCreator }: Options,
+  ): Promise<{ readonly domains: readonly DomainLinks[]; readonly canLimit: boolean }> {
+    const selection = { ...normalized(subject), creatorId };
+    const domains = await linksByDomain(this.#dependencies, selection, { deadlineMs, ifCreator });
+    return { domains, canLimit: levelOf(this.#dependencies.shards.map()) >= reportDomainLevel };
+  }
+
   /** `query` can only narrow the report, because the click service sees no link that the report does not cover. */
   async stats(
     report: Report,
     query: ClickQuery,
     { deadlineMs }: CallOptions,
   ): Promise<ClickStats & { readonly hidesTotals?: true }> {
-    const { code, tag, creatorId, utmCampaign = query.utmCampaign } = report;
+    const { code, utmCampaign = query.utmCampaign } = report;
     if (report.utmCampaign !== undefined && normalizeUtm(query.utmCampaign ?? report.utmCampaign) !== utmCampaign)
       throw new ServiceError('notFound', 'this campaign is not in the report', { field: 'utmCampaign' });
     const codes = query.codes ?? (code === undefined ? undefined : [code]);
     const clicks = this.#dependencies.clicks.within((link) => covers(report, link));
     // An owner's own series also has the clicks of deleted, blocked and transferred links.
-    const selector = codes === undefined ? { tag, creatorId, currentLinks: true } : { codes };
+    const selector = codes === undefined ? { ...selectorOf(report), currentLinks: true } : { codes };
     const stats = await clicks.stats({ ...query, ...selector, utmCampaign }, { deadlineMs }).catch(ignoreMissing);
     if (stats === undefined) throw new ServiceError('notFound', 'this link is not in the report', { field: 'codes' });
     if (report.utmCampaign === undefined || !stats.caveats.includes('totalsUnfiltered')) return stats;
@@ -289,19 +309,27 @@ export class SharedReports {
       );
   }
 
-  async #countAlike({ code, ...report }: Report, options: WriteOptions): Promise<number> {
-    const { reports } = await this.list({ code, limit: Infinity }, options);
-    const fields = ['creatorId', 'tag', 'utmCampaign'] as const;
-    return reports.filter(({ value }) => value.code === code && fields.every((field) => value[field] === report[field]))
-      .length;
+  async #checkLimit(report: Report, domain: string | null, options: CallOptions): Promise<void> {
+    const { code, tag, utmCampaign, creatorId } = report;
+    if (code !== undefined) throw limitOfLink();
+    if (domain !== null) await requireLevel(this.#dependencies, features.reportDomains, options);
+    else if ((tag ?? utmCampaign ?? creatorId) === undefined)
+      throw new ServiceError('preconditionFailed', 'without its domain, this report would cover every link', {
+        field: 'domain',
+      });
+  }
+
+  async #countAlike(report: Report, options: WriteOptions): Promise<number> {
+    const { reports } = await this.list({ code: report.code, limit: Infinity }, options);
+    return reports.filter(({ value }) => isAlike(value, report)).length;
   }
 
   async #selectionOf(
-    request: Pick<NewReport, keyof Subject | 'creatorId' | 'allLinks'>,
+    request: Selection & Pick<NewReport, 'allLinks'>,
     { deadlineMs, ifCreator, actor }: Options,
   ): Promise<Omit<Report, 'hash' | 'issuerId' | 'createdBy' | 'createdAtMs'>> {
     const { code, tag, utmCampaign } = normalized(request);
-    const { creatorId = ifCreator } = request;
+    const { creatorId = ifCreator, domain } = request;
     if (creatorId !== undefined) checkCreatorId(creatorId);
     if (!isOwnedBy({ creatorId }, ifCreator))
       throw new ServiceError('forbidden', `you can share only the links of ${ifCreator}`, { field: 'creatorId' });
@@ -310,17 +338,18 @@ export class SharedReports {
         throw new ServiceError('invalid', 'a report of all links cannot have a code, tag or campaign', {
           field: 'allLinks',
         });
-      if (creatorId === undefined)
-        throw new ServiceError('invalid', 'a report of all links needs a creator ID, such as team:NAME', {
+      if ((creatorId ?? domain) === undefined)
+        throw new ServiceError('invalid', 'a report of all links needs a creator ID, such as team:NAME, or a domain', {
           field: 'creatorId',
         });
-      return { creatorId };
+      return { creatorId, domain };
     }
-    if ((tag ?? utmCampaign) !== undefined) return { tag, utmCampaign, creatorId };
+    if ((tag ?? utmCampaign) !== undefined) return { tag, utmCampaign, creatorId, domain };
     if (code === undefined)
-      throw new ServiceError('invalid', 'specify a code, a tag, a UTM campaign or all links of an owner', {
+      throw new ServiceError('invalid', 'specify a code, a tag, a UTM campaign or all links of an owner or domain', {
         field: 'code',
       });
+    if (domain !== undefined) throw limitOfLink();
     const link = await this.#link(code, { deadlineMs, ifCreator: actor?.owner });
     if (!isOwnedBy(link, ifCreator)) throw foreignLink();
     if (!isOwnedBy(link, creatorId))
@@ -340,36 +369,14 @@ export function noReport(): ServiceError {
   return new ServiceError('notFound', 'this report does not exist, or is no longer shared', { field: 'token' });
 }
 
+function limitOfLink(): ServiceError {
+  return new ServiceError('invalid', 'the report of one link cannot be limited to a domain', { field: 'domain' });
+}
+
 function tooManyReports({ code, tag, utmCampaign }: Subject): ServiceError {
-  const group = (tag ?? utmCampaign) === undefined ? 'owner' : 'tag or campaign';
+  const group = (tag ?? utmCampaign) === undefined ? 'owner or domain' : 'tag or campaign';
   const message = `this ${code === undefined ? group : 'link'} already has ${reportsPerSubjectMax} shared reports; revoke one first`;
   return new ServiceError('preconditionFailed', message);
-}
-
-/** A campaign is not tested here, because it selects visits by the values that their links had at the time. */
-function covers({ code, createRevision, tag, creatorId }: Report, link: Link): boolean {
-  if (link.block !== undefined || !isOwnedBy(link, creatorId)) return false;
-  if (code !== undefined) return link.code === code && link.createRevision === createRevision;
-  return tag === undefined || link.tags?.includes(tag) === true;
-}
-
-/** An undefined `owner` stands for any. */
-function isOwnedBy({ creatorId }: Pick<Report, 'creatorId'>, owner: string | undefined): boolean {
-  return owner === undefined || creatorId === owner;
-}
-
-function normalized(
-  { code, tag, utmCampaign }: Subject,
-  stored = (given: string, convert: (given: string) => string): string => convert(given),
-): Subject {
-  const field = tag === undefined ? 'utmCampaign' : 'tag';
-  if (code !== undefined && (tag ?? utmCampaign) !== undefined)
-    throw new ServiceError('invalid', `specify either code or ${field}, not both`, { field });
-  const campaign = utmCampaign && normalizeUtm(utmCampaign);
-  // In a query, none stands for all links without a campaign, which is too much to share by mistake.
-  if (campaign === '' || campaign === 'none')
-    throw new ServiceError('invalid', 'utmCampaign must name a campaign', { field: 'utmCampaign' });
-  return { code: code && stored(code, codeFilter), tag: tag && stored(tag, tagFilter), utmCampaign: campaign };
 }
 
 function ignoreMissing(error: unknown): undefined {

@@ -55,7 +55,7 @@ test('user disable --keep-reports takes over active reports, and report update a
   await run(`report update ${url} --take-over`);
   expect(await read(suspended)).toBe(200);
   expect((await run(`report update ${active.id} --tag typo`)).err).toContain('warning: the report covers 0');
-  expect((await run(`report update ${active.id}`)).err).toContain('specify --tag, --creator-id or --take-over');
+  expect((await run(`report update ${active.id}`)).err).toContain('nothing to change');
 });
 
 test('report url prints the same URL again, but only for its creator', async () => {
@@ -69,4 +69,26 @@ test('report url prints the same URL again, but only for its creator', async () 
   expect((await run(`report url ${'0'.repeat(16)}`)).exitCode).toBe(exitCodes.notFound.code);
   const other = await admin.createApiKey({ body: { name: 'root', role: 'admin' } });
   expect((await run(`report url ${id}`, other.token)).err).toContain('only the person or key that created');
+});
+
+test('report list shows which reports span several domains, and report update limits one', async () => {
+  const { api, admin } = await startPeople();
+  const run = async (line: string) =>
+    runCli(line.split(' '), { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken });
+  await admin.putDomain({ domain: 'cafe.example', body: {} });
+  for (const code of ['a', 'b@cafe.example', 'c@cafe.example'])
+    await admin.createLink({ body: { code, url: 'https://example.com/', tags: ['advent'] } });
+  const { out: url, err } = await run('report share --tag advent');
+  expect(err).toContain('several domains (cafe.example, default)');
+  expect((await run('report list')).out).toMatch(/ several: cafe.example, default$/);
+  expect((await run(`report update ${url} --domain https://Cafe.example/`)).err).toBe(
+    'note: the report covers 2 of 3 matching links; it is limited to the domain cafe.example',
+  );
+  expect((await run('report list')).out).toMatch(/ {2}cafe.example$/);
+  expect((await run(`report update ${url} --domain default --all-domains`)).err).toContain('not both');
+  expect((await run(`report update ${url} --all-domains`)).err).toContain('covers 3 of 3');
+  expect((await run('report share --all-links --domain default')).err).toContain('covers 1 of 3');
+  // An unset variable in a script must neither share more, nor remove a limit.
+  for (const line of ['report share --tag advent --domain ', `report update ${url} --take-over --domain `])
+    expect((await run(line)).exitCode, line).not.toBe(0);
 });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shares the click statistics of some links with someone who has no account (`shortlink report …`).
 import type { CreatedSharedReport, Methods, SharedReport } from '@shortlink/client/api.gen.ts';
-import { allSharedReports, reportUrl, shareReport } from '@shortlink/client/shared-reports.ts';
+import { allSharedReports, reportUrl, shareReport, spannedDomains } from '@shortlink/client/shared-reports.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
@@ -23,13 +23,14 @@ const reportArgument = { name: 'id', help: 'the ID or URL of the report' } as co
 
 export const reportShare = command({
   path: ['report', 'share'],
-  summary: 'Create a read-only URL for the statistics of a link, tag, campaign or owner',
+  summary: 'Create a read-only URL for the statistics of a link, tag, campaign, owner or domain',
   details: ['The URL works for as long as your key or token may change the links. report url prints it again.'],
   args: [{ ...codeArgument, optional: true }],
   flags: {
     tag: { kind: 'string', unit: 'TAG', help: 'Share the links with this tag instead of one link.' },
     'utm-campaign': { kind: 'string', unit: 'VALUE', help: 'Share this utm_campaign instead of one link.' },
-    'all-links': { kind: 'bool', default: false, help: 'Share all links of --creator-id or --team.' },
+    'all-links': { kind: 'bool', default: false, help: 'Share all links of --creator-id, --team or --domain.' },
+    domain: { kind: 'string', unit: 'HOST', help: 'Only links on this domain, which may be default.' },
     title: { kind: 'string', unit: 'TEXT', help: 'The heading of the page.' },
     'brand-domain': {
       kind: 'string',
@@ -57,7 +58,7 @@ export const reportShare = command({
     const code = await codeOf(apiOf(flags), args.code);
     const allLinks = flags['all-links'] || undefined;
     const creatorId = flags['creator-id'] ?? (allLinks && flags.team ? `team:${flags.team}` : undefined);
-    const subject = { code, tag: flags.tag, utmCampaign: flags['utm-campaign'], allLinks };
+    const subject = { code, tag: flags.tag, utmCampaign: flags['utm-campaign'], allLinks, domain: flags.domain };
     const body = { ...subject, title: flags.title, creatorId, expiresAt: expiryOf(flags) };
     const report = await shareReport(client, { ...body, brandDomain: flags['brand-domain'], view });
     printUrl(io, flags, report);
@@ -106,6 +107,11 @@ async function printNotes(client: Methods, io: Io, report: SharedReport): Promis
   // The report exists, so a failure to describe it must not fail the command.
   const coverage = report.code === undefined && (await coverageOf(client, report).catch(() => false as const));
   if (coverage) io.err(coverage);
+  const domains = (await spannedDomains(client, [report])).get(report.id);
+  if (domains !== undefined)
+    io.err(
+      `note: its links are on several domains (${domains.join(', ')}); to limit it to one, run: shortlink report update ${report.id} --domain HOST`,
+    );
 }
 
 /** Returns the parameters of the console that open a period. The node validates it before the report is created. */
@@ -125,15 +131,17 @@ async function viewOf(
   return view.toString();
 }
 
-async function coverageOf(client: Methods, { tag, utmCampaign, creatorId, allLinks }: SharedReport): Promise<string> {
+async function coverageOf(client: Methods, report: SharedReport): Promise<string> {
+  const { tag, utmCampaign, creatorId, allLinks, domain } = report;
   const [visible, shared] = await Promise.all([
     client.getClicks(allLinks ? { creatorId, currentLinks: true } : { tag, utmCampaign }),
-    client.getClicks({ tag, utmCampaign, creatorId, excludeBlocked: true }),
+    client.getClicks({ tag, utmCampaign, creatorId, domain, excludeBlocked: true }),
   ]);
   const links = shared.coverage?.links ?? 0;
   const matching = counted(visible.coverage?.links ?? 0, 'matching link');
   const owner = creatorId === undefined ? '' : `, and only those of ${creatorId}`;
-  return `${links === 0 ? 'warning' : 'note'}: the report covers ${links} of ${matching}${owner}`;
+  const limit = domain === undefined ? '' : `; it is limited to the domain ${domain}`;
+  return `${links === 0 ? 'warning' : 'note'}: the report covers ${links} of ${matching}${owner}${limit}`;
 }
 
 export const reportList = command({
@@ -157,8 +165,9 @@ export const reportList = command({
       client,
       reports.flatMap(({ creatorId = '', createdBy }) => [creatorId, createdBy]),
     );
+    const spanned = await spannedDomains(client, flags.output === 'table' ? reports : []);
     const rows = reports.map(
-      ({ id, code, tag, creatorId, status, needsSignIn, createdBy, expiresAt, utmCampaign, title }) =>
+      ({ id, code, tag, creatorId, status, needsSignIn, createdBy, expiresAt, utmCampaign, title, domain }) =>
         cells(
           id,
           code,
@@ -169,20 +178,23 @@ export const reportList = command({
           expiresAt,
           utmCampaign,
           title,
+          domain ?? (spanned.has(id) ? `several: ${spanned.get(id)?.join(', ')}` : undefined),
         ),
     );
-    const headings = ['id', 'code', 'tag', 'owner', 'status', 'created by', 'expires', 'campaign', 'title'];
+    const headings = ['id', 'code', 'tag', 'owner', 'status', 'created by', 'expires', 'campaign', 'title', 'domain'];
     printResult(io, flags.output, { reports }, () => renderTable(headings, rows));
   },
 });
 
 export const reportUpdate = command({
   path: ['report', 'update'],
-  summary: 'Change the tag, owner or sender of a shared report, and keep its URL',
+  summary: 'Change the tag, owner, domain or sender of a shared report, and keep its URL',
   args: [reportArgument],
   flags: {
     tag: { kind: 'string', unit: 'TAG', help: 'Replace the tag of the report.' },
     'creator-id': { kind: 'string', verbatim: true, unit: 'ID', help: 'Cover the links of this owner instead.' },
+    domain: { kind: 'string', unit: 'HOST', help: 'Limit the report to this domain, which may be default.' },
+    'all-domains': { kind: 'bool', default: false, help: 'Remove the limit to a domain.' },
     'take-over': {
       kind: 'bool',
       default: false,
@@ -192,11 +204,14 @@ export const reportUpdate = command({
   },
   run: async ({ flags, args, io }) => {
     const { tag, 'creator-id': creatorId, 'take-over': takeOver } = flags;
-    if ((tag ?? creatorId) === undefined && !takeOver)
-      throw new CliError('usage', 'nothing to change; specify --tag, --creator-id or --take-over');
+    if (flags['all-domains'] && flags.domain !== undefined)
+      throw new CliError('usage', 'specify either --domain or --all-domains, not both');
+    const domain = flags['all-domains'] ? null : flags.domain;
+    if ((tag ?? creatorId) === undefined && domain === undefined && !takeOver)
+      throw new CliError('usage', 'nothing to change; specify --tag, --creator-id, --domain, --all-domains or --take-over');
     const client = clientOf(apiOf(flags));
     await checkOwners(apiOf(flags), io, [creatorId]);
-    const report = await client.updateSharedReport({ id: reportIdIn(args.id), body: { tag, creatorId, takeOver } });
+    const report = await client.updateSharedReport({ id: reportIdIn(args.id), body: { tag, creatorId, domain, takeOver } });
     printResult(io, flags.output, report, () => `updated the report ${report.id}`);
     await printNotes(client, io, report);
   },

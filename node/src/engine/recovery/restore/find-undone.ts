@@ -11,7 +11,7 @@ import type { StoredCluster } from './read-backup.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 import { sourcesOf } from './stored-rows.ts';
 import type { Target } from './stored-rows.ts';
-import { lostBlocks, pausedWebhooks, revivedReports } from './undone-rows.ts';
+import { lostBlocks, lostReportLimits, pausedWebhooks, revivedReports } from './undone-rows.ts';
 import type { StateObjects } from './undone-rows.ts';
 
 /** A list is undefined if it could not be determined. */
@@ -22,6 +22,8 @@ export interface Undone {
   readonly blocks?: readonly string[] | undefined;
   /** The IDs of the shared reports that open again. */
   readonly reports?: readonly string[] | undefined;
+  /** The shared reports that were limited to a domain later, as `ID DOMAIN`. */
+  readonly reportLimits?: readonly string[] | undefined;
   readonly pausedWebhooks: readonly string[] | undefined;
 }
 
@@ -42,6 +44,7 @@ export async function findUndone(
     bans: lostBans(restored.map, maps),
     blocks: comparesBlocks ? await compareAll(states, async (newer) => lostBlocks(objects, newer)) : undefined,
     reports: await compareAll(states, async (newer) => revivedReports(objects, newer, context.clock.nowMs())),
+    reportLimits: await compareAll(states, async (newer) => lostReportLimits(objects, newer, context.clock.nowMs())),
     pausedWebhooks: paused,
   };
 }

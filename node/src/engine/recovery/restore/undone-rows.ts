@@ -19,6 +19,7 @@ export type StateObjects = readonly (readonly Source[])[];
 const isWebhookList = isListOf(
   hasFields<{ id: string; paused?: string | undefined }>({ id: isText, paused: isOptional(isText) }),
 );
+const hasDomain = hasFields<{ domain: string }>({ domain: isText });
 
 /** Returns the codes of the restored links that are blocked only in the newer state. */
 export async function lostBlocks(restored: StateObjects, newer: StateObjects): Promise<readonly string[]> {
@@ -36,6 +37,21 @@ export async function revivedReports(
   return [...(await recordsOf(restored, 'sharedReport'))]
     .filter(([id, record]) => !kept.has(id) && unexpired(record, nowMs) !== undefined)
     .map(([id]) => id);
+}
+
+/** Returns the limits to a domain that the unexpired reports have only in the newer state, as `ID DOMAIN`. */
+export async function lostReportLimits(
+  restored: StateObjects,
+  newer: StateObjects,
+  nowMs: number,
+): Promise<readonly string[]> {
+  const domainOf = (record: RecordRow | undefined) => record && readShape(record.value, hasDomain)?.domain;
+  const limited = await recordsOf(newer, 'sharedReport');
+  return [...(await recordsOf(restored, 'sharedReport'))].flatMap(([id, record]) => {
+    const domain = domainOf(limited.get(id));
+    const isLost = domain !== undefined && domain !== domainOf(record) && unexpired(record, nowMs) !== undefined;
+    return isLost ? `${id} ${domain}` : [];
+  });
 }
 
 /** Returns the IDs of the webhooks that are paused only because of a restore. */

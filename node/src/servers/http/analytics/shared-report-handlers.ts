@@ -74,6 +74,7 @@ export function sharedReportHandlers(
       });
       return { reports: await Promise.all(listed), nextCursor };
     }),
+    listReportDomains: async (query, { options }) => reports.domainsOf(query, options),
     updateSharedReport: async (input, context) => {
       const report = await updateReport(services, input, context);
       return { ...reportJson(report), ...(await stateOf(report.value, context)) };
@@ -85,7 +86,7 @@ export function sharedReportHandlers(
     },
     readSharedReport: withFilterWarnings(async ({ body: { token }, ...query }, { options }) => {
       const report = await reports.open(token, options);
-      const { code, tag, utmCampaign } = report;
+      const { code, tag, utmCampaign, domain } = report;
       const link = await reports.linkOf(report, options);
       if ((code !== undefined && link === undefined) || (await issuerState(services, report)).status !== 'active')
         throw noReport();
@@ -102,6 +103,7 @@ export function sharedReportHandlers(
         code,
         tag,
         utmCampaign,
+        domain,
         title: report.title ?? link?.title,
         isOfOneOwner: report.creatorId !== undefined,
         ...brandingOf(brand, site),
@@ -112,7 +114,7 @@ export function sharedReportHandlers(
 
 async function createReport(
   { sharedReports: reports, authenticator, domains }: Services,
-  { body: { expiresAt, title, brandDomain, ...rest } }: InputOf<typeof sharedReportOperations.createSharedReport>,
+  { body: { expiresAt, title, domain, brandDomain, ...rest } }: InputOf<typeof sharedReportOperations.createSharedReport>,
   context: Context,
 ): ReturnType<SharedReports['create']> {
   const request = {
@@ -120,6 +122,7 @@ async function createReport(
     issuerId: issuerIdOf(authenticator, context),
     identity: context.principal && identityOf(context.principal),
     title: title || undefined,
+    domain: domain && (await domains.find(domain, context.options)).name,
     brandDomain: brandDomain && (await domains.find(brandDomain, context.options)).name,
     expiresAtMs: expiresAt ?? undefined,
   };
@@ -155,22 +158,24 @@ async function ownTokens(
 
 async function updateReport(
   services: Services,
-  { id, body: { tag, creatorId, takeOver } }: InputOf<typeof sharedReportOperations.updateSharedReport>,
+  { id, body: { tag, creatorId, domain: host, takeOver } }: InputOf<typeof sharedReportOperations.updateSharedReport>,
   context: Context,
 ): Promise<StoredReport> {
-  const { sharedReports: reports, authenticator } = services;
+  const { sharedReports: reports, authenticator, domains } = services;
   const issuerId = issuerIdOf(authenticator, context);
   const previous = await reports.get(id, context.options);
   if (creatorId !== undefined && (await issuerState(services, { issuerId, creatorId })).status !== 'active')
     throw new ServiceError('forbidden', `you cannot share the links of ${creatorId}`, { field: 'creatorId' });
+  const domain = host && (await domains.find(host, context.options)).name;
   const report = await reports.update(
     previous,
-    { tag, creatorId, issuerId: takeOver ? issuerId : undefined },
+    { tag, creatorId, domain, issuerId: takeOver ? issuerId : undefined },
     context.options,
   );
   describe(context, report);
   context.describeChange(`report:${id}`, {
     previousTag: tag && previous.value.tag,
+    previousDomain: domain === undefined ? undefined : previous.value.domain,
     previousSender: takeOver ? previous.value.createdBy : undefined,
   });
   return report;
@@ -223,7 +228,7 @@ async function issuerState(
 }
 
 export function reportJson({ id, value, expiresAtMs }: StoredReport): Omit<ReportJson, keyof State> {
-  const { code, tag, utmCampaign, title, brandDomain, creatorId, createdBy, createdAtMs } = value;
+  const { code, tag, utmCampaign, domain, title, brandDomain, creatorId, createdBy, createdAtMs } = value;
   const expiresAt = expiresAtMs === undefined ? undefined : formatTimestamp(expiresAtMs);
   return {
     id,
@@ -231,6 +236,7 @@ export function reportJson({ id, value, expiresAtMs }: StoredReport): Omit<Repor
     tag,
     utmCampaign,
     allLinks: (code ?? tag ?? utmCampaign) === undefined || undefined,
+    domain,
     title,
     brandDomain,
     creatorId,
@@ -243,11 +249,12 @@ export function reportJson({ id, value, expiresAtMs }: StoredReport): Omit<Repor
 
 /** Omits the title and the owner of a link, because a purge could not erase them from this event. */
 function describe({ describeChange }: Context, report: StoredReport): void {
-  const { id, code, tag, utmCampaign, creatorId, expiresAt } = reportJson(report);
+  const { id, code, tag, utmCampaign, domain, creatorId, expiresAt } = reportJson(report);
   describeChange(`report:${id}`, {
     code,
     tag,
     utmCampaign,
+    domain,
     creatorId: code === undefined ? creatorId : undefined,
     expiresAt,
   });

@@ -12,7 +12,6 @@ import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { shortened } from '../../../ports/deadline.ts';
-import type { LinkFilter } from '../../../ports/search-index.ts';
 import type { CallOptions, Shards } from '../../../ports/shards.ts';
 import { normalizeUtm, selectsUtm, utmFields, utmMatcher, utmPhrases } from '../../../ports/utm-values.ts';
 import { storesDestinations, withFormerUrls } from '../../click-storage/former-urls.ts';
@@ -21,7 +20,7 @@ import { targetCodeOf } from '../../links/aliases/alias-targets.ts';
 import { checkCreatorId } from '../../links/fields/link-fields.ts';
 import type { FilterOptions } from '../../links/fields/link-filters.ts';
 import type { LinksService } from '../../links/links.ts';
-import type { SearchService, SearchSummary } from '../../search/search.ts';
+import type { SearchFilter, SearchService, SearchSummary } from '../../search/search.ts';
 import { linearizable } from '../../shared/dependencies.ts';
 import { linkOfSeries, linkSeries } from '../../shared/link-series.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
@@ -29,7 +28,7 @@ import { selectsTargets, utmValuesOf } from '../read/attribution.ts';
 import type { TargetSelector } from '../read/attribution.ts';
 
 /** `code` and `codes` exclude the other fields below. Otherwise, a link must match every field. */
-export interface LinkSelector extends TargetSelector {
+export interface LinkSelector extends TargetSelector, Pick<SearchFilter, 'isDomainName'> {
   readonly code?: string | undefined;
   readonly codes?: readonly string[] | undefined;
   readonly creatorId?: string | undefined;
@@ -77,7 +76,7 @@ export interface SelectionDependencies {
   readonly shards: Pick<Shards, 'map' | 'read'>;
   readonly links: Pick<LinksService, 'get' | 'history'>;
   readonly search: Pick<SearchService, 'summarize'> & {
-    links(query: LinkFilter & PageQuery, options: ClickOptions): Promise<Page>;
+    links(query: SearchFilter & PageQuery, options: ClickOptions): Promise<Page>;
     byCodes(codes: readonly string[], options: ClickOptions): Promise<ReadonlyMap<string, SelectedLink>>;
   };
 }
@@ -171,12 +170,12 @@ export function invalidCursor(): ServiceError {
 }
 
 /** The search only narrows a selection by UTM values, and the result lacks the choice of `tags`. */
-function filterOf(dependencies: SelectionDependencies, selector: LinkSelector, deleted: Deleted): LinkFilter {
-  const { creatorId, tag, domain } = selector;
+function filterOf(dependencies: SelectionDependencies, selector: LinkSelector, deleted: Deleted): SearchFilter {
+  const { creatorId, tag, domain, isDomainName } = selector;
   const utm = utmPhrases(selector);
   const byUtm = storesDestinations(dependencies.shards) ? { utm } : { text: utm.join(' ') || undefined };
   const tags = tag === undefined ? undefined : [tag];
-  return { creatorId, tags, domain, statuses: statusesOf(dependencies, deleted), ...byUtm };
+  return { creatorId, tags, domain, isDomainName, statuses: statusesOf(dependencies, deleted), ...byUtm };
 }
 
 /** Counts the links of a selector that has no codes, without reading them. @throws ServiceError */

@@ -5,11 +5,11 @@ import type { CallOptions } from '../../../ports/shards.ts';
 import { idRangeOf, newChildId } from '../../access/secrets.ts';
 import { jsonRecords } from '../../records/json-records.ts';
 import { newRecordStore } from '../../records/records.ts';
-import type { RecordStore, StoredRecord } from '../../records/records.ts';
+import type { RecordStore, RecordType, StoredRecord } from '../../records/records.ts';
 import { linearizable } from '../../shared/dependencies.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 
-/** Names a link, or else a tag, a campaign or both. A report that names none covers all links of its owner. */
+/** Names a link, or else a tag, a campaign or both. A report that names none covers all links of its owner or domain. */
 export interface Subject {
   readonly code?: string | undefined;
   readonly tag?: string | undefined;
@@ -17,13 +17,15 @@ export interface Subject {
 }
 
 export interface Report extends Subject {
+  /** The name of the only domain whose links are covered. A rename of the domain does not change it. */
+  readonly domain?: string | undefined;
   readonly title?: string | undefined;
   readonly brandDomain?: string | undefined;
   /** The parameters of the page's URL. */
   readonly view?: string | undefined;
   /** Distinguishes the link from a later one with the same code. */
   readonly createRevision?: number | undefined;
-  /** The owner of the links. Undefined for a tag or campaign of all owners. */
+  /** The owner of the links. Undefined for a tag, campaign or domain of all owners. */
   readonly creatorId?: string | undefined;
   /** SHA-256 of the token. */
   readonly hash: string;
@@ -46,6 +48,7 @@ const isReport = hasFields<Report>({
   code: isOptional(isText),
   tag: isOptional(isText),
   utmCampaign: isOptional(isText),
+  domain: isOptional(isText),
   title: isOptional(isText),
   brandDomain: isOptional(isText),
   view: isOptional(isText),
@@ -58,9 +61,25 @@ const isReport = hasFields<Report>({
   createdAtMs: isCount,
 });
 const pageSize = 1000;
+const limitedPrefix = 'limited:';
+const plainRecords = jsonRecords('sharedReport', isReport);
+
+/**
+ * Earlier releases ignore `domain`. The feature level keeps their nodes out of the cluster, but the limit does not rely on
+ * that: the stored hash of a limited report has a prefix, so no token matches it on such a node.
+ */
+const reportRecords: RecordType<Report> = {
+  ...plainRecords,
+  encode: (report) =>
+    plainRecords.encode(report.domain === undefined ? report : { ...report, hash: limitedPrefix + report.hash }),
+  decode: (bytes) => {
+    const report = plainRecords.decode(bytes);
+    return { ...report, hash: report.hash.replace(limitedPrefix, '') };
+  },
+};
 
 export function reportStore(dependencies: ServiceDependencies): RecordStore<Report> {
-  return newRecordStore(dependencies, jsonRecords('sharedReport', isReport));
+  return newRecordStore(dependencies, reportRecords);
 }
 
 /** Nodes of release 0.7 also find the reports of a tag by the start of their IDs. */
