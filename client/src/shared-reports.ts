@@ -57,13 +57,22 @@ export async function spannedDomains(
     const found = bySelection.get(key) ?? (await api.listReportDomains(query, options).catch(() => undefined));
     if (found === undefined) break;
     bySelection.set(key, found);
-    if (found.domains.length > 1) spanned.set(id, found.domains.map(({ name }) => name));
+    if (found.domains.length > 1)
+      spanned.set(
+        id,
+        found.domains.map(({ name }) => name),
+      );
   }
   return spanned;
 }
 
 /** Names the links of a report, as in "tag sale". */
-export function reportSubject({ code, tag, utmCampaign, domain }: Pick<SharedReport, 'code' | 'tag' | 'utmCampaign' | 'domain'>): string {
+export function reportSubject({
+  code,
+  tag,
+  utmCampaign,
+  domain,
+}: Pick<SharedReport, 'code' | 'tag' | 'utmCampaign' | 'domain'>): string {
   const links = code ?? (tag && `tag ${tag}`) ?? (utmCampaign && `campaign ${utmCampaign}`) ?? 'all links';
   return domain === undefined ? links : `${links} on the domain ${domain}`;
 }

@@ -126,7 +126,9 @@ export const sharedReportOperations = {
         allLinks: z
           .boolean()
           .optional()
-          .describe('The report covers all links that creatorId, domain or both select when it is read. Needs feature level 9.'),
+          .describe(
+            'The report covers all links that creatorId, domain or both select when it is read. Needs feature level 9.',
+          ),
         domain: domain.describe(
           'Only links on this domain, given by any of its hosts or as default. The limit follows a rename. Needs feature level 11.',
         ),
@@ -138,8 +140,8 @@ export const sharedReportOperations = {
           .optional()
           .describe('The heading of the page. Needs feature level 7.'),
         brandDomain: domain.describe(
-            'The page has the name, logo and color of this domain, which must be default or have one of the links. Otherwise it has those of the domain that has all of the links, or else of the default domain. Needs feature level 10.',
-          ),
+          'The page has the name, logo and color of this domain, which must be default or have one of the links. Otherwise it has those of the domain that has all of the links, or else of the default domain. Needs feature level 10.',
+        ),
         view: z
           .string()
           .max(8192)

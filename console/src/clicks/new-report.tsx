@@ -11,7 +11,6 @@ import { session } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
 import { useSubmit } from '../state/use-submit.ts';
 import { plural } from '../text/format.ts';
-import { primaryHostOf } from '../text/primary-hosts.ts';
 import { Button } from '../ui/button.tsx';
 import { Field } from '../ui/field.tsx';
 import { Select } from '../ui/select.tsx';
@@ -19,6 +18,7 @@ import { ErrorNotice, Notice } from '../ui/states.tsx';
 import { filters } from './filters.ts';
 import type { FilterName } from './filters.ts';
 import { addDays, periodOf, portablePeriod, presetOf, presets, spanText } from './periods.ts';
+import { BrandSelect, LimitSelect } from './report-domain.tsx';
 import { filtersOf, loadPreview } from './report-preview.ts';
 import type { Choice } from './report-preview.ts';
 import { apiOf, isAllLinks, subjectName, suggestedTitle } from './report-subject.ts';
@@ -47,13 +47,14 @@ export function NewReport({
   const { params } = route.value;
   const nameOf = useOwnerNames();
   const [typedTitle, setTypedTitle] = useState<string>();
-  const [brandDomain, setBrandDomain] = useState<string>();
+  const [pickedBrand, setPickedBrand] = useState<string>();
   const [days, setDays] = useState<number>(0);
   const [isFixed, setFixed] = useState(presetOf(params) !== 'all');
-  const [picked, setPicked] = useState<Choice>();
-  const preview = useQuery('preview', async (options) => loadPreview(params, subject, options));
+  const { preview, choice, setChoice, domain, setDomain, canLimit } = useSelection(subject);
   const { screen, choices = [] } = preview.data ?? {};
-  const choice = choices.find(({ creatorId }) => picked && creatorId === picked.creatorId) ?? choices[0];
+  const allDomains = useDomains().map(({ name }) => name);
+  const brands = [defaultDomain, ...(domain === undefined ? (choice?.domains ?? allDomains) : [domain])];
+  const brandDomain = brands.find((name) => name === pickedBrand);
   const { creatorId } = choice ?? subject;
   const title = typedTitle ?? suggestedTitle({ ...subject, creatorId });
   const { submit, isBusy, error } = useSubmit(async () => {
@@ -65,6 +66,7 @@ export function NewReport({
       allLinks: isAllLinks(subject) || undefined,
       title: title.trim() || undefined,
       expiresAt,
+      domain,
       brandDomain,
       view: new URLSearchParams(view).toString(),
     };
@@ -74,7 +76,7 @@ export function NewReport({
   const ownerOf = (one: Choice): string => (one.creatorId === undefined ? 'All owners' : nameOf(one.creatorId));
   const owners = choices.map((one) => [one, `${ownerOf(one)} (${plural(one.links, 'link')})`] as const);
   if (preview.data && choice === undefined)
-    return <p class="muted">Select an owner, a tag, a UTM campaign or a link, and then Share.</p>;
+    return <p class="muted">Select an owner, a domain, a tag, a campaign or a link, and then Share.</p>;
   return (
     <form class="stack" onSubmit={submit}>
       <Field
@@ -84,14 +86,15 @@ export function NewReport({
         onChange={setTypedTitle}
       />
       {choice && subject.code === undefined && (
-        <Select label="Links of" value={choice} options={owners} readOnly={owners.length === 1} onChange={setPicked} />
+        <Select label="Links of" value={choice} options={owners} readOnly={owners.length === 1} onChange={setChoice} />
       )}
-      {subject.code === undefined && <BrandSelect value={brandDomain} onChange={setBrandDomain} />}
+      {canLimit && <LimitSelect value={domain} onChange={setDomain} />}
+      {subject.code === undefined && <BrandSelect brands={brands} value={brandDomain} onChange={setPickedBrand} />}
       <div class="new-report">
         <Select label="Opens with" value={isFixed} options={periodOptions(params)} onChange={setFixed} />
         <Select label="Expires" value={days} options={lifetimes} onChange={setDays} />
       </div>
-      {choice && screen && <Coverage subject={subject} choice={choice} screen={screen} />}
+      {choice && screen && <Coverage subject={subject} choice={choice} domain={domain} screen={screen} />}
       <small>
         The report opens in {zoneLabel(zoneOf(params))} time. Anyone with the URL can change the period and filters, and
         sees codes, titles, and current and former UTM values
@@ -106,22 +109,20 @@ export function NewReport({
   );
 }
 
-function BrandSelect(props: {
-  readonly value: string | undefined;
-  readonly onChange: (domain: string | undefined) => void;
-}): VNode | null {
-  const domains = useDomains().map(
-    ({ name }) => [name, name === defaultDomain ? 'Default domain' : primaryHostOf(name)] as const,
-  );
-  if (domains.length < 2) return null;
-  return (
-    <Select
-      label="Name, logo and color"
-      hint="If the links are on several domains, choose one. Otherwise such a report has the brand of the default domain."
-      options={[[undefined, 'The domain of the links'], ...domains]}
-      {...props}
-    />
-  );
+/** The limit defaults to the domain that the screen is filtered by, or else to the only one that has matching links. */
+function useSelection(subject: Subject) {
+  const { params } = route.value;
+  const [picked, setChoice] = useState<Choice>();
+  const [pickedLimit, setPickedLimit] = useState<{ readonly domain: string | undefined }>();
+  const { domain: limit } = pickedLimit ?? filtersOf(params, subject).dropped;
+  const preview = useQuery(`preview ${limit}`, async (options) => loadPreview(params, subject, limit, options));
+  const { choices = [] } = preview.data ?? {};
+  const choice = choices.find(({ creatorId }) => picked && creatorId === picked.creatorId) ?? choices[0];
+  // A preview that has failed must not drop the limit.
+  const canLimit = subject.code === undefined && (choice === undefined || choice.domains !== undefined);
+  const common = pickedLimit === undefined && choice?.domains?.length === 1 ? choice.domains[0] : undefined;
+  const setDomain = (domain: string | undefined): void => setPickedLimit({ domain });
+  return { preview, choice, setChoice, canLimit, domain: canLimit ? (limit ?? common) : undefined, setDomain };
 }
 
 function periodOptions(params: URLSearchParams): readonly (readonly [isFixed: boolean, label: string])[] {
@@ -135,24 +136,32 @@ function periodOptions(params: URLSearchParams): readonly (readonly [isFixed: bo
 function Coverage({
   subject,
   choice,
+  domain,
   screen,
 }: {
   readonly subject: Subject;
   readonly choice: Choice;
+  readonly domain: string | undefined;
   readonly screen: Omit<Choice, 'creatorId'>;
 }): VNode {
-  const [dropped] = Object.keys(filtersOf(route.value.params, subject).dropped) as FilterName[];
+  const { domain: screenDomain, ...others } = filtersOf(route.value.params, subject).dropped;
+  const [dropped] = Object.keys(others) as FilterName[];
+  const isOtherDomain = (screenDomain ?? domain) !== domain;
   const isOtherOwner = (subject.creatorId ?? choice.creatorId) !== choice.creatorId;
   const covered = `Covers ${choice.isComplete ? '' : 'at least '}${plural(choice.links, 'link')} with ${plural(choice.clicks, 'click')}`;
   // Clicks arrive between the queries, so they decide only if the links were too many to count.
   const isSame = choice.links === screen.links && (screen.isComplete || choice.clicks === screen.clicks);
-  if (!dropped && !isOtherOwner && isSame) return <p>{covered}, as on your screen.</p>;
+  if (!dropped && !isOtherOwner && !isOtherDomain && isSame) return <p>{covered}, as on your screen.</p>;
+  const excluded = [choice.creatorId !== undefined && 'owners', domain && 'domains'].filter(Boolean).join(' and ');
   return (
     <Notice tone="warn">
       {covered}. Your screen shows {plural(screen.links, 'link')} with {plural(screen.clicks, 'click')}.{' '}
       {dropped && `A report cannot keep the filter by ${filters[dropped].title.toLowerCase()}. `}
+      {isOtherDomain &&
+        choice.domains === undefined &&
+        'The report covers all domains, because a limit to one requires feature level 11. '}
       {subject.code === undefined &&
-        `The report leaves out ${choice.creatorId === undefined ? '' : 'the links of other owners, and '}blocked links.`}
+        `The report leaves out ${excluded === '' ? '' : `the links of other ${excluded}, and `}blocked links.`}
     </Notice>
   );
 }

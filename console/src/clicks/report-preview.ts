@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Computes what a shared report would show, for each owner that it could cover, beside what the sender's screen shows.
 import type { Api } from '@shortlink/client';
+import { responseErrorOf } from '@shortlink/client/errors.ts';
 import { teamNameOf } from '../owners/owner-names.ts';
 import { api } from '../state/api.ts';
 import { chosenIn, queryOf, utmFilters, visitFilters } from './filters.ts';
@@ -18,6 +19,8 @@ interface Counts {
 export interface Choice extends Counts {
   /** Undefined for all owners. */
   readonly creatorId: string | undefined;
+  /** The domains of the owner's matching links. Undefined if the report cannot be limited to one. */
+  readonly domains?: readonly string[] | undefined;
 }
 
 interface Preview {
@@ -26,7 +29,7 @@ interface Preview {
   readonly choices: readonly Choice[];
 }
 
-/** Each owner costs one query. */
+/** Each owner costs two queries. */
 const ownersMax = 10;
 
 /** Divides the other filters of the screen into those that the page of a report has, and those that it lacks. */
@@ -41,6 +44,7 @@ export function filtersOf(params: URLSearchParams, { code, utmCampaign }: Subjec
 export async function loadPreview(
   params: URLSearchParams,
   subject: Subject,
+  limit: string | undefined,
   options: { signal: AbortSignal },
 ): Promise<Preview> {
   const { kept, dropped } = filtersOf(params, subject);
@@ -57,14 +61,27 @@ export async function loadPreview(
     return { screen, choices: [{ creatorId: versions[0]?.link.creatorId, ...(await count(kept)) }] };
   }
   const choices: Choice[] = [];
-  for (const creatorId of ownersFor(subject, await ownOwners(options)))
-    choices.push({ creatorId, ...(await count(kept, { creatorId, excludeBlocked: true })) });
+  for (const creatorId of ownersFor(subject, await ownOwners(options), limit)) {
+    const domains = await domainsOf({ ...subject, creatorId }, options);
+    if (domains === undefined && creatorId === undefined && isAllLinks(subject)) continue;
+    const counts = await count(kept, { creatorId, domain: domains && limit, excludeBlocked: true });
+    choices.push({ creatorId, domains, ...counts });
+  }
   return { screen, choices: choices.toSorted((a, b) => b.links - a.links) };
 }
 
-function ownersFor(subject: Subject, own: readonly string[]): readonly (string | undefined)[] {
+async function domainsOf({ tag, utmCampaign, creatorId }: Subject, options: { signal: AbortSignal }): Promise<Choice['domains']> {
+  const found = await api.listReportDomains({ tag, utmCampaign, creatorId }, options).catch((error: unknown) => {
+    // During an upgrade, a node of an earlier release may respond.
+    if (responseErrorOf(error)?.status === 404) return undefined;
+    throw error;
+  });
+  return found?.canLimit === true ? found.domains.map(({ name }) => name) : undefined;
+}
+
+function ownersFor(subject: Subject, own: readonly string[], limit: string | undefined): readonly (string | undefined)[] {
   const { creatorId } = subject;
   if (creatorId !== undefined && (!isRestricted() || own.includes(creatorId))) return [creatorId];
-  const needsOwner = isRestricted() || isAllLinks(subject);
+  const needsOwner = isRestricted() || (isAllLinks(subject) && limit === undefined);
   return (needsOwner ? own : [...own.filter((id) => teamNameOf(id) !== undefined), undefined]).slice(-ownersMax);
 }

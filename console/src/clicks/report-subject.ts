@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a shared report covers, and who may share it.
 import type { Api } from '@shortlink/client';
+import { defaultDomain } from '@shortlink/client/codes.ts';
 import { isUnknownField } from '@shortlink/client/errors.ts';
 import { allSharedReports } from '@shortlink/client/shared-reports.ts';
 import { teamNameOf } from '../owners/owner-names.ts';
 import { api, apiFor } from '../state/api.ts';
 import { session } from '../state/session.ts';
 import { linkName } from '../text/link-name.ts';
+import { primaryHostOf } from '../text/primary-hosts.ts';
 
 export type Subject = Readonly<Partial<Record<'code' | 'tag' | 'utmCampaign' | 'creatorId', string | undefined>>>;
 
-/** Whether the subject is all links of one owner. */
+/** Whether the subject is all links of an owner or domain. */
 export function isAllLinks({ code, tag, utmCampaign }: Subject): boolean {
   return (code ?? tag ?? utmCampaign) === undefined;
 }
@@ -19,6 +21,10 @@ export function subjectName({ code, tag, utmCampaign }: Subject): string {
   if (code !== undefined) return linkName(code);
   if (utmCampaign === undefined) return tag === undefined ? 'All links' : `Tag “${tag}”`;
   return `Campaign “${utmCampaign}”${tag === undefined ? '' : `, tag “${tag}”`}`;
+}
+
+export function domainLabel(name: string): string {
+  return name === defaultDomain ? 'Default domain' : primaryHostOf(name);
 }
 
 /** Readers do not learn the owner of a report, so only its title can name a team. */

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Creates, lists, takes over and revokes shared reports.
 import type { Api } from '@shortlink/client';
-import { reportUrl } from '@shortlink/client/shared-reports.ts';
+import { reportUrl, spannedDomains } from '@shortlink/client/shared-reports.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { OwnerName } from '../owners/owner-name.tsx';
+import { api } from '../state/api.ts';
+import { useDomains } from '../state/domains.ts';
 import { session } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
 import { useSubmit } from '../state/use-submit.ts';
@@ -15,7 +17,8 @@ import { Dialog } from '../ui/dialog.tsx';
 import { ErrorNotice, Loaded, Notice } from '../ui/states.tsx';
 import { NewReport } from './new-report.tsx';
 import type { CreatedReport } from './new-report.tsx';
-import { allReports, apiOf, isRestricted, ownOwners, subjectName } from './report-subject.ts';
+import { LimitForm } from './report-domain.tsx';
+import { allReports, apiOf, domainLabel, isRestricted, ownOwners, subjectName } from './report-subject.ts';
 import type { Subject } from './report-subject.ts';
 
 const obstacles: Readonly<Partial<Record<Api.SharedReport['status'], string>>> = {
@@ -40,6 +43,8 @@ function ShareDialog({ subject, onClose }: { readonly subject: Subject; readonly
   const [created, setCreated] = useState<CreatedReport>();
   const owners = useQuery('owners', ownOwners).data ?? [];
   const query = useQuery('reports', async (options) => allReports({ ...subject, includeTokens: true }, options));
+  const limits = JSON.stringify(query.data?.map(({ id, domain }) => [id, domain]) ?? []);
+  const spanned = useQuery(limits, async (options) => spannedDomains(api, query.data ?? [], options)).data;
   const onRevoked = (id: string): void => setCreated((last) => (last?.id === id ? undefined : last));
   return (
     <Dialog title="Share statistics" hasPrimaryButton={created === undefined} onClose={onClose}>
@@ -58,6 +63,7 @@ function ShareDialog({ subject, onClose }: { readonly subject: Subject; readonly
                 <Report
                   key={report.id}
                   report={report}
+                  spanned={spanned?.get(report.id)}
                   canChange={!isRestricted() || owners.some((id) => id === report.creatorId)}
                   onRevoked={onRevoked}
                 />
@@ -89,14 +95,19 @@ function Created({ url, isShownOnce }: { readonly url: string; readonly isShownO
 
 function Report({
   report,
+  spanned,
   canChange,
   onRevoked,
 }: {
   readonly report: Api.SharedReport;
+  /** The domains of its links, if there are several. */
+  readonly spanned: readonly string[] | undefined;
   readonly canChange: boolean;
   readonly onRevoked: (id: string) => void;
 }): VNode {
-  const { id, token, code, title, creatorId, status, needsSignIn, signInBy, createdAt, createdBy, expiresAt } = report;
+  const { id, token, code, title, creatorId, domain, status } = report;
+  const [isEditing, setEditing] = useState(false);
+  const hasChoice = useDomains().length > 1 || (domain ?? spanned) !== undefined;
   const name = title ?? subjectName(report);
   const { submit, isBusy, error } = useSubmit(async () => {
     if (!confirm(`Revoke this URL of ${name}? It stops working at once. This cannot be undone.`)) return;
@@ -117,8 +128,42 @@ function Report({
         {code === undefined && (
           <span class="muted">{creatorId === undefined ? 'All owners' : <OwnerName id={creatorId} />}</span>
         )}
+        <Details report={report} />
+        {domain === undefined && spanned && (
+          <small class="caution">Its links are on several domains: {spanned.map(domainLabel).join(', ')}.</small>
+        )}
+        <ErrorNotice error={error ?? takeOver.error} />
+        {isEditing && <LimitForm report={report} onDone={() => setEditing(false)} />}
+      </div>
+      {canChange && (
+        <div class="stack">
+          {token && <CopyButton text={reportUrl({ ...report, token }, location.href)} />}
+          {code === undefined && hasChoice && (
+            <Button aria-expanded={isEditing} onClick={() => setEditing(!isEditing)}>
+              Domain
+            </Button>
+          )}
+          {status === 'issuerUnauthorized' && (
+            <Button isBusy={takeOver.isBusy} onClick={() => takeOver.submit(new Event('submit'))}>
+              Take over
+            </Button>
+          )}
+          <Button variant="danger" isBusy={isBusy} onClick={() => submit(new Event('submit'))}>
+            Revoke
+          </Button>
+        </div>
+      )}
+    </li>
+  );
+}
+
+function Details({ report }: { readonly report: Api.SharedReport }): VNode {
+  const { title, domain, status, needsSignIn, signInBy, createdAt, createdBy, expiresAt } = report;
+  return (
+    <>
         <small>
           {title !== undefined && `${subjectName(report)} · `}
+          {domain !== undefined && `${domainLabel(domain)} only · `}
           {expiresAt === undefined ? 'No expiry' : `Expires ${formatDate(expiresAt)}`}
           {signInBy !== undefined &&
             signInBy <= (expiresAt ?? signInBy) &&
@@ -132,21 +177,6 @@ function Report({
             Suspended. {needsSignIn ? 'It resumes when the user who shared it signs in again.' : obstacles[status]}
           </small>
         )}
-        <ErrorNotice error={error ?? takeOver.error} />
-      </div>
-      {canChange && (
-        <div class="stack">
-          {token && <CopyButton text={reportUrl({ ...report, token }, location.href)} />}
-          {status === 'issuerUnauthorized' && (
-            <Button isBusy={takeOver.isBusy} onClick={() => takeOver.submit(new Event('submit'))}>
-              Take over
-            </Button>
-          )}
-          <Button variant="danger" isBusy={isBusy} onClick={() => submit(new Event('submit'))}>
-            Revoke
-          </Button>
-        </div>
-      )}
-    </li>
+    </>
   );
 }

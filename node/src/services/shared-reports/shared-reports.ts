@@ -110,7 +110,9 @@ export class SharedReports {
     const { issuerId, creatorId, domain } = changes;
     const { tag } = normalized(changes);
     if ((tag ?? creatorId ?? issuerId) === undefined && domain === undefined)
-      throw new ServiceError('invalid', 'nothing to change; specify tag, creatorId, domain or takeOver', { field: 'tag' });
+      throw new ServiceError('invalid', 'nothing to change; specify tag, creatorId, domain or takeOver', {
+        field: 'tag',
+      });
     await requireLevel(this.#dependencies, features.reportUpdates, options);
     const { value: old } = report;
     if (tag !== undefined && old.tag === undefined)
@@ -123,7 +125,8 @@ export class SharedReports {
       creatorId: creatorId ?? stored.creatorId,
     });
     const wanted = changed(old);
-    if (!isAlike(wanted, old) && (await this.#countAlike(wanted, call)) >= reportsPerSubjectMax) throw tooManyReports(wanted);
+    if (!isAlike(wanted, old) && (await this.#countAlike(wanted, call)) >= reportsPerSubjectMax)
+      throw tooManyReports(wanted);
     const sender = issuerId === undefined ? {} : { issuerId, createdBy: call.actor?.name ?? '', heirId: undefined };
     const { value, revision } = await this.#store.update(
       report.id,

@@ -208,10 +208,16 @@ export const reportUpdate = command({
       throw new CliError('usage', 'specify either --domain or --all-domains, not both');
     const domain = flags['all-domains'] ? null : flags.domain;
     if ((tag ?? creatorId) === undefined && domain === undefined && !takeOver)
-      throw new CliError('usage', 'nothing to change; specify --tag, --creator-id, --domain, --all-domains or --take-over');
+      throw new CliError(
+        'usage',
+        'nothing to change; specify --tag, --creator-id, --domain, --all-domains or --take-over',
+      );
     const client = clientOf(apiOf(flags));
     await checkOwners(apiOf(flags), io, [creatorId]);
-    const report = await client.updateSharedReport({ id: reportIdIn(args.id), body: { tag, creatorId, domain, takeOver } });
+    const report = await client.updateSharedReport({
+      id: reportIdIn(args.id),
+      body: { tag, creatorId, domain, takeOver },
+    });
     printResult(io, flags.output, report, () => `updated the report ${report.id}`);
     await printNotes(client, io, report);
   },

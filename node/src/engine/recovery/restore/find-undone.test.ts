@@ -21,7 +21,13 @@ import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts'
 const dayMs = 86_400_000;
 const ofMap = { hosts: [{ host: 'new.example', domain: 'old.example' }], bans: [{ kind: 'host', value: 'late.test' }] };
 const pausedWebhooks = ['active'];
-const everything = { ...ofMap, blocks: ['phish'], reports: ['revoked'], reportLimits: ['limited old.example'], pausedWebhooks };
+const everything = {
+  ...ofMap,
+  blocks: ['phish'],
+  reports: ['revoked'],
+  reportLimits: ['limited old.example'],
+  pausedWebhooks,
+};
 
 /** Makes the backup `first`, and then changes one of each thing that a restore names. */
 async function changedCluster() {
@@ -53,7 +59,8 @@ async function changedCluster() {
   await block('blocked');
   await ban('early.test');
   await putDomain();
-  const limit = async (id: string) => chunks.atRest(records('sharedReport').put(id, '{"domain":"old.example"}', timeout));
+  const limit = async (id: string) =>
+    chunks.atRest(records('sharedReport').put(id, '{"domain":"old.example"}', timeout));
   for (const id of ['limited', 'revoked']) await chunks.atRest(records('sharedReport').put(id, '{}', timeout));
   await limit('kept');
   await chunks.atRest(records('webhook').put('webhooks', '[{"id":"active"},{"id":"off","paused":"manual"}]', timeout));

@@ -24,7 +24,8 @@ async function start() {
     await admin.importClicks({ body: { code, visits: [{ at: new Date(api.shards.nowMs).toISOString(), count }] } });
   };
   for (const domain of [cafe, bank]) await admin.putDomain({ domain, body: { aliases: [`www.${domain}`] } });
-  for (const domain of [cafe, bank, 'default']) await admin.updateDomainSite({ domain, body: { organization: domain } });
+  for (const domain of [cafe, bank, 'default'])
+    await admin.updateDomainSite({ domain, body: { organization: domain } });
   await addLink(`menu@${cafe}`, 1);
   await addLink(`menu@${bank}`, 10);
   await addLink('menu', 100);
@@ -36,21 +37,28 @@ async function start() {
     open,
     totalOf: async (report: { readonly token: string }) => (await open(report)).total,
     share: async (body: NewSharedReport) => admin.createSharedReport({ body }),
-    update: async ({ id }: { readonly id: string }, body: SharedReportChanges) => admin.updateSharedReport({ id, body }),
+    update: async ({ id }: { readonly id: string }, body: SharedReportChanges) =>
+      admin.updateSharedReport({ id, body }),
   };
 }
 
-test.for([...subjects, { allLinks: true }])('a limited report of %o reveals nothing of other domains', async (subject) => {
-  const { share, open } = await start();
-  const report = await share({ ...subject, domain: 'WWW.cafe.example' });
-  expect(report.domain).toBe(cafe);
-  const stats = await open(report);
-  expect(stats).toMatchObject({ total: 1, domain: cafe, organization: cafe, topLinks: [{ code: `menu@${cafe}` }] });
-  expect(JSON.stringify(stats)).not.toMatch(/bank|default/);
-  expect(await statusOf(open(report, [`menu@${cafe}`]))).toBe(200);
-  for (const code of ['menu', `menu@${bank}`]) expect(await statusOf(open(report, [code]))).toBe(404);
-  expect(await open(await share({ ...subject, domain: 'default' }))).toMatchObject({ total: 100, organization: 'default' });
-});
+test.for([...subjects, { allLinks: true }])(
+  'a limited report of %o reveals nothing of other domains',
+  async (subject) => {
+    const { share, open } = await start();
+    const report = await share({ ...subject, domain: 'WWW.cafe.example' });
+    expect(report.domain).toBe(cafe);
+    const stats = await open(report);
+    expect(stats).toMatchObject({ total: 1, domain: cafe, organization: cafe, topLinks: [{ code: `menu@${cafe}` }] });
+    expect(JSON.stringify(stats)).not.toMatch(/bank|default/);
+    expect(await statusOf(open(report, [`menu@${cafe}`]))).toBe(200);
+    for (const code of ['menu', `menu@${bank}`]) expect(await statusOf(open(report, [code]))).toBe(404);
+    expect(await open(await share({ ...subject, domain: 'default' }))).toMatchObject({
+      total: 100,
+      organization: 'default',
+    });
+  },
+);
 
 test('the limit follows a rename, and not a host that passes to another domain', async () => {
   const { admin, share, addLink, open, totalOf } = await start();
@@ -129,7 +137,10 @@ test('the domains of a selection omit blocked and deleted links, and start with 
   await addLink(`newest@${bank}`, 1);
   await admin.blockLink({ body: { code: 'menu' } });
   await admin.deleteLink({ code: `menu@${bank}` });
-  const domains = [{ name: cafe, links: 2 }, { name: bank, links: 1 }];
+  const domains = [
+    { name: cafe, links: 2 },
+    { name: bank, links: 1 },
+  ];
   for (const query of [{ tag: ' Advent' }, { utmCampaign: 'ADVENT' }, { creatorId: 'ann' }])
     expect(await admin.listReportDomains(query)).toEqual({ domains, canLimit: true });
 });
@@ -142,7 +153,11 @@ test('each domain has its own maximum number of reports', async () => {
 
 test('a limit needs feature level 11, and a node that ignores it cannot match the token', async () => {
   const { api, admin, share, update } = await start();
-  const records = newRecordStore(fakeDependencies(api.shards), { kind: 'sharedReport', encode: utf8, decode: fromUtf8 });
+  const records = newRecordStore(fakeDependencies(api.shards), {
+    kind: 'sharedReport',
+    encode: utf8,
+    decode: fromUtf8,
+  });
   api.shards.level = 10;
   const report = await share({ tag: 'advent' });
   const opensInRelease09 = async () => {

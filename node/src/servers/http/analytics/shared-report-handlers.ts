@@ -114,7 +114,9 @@ export function sharedReportHandlers(
 
 async function createReport(
   { sharedReports: reports, authenticator, domains }: Services,
-  { body: { expiresAt, title, domain, brandDomain, ...rest } }: InputOf<typeof sharedReportOperations.createSharedReport>,
+  {
+    body: { expiresAt, title, domain, brandDomain, ...rest },
+  }: InputOf<typeof sharedReportOperations.createSharedReport>,
   context: Context,
 ): ReturnType<SharedReports['create']> {
   const request = {
