@@ -4,15 +4,16 @@ import type { Api } from '@shortlink/client';
 import { firstVariantOf } from '@shortlink/client/ab-tests.gen.ts';
 import type { VNode } from 'preact';
 import { variantsOf } from '../link/variants.ts';
-import { plural } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
-import { filters } from './filters.ts';
+import { filters, utmFilters } from './filters.ts';
 import type { Chosen, FilterName } from './filters.ts';
 import { withPeriod } from './period-picker.tsx';
 import { spanText, utcDaysOf } from './periods.ts';
 import { flagFile, iconFile } from './pictures.ts';
 import { sumOf } from './ranking.tsx';
 import type { Breakdown, RankedRow } from './ranking.tsx';
+import { clicksText, t } from '../text/language.ts';
+import type { Text } from '../text/language.ts';
 
 type Stats = Api.ClickStats;
 
@@ -23,7 +24,7 @@ const visitFields = {
   device: ['Devices', 'devices'],
   browser: ['Browsers', 'browsers', 'browser'],
   os: ['Systems', 'operatingSystems', 'os'],
-} as const satisfies Partial<Record<FilterName, readonly [title: string, field: keyof Stats, detail?: string]>>;
+} as const satisfies Partial<Record<FilterName, readonly [title: Text, field: keyof Stats, detail?: string]>>;
 
 export function visitBreakdown(stats: Stats, filter: keyof typeof visitFields): Breakdown {
   const [title, field, detail] = visitFields[filter];
@@ -37,15 +38,15 @@ export function visitBreakdown(stats: Stats, filter: keyof typeof visitFields): 
   const lacking = stats.omitted?.find(({ name }) => name === detail)?.clicks;
   const notes = [
     intervalNote(stats, sumOf(all)),
-    lacking && `This detail was not recorded for ${plural(lacking, 'click')}.`,
+    lacking && t('This detail was not recorded for {clicks}.', { clicks: clicksText(lacking) }),
   ];
   const { rows = [], remainders = [] } = Object.groupBy(all, ({ value }) => (value ? 'rows' : 'remainders'));
-  return { title, filter, rows, remainders, note: notes.filter(Boolean).join(' ') };
+  return { title: t(title), filter, rows, remainders, note: notes.filter(Boolean).join(' ') };
 }
 
 function intervalNote({ period }: Stats, clicks: number): string | undefined {
   if (clicks === period.clicks) return undefined;
-  return `Covers ${plural(clicks, 'click')} in ${spanText(utcDaysOf(period))}, UTC.`;
+  return t('Covers {clicks} in {dates}, UTC.', { clicks: clicksText(clicks), dates: spanText(utcDaysOf(period)) });
 }
 
 function Picture({ filter, name }: { readonly filter: FilterName; readonly name: string }): VNode {
@@ -79,14 +80,17 @@ export function linkBreakdown(stats: Stats, canOpen: boolean): Breakdown {
   }));
   const linkClicks = coverage?.linkClicks ?? period.clicks;
   const gained = linkClicks - period.clicks;
-  const missing = gained < 0 ? `links with up to ${plural(-gained, 'click')}` : 'some';
+  const missing =
+    gained < 0
+      ? `Not all links could be examined, so links with up to ${clicksText(-gained)} may be missing.`
+      : t('Not all links could be examined, so some may be missing.');
   const notes = [
-    gained > 0 && `These links have ${plural(gained, 'click')} more than the total, from before they were transferred.`,
-    caveats?.includes('topLinksIncomplete') && `Not all links could be examined, so ${missing} may be missing.`,
+    gained > 0 && `These links have ${clicksText(gained)} more than the total, from before they were transferred.`,
+    caveats?.includes('topLinksIncomplete') && missing,
   ];
-  const remainders = [{ label: 'Other links', clicks: Math.max(0, linkClicks - sumOf(rows)) }, unlinked(stats)];
+  const remainders = [{ label: t('Other links'), clicks: Math.max(0, linkClicks - sumOf(rows)) }, unlinked(stats)];
   const positive = remainders.filter(({ clicks }) => clicks > 0);
-  return { title: 'Links', filter: 'link', rows, remainders: positive, note: notes.filter(Boolean).join(' ') };
+  return { title: t('Links'), filter: 'link', rows, remainders: positive, note: notes.filter(Boolean).join(' ') };
 }
 
 /** Filters of links replace each other, so only a row that would keep its number can be selected. */
@@ -111,9 +115,10 @@ export function tagBreakdown(stats: Stats, { link, tag }: Chosen): Breakdown {
   };
 }
 
-/** Returns none if no link has a UTM value. */
-export function utmBreakdowns(stats: Stats): readonly Breakdown[] {
-  const all = (['utmSource', 'utmMedium', 'utmCampaign'] as const).map((filter) => {
+/** Returns none if no link has a UTM value. The statistics of one campaign have no breakdown by campaign. */
+export function utmBreakdowns(stats: Stats, campaign: string | undefined): readonly Breakdown[] {
+  const names = utmFilters.filter((name) => name !== 'utmCampaign' || campaign === undefined);
+  const all = names.map((filter) => {
     const { title, labelOf } = filters[filter];
     const rows = (stats[`${filter}s`] ?? []).map(({ name, clicks }) => ({
       value: name === '(unknown)' ? undefined : name,
@@ -121,8 +126,8 @@ export function utmBreakdowns(stats: Stats): readonly Breakdown[] {
       clicks,
       isLowerBound: lacksLinks(stats),
     }));
-    const remainders = [{ ...unlinked(stats), label: 'Other links' }].filter(({ clicks }) => clicks > 0);
-    return { title, filter, rows, remainders };
+    const remainders = [{ ...unlinked(stats), label: t('Other links') }].filter(({ clicks }) => clicks > 0);
+    return { title: t(title), filter, rows, remainders };
   });
   return all.some(({ rows }) => rows.some(({ value }) => value !== 'none')) ? all : [];
 }

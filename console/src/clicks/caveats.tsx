@@ -7,6 +7,8 @@ import { plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Notice } from '../ui/states.tsx';
 import type { ShownStats } from './figures.tsx';
+import { isTranslated, locale, t } from '../text/language.ts';
+import type { Text } from '../text/language.ts';
 
 interface Props {
   readonly stats: ShownStats;
@@ -14,7 +16,7 @@ interface Props {
 
 type Caveat = NonNullable<Api.ClickStats['caveats']>[number];
 
-const footnotes: Readonly<Partial<Record<Caveat, string>>> = {
+const footnotes: Readonly<Partial<Record<Caveat, Text>>> = {
   roundedOffset: 'Older clicks are stored per UTC hour, so their days start up to 30 minutes from midnight.',
   destinationAssumed:
     'Older clicks did not record their destination, so they count towards the link’s current URL and UTM values.',
@@ -36,9 +38,9 @@ export function excludedFrom({
   coverage: { deleted } = { basis: 'links' },
 }: Api.ClickStats): readonly string[] {
   const visits = [
-    period.bots > 0 && plural(period.bots, 'bot visit'),
-    period.previews > 0 && plural(period.previews, 'link preview'),
-    period.fallbacks !== undefined && `${plural(period.fallbacks, 'visit')} sent to the fallback URL after expiry`,
+    period.bots > 0 && t('{count} bot visit|{count} bot visits', { count: period.bots }),
+    period.previews > 0 && t('{count} link preview|{count} link previews', { count: period.previews }),
+    period.fallbacks !== undefined && t('{count} visit sent to the fallback URL after expiry|{count} visits sent to the fallback URL after expiry', { count: period.fallbacks }),
   ].filter((text) => text !== false);
   if (!deleted?.total) return deleted?.complete === false ? [...visits, 'deleted links'] : visits;
   const clicks = `${plural(deleted.clicks ?? 0, 'click')} in this period, ${deleted.total.toLocaleString('en')} in all`;
@@ -46,10 +48,12 @@ export function excludedFrom({
 }
 
 export function Footnotes(props: { readonly excluded: readonly string[]; readonly caveats: readonly Caveat[] }): VNode {
+  const list = new Intl.ListFormat(isTranslated() ? locale() : 'en-GB').format(props.excluded);
+  const notes = props.caveats.flatMap((one) => footnotes[one] ?? []);
   return (
     <small class="grow">
-      {props.excluded.length > 0 && `Not included: ${new Intl.ListFormat('en-GB').format(props.excluded)}. `}
-      {props.caveats.map((one) => footnotes[one]).join(' ')}
+      {list !== '' && `${t('Not included: {list}.', { list })} `}
+      {notes.map((note) => t(note)).join(' ')}
     </small>
   );
 }
@@ -58,18 +62,18 @@ function omissionOf({ coverage, omittedLinks }: ShownStats): string {
   const { overLimit } = coverage ?? {};
   if (overLimit?.links)
     return `These figures leave out ${countOf(overLimit, 'matching link')} with ${plural(overLimit.total, 'click')} of all time. The CSV of links has all of them.`;
-  if (omittedLinks !== undefined) return `These figures leave out at least ${plural(omittedLinks, 'link')}.`;
-  return 'These figures may leave out links, because too many match or the search index is incomplete.';
+  if (omittedLinks !== undefined) return t('These figures leave out at least {count} link.|These figures leave out at least {count} links.', { count: omittedLinks });
+  return t('These figures may leave out links, because too many match or the search index is incomplete.');
 }
 
 export function Warnings({ stats }: Props): VNode {
   const { counting, partial, clicksHeld, caveats = [], warnings } = stats;
   return (
     <>
-      {warnings && <Notice tone="warn">A filter matches nothing: {warnings.join('; ')}.</Notice>}
+      {warnings && <Notice tone="warn">{t('A filter matches nothing: {causes}.', { causes: warnings.join('; ') })}</Notice>}
       {!counting && (
         <Notice tone="warn">
-          Click counting is off. An administrator can turn it on with the <code>clicks.enabled</code> option.
+          {t('Click counting is off. An administrator can turn it on with the clicks.enabled option.')}
         </Notice>
       )}
       {clicksHeld !== undefined && (
@@ -78,17 +82,16 @@ export function Warnings({ stats }: Props): VNode {
         </Notice>
       )}
       {partial && clicksHeld === undefined && (
-        <Notice tone="warn">Part of the cluster is unavailable, so recent clicks may be missing.</Notice>
+        <Notice tone="warn">{t('Part of the cluster is unavailable, so recent clicks may be missing.')}</Notice>
       )}
       {caveats.includes('linksOmitted') && <Notice tone="warn">{omissionOf(stats)}</Notice>}
       {caveats.includes('utcBreakdowns') && (
-        <Notice tone="warn" action={<Button onClick={() => setParam('tz', 'UTC')}>Show in UTC</Button>}>
-          Older QR scans, bot visits and breakdowns are stored per UTC day, so they include clicks outside this period.
-          In UTC, all figures agree.
+        <Notice tone="warn" action={<Button onClick={() => setParam('tz', 'UTC')}>{t('Show in UTC')}</Button>}>
+          {t('Older QR scans, bot visits and breakdowns are stored per UTC day, so they include clicks outside this period. In UTC, all figures agree.')}
         </Notice>
       )}
       {caveats.includes('filterIncomplete') && (
-        <Notice tone="warn">These figures leave out the clicks that were recorded without the filtered detail.</Notice>
+        <Notice tone="warn">{t('These figures leave out the clicks that were recorded without the filtered detail.')}</Notice>
       )}
     </>
   );

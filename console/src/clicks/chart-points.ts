@@ -3,6 +3,7 @@
 import type { Api } from '@shortlink/client';
 import { mondayOf } from './periods.ts';
 import { dateIn } from './time-zone.ts';
+import { locale } from '../text/language.ts';
 
 type Unit = 'hour' | 'day' | 'week';
 
@@ -83,7 +84,7 @@ const labelOptions = {
 } as const;
 
 export function labelFormat(unit: Unit, timeZone = 'UTC', hasYear = false): Intl.DateTimeFormat {
-  return new Intl.DateTimeFormat('en', { ...labelOptions[unit], ...(hasYear && { year: 'numeric' }), timeZone });
+  return new Intl.DateTimeFormat(locale(), { ...labelOptions[unit], ...(hasYear && { year: 'numeric' }), timeZone });
 }
 
 /** Returns the top of an axis: a round multiple of four that is at least `value`. */

@@ -2,10 +2,11 @@
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useId, useMemo, useState } from 'preact/hooks';
-import { capitalize, plural } from '../text/format.ts';
+import { capitalize } from '../text/format.ts';
 import { alignedPoints, axisMax, chartPoints, labelFormat } from './chart-points.ts';
 import type { Point } from './chart-points.ts';
 import { isYearEarlier } from './periods.ts';
+import { clicksText, locale, t } from '../text/language.ts';
 
 interface ChartSeries {
   /** Set if several series are compared. */
@@ -21,7 +22,7 @@ interface Line {
   readonly points: readonly Point[];
 }
 
-const compact = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
+const compact = { notation: 'compact', maximumSignificantDigits: 3 } as const;
 const xLabelsMax = 7;
 
 /** One series is drawn over its previous period. Several are drawn as one line each. */
@@ -93,14 +94,14 @@ export function ClickChart({ series, isAligned = false }: ChartProps): VNode {
     <div class="chart">
       <div class="chart-y" aria-hidden="true">
         {[4, 3, 2, 1, 0].map((quarter) => (
-          <span key={quarter}>{compact.format((top * quarter) / 4)}</span>
+          <span key={quarter}>{((top * quarter) / 4).toLocaleString(locale(), compact)}</span>
         ))}
       </div>
       <div
         class="chart-plot"
         role="slider"
         tabIndex={0}
-        aria-label={`Clicks per ${unit}`}
+        aria-label={t(`Clicks per ${unit}`)}
         aria-valuemin={0}
         aria-valuemax={last}
         aria-valuenow={current}
@@ -131,8 +132,8 @@ export function ClickChart({ series, isAligned = false }: ChartProps): VNode {
 
 function valueText({ lines, points, timeOf }: Chart, index: number): string {
   const values = lines.flatMap(({ label, color, points: { [index]: point } }) => {
-    const name = color === 'series-previous' ? 'previous period' : label;
-    return point === undefined ? [] : [name, plural(point.clicks, 'click')].join(' ').trim();
+    const name = color === 'series-previous' ? t('previous period') : label;
+    return point === undefined ? [] : [name, clicksText(point.clicks)].join(' ').trim();
   });
   return `${values.join(', ')} · ${timeOf(points[index])}`;
 }
@@ -178,10 +179,10 @@ function Tooltip({ chart, index }: { readonly chart: Chart; readonly index: numb
         {values.map(({ label, color, point }) => (
           <p key={color}>
             <bdi class={`legend truncate ${color}`}>{label ?? timeOf(point)}</bdi>
-            <strong>{point.clicks.toLocaleString('en')}</strong>
+            <strong>{point.clicks.toLocaleString(locale())}</strong>
           </p>
         ))}
-        {chart.isOpen && index === points.length - 1 && <p>This {chart.unit} is not over yet.</p>}
+        {chart.isOpen && index === points.length - 1 && <p>{t(`This ${chart.unit} is not over yet.`)}</p>}
       </div>
     </div>
   );

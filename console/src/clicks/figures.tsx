@@ -6,18 +6,18 @@ import { route } from '../state/route.ts';
 import { hrefWith } from './filters.ts';
 import { isYearEarlier, spanText, utcDaysOf } from './periods.ts';
 import { countText } from './ranking.tsx';
+import { locale, t } from '../text/language.ts';
 
 export type ShownStats = Api.ClickStats & Pick<Api.SharedStats, 'hidesTotals' | 'omittedLinks'>;
-
-const percent = new Intl.NumberFormat('en', { style: 'percent', signDisplay: 'exceptZero' });
 
 /** The change against the previous period. It renders nothing if that period had no clicks. */
 export function Change({ stats: { period, previous } }: { readonly stats: Api.ClickStats }): VNode | null {
   if (!previous?.clicks) return null;
-  const title = `${previous.clicks.toLocaleString('en')} in ${spanText(previous, period.timeZone)}`;
+  const title = t('{count} in {dates}', { count: previous.clicks, dates: spanText(previous, period.timeZone) });
+  const change = period.clicks / previous.clicks - 1;
   return (
     <span class={`change ${period.clicks < previous.clicks ? 'down' : ''}`} title={title}>
-      {percent.format(period.clicks / previous.clicks - 1)}
+      {change.toLocaleString(locale(), { style: 'percent', signDisplay: 'exceptZero' })}
     </span>
   );
 }
@@ -30,36 +30,36 @@ function allTimeOf({ total, importedClicks = 0, coverage }: ShownStats): number 
 export function Figures({ stats }: { readonly stats: ShownStats }): VNode {
   const { importedClicks, period, previous, caveats = [] } = stats;
   const { scans = 0, timeZone } = period;
-  const scanNote = caveats.includes('utcBreakdowns') ? `${spanText(utcDaysOf(period))}, UTC` : 'Included in clicks';
-  const totalNote = importedClicks ? `Includes ${countText(importedClicks)} imported` : 'Clicks in any period';
+  const scanNote = caveats.includes('utcBreakdowns') ? `${spanText(utcDaysOf(period))}, UTC` : t('Included in clicks');
+  const totalNote = importedClicks ? t('Includes {count} imported', { count: importedClicks }) : t('Clicks in any period');
   const count = (value: number): string => countText(value, caveats.includes('linksOmitted'));
   const clicks = count(period.clicks);
   const qr = count(scans);
   return (
     <dl class="click-figures">
-      <Figure label="Clicks" color="series-0" note={spanText(period, timeZone)}>
+      <Figure label={t('Clicks')} color="series-0" note={spanText(period, timeZone)}>
         {clicks} <Change stats={stats} />
       </Figure>
       {previous && previous.clicks > 0 && (
         <Figure
-          label={isYearEarlier(stats) ? 'A year earlier' : 'Previous period'}
+          label={t(isYearEarlier(stats) ? 'A year earlier' : 'Previous period')}
           color="series-previous"
           note={spanText(previous, timeZone)}
         >
           {count(previous.clicks)}
         </Figure>
       )}
-      <Figure label="QR scans" note={scanNote}>
+      <Figure label={t('QR scans')} note={scanNote}>
         {scans === 0 ? (
           qr
         ) : (
-          <a href={hrefWith(route.value, { scan: 'true' })} title="Show only QR scans">
+          <a href={hrefWith(route.value, { scan: 'true' })} title={t('Show only QR scans')}>
             {qr}
           </a>
         )}
       </Figure>
       {!stats.hidesTotals && (
-        <Figure label="All time" note={caveats.includes('totalsUnfiltered') ? 'Without filters' : totalNote}>
+        <Figure label={t('All time')} note={caveats.includes('totalsUnfiltered') ? t('Without filters') : totalNote}>
           {count(allTimeOf(stats))}
         </Figure>
       )}

@@ -6,6 +6,7 @@ import { useStore } from '../state/store.ts';
 import { Icon } from '../ui/icon.tsx';
 import { filters, hrefWith } from './filters.ts';
 import type { Chosen, FilterName } from './filters.ts';
+import { t } from '../text/language.ts';
 
 /** A removed chip would otherwise return the keyboard to the start of the page. */
 function keepFocus({ detail, currentTarget }: MouseEvent & { readonly currentTarget: HTMLElement }): void {
@@ -18,10 +19,10 @@ export function FilterChips({ chosen }: { readonly chosen: Chosen }): VNode | nu
   const entries = Object.entries(chosen) as [FilterName, string][];
   if (entries.length === 0) return null;
   return (
-    <div class="click-filters" role="group" aria-label="Filters" onClick={keepFocus}>
+    <div class="click-filters" role="group" aria-label={t('Filters')} onClick={keepFocus}>
       {entries.map(([name, value]) => (
-        <a key={name} class="chip" href={hrefWith(current, { [name]: '' })} title="Remove this filter">
-          <span class="muted">{filters[name].title}</span>{' '}
+        <a key={name} class="chip" href={hrefWith(current, { [name]: '' })} title={t('Remove this filter')}>
+          <span class="muted">{t(filters[name].title)}</span>{' '}
           <bdi class="truncate">{name === 'creator' ? <OwnerName id={value} /> : filters[name].labelOf(value)}</bdi>
           <Icon name="close" />
         </a>
@@ -31,7 +32,7 @@ export function FilterChips({ chosen }: { readonly chosen: Chosen }): VNode | nu
           class="text-link muted screen-only"
           href={hrefWith(current, Object.fromEntries(entries.map(([name]) => [name, ''])))}
         >
-          Clear filters
+          {t('Clear filters')}
         </a>
       )}
     </div>

@@ -4,24 +4,44 @@ import { capitalize } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
 import { primaryHostOf } from '../text/primary-hosts.ts';
 import { readableUrl } from '../text/readable-url.ts';
+import { locale, t } from '../text/language.ts';
+import type { Text } from '../text/language.ts';
 
 interface Filter {
-  readonly title: string;
+  readonly title: Text;
   readonly labelOf: (value: string) => string;
 }
 
-const regions = new Intl.DisplayNames('en', { type: 'region' });
-const spellings = new Map(Object.entries({ ios: 'iOS', macos: 'macOS', tv: 'TV' }));
+const spellings = new Map(Object.entries({ ios: 'iOS', macos: 'macOS' }));
+/** The values that are not proper names. */
+const words = new Map<string, Text>([
+  ['direct', 'Direct'],
+  ['other', 'Other'],
+  ['unknown', 'Unknown'],
+  ['desktop', 'Desktop'],
+  ['mobile', 'Mobile'],
+  ['tablet', 'Tablet'],
+  ['tv', 'TV'],
+  ['HTTP client', 'HTTP client'],
+]);
 
-const spelled = (name: string): string => spellings.get(name) ?? capitalize(name);
-const utmLabel = (value: string): string => (value === 'none' ? 'Not set' : value);
+function spelled(name: string): string {
+  const word = words.get(name);
+  return word === undefined ? (spellings.get(name) ?? capitalize(name)) : t(word);
+}
+
+function utmLabel(value: string): string {
+  if (value === '(unknown)') return t('(unknown)');
+  return value === 'none' ? t('Not set') : value;
+}
 
 export function sourceLabel(name: string): string {
-  return name === 'direct' || name === 'other' ? capitalize(name) : name;
+  return name === 'direct' || name === 'other' ? spelled(name) : name;
 }
 
 function countryLabel(code: string): string {
-  return /^[a-z]{2}$/i.test(code) ? (regions.of(code.toUpperCase()) ?? code) : capitalize(code);
+  if (!/^[a-z]{2}$/i.test(code)) return spelled(code);
+  return new Intl.DisplayNames(locale(), { type: 'region' }).of(code.toUpperCase()) ?? code;
 }
 
 function ruleLabel(name: string): string {
@@ -45,10 +65,10 @@ export const filters = {
   country: { title: 'Country', labelOf: countryLabel },
   device: { title: 'Device', labelOf: spelled },
   os: { title: 'System', labelOf: spelled },
-  browser: { title: 'Browser', labelOf: capitalize },
+  browser: { title: 'Browser', labelOf: spelled },
   rule: { title: 'Rule', labelOf: ruleLabel },
   destination: { title: 'Destination', labelOf: ruleLabel },
-  scan: { title: 'QR scans', labelOf: (value) => (value === 'true' ? 'Only' : 'Excluded') },
+  scan: { title: 'QR scans', labelOf: (value) => t(value === 'true' ? 'Only' : 'Excluded') },
 } as const satisfies Record<string, Filter>;
 
 export type FilterName = keyof typeof filters;

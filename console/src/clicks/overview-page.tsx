@@ -118,7 +118,7 @@ function cardsOf(stats: Api.ClickStats, chosen: Chosen): readonly BreakdownCard[
   return [
     { breakdowns: [linkBreakdown(stats, true), tagBreakdown(stats, chosen)], footer },
     ...visitCards(stats, 3),
-    { breakdowns: link === undefined ? utmBreakdowns(stats) : [], isWide: true },
+    { breakdowns: link === undefined ? utmBreakdowns(stats, chosen.utmCampaign) : [], isWide: true },
   ];
 }
 

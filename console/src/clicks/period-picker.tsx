@@ -6,6 +6,7 @@ import { useStore } from '../state/store.ts';
 import { ToolbarSelect } from '../ui/select.tsx';
 import { addDays, fitsInYear, periodMaxDays, periodOf, periodParams, presetOf, presets } from './periods.ts';
 import { ownZone, zoneLabel } from './time-zone.ts';
+import { t } from '../text/language.ts';
 
 const baselines = [
   ['', 'vs. period before'],
@@ -44,17 +45,17 @@ export function PeriodPicker(): VNode {
     />
   );
   // Two days are no longer offered, but bookmarks may select them.
-  const options = presets.filter(([key]) => key !== '2' || key === preset).map(([key, label]) => [key, label] as const);
+  const options = presets.filter(([key]) => key !== '2' || key === preset).map(([key, label]) => [key, t(label)] as const);
   return (
     <div class="period-picker">
-      <ToolbarSelect label="Period" value={preset} options={options} onChange={choose} />
-      {preset === 'custom' && dateInput('from', 'First day')}
-      {preset === 'custom' && dateInput('to', 'Last day')}
+      <ToolbarSelect label={t('Period')} value={preset} options={options} onChange={choose} />
+      {preset === 'custom' && dateInput('from', t('First day'))}
+      {preset === 'custom' && dateInput('to', t('Last day'))}
       {fitsInYear(period) && (
         <ToolbarSelect
-          label="Baseline"
+          label={t('Baseline')}
           value={isAgainstYear ? 'year' : ''}
-          options={baselines}
+          options={baselines.map(([unit, label]) => [unit, t(label)] as const)}
           onChange={(unit) => setParam('previous', unit)}
         />
       )}
@@ -68,7 +69,7 @@ export function ZonePicker({ zone = 'UTC' }: { readonly zone: string | undefined
   return (
     <div class="zone-picker">
       <ToolbarSelect
-        label="Time zone"
+        label={t('Time zone')}
         value={zone}
         options={[...zones].map((one) => [one, zoneLabel(one)] as const)}
         onChange={(one) => setParam('tz', one)}

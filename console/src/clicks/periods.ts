@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The periods that the statistics can show. They consist of whole days in the chosen time zone.
 import type { Api } from '@shortlink/client';
-import { plural } from '../text/format.ts';
 import { dateIn, zoneOf } from './time-zone.ts';
+import { clicksText, locale, t } from '../text/language.ts';
+import type { Text } from '../text/language.ts';
 
 export interface Period {
   readonly from: string;
@@ -52,7 +53,7 @@ const preceding =
   (today: string): Days => [firstOf(addDays(firstOf(today), -1)), addDays(firstOf(today), -1)];
 
 /** By the value of the route's `days`. */
-export const presets: readonly (readonly [key: string, label: string, daysOf: (today: string) => Days])[] = [
+export const presets: readonly (readonly [key: string, label: Text, daysOf: (today: string) => Days])[] = [
   ['1', 'Today', lastDays(1)],
   ['yesterday', 'Yesterday', preceding(String)],
   ['2', 'Last 2 days', lastDays(2)],
@@ -166,17 +167,18 @@ export function beyondAllTime(params: URLSearchParams, all: readonly Totals[]): 
   if (presetOf(params) !== 'all' || lacking === undefined) return [];
   const { total, period, caveats = [] } = lacking;
   const isKnown = all.length === 1 && !caveats.includes('totalsUnfiltered');
-  const clicks = isKnown ? plural(total - period.clicks, 'click') : 'any clicks';
-  const old = caveats.includes('retention') ? 'no longer kept' : `older than ${plural(periodMaxDays, 'day')}`;
-  return [`${clicks} imported without a date or ${old}`];
+  const clicks = isKnown ? clicksText(total - period.clicks) : t('any clicks');
+  if (caveats.includes('retention')) return [t('{clicks} imported without a date or no longer kept', { clicks })];
+  return [t('{clicks} imported without a date or older than {days} days', { clicks, days: periodMaxDays })];
 }
 
 /** Formats the days of a period of the API, whose end is exclusive, and the time if it ends within a day. */
 export function spanText({ from, to }: Record<'from' | 'to', string>, timeZone = 'UTC'): string {
   const toMs = Date.parse(to);
-  const days = new Intl.DateTimeFormat('en', { dateStyle: 'medium', timeZone }).formatRange(Date.parse(from), toMs - 1);
+  const days = new Intl.DateTimeFormat(locale(), { dateStyle: 'medium', timeZone }).formatRange(Date.parse(from), toMs - 1);
   if (dateIn(timeZone, toMs) !== dateIn(timeZone, toMs - 1)) return days;
-  return `${days}, until ${new Intl.DateTimeFormat('en', { timeZone, timeStyle: 'short', hourCycle: 'h23' }).format(toMs)}`;
+  const time = new Intl.DateTimeFormat(locale(), { timeZone, timeStyle: 'short', hourCycle: 'h23' }).format(toMs);
+  return t('{dates}, until {time}', { dates: days, time });
 }
 
 export function firstClickText({ series, period: { timeZone = 'UTC' } }: Api.ClickStats): string {

@@ -8,6 +8,7 @@ import { linkName } from '../text/link-name.ts';
 import { Icon } from '../ui/icon.tsx';
 import { hrefWith } from './filters.ts';
 import type { FilterName } from './filters.ts';
+import { locale, t } from '../text/language.ts';
 
 export interface RankedRow {
   /** The value of the filter. A remainder has none, and cannot be selected. */
@@ -42,12 +43,12 @@ export function sumOf(rows: readonly { readonly clicks: number }[]): number {
 }
 
 export function countText(count: number, isLowerBound = false): string {
-  return `${count.toLocaleString('en')}${isLowerBound ? '+' : ''}`;
+  return `${count.toLocaleString(locale())}${isLowerBound ? '+' : ''}`;
 }
 
 /** Bars with their clicks. A row sums those that are collapsed, so that the visible figures add up. */
 export function Ranking(breakdown: Breakdown): VNode {
-  const { filter, rows, remainders = [], total: overlapping, note, emptyText = 'No clicks', shownRows = 6 } = breakdown;
+  const { filter, rows, remainders = [], total: overlapping, note, emptyText = t('No clicks'), shownRows = 6 } = breakdown;
   const [isExpanded, setExpanded] = useState(false);
   const total = overlapping ?? sumOf([...rows, ...remainders]);
   const most = Math.max(1, ...rows.map(({ clicks }) => clicks));
@@ -65,7 +66,7 @@ export function Ranking(breakdown: Breakdown): VNode {
           <li key="toggle" class={`remainder ${isExpanded ? 'screen-only' : ''}`}>
             <button type="button" aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)}>
               <span class="grow">
-                {isExpanded ? 'Show fewer' : `${collapsed.length} more`} <Icon name="down" />
+                {isExpanded ? t('Show fewer') : t('{count} more', { count: collapsed.length })} <Icon name="down" />
               </span>
               {!isExpanded && overlapping === undefined && <Amount clicks={sumOf(collapsed)} total={total} />}
             </button>
@@ -127,10 +128,12 @@ function Amount({
   total,
 }: Pick<RankedRow, 'clicks' | 'isLowerBound'> & { readonly total: number }): VNode {
   const percent = (100 * clicks) / Math.max(1, clicks, total);
+  const isTiny = percent > 0 && percent < 1;
+  const share = ((isTiny ? 1 : Math.round(percent)) / 100).toLocaleString(locale(), { style: 'percent' });
   return (
     <>
       <span class="amount">{countText(clicks, isLowerBound)}</span>{' '}
-      <span class="share muted">{percent > 0 && percent < 1 ? '<1' : Math.round(percent)}%</span>
+      <span class="share muted">{isTiny ? `<${share}` : share}</span>
     </>
   );
 }

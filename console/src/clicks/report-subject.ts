@@ -9,6 +9,7 @@ import { api, apiFor } from '../state/api.ts';
 import { session } from '../state/session.ts';
 import { linkName } from '../text/link-name.ts';
 import { primaryHostOf } from '../text/primary-hosts.ts';
+import { t } from '../text/language.ts';
 
 export type Subject = Readonly<Partial<Record<'code' | 'tag' | 'utmCampaign' | 'creatorId', string | undefined>>>;
 
@@ -19,8 +20,9 @@ export function isAllLinks({ code, tag, utmCampaign }: Subject): boolean {
 
 export function subjectName({ code, tag, utmCampaign }: Subject): string {
   if (code !== undefined) return linkName(code);
-  if (utmCampaign === undefined) return tag === undefined ? 'All links' : `Tag “${tag}”`;
-  return `Campaign “${utmCampaign}”${tag === undefined ? '' : `, tag “${tag}”`}`;
+  if (utmCampaign === undefined) return tag === undefined ? 'All links' : t('Tag “{tag}”', { tag });
+  if (tag === undefined) return t('Campaign “{utmCampaign}”', { utmCampaign });
+  return t('Campaign “{utmCampaign}”, tag “{tag}”', { utmCampaign, tag });
 }
 
 export function domainLabel(name: string): string {
@@ -37,7 +39,8 @@ export function suggestedTitle(subject: Subject): string {
 export function reportTitle(report: Api.SharedStats): string {
   if (report.title !== undefined) return report.title;
   if (!isAllLinks(report)) return subjectName(report);
-  return report.organization === undefined ? 'Link statistics' : `Link statistics for ${report.organization}`;
+  const { organization } = report;
+  return organization === undefined ? t('Link statistics') : t('Link statistics for {organization}', { organization });
 }
 
 /** Returns the reports of a subject, newest first. */

@@ -139,7 +139,7 @@ function Report({
         <div class="stack">
           {token && <CopyButton text={reportUrl({ ...report, token }, location.href)} />}
           {code === undefined && hasChoice && (
-            <Button aria-expanded={isEditing} onClick={() => setEditing(!isEditing)}>
+            <Button onClick={() => setEditing(!isEditing)}>
               Domain
             </Button>
           )}

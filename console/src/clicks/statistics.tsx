@@ -20,6 +20,7 @@ import type { Chosen } from './filters.ts';
 import { PeriodPicker, ZonePicker } from './period-picker.tsx';
 import { beyondAllTime, missesClicks, presetOf, withoutIdleDays } from './periods.ts';
 import { Ranking } from './ranking.tsx';
+import { t } from '../text/language.ts';
 
 /** The tag of the links that `shortlink dev --demo` creates. */
 export const sampleTag = 'sample-data';
@@ -55,19 +56,19 @@ export function Statistics({ query, chosen, selectors, actions, cardsOf }: Stati
       {chosen.creator && query.data?.period.clicks === 0 && (
         <OwnerFilterNotice key={chosen.creator} text={chosen.creator} />
       )}
-      <Loaded query={query} subject="the statistics">
+      <Loaded query={query} subject={t('the statistics')}>
         {(stats) => (
           <div class="statistics stack" aria-busy={query.isLoading}>
             <Warnings stats={stats} />
             {isUnvisited(stats) ? (
-              <Empty icon="chart" title="No clicks yet">
-                Clicks appear here within seconds of a visit to a short URL or a scan of its QR code.
+              <Empty icon="chart" title={t('No clicks yet')}>
+                {t('Clicks appear here within seconds of a visit to a short URL or a scan of its QR code.')}
               </Empty>
             ) : (
               <Summary stats={withoutIdleDays(params, stats)} />
             )}
             {isFinished && stats.period.clicks === 0 && presetOf(params) !== 'all' && (
-              <Button onClick={() => setParam('days', 'all')}>Show all time</Button>
+              <Button onClick={() => setParam('days', 'all')}>{t('Show all time')}</Button>
             )}
             {stats.period.clicks > 0 && <BreakdownCards cards={cardsOf(stats)} />}
           </div>
@@ -83,7 +84,7 @@ function isUnvisited({ total, bots, previews, period, coverage, hidesTotals }: S
 
 function Summary({ stats }: { readonly stats: ShownStats }): VNode {
   return (
-    <section class="card click-summary" aria-label="Clicks">
+    <section class="card click-summary" aria-label={t('Clicks')}>
       <Figures stats={stats} />
       <ClickChart series={[{ stats }]} />
       <footer>

@@ -5,18 +5,23 @@ import { route } from '../state/route.ts';
 import { loadSession, session } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { errorText } from '../text/error-text.ts';
+import { setLanguage } from '../text/language.ts';
 import { Button } from '../ui/button.tsx';
+import { onDemand } from '../ui/on-demand.tsx';
 import { Empty, Skeleton } from '../ui/states.tsx';
 import { JoinPage } from './join-page.tsx';
-import { SharedPage } from './shared-page.tsx';
 import { Shell } from './shell.tsx';
 import { SignIn } from './sign-in.tsx';
 
+const SharedPage = onDemand(async () => (await import('./shared-page.tsx')).SharedPage);
+
 export function App(): VNode {
   const { path } = useStore(route);
-  if (path.startsWith('/join/')) return <JoinPage key={path} token={path.slice('/join/'.length)} />;
   const token = /^\/shared\/([^/]*)/.exec(path)?.[1];
-  return token === undefined ? <Console /> : <SharedPage key={token} token={token} />;
+  if (token !== undefined) return <SharedPage key={token} token={token} />;
+  // A shared report in the same tab may have changed it.
+  setLanguage();
+  return path.startsWith('/join/') ? <JoinPage key={path} token={path.slice('/join/'.length)} /> : <Console />;
 }
 
 /** Shows the sign-in page or the console. After a session expires, the console stays mounted to keep unsaved input. */

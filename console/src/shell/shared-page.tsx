@@ -2,6 +2,7 @@
 import { ShortlinkError } from '@shortlink/client';
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import type { BreakdownCard } from '../clicks/breakdown-cards.tsx';
 import { linkBreakdown, utmBreakdowns } from '../clicks/breakdowns.tsx';
 import { chosenIn, queryOf, utmFilters, visitFilters } from '../clicks/filters.ts';
@@ -10,17 +11,24 @@ import { Statistics, topLinksMax, visitCards } from '../clicks/statistics.tsx';
 import { useClicks } from '../clicks/use-clicks.ts';
 import { api } from '../state/api.ts';
 import { route } from '../state/route.ts';
+import { recall, remember } from '../state/storage.ts';
 import { useStore } from '../state/store.ts';
 import { linkName } from '../text/link-name.ts';
 import { addPrimaryHosts } from '../text/primary-hosts.ts';
+import { languageFor, languages } from '../text/translations/languages.ts';
 import { Button } from '../ui/button.tsx';
 import { DataImage } from '../ui/data-image.tsx';
 import { PageHeader } from '../ui/layout.tsx';
+import { ToolbarSelect } from '../ui/select.tsx';
 import { Empty } from '../ui/states.tsx';
 import { switchTheme } from './theme.ts';
+import { isTranslated, setLanguage, t } from '../text/language.ts';
+
+const languageOptions = languages.map(([code, name]) => [code, name] as const);
 
 /** The read-only page of a shared report, which needs no session. */
 export function SharedPage({ token }: { readonly token: string }): VNode {
+  const language = useLanguage();
   const chosen = chosenIn(useStore(route).params, ['link', ...utmFilters, ...visitFilters]);
   const selection = queryOf(chosen);
   const query = useClicks(
@@ -40,25 +48,26 @@ export function SharedPage({ token }: { readonly token: string }): VNode {
       : [
           { breakdowns: [linkBreakdown(stats, false)] },
           ...visitCards(stats, 3),
-          { breakdowns: chosen.link === undefined ? utmBreakdowns(stats) : [], isWide: true },
+          { breakdowns: chosen.link === undefined ? utmBreakdowns(stats, report?.utmCampaign ?? chosen.utmCampaign) : [], isWide: true },
         ];
   return (
     <main class={`shared-page ${report?.accentColor ? 'branded' : ''}`} style={{ '--brand': report?.accentColor }}>
       <div class="page stack">
         <div class="shared-brand">
           <span class="brand">{report && <Brand {...report} />}</span>
-          <span class="screen-only">
-            <Button variant="quiet" icon="theme" label="Switch theme" onClick={switchTheme} />
-          </span>
+          <div class="actions screen-only">
+            <ToolbarSelect label={t('Language')} options={languageOptions} {...language} />
+            <Button variant="quiet" icon="theme" label={t('Switch theme')} onClick={switchTheme} />
+          </div>
         </div>
         <PageHeader
-          title={report ? reportTitle(report) : 'Shared report'}
+          title={report ? reportTitle(report) : t('Shared report')}
           siteName={report?.organization}
           subtitle={report && subtitleOf(report)}
         />
         {isGone ? (
-          <Empty icon="lock" title="This report is not available">
-            It is suspended, has expired or was revoked, or its URL is incomplete. Ask the person who sent it.
+          <Empty icon="lock" title={t('This report is not available')}>
+            {t('It is suspended, has expired or was revoked, or its URL is incomplete. Ask the person who sent it.')}
           </Empty>
         ) : (
           <Statistics
@@ -67,14 +76,31 @@ export function SharedPage({ token }: { readonly token: string }): VNode {
             cardsOf={cardsOf}
             actions={
               <Button icon="print" onClick={() => print()}>
-                Print
+                {t('Print')}
               </Button>
             }
           />
         )}
+        {isTranslated() && <small>{t('This page was machine-translated from English.')}</small>}
       </div>
     </main>
   );
+}
+
+/** Applies the reader's language to everything that is rendered until the page is left. */
+function useLanguage(): { readonly value: string; readonly onChange: (code: string) => void } {
+  const [chosen, setChosen] = useState(() => recall('language'));
+  const language = languageFor(chosen, navigator.languages);
+  setLanguage(language);
+  useLayoutEffect(() => {
+    document.documentElement.lang = language.locale;
+    return () => void (document.documentElement.lang = 'en');
+  }, [language.locale]);
+  const onChange = (code: string): void => {
+    remember('language', code);
+    setChosen(code);
+  };
+  return { value: language.code, onChange };
 }
 
 function Brand({ logo, organization }: Api.SharedStats): VNode {
@@ -93,9 +119,15 @@ function Brand({ logo, organization }: Api.SharedStats): VNode {
   );
 }
 
-function subtitleOf({ code, tag, utmCampaign, isOfOneOwner }: Api.SharedStats): string {
-  if (code !== undefined) return `Clicks on the link ${linkName(code)}`;
-  const conditions = [tag && `tagged “${tag}”`, utmCampaign && `in the campaign “${utmCampaign}”`].filter(Boolean);
-  if (conditions.length === 0) return 'Clicks on all links in this report, except deleted and blocked links';
-  return `Clicks on ${isOfOneOwner ? 'selected' : 'the'} links ${conditions.join(' ')}, except deleted and blocked links`;
+function subtitleOf({ code, tag, utmCampaign, domain, isOfOneOwner }: Api.SharedStats): string {
+  if (code !== undefined) return t('Clicks on the link {link}', { link: linkName(code) });
+  const links = t(isOfOneOwner === true || domain !== undefined ? 'selected links' : 'the links');
+  return t('{clicks}, except deleted and blocked links', { clicks: scopeOf(links, tag, utmCampaign) });
+}
+
+function scopeOf(links: string, tag: string | undefined, utmCampaign: string | undefined): string {
+  if (utmCampaign === undefined)
+    return tag === undefined ? t('Clicks on all links in this report') : t('Clicks on {links} tagged “{tag}”', { links, tag });
+  if (tag === undefined) return t('Clicks on {links} in the campaign “{utmCampaign}”', { links, utmCampaign });
+  return t('Clicks on {links} tagged “{tag}” in the campaign “{utmCampaign}”', { links, tag, utmCampaign });
 }

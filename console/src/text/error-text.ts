@@ -3,6 +3,7 @@ import { ShortlinkError } from '@shortlink/client';
 import { hasKind } from './error-kind.ts';
 import { withFieldLabels } from './field-labels.ts';
 import { capitalize } from './format.ts';
+import { isTranslated, t } from './language.ts';
 
 /** Input that the console rejects before it sends a request. */
 export class InputError extends Error {
@@ -17,7 +18,16 @@ export class InputError extends Error {
 /** Describes a failed request to the user. */
 export function errorText(error: unknown): string {
   const requestId = error instanceof ShortlinkError && error.status >= 500 ? error.requestId : undefined;
-  return requestId === undefined ? causeOf(error) : `${causeOf(error)} Request ID: ${requestId}`;
+  const cause = isTranslated() ? translatedCauseOf(error) : causeOf(error);
+  return requestId === undefined ? cause : `${cause} ${t('Request ID: {requestId}', { requestId })}`;
+}
+
+/** The server's own messages are in English. */
+function translatedCauseOf(error: unknown): string {
+  if (!(error instanceof ShortlinkError) || error.status === 0)
+    return t('The server is not responding. Check your connection and try again.');
+  if (error.status === 429) return t('This report has had too many requests. Wait a minute and try again.');
+  return t('The server responded with status {status}.', { status: error.status });
 }
 
 function causeOf(error: unknown): string {

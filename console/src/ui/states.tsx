@@ -7,6 +7,7 @@ import { errorText } from '../text/error-text.ts';
 import { Button } from './button.tsx';
 import { Icon } from './icon.tsx';
 import type { IconName } from './icon.tsx';
+import { t } from '../text/language.ts';
 
 interface EmptyProps {
   readonly icon: IconName;
@@ -48,7 +49,7 @@ export function ErrorNotice({ error }: { readonly error: unknown }): VNode | nul
 
 export function Skeleton(): VNode {
   return (
-    <div class="skeleton" role="progressbar" aria-label="Loading">
+    <div class="skeleton" role="progressbar" aria-label={t('Loading')}>
       <div />
       <div />
       <div />
@@ -65,12 +66,12 @@ interface LoadedProps<T> {
 
 /** Renders the data of a query, or its loading or error state. */
 export function Loaded<T>({ query: { data, error }, subject, children }: LoadedProps<T>): VNode {
-  const retry = <Button onClick={refreshQueries}>Try again</Button>;
+  const retry = <Button onClick={refreshQueries}>{t('Try again')}</Button>;
   if (data === undefined) {
     if (error === undefined) return <Skeleton />;
     return (
       <div role="alert">
-        <Empty icon="alert" title={`Could not load ${subject}`} action={retry}>
+        <Empty icon="alert" title={t('Could not load {subject}', { subject })} action={retry}>
           {errorText(error)}
         </Empty>
       </div>
@@ -80,7 +81,7 @@ export function Loaded<T>({ query: { data, error }, subject, children }: LoadedP
     <>
       {error !== undefined && (
         <Notice tone="warn" action={retry}>
-          Could not refresh {subject}. {errorText(error)}
+          {t('Could not refresh {subject}.', { subject })} {errorText(error)}
         </Notice>
       )}
       {children(data)}

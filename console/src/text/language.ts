@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// Translates the page of a shared report, which shares its components with the console. Each text is written in
+// English where it is used, and is also the key of its translations, so the type check finds any that is missing. The
+// console is always in English, and does not load the translations.
+import type { de } from './translations/de.ts';
+
+/** `{name}` stands for a value. `singular|plural` depends on the value `count`. */
+export type Text = keyof typeof de;
+export type Translation = Readonly<Record<Text, string>>;
+
+export interface Language {
+  /** A BCP 47 tag, whose region selects the formats. */
+  readonly locale: string;
+  /** Undefined for English. */
+  readonly translation?: Translation | undefined;
+}
+
+const english: Language = { locale: 'en' };
+let current = english;
+
+/** Applies to whatever is rendered next. */
+export function setLanguage(language = english): void {
+  current = language;
+}
+
+export function locale(): string {
+  return current.locale;
+}
+
+export function isTranslated(): boolean {
+  return current.translation !== undefined;
+}
+
+export function t(text: Text, values: Readonly<Record<string, string | number>> = {}): string {
+  const [singular = '', plural = singular] = (current.translation?.[text] ?? text).split('|');
+  const isSingular = singular === plural || new Intl.PluralRules(locale()).select(Number(values['count'])) === 'one';
+  return (isSingular ? singular : plural).replaceAll(
+    /\{(\w+)\}/g,
+    (placeholder, name: string) => values[name]?.toLocaleString(locale()) ?? placeholder,
+  );
+}
+
+export function clicksText(count: number): string {
+  return t('{count} click|{count} clicks', { count });
+}

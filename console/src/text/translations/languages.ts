@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// The languages of a shared report, which are those that the visitor pages have built in.
+import type { Language, Translation } from '../language.ts';
+import { de } from './de.ts';
+import { es } from './es.ts';
+import { fr } from './fr.ts';
+import { ja } from './ja.ts';
+import { pt } from './pt.ts';
+
+/** Each name is in its own language. */
+export const languages: readonly (readonly [code: string, name: string, translation?: Translation])[] = [
+  ['en', 'English'],
+  ['de', 'Deutsch', de],
+  ['es', 'Español', es],
+  ['fr', 'Français', fr],
+  ['pt', 'Português', pt],
+  ['ja', '日本語', ja],
+];
+
+function parsed(tag: string): Intl.Locale | undefined {
+  try {
+    return new Intl.Locale(tag);
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Returns the language that the reader has chosen, or else the first of the browser's that is offered. The browser also
+ * supplies its region, so that `de-CH` and `en-GB` have their own numbers and dates.
+ */
+export function languageFor(chosen: string | undefined, browserTags: readonly string[]): Language & { readonly code: string } {
+  const preferred = browserTags.flatMap((tag) => parsed(tag) ?? []);
+  const wanted = [chosen, ...preferred.map(({ language }) => language)];
+  const [code = 'en', , translation] = wanted.flatMap((one) => languages.filter(([offered]) => offered === one))[0] ?? [];
+  return { code, translation, locale: preferred.find(({ language }) => language === code)?.baseName ?? code };
+}
