@@ -4,6 +4,8 @@ import type { Api } from '@shortlink/client';
 import { firstVariantOf } from '@shortlink/client/ab-tests.gen.ts';
 import type { VNode } from 'preact';
 import { variantsOf } from '../link/variants.ts';
+import { clicksText, t } from '../text/language.ts';
+import type { Text } from '../text/language.ts';
 import { linkName } from '../text/link-name.ts';
 import { filters, utmFilters } from './filters.ts';
 import type { Chosen, FilterName } from './filters.ts';
@@ -12,8 +14,6 @@ import { spanText, utcDaysOf } from './periods.ts';
 import { flagFile, iconFile } from './pictures.ts';
 import { sumOf } from './ranking.tsx';
 import type { Breakdown, RankedRow } from './ranking.tsx';
-import { clicksText, t } from '../text/language.ts';
-import type { Text } from '../text/language.ts';
 
 type Stats = Api.ClickStats;
 

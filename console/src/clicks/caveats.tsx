@@ -4,11 +4,11 @@ import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { setParam } from '../state/route.ts';
 import { plural } from '../text/format.ts';
+import { isTranslated, locale, t } from '../text/language.ts';
+import type { Text } from '../text/language.ts';
 import { Button } from '../ui/button.tsx';
 import { Notice } from '../ui/states.tsx';
 import type { ShownStats } from './figures.tsx';
-import { isTranslated, locale, t } from '../text/language.ts';
-import type { Text } from '../text/language.ts';
 
 interface Props {
   readonly stats: ShownStats;
@@ -40,7 +40,10 @@ export function excludedFrom({
   const visits = [
     period.bots > 0 && t('{count} bot visit|{count} bot visits', { count: period.bots }),
     period.previews > 0 && t('{count} link preview|{count} link previews', { count: period.previews }),
-    period.fallbacks !== undefined && t('{count} visit sent to the fallback URL after expiry|{count} visits sent to the fallback URL after expiry', { count: period.fallbacks }),
+    period.fallbacks !== undefined &&
+      t('{count} visit sent to the fallback URL after expiry|{count} visits sent to the fallback URL after expiry', {
+        count: period.fallbacks,
+      }),
   ].filter((text) => text !== false);
   if (!deleted?.total) return deleted?.complete === false ? [...visits, 'deleted links'] : visits;
   const clicks = `${plural(deleted.clicks ?? 0, 'click')} in this period, ${deleted.total.toLocaleString('en')} in all`;
@@ -62,7 +65,10 @@ function omissionOf({ coverage, omittedLinks }: ShownStats): string {
   const { overLimit } = coverage ?? {};
   if (overLimit?.links)
     return `These figures leave out ${countOf(overLimit, 'matching link')} with ${plural(overLimit.total, 'click')} of all time. The CSV of links has all of them.`;
-  if (omittedLinks !== undefined) return t('These figures leave out at least {count} link.|These figures leave out at least {count} links.', { count: omittedLinks });
+  if (omittedLinks !== undefined)
+    return t('These figures leave out at least {count} link.|These figures leave out at least {count} links.', {
+      count: omittedLinks,
+    });
   return t('These figures may leave out links, because too many match or the search index is incomplete.');
 }
 
@@ -70,7 +76,9 @@ export function Warnings({ stats }: Props): VNode {
   const { counting, partial, clicksHeld, caveats = [], warnings } = stats;
   return (
     <>
-      {warnings && <Notice tone="warn">{t('A filter matches nothing: {causes}.', { causes: warnings.join('; ') })}</Notice>}
+      {warnings && (
+        <Notice tone="warn">{t('A filter matches nothing: {causes}.', { causes: warnings.join('; ') })}</Notice>
+      )}
       {!counting && (
         <Notice tone="warn">
           {t('Click counting is off. An administrator can turn it on with the clicks.enabled option.')}
@@ -87,11 +95,15 @@ export function Warnings({ stats }: Props): VNode {
       {caveats.includes('linksOmitted') && <Notice tone="warn">{omissionOf(stats)}</Notice>}
       {caveats.includes('utcBreakdowns') && (
         <Notice tone="warn" action={<Button onClick={() => setParam('tz', 'UTC')}>{t('Show in UTC')}</Button>}>
-          {t('Older QR scans, bot visits and breakdowns are stored per UTC day, so they include clicks outside this period. In UTC, all figures agree.')}
+          {t(
+            'Older QR scans, bot visits and breakdowns are stored per UTC day, so they include clicks outside this period. In UTC, all figures agree.',
+          )}
         </Notice>
       )}
       {caveats.includes('filterIncomplete') && (
-        <Notice tone="warn">{t('These figures leave out the clicks that were recorded without the filtered detail.')}</Notice>
+        <Notice tone="warn">
+          {t('These figures leave out the clicks that were recorded without the filtered detail.')}
+        </Notice>
       )}
     </>
   );

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the series of the API into the points and labels of a chart.
 import type { Api } from '@shortlink/client';
+import { locale } from '../text/language.ts';
 import { mondayOf } from './periods.ts';
 import { dateIn } from './time-zone.ts';
-import { locale } from '../text/language.ts';
 
 type Unit = 'hour' | 'day' | 'week';
 

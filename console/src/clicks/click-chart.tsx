@@ -3,10 +3,10 @@ import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useId, useMemo, useState } from 'preact/hooks';
 import { capitalize } from '../text/format.ts';
+import { clicksText, locale, t } from '../text/language.ts';
 import { alignedPoints, axisMax, chartPoints, labelFormat } from './chart-points.ts';
 import type { Point } from './chart-points.ts';
 import { isYearEarlier } from './periods.ts';
-import { clicksText, locale, t } from '../text/language.ts';
 
 interface ChartSeries {
   /** Set if several series are compared. */

@@ -3,10 +3,10 @@
 import type { Api } from '@shortlink/client';
 import type { ComponentChildren, VNode } from 'preact';
 import { route } from '../state/route.ts';
+import { locale, t } from '../text/language.ts';
 import { hrefWith } from './filters.ts';
 import { isYearEarlier, spanText, utcDaysOf } from './periods.ts';
 import { countText } from './ranking.tsx';
-import { locale, t } from '../text/language.ts';
 
 export type ShownStats = Api.ClickStats & Pick<Api.SharedStats, 'hidesTotals' | 'omittedLinks'>;
 
@@ -31,7 +31,9 @@ export function Figures({ stats }: { readonly stats: ShownStats }): VNode {
   const { importedClicks, period, previous, caveats = [] } = stats;
   const { scans = 0, timeZone } = period;
   const scanNote = caveats.includes('utcBreakdowns') ? `${spanText(utcDaysOf(period))}, UTC` : t('Included in clicks');
-  const totalNote = importedClicks ? t('Includes {count} imported', { count: importedClicks }) : t('Clicks in any period');
+  const totalNote = importedClicks
+    ? t('Includes {count} imported', { count: importedClicks })
+    : t('Clicks in any period');
   const count = (value: number): string => countText(value, caveats.includes('linksOmitted'));
   const clicks = count(period.clicks);
   const qr = count(scans);

@@ -3,10 +3,10 @@ import type { VNode } from 'preact';
 import { OwnerName } from '../owners/owner-name.tsx';
 import { route } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
+import { t } from '../text/language.ts';
 import { Icon } from '../ui/icon.tsx';
 import { filters, hrefWith } from './filters.ts';
 import type { Chosen, FilterName } from './filters.ts';
-import { t } from '../text/language.ts';
 
 /** A removed chip would otherwise return the keyboard to the start of the page. */
 function keepFocus({ detail, currentTarget }: MouseEvent & { readonly currentTarget: HTMLElement }): void {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The filters of the statistics. Each is a parameter of the route, so a view can be bookmarked, and Back undoes a step.
 import { capitalize } from '../text/format.ts';
+import { locale, t } from '../text/language.ts';
+import type { Text } from '../text/language.ts';
 import { linkName } from '../text/link-name.ts';
 import { primaryHostOf } from '../text/primary-hosts.ts';
 import { readableUrl } from '../text/readable-url.ts';
-import { locale, t } from '../text/language.ts';
-import type { Text } from '../text/language.ts';
 
 interface Filter {
   readonly title: Text;

@@ -95,11 +95,7 @@ export function NewReport({
         <Select label="Expires" value={days} options={lifetimes} onChange={setDays} />
       </div>
       {choice && screen && <Coverage subject={subject} choice={choice} domain={domain} screen={screen} />}
-      <small>
-        The report opens in {zoneLabel(zoneOf(params))} time. Anyone with the URL can change the period and filters, and
-        sees codes, titles, and current and former UTM values
-        {subject.code === undefined && ', also of links that match later'}. Destinations and owners stay private.
-      </small>
+      <ReaderAccess subject={subject} />
       <SignInCondition creatorId={creatorId} days={days} />
       <ErrorNotice error={error ?? preview.error} />
       <Button variant="primary" icon="plus" isBusy={isBusy} disabled={preview.isLoading}>
@@ -163,6 +159,16 @@ function Coverage({
       {subject.code === undefined &&
         `The report leaves out ${excluded === '' ? '' : `the links of other ${excluded}, and `}blocked links.`}
     </Notice>
+  );
+}
+
+function ReaderAccess({ subject }: { readonly subject: Subject }): VNode {
+  return (
+    <small>
+      The report opens in {zoneLabel(zoneOf(route.value.params))} time. Anyone with the URL can change the period and
+      filters, and sees codes, titles, and current and former UTM values
+      {subject.code === undefined && ', also of links that match later'}. Destinations and owners stay private.
+    </small>
   );
 }
 

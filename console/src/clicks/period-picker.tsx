@@ -3,10 +3,10 @@
 import type { VNode } from 'preact';
 import { route, setParam } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
+import { t } from '../text/language.ts';
 import { ToolbarSelect } from '../ui/select.tsx';
 import { addDays, fitsInYear, periodMaxDays, periodOf, periodParams, presetOf, presets } from './periods.ts';
 import { ownZone, zoneLabel } from './time-zone.ts';
-import { t } from '../text/language.ts';
 
 const baselines = [
   ['', 'vs. period before'],
@@ -45,7 +45,9 @@ export function PeriodPicker(): VNode {
     />
   );
   // Two days are no longer offered, but bookmarks may select them.
-  const options = presets.filter(([key]) => key !== '2' || key === preset).map(([key, label]) => [key, t(label)] as const);
+  const options = presets
+    .filter(([key]) => key !== '2' || key === preset)
+    .map(([key, label]) => [key, t(label)] as const);
   return (
     <div class="period-picker">
       <ToolbarSelect label={t('Period')} value={preset} options={options} onChange={choose} />

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The periods that the statistics can show. They consist of whole days in the chosen time zone.
 import type { Api } from '@shortlink/client';
-import { dateIn, zoneOf } from './time-zone.ts';
 import { clicksText, locale, t } from '../text/language.ts';
 import type { Text } from '../text/language.ts';
+import { dateIn, zoneOf } from './time-zone.ts';
 
 export interface Period {
   readonly from: string;
@@ -175,7 +175,10 @@ export function beyondAllTime(params: URLSearchParams, all: readonly Totals[]): 
 /** Formats the days of a period of the API, whose end is exclusive, and the time if it ends within a day. */
 export function spanText({ from, to }: Record<'from' | 'to', string>, timeZone = 'UTC'): string {
   const toMs = Date.parse(to);
-  const days = new Intl.DateTimeFormat(locale(), { dateStyle: 'medium', timeZone }).formatRange(Date.parse(from), toMs - 1);
+  const days = new Intl.DateTimeFormat(locale(), { dateStyle: 'medium', timeZone }).formatRange(
+    Date.parse(from),
+    toMs - 1,
+  );
   if (dateIn(timeZone, toMs) !== dateIn(timeZone, toMs - 1)) return days;
   const time = new Intl.DateTimeFormat(locale(), { timeZone, timeStyle: 'short', hourCycle: 'h23' }).format(toMs);
   return t('{dates}, until {time}', { dates: days, time });

@@ -4,11 +4,11 @@ import { useState } from 'preact/hooks';
 import { CampaignChips, DestinationText } from '../link/destination.tsx';
 import { route } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
+import { locale, t } from '../text/language.ts';
 import { linkName } from '../text/link-name.ts';
 import { Icon } from '../ui/icon.tsx';
 import { hrefWith } from './filters.ts';
 import type { FilterName } from './filters.ts';
-import { locale, t } from '../text/language.ts';
 
 export interface RankedRow {
   /** The value of the filter. A remainder has none, and cannot be selected. */
@@ -48,7 +48,15 @@ export function countText(count: number, isLowerBound = false): string {
 
 /** Bars with their clicks. A row sums those that are collapsed, so that the visible figures add up. */
 export function Ranking(breakdown: Breakdown): VNode {
-  const { filter, rows, remainders = [], total: overlapping, note, emptyText = t('No clicks'), shownRows = 6 } = breakdown;
+  const {
+    filter,
+    rows,
+    remainders = [],
+    total: overlapping,
+    note,
+    emptyText = t('No clicks'),
+    shownRows = 6,
+  } = breakdown;
   const [isExpanded, setExpanded] = useState(false);
   const total = overlapping ?? sumOf([...rows, ...remainders]);
   const most = Math.max(1, ...rows.map(({ clicks }) => clicks));

@@ -44,7 +44,13 @@ export function BrandSelect({ brands, ...props }: DomainProps & { readonly brand
   return <Select label="Brand" options={[[undefined, 'Automatic'], ...optionsOf(brands)]} {...props} />;
 }
 
-export function LimitForm({ report, onDone }: { readonly report: Api.SharedReport; readonly onDone: () => void }): VNode {
+export function LimitForm({
+  report,
+  onDone,
+}: {
+  readonly report: Api.SharedReport;
+  readonly onDone: () => void;
+}): VNode {
   const [domain, setDomain] = useState(report.domain);
   const { submit, isBusy, error } = useSubmit(async () => {
     if (domain !== report.domain)

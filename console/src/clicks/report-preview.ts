@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Computes what a shared report would show, for each owner that it could cover, beside what the sender's screen shows.
 import type { Api } from '@shortlink/client';
-import { responseErrorOf } from '@shortlink/client/errors.ts';
+import { hasStatus } from '@shortlink/client/errors.ts';
 import { teamNameOf } from '../owners/owner-names.ts';
 import { api } from '../state/api.ts';
 import { chosenIn, queryOf, utmFilters, visitFilters } from './filters.ts';
@@ -70,16 +70,23 @@ export async function loadPreview(
   return { screen, choices: choices.toSorted((a, b) => b.links - a.links) };
 }
 
-async function domainsOf({ tag, utmCampaign, creatorId }: Subject, options: { signal: AbortSignal }): Promise<Choice['domains']> {
+async function domainsOf(
+  { tag, utmCampaign, creatorId }: Subject,
+  options: { signal: AbortSignal },
+): Promise<Choice['domains']> {
   const found = await api.listReportDomains({ tag, utmCampaign, creatorId }, options).catch((error: unknown) => {
     // During an upgrade, a node of an earlier release may respond.
-    if (responseErrorOf(error)?.status === 404) return undefined;
+    if (hasStatus(error, 404)) return undefined;
     throw error;
   });
   return found?.canLimit === true ? found.domains.map(({ name }) => name) : undefined;
 }
 
-function ownersFor(subject: Subject, own: readonly string[], limit: string | undefined): readonly (string | undefined)[] {
+function ownersFor(
+  subject: Subject,
+  own: readonly string[],
+  limit: string | undefined,
+): readonly (string | undefined)[] {
   const { creatorId } = subject;
   if (creatorId !== undefined && (!isRestricted() || own.includes(creatorId))) return [creatorId];
   const needsOwner = isRestricted() || (isAllLinks(subject) && limit === undefined);

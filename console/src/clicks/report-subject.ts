@@ -7,9 +7,9 @@ import { allSharedReports } from '@shortlink/client/shared-reports.ts';
 import { teamNameOf } from '../owners/owner-names.ts';
 import { api, apiFor } from '../state/api.ts';
 import { session } from '../state/session.ts';
+import { t } from '../text/language.ts';
 import { linkName } from '../text/link-name.ts';
 import { primaryHostOf } from '../text/primary-hosts.ts';
-import { t } from '../text/language.ts';
 
 export type Subject = Readonly<Partial<Record<'code' | 'tag' | 'utmCampaign' | 'creatorId', string | undefined>>>;
 

@@ -138,11 +138,7 @@ function Report({
       {canChange && (
         <div class="stack">
           {token && <CopyButton text={reportUrl({ ...report, token }, location.href)} />}
-          {code === undefined && hasChoice && (
-            <Button onClick={() => setEditing(!isEditing)}>
-              Domain
-            </Button>
-          )}
+          {code === undefined && hasChoice && <Button onClick={() => setEditing(!isEditing)}>Domain</Button>}
           {status === 'issuerUnauthorized' && (
             <Button isBusy={takeOver.isBusy} onClick={() => takeOver.submit(new Event('submit'))}>
               Take over
@@ -161,22 +157,22 @@ function Details({ report }: { readonly report: Api.SharedReport }): VNode {
   const { title, domain, status, needsSignIn, signInBy, createdAt, createdBy, expiresAt } = report;
   return (
     <>
-        <small>
-          {title !== undefined && `${subjectName(report)} · `}
-          {domain !== undefined && `${domainLabel(domain)} only · `}
-          {expiresAt === undefined ? 'No expiry' : `Expires ${formatDate(expiresAt)}`}
-          {signInBy !== undefined &&
-            signInBy <= (expiresAt ?? signInBy) &&
-            ` · Its sender must sign in by ${formatDate(signInBy)}`}
+      <small>
+        {title !== undefined && `${subjectName(report)} · `}
+        {domain !== undefined && `${domainLabel(domain)} only · `}
+        {expiresAt === undefined ? 'No expiry' : `Expires ${formatDate(expiresAt)}`}
+        {signInBy !== undefined &&
+          signInBy <= (expiresAt ?? signInBy) &&
+          ` · Its sender must sign in by ${formatDate(signInBy)}`}
+      </small>
+      <small>
+        Shared {formatDate(createdAt)} by <OwnerName id={createdBy} />
+      </small>
+      {status !== 'active' && (
+        <small class="caution">
+          Suspended. {needsSignIn ? 'It resumes when the user who shared it signs in again.' : obstacles[status]}
         </small>
-        <small>
-          Shared {formatDate(createdAt)} by <OwnerName id={createdBy} />
-        </small>
-        {status !== 'active' && (
-          <small class="caution">
-            Suspended. {needsSignIn ? 'It resumes when the user who shared it signs in again.' : obstacles[status]}
-          </small>
-        )}
+      )}
     </>
   );
 }

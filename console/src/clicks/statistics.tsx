@@ -6,6 +6,7 @@ import { useLayoutEffect } from 'preact/hooks';
 import { OwnerFilterNotice } from '../owners/owner-filter-notice.tsx';
 import { route, setParam } from '../state/route.ts';
 import type { Query } from '../state/use-query.ts';
+import { t } from '../text/language.ts';
 import { Button } from '../ui/button.tsx';
 import { Empty, Loaded } from '../ui/states.tsx';
 import { BreakdownCards } from './breakdown-cards.tsx';
@@ -20,7 +21,6 @@ import type { Chosen } from './filters.ts';
 import { PeriodPicker, ZonePicker } from './period-picker.tsx';
 import { beyondAllTime, missesClicks, presetOf, withoutIdleDays } from './periods.ts';
 import { Ranking } from './ranking.tsx';
-import { t } from '../text/language.ts';
 
 /** The tag of the links that `shortlink dev --demo` creates. */
 export const sampleTag = 'sample-data';

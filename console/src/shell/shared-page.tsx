@@ -13,6 +13,7 @@ import { api } from '../state/api.ts';
 import { route } from '../state/route.ts';
 import { recall, remember } from '../state/storage.ts';
 import { useStore } from '../state/store.ts';
+import { isTranslated, setLanguage, t } from '../text/language.ts';
 import { linkName } from '../text/link-name.ts';
 import { addPrimaryHosts } from '../text/primary-hosts.ts';
 import { languageFor, languages } from '../text/translations/languages.ts';
@@ -22,7 +23,6 @@ import { PageHeader } from '../ui/layout.tsx';
 import { ToolbarSelect } from '../ui/select.tsx';
 import { Empty } from '../ui/states.tsx';
 import { switchTheme } from './theme.ts';
-import { isTranslated, setLanguage, t } from '../text/language.ts';
 
 const languageOptions = languages.map(([code, name]) => [code, name] as const);
 
@@ -48,7 +48,11 @@ export function SharedPage({ token }: { readonly token: string }): VNode {
       : [
           { breakdowns: [linkBreakdown(stats, false)] },
           ...visitCards(stats, 3),
-          { breakdowns: chosen.link === undefined ? utmBreakdowns(stats, report?.utmCampaign ?? chosen.utmCampaign) : [], isWide: true },
+          {
+            breakdowns:
+              chosen.link === undefined ? utmBreakdowns(stats, report?.utmCampaign ?? chosen.utmCampaign) : [],
+            isWide: true,
+          },
         ];
   return (
     <main class={`shared-page ${report?.accentColor ? 'branded' : ''}`} style={{ '--brand': report?.accentColor }}>
@@ -127,7 +131,9 @@ function subtitleOf({ code, tag, utmCampaign, domain, isOfOneOwner }: Api.Shared
 
 function scopeOf(links: string, tag: string | undefined, utmCampaign: string | undefined): string {
   if (utmCampaign === undefined)
-    return tag === undefined ? t('Clicks on all links in this report') : t('Clicks on {links} tagged “{tag}”', { links, tag });
+    return tag === undefined
+      ? t('Clicks on all links in this report')
+      : t('Clicks on {links} tagged “{tag}”', { links, tag });
   if (tag === undefined) return t('Clicks on {links} in the campaign “{utmCampaign}”', { links, utmCampaign });
   return t('Clicks on {links} tagged “{tag}” in the campaign “{utmCampaign}”', { links, tag, utmCampaign });
 }

@@ -4,10 +4,10 @@ import type { ComponentChildren, VNode } from 'preact';
 import { refreshQueries } from '../state/use-query.ts';
 import type { Query } from '../state/use-query.ts';
 import { errorText } from '../text/error-text.ts';
+import { t } from '../text/language.ts';
 import { Button } from './button.tsx';
 import { Icon } from './icon.tsx';
 import type { IconName } from './icon.tsx';
-import { t } from '../text/language.ts';
 
 interface EmptyProps {
   readonly icon: IconName;

@@ -29,9 +29,13 @@ function parsed(tag: string): Intl.Locale | undefined {
  * Returns the language that the reader has chosen, or else the first of the browser's that is offered. The browser also
  * supplies its region, so that `de-CH` and `en-GB` have their own numbers and dates.
  */
-export function languageFor(chosen: string | undefined, browserTags: readonly string[]): Language & { readonly code: string } {
+export function languageFor(
+  chosen: string | undefined,
+  browserTags: readonly string[],
+): Language & { readonly code: string } {
   const preferred = browserTags.flatMap((tag) => parsed(tag) ?? []);
   const wanted = [chosen, ...preferred.map(({ language }) => language)];
-  const [code = 'en', , translation] = wanted.flatMap((one) => languages.filter(([offered]) => offered === one))[0] ?? [];
+  const [code = 'en', , translation] =
+    wanted.flatMap((one) => languages.filter(([offered]) => offered === one))[0] ?? [];
   return { code, translation, locale: preferred.find(({ language }) => language === code)?.baseName ?? code };
 }
