@@ -11,10 +11,12 @@ it('lists each undone change under the command that repeats it', () => {
     bans: [{ kind: 'host', value: 'bad.test' }],
     blocks: ['phish'],
     reports: ['r1'],
+    reportLimits: ['r2 a.test'],
     pausedWebhooks: ['w1'],
   }).join('\n');
   expect(text).toMatch(/a\.test .* returns 404\n.*b\.test .* y\.test, so its URLs can open other links/);
-  expect(text).toMatch(/ban add":\s+host bad\.test\n.*block":\s+phish\n.*revoke":\s+r1\n.*resume":\s+w1$/);
+  expect(text).toMatch(/ban add":\s+host bad\.test\n.*block":\s+phish\n.*revoke":\s+r1\n/);
+  expect(text).toMatch(/--domain HOST":\s+r2 a\.test\n.*resume":\s+w1$/);
 });
 
 it('distinguishes an empty list from one that could not be determined', () => {
