@@ -2,18 +2,11 @@
 // Translates the page of a shared report, which shares its components with the console. Each text is written in
 // English where it is used, and is also the key of its translations, so the type check finds any that is missing. The
 // console is always in English, and does not load the translations.
-import type { de } from './translations/de.ts';
+import type { Translation } from './translations/de.ts';
+import type { Language } from './translations/languages.ts';
 
 /** `{name}` stands for a value. `singular|plural` depends on the value `count`. */
-export type Text = keyof typeof de;
-export type Translation = Readonly<Record<Text, string>>;
-
-export interface Language {
-  /** A BCP 47 tag, whose region selects the formats. */
-  readonly locale: string;
-  /** Undefined for English. */
-  readonly translation?: Translation | undefined;
-}
+export type Text = keyof Translation;
 
 const english: Language = { locale: 'en' };
 let current = english;

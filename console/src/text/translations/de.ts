@@ -165,3 +165,5 @@ export const de = {
   Rule: 'Regel',
   Destination: 'Ziel',
 };
+
+export type Translation = Readonly<Record<keyof typeof de, string>>;

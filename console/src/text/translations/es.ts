@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The Spanish texts of a shared report. They are machine-made.
-import type { Translation } from '../language.ts';
+import type { Translation } from './de.ts';
 
 export const es: Translation = {
   // The page

@@ -1,11 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // The languages of a shared report, which are those that the visitor pages have built in.
-import type { Language, Translation } from '../language.ts';
 import { de } from './de.ts';
+import type { Translation } from './de.ts';
 import { es } from './es.ts';
 import { fr } from './fr.ts';
 import { ja } from './ja.ts';
 import { pt } from './pt.ts';
+
+export interface Language {
+  /** A BCP 47 tag, whose region selects the formats. */
+  readonly locale: string;
+  /** Undefined for English. */
+  readonly translation?: Translation | undefined;
+}
 
 /** Each name is in its own language. */
 export const languages: readonly (readonly [code: string, name: string, translation?: Translation])[] = [
