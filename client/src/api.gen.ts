@@ -243,6 +243,8 @@ export interface Methods {
     readonly disabled?: boolean | undefined;
     /** Only links that have had no visitor since this UTC date or RFC 3339 timestamp. total is then returned only if there is a single page. */
     readonly unusedSince?: string | undefined;
+    /** With unusedSince, omits the links whose unusedWarning would be new or scheduled. */
+    readonly omitNew?: boolean | undefined;
     /** newest and oldest follow createdAt. clicks lists the most clicked links first, lastClick the most recently clicked, and relevance those whose code is q. */
     readonly sort?: "newest" | "clicks" | "relevance" | "oldest" | "lastClick" | undefined;
     /** Return the number of matches. */
@@ -401,8 +403,12 @@ export interface Methods {
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
     readonly body: Loose<ClickImport>;
   }, options?: CallOptions) => Promise<ClickImportResult>;
-  /** List what needs attention. Lists unknown codes, links that turn visitors away, dead destinations, and visited links that expire within a week. Members see only their own links, and no unknown codes. */
+  /** List what needs attention. Lists unknown codes, links that turn visitors away, dead destinations, and visited links that expire within a week. By default, members see only their own links, and no unknown codes. */
   readonly listAttention: (input?: {
+    /** all: every entry that the caller may read (default). mine: the problems and misprints of the links of the caller and their teams, without links that ended as intended or had few visits. fixable: the same for all links that the caller may change. unknownCodes: the codes that browsers requested and that resemble no link, for callers who may change all links. */
+    readonly view?: "all" | "mine" | "fixable" | "unknownCodes" | undefined;
+    /** With view=unknownCodes, only this domain, which may be "default". */
+    readonly domain?: string | undefined;
     /** Maximum number of entries. */
     readonly limit?: number | undefined;
   }, options?: CallOptions) => Promise<AttentionList>;
@@ -1211,6 +1217,10 @@ export type AttentionKind = "unknownCode" | "turnedAway" | "deadDestination" | "
 
 export interface AttentionList {
   readonly entries: ReadonlyArray<AttentionEntry>;
+  /** Confirms that parameter. Nodes before release 0.10 ignore it. */
+  readonly view?: string;
+  /** How many more entries view=fixable has. Only for callers who may change all links. */
+  readonly otherOwners?: number;
   /** True if there are more entries than the limit. */
   readonly hasMore: boolean;
   /** False if the search index is incomplete or disabled, or there were too many links to examine. */
@@ -1992,6 +2002,8 @@ export interface Dismissal {
   readonly code: string;
   /** False shows the entry again. */
   readonly dismissed?: boolean;
+  /** Hides an unknown code without a time limit. The owner of its suggestion may also do this. */
+  readonly permanent?: boolean;
 }
 
 export interface Document {
@@ -2325,6 +2337,8 @@ export interface FoundLink {
   readonly clicks?: number;
   /** The start of the quarter hour of the last click. Absent if no click with a date is kept. */
   readonly lastClickAt?: string;
+  /** scheduled: a link that unusedSince found has not started yet. new: it or one of its aliases was created or started since that time. requested: programs such as feed readers, mail proxies or crawlers have requested it since that time. */
+  readonly unusedWarning?: "scheduled" | "new" | "requested";
   readonly status: LinkStatus;
   /** When the link expired or was deleted. */
   readonly removedAt?: string;
@@ -3500,6 +3514,8 @@ export interface SearchPage {
   readonly truncatedAt?: string;
   /** Confirms that the filter was applied. Nodes before release 0.9 ignore it. */
   readonly unusedSince?: string;
+  /** Confirms that parameter. Nodes before release 0.10 ignore it. */
+  readonly omitNew?: boolean;
   /** With unusedSince, why links that may be unused were omitted. complete is then false. */
   readonly unusedCaveat?: string;
   /** Why a filter value can match nothing. */

@@ -11,6 +11,12 @@ export type AttentionKind = (typeof attentionKinds)[number];
 export const attentionFixes = ['addAlias', 'createLink', 'restore', 'changeExpiry', 'edit'] as const;
 export type AttentionFix = (typeof attentionFixes)[number];
 
+export const attentionViews = ['all', 'mine', 'fixable', 'unknownCodes'] as const;
+export type AttentionView = (typeof attentionViews)[number];
+
+/** Why a link without visitors may still be needed. */
+export type UnusedWarning = 'scheduled' | 'new' | 'requested';
+
 /** The list covers this many UTC days, including today. Dismissals and the results of link checks last as long. */
 export const attentionDays = 30;
 

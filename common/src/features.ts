@@ -3,6 +3,7 @@
 // docs/reference/feature-levels.md are derived from this table.
 import {
   attentionLevel,
+  attentionTaskLevel,
   actorLevel,
   attributionLevel,
   auditLevel,
@@ -265,6 +266,11 @@ export const features = {
     page: 'domains.md#case-insensitive-codes-and-preview-pages',
   },
   attention: { level: attentionLevel, feature: 'lists of links that need attention', page: 'attention.md' },
+  permanentDismissals: {
+    level: attentionTaskLevel,
+    feature: 'permanent dismissals of unknown codes',
+    page: 'attention.md#unknown-codes',
+  },
   lastClickSearch: { level: attentionLevel, feature: 'searches by last click', page: 'search.md#find-unused-links' },
   scimGroups: { level: scimGroupLevel, feature: 'SCIM groups', page: 'sign-in.md#deactivate-people-with-scim' },
   shortHolds: {

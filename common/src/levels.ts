@@ -240,6 +240,9 @@ export const widePositionLevel = 9;
 /** From this level on, shards store missed visits and dead destinations, and search indexes know last clicks. */
 export const attentionLevel = 10;
 
+/** From this level on, the requests of scripts for unknown codes are counted apart, and a dismissal can be permanent. */
+export const attentionTaskLevel = 11;
+
 /** From this level on, the clicks of a link can be reset. */
 export const clickResetLevel = 9;
 

@@ -1,55 +1,167 @@
 // SPDX-License-Identifier: Apache-2.0
-import { expect, test } from 'vitest';
+// Needs attention and the filter for unused links, on the untidy sample data. The tests share one cluster, and the
+// first ones only read.
+import type { Locator, Page } from 'playwright-core';
+import { beforeEach, expect, test } from 'vitest';
+import { demoPeople } from '../../node/src/cli/dev/demo-data.ts';
 import { userAgents } from '../harness/user-agents.ts';
+import { eventually } from '../harness/wait.ts';
 import { useSite } from './testing/site.ts';
-import { capture, expectCodes, expectText, field, press } from './testing/steps.ts';
+import { capture, expectCodes, expectText, field, navigate, press, signIn } from './testing/steps.ts';
 
-const site = useSite({ authentication: false, demo: true, set: ['clicks.ignoreParameter=nocount'] });
+const site = useSite({ authentication: true, demo: true, set: ['clicks.ignoreParameter=nocount'] });
 const patience = { timeout: 120_000 };
+const bakery = 'go.linden-bakery.example';
 
-async function visit(path: string): Promise<Response> {
-  return fetch(`${site.cluster.node(0).redirect}/${path}`, {
-    redirect: 'manual',
-    headers: { 'user-agent': userAgents.chrome },
-  });
+const problems = {
+  misprint: /^34 visits\s+\/demo-meetpu does not exist, but resembles \/demo-meetup/,
+  expired: /^21 visits\s+\/demo-flyer expired on/,
+  lookAlike: /^14 visits\s+go.linden-bakery.example\/promo1O does not exist, but resembles \S+promo10/,
+  disabled: /^9 visits\s+go.linden-bakery.example\/menu is disabled/,
+  deleted: /^6 visits\s+\/demo-handbook is deleted/,
+  dead: /^\d+ clicks\s+go.harbor-bikes.example\/service leads to a dead page/,
+  expiring: /^\d+ clicks\s+\/demo-webinar expires on/,
+};
+type Problem = keyof typeof problems;
+
+const firstScreens: Record<keyof typeof demoPeople, Problem[]> = {
+  amara: ['disabled', 'lookAlike'],
+  mei: ['dead', 'disabled', 'expired', 'misprint'],
+  priya: [],
+  jonas: ['dead', 'deleted'],
+  olivia: ['expiring'],
+  tomas: [],
+};
+
+beforeEach(async () => {
+  await eventually('the sample data', () => /^ready$/m.test(site.cluster.output), patience.timeout);
+  // This is the last code that the sample data requests.
+  const codes = async () => (await site.api.listAttention({})).entries.map((one) => `${one.visitors} ${one.code}`);
+  await eventually('its requests', async () => (await codes()).includes('8 demo-doc'), patience.timeout);
+}, 2 * patience.timeout);
+
+async function openAs(person: keyof typeof demoPeople, route = '/'): Promise<Page> {
+  const page = await site.open(route);
+  await signIn(page, (await site.api.createApiKey({ body: demoPeople[person] })).token);
+  return page;
 }
 
-async function visitors(): Promise<number[]> {
-  return (await site.api.listAttention({})).entries.map((entry) => entry.visitors);
+function cardOf(page: Page): Locator {
+  return page.getByRole('region', { name: 'Needs attention' });
 }
 
-test('two clicks rescue a misprint, and the card disappears with its last entry', { timeout: 240_000 }, async () => {
-  await expect.poll(() => site.cluster.output, patience).toMatch(/^ready$/m);
-  for (const path of ['demo-flyer?nocount', 'ignored?nocount', 'wine']) for (let i = 0; i < 3; i++) await visit(path);
-  await expect.poll(visitors, patience).toEqual([34, 21, 3]);
-  expect(await (await visit('demo-meetpu?nocount')).text()).not.toContain('meetup');
+/** An entry that is not one of the problems appears with its text. */
+async function expectProblems(page: Page, expected: readonly string[]): Promise<void> {
+  const nameOf = (text: string) => Object.entries(problems).find(([, pattern]) => pattern.test(text))?.[0] ?? text;
+  const shown = async () => (await cardOf(page).getByRole('listitem').allInnerTexts()).map(nameOf).toSorted();
+  await expect.poll(shown, { timeout: 30_000 }).toEqual(expected);
+}
 
-  const page = await site.open();
-  const card = page.getByRole('region', { name: 'Needs attention' });
+async function expectFocus(locator: Locator): Promise<void> {
+  await locator.and(locator.page().locator(':focus')).waitFor();
+}
+
+test.each(Object.entries(firstScreens))('the first screen of %s shows exactly %j', async (name, expected) => {
+  const person = name as keyof typeof demoPeople;
+  const page = await openAs(person);
+  await page.getByRole('list', { name: 'Links' }).waitFor();
+  if (expected.length === 0) {
+    const { token } = await site.api.createApiKey({ body: demoPeople[person] });
+    const headers = { authorization: `Bearer ${token}` };
+    const response = await fetch(`${site.cluster.node(0).api}/api/v1/attention?view=mine`, { headers });
+    expect(await response.json()).toMatchObject({ entries: [], complete: true });
+  }
+  await expectProblems(page, expected);
+  await page.screenshot({ path: `.reports/console/attention-${person}.png` });
+});
+
+test('on a phone, the card is one line until it is opened, and a search hides it', async () => {
+  const page = await openAs('mei');
   await capture(page, 'attention', 'does not exist, but resembles');
-  await card.getByRole('button', { name: 'Add alias' }).click();
-  await page.getByRole('dialog').getByRole('button', { name: 'Add alias' }).click();
-  await expectText(page, 'now leads to');
-  expect((await visit('demo-meetpu')).headers.get('location')).toMatch(/demo-meetup$/);
+  await page.setViewportSize({ width: 390, height: 844 });
+  await expectProblems(page, []);
+  const firstLink = await page.getByRole('list', { name: 'Links' }).getByRole('listitem').first().boundingBox();
+  expect(firstLink?.y).toBeLessThan(700);
+  await press(page, 'Show');
+  await expectProblems(page, firstScreens.mei);
+  await page.screenshot({ path: '.reports/console/attention-phone-open.png', fullPage: true });
+  await field(page, 'Search links').fill('meetup');
+  await cardOf(page).waitFor({ state: 'detached' });
+});
 
-  await card.getByRole('button', { name: /Dismiss.*wine/ }).click();
-  await expectText(page, 'Dismissed');
-  expect(await visitors()).toEqual([21]);
+test('an editor reaches the problems of other owners, and the unknown codes of each domain', async () => {
+  const page = await openAs('olivia');
+  await press(page, 'Show other owners (6)');
+  await expectProblems(page, Object.keys(problems).toSorted());
+  await page.screenshot({ path: '.reports/console/attention-others.png' });
+
+  await navigate(page, 'Domains');
+  await capture(page, 'domains-of-editor', '7 requested');
+  expect(await page.getByRole('main').getByRole('button').count()).toBe(0);
+  await page.getByRole('row', { name: bakery }).getByRole('link', { name: '3 requested' }).click();
+  await capture(page, 'unknown-codes', 'catering');
+  const rows = page.getByRole('region', { name: 'Unknown codes' }).getByRole('listitem');
+  await page.getByRole('button', { name: /^Dismiss .*backup/ }).press('Enter');
+  await expectText(page, 'backup permanently');
+  await expectFocus(rows.filter({ hasText: 'api/v1' }));
   await press(page, 'Undo');
-  await card.getByRole('listitem').filter({ hasText: 'wine' }).getByRole('button', { name: 'Create link' }).click();
-  await page.keyboard.type('https://example.com/wine');
+  await rows.filter({ hasText: 'backup' }).waitFor();
+
+  await page.getByRole('link', { name: /^Create link .*catering/ }).click();
+  await expectFocus(field(page, 'Long URL'));
+  await page.keyboard.type('https://example.com/catering');
   await press(page, 'Shorten');
-  await expect.poll(visitors, patience).toEqual([21]);
+  const codes = async () => (await site.api.listAttention({ view: 'unknownCodes', domain: bakery })).entries.length;
+  await expect.poll(codes, patience).toBe(2);
+});
+
+test('a member fixes every entry by keyboard, and the card disappears with the last', async () => {
+  const page = await openAs('mei');
+  const card = cardOf(page);
+  const entry = (text: string) => card.getByRole('listitem').filter({ hasText: text });
+  const visit = async (path: string) => site.visit(`${path}?nocount`, userAgents.chrome);
+  expect(await visit('demo-meetpu')).toBe(404);
+  await card.getByRole('button', { name: 'Add alias' }).press('Enter');
+  await page.getByRole('dialog').getByRole('button', { name: 'Add alias' }).press('Enter');
+  await expectFocus(entry('demo-flyer'));
+  expect(await visit('demo-meetpu')).toMatch(/demo-meetup\?nocount$/);
 
   await card.getByRole('link', { name: /demo-flyer/ }).click();
-  await page.getByText('21 visitors turned away').click();
-  await capture(page, 'link-turned-away', '21 visitors turned away');
+  await page.getByText('21 visits turned away').click();
+  await capture(page, 'link-turned-away', '21 visits turned away');
   await page.goBack();
-  await card.getByRole('button', { name: 'Change expiry' }).click();
-  await press(page, 'Save expiry');
-  await card.waitFor({ state: 'detached' });
+  await card.getByRole('button', { name: 'Change expiry' }).press('Enter');
+  await page.getByRole('button', { name: 'Save expiry' }).press('Enter');
+  await expectFocus(entry('menu'));
 
+  await press(page, 'Switch to sample-marketing');
+  await card.getByRole('button', { name: 'Enable' }).press('Enter');
+  await expectFocus(entry('service'));
+  expect(await site.api.getLink({ code: `menu@${bakery}` })).toMatchObject({ disabled: false });
+  await press(page, 'Switch to sample-product');
+  await card.getByRole('button', { name: 'Dismiss' }).press('Enter');
+  await expectText(page, 'for 30 days');
+  await card.waitFor({ state: 'detached' });
+  await expectFocus(page.getByRole('heading', { level: 1 }));
+});
+
+test('tidying up offers no new or scheduled link, and warns about those that programs fetch', async () => {
+  const page = await openAs('olivia');
   await field(page, 'Activity').selectOption('Unused 30 days');
-  const sales = await site.api.searchLinks({ q: 'spring-sale' });
-  await expectCodes(page, ['wine', ...sales.links.map(({ code }) => code)]);
+  await expectText(page, 'created or started in this period');
+  await expectCodes(page, []);
+  await page.screenshot({ path: '.reports/console/unused-none.png' });
+
+  // For a period that starts now, the sample links are old.
+  const unused = new Date().toISOString();
+  await site.api.createLink({ body: { code: 'at-the-printer', url: 'https://example.com/', tags: ['product'] } });
+  await site.visit('demo-podcast', 'Feedly/1.0');
+  await page.goto(`console#/?unused=${unused}&tag=product`);
+  await capture(page, 'unused', 'Fetched by programs');
+  await expectCodes(page, ['demo-podcast']);
+  await field(page, 'Select all').check();
+  await press(page, 'Delete');
+  await capture(page, 'unused-delete', 'still fetch 1 link');
+  await press(page, 'Deselect 1 link');
+  expect(await field(page, 'Select all').isChecked()).toBe(false);
 });

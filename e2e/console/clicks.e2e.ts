@@ -78,7 +78,7 @@ test('dev --demo fills the overview with labelled sample data', async () => {
   await signIn(page, adminToken);
   await expectText(page, 'These figures include invented clicks');
   await expectText(page, 'United States');
-  await expectText(page, 'Sample: Community meetup');
+  await expectText(page, 'Sample: Open positions');
   await expectText(page, 'Previous period');
 
   await page.getByRole('link', { name: 'Open /demo-launch' }).click();

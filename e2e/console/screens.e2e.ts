@@ -84,7 +84,7 @@ test('the link list, analytics and link screens pass the accessibility checks', 
   await capture(page, 'links', '1–37 of 37');
   await saveForManual(page, 'links-desktop-light', 850);
   await navigate(page, 'Analytics');
-  await capture(page, 'analytics', 'Sample: Community meetup');
+  await capture(page, 'analytics', 'Sample: Open positions');
   await saveForManual(page, 'overview-desktop-light', 1100);
   const { period, topLinks = [] } = await site.api.getClicks({ top: 37 });
   expect(topLinks.reduce((sum, { clicks }) => sum + clicks, 0)).toBe(period.clicks);

@@ -261,12 +261,14 @@ it(
   },
 );
 
-/** Stores each kind of record of Needs attention. The entry of `dismissed` must stay hidden. */
+/** Stores each kind of record of Needs attention. The entries of `dismissed` and `scanned` must stay hidden. */
 async function addAttentionEntries(node: TestNode): Promise<void> {
   const api = apiOf(node);
   await api.createLinks({ body: { links: ['flyer', 'dead', 'dismissed'].map((code) => ({ code, url })) } });
   await api.updateLink({ code: 'flyer', body: { disabled: true } });
-  for (const code of ['misprint', 'misprint', 'misprint', 'flyer']) await visitAsBrowser(node, code);
+  for (let i = 0; i < 3; i++) for (const code of ['misprint', 'scanned']) await visitAsBrowser(node, code);
+  await visitAsBrowser(node, 'flyer');
+  await api.dismissAttention({ body: { kind: 'unknownCode', code: 'scanned', permanent: true } });
   await api.reportLinkChecks({ body: { links: ['dead', 'dismissed'].map((code) => ({ code, deadUrls: [url] })) } });
   await api.dismissAttention({ body: { kind: 'deadDestination', code: 'dismissed' } });
 }

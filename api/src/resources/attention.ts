@@ -7,17 +7,25 @@ import {
   checksPerReport,
   turnAwayReasons,
 } from '@shortlink/common/attention.ts';
+import type { AttentionView } from '@shortlink/common/attention.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { z } from 'zod';
 import { dayOrTime } from '../day-or-time.ts';
 import { operation } from '../operation.ts';
 import { read, write } from '../permissions.ts';
 import { policy } from '../policy.ts';
-import { boundedArray, natural, positive } from '../schemas.ts';
+import { boundedArray, describedEnum, natural, positive } from '../schemas.ts';
 import { linkCode } from './links.ts';
 import { foundLink, lastClickAt } from './search.ts';
 
 const kind = z.enum(attentionKinds).meta({ id: 'AttentionKind' });
+
+const view = describedEnum<AttentionView>({
+  all: 'every entry that the caller may read (default)',
+  mine: 'the problems and misprints of the links of the caller and their teams, without links that ended as intended or had few visits',
+  fixable: 'the same for all links that the caller may change',
+  unknownCodes: 'the codes that browsers requested and that resemble no link, for callers who may change all links',
+});
 
 const entry = z
   .object({
@@ -65,14 +73,26 @@ export const attentionOperations = {
     path: '/api/v1/attention',
     summary: 'List what needs attention',
     description:
-      'Lists unknown codes, links that turn visitors away, dead destinations, and visited links that expire within a week. Members see only their own links, and no unknown codes.',
-    parameters: { limit: positive.max(attentionMaxEntries).default(50).describe('Maximum number of entries.') },
+      'Lists unknown codes, links that turn visitors away, dead destinations, and visited links that expire within a week. By default, members see only their own links, and no unknown codes.',
+    parameters: {
+      view: view.optional(),
+      domain: z
+        .string()
+        .max(256)
+        .optional()
+        .describe('With view=unknownCodes, only this domain, which may be "default".'),
+      limit: positive.max(attentionMaxEntries).default(50).describe('Maximum number of entries.'),
+    },
     response: {
       status: 200,
       description: 'The entries with the most visitors first.',
       schema: z
         .object({
           entries: z.array(entry),
+          view: z.string().optional().describe('Confirms that parameter. Nodes before release 0.10 ignore it.'),
+          otherOwners: natural
+            .optional()
+            .describe('How many more entries view=fixable has. Only for callers who may change all links.'),
           hasMore: z.boolean().describe('True if there are more entries than the limit.'),
           complete: z
             .boolean()
@@ -94,6 +114,10 @@ export const attentionOperations = {
         kind,
         code: linkCode,
         dismissed: z.boolean().default(true).describe('False shows the entry again.'),
+        permanent: z
+          .boolean()
+          .optional()
+          .describe('Hides an unknown code without a time limit. The owner of its suggestion may also do this.'),
       })
       .meta({ id: 'Dismissal' }),
     response: { status: 204, description: 'The choice is stored.' },

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { UnusedWarning } from '@shortlink/common/attention.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { maxLabels } from '@shortlink/common/link-attributes.ts';
 import { linkStatuses } from '@shortlink/common/link-status.ts';
@@ -6,7 +7,7 @@ import { z } from 'zod';
 import { dayOrTime } from '../day-or-time.ts';
 import { operation } from '../operation.ts';
 import { read } from '../permissions.ts';
-import { boundedArray, cursor, filterWarnings, natural, positive, timestamp } from '../schemas.ts';
+import { boundedArray, cursor, describedEnum, filterWarnings, natural, positive, timestamp } from '../schemas.ts';
 import { keptUntil } from './link-history.ts';
 import { link, linkStatus } from './links.ts';
 
@@ -44,6 +45,11 @@ export const foundLink = link
   .extend({
     clicks: clicks.describe('All-time clicks, if requested.'),
     lastClickAt,
+    unusedWarning: describedEnum<UnusedWarning>({
+      scheduled: 'a link that unusedSince found has not started yet',
+      new: 'it or one of its aliases was created or started since that time',
+      requested: 'programs such as feed readers, mail proxies or crawlers have requested it since that time',
+    }).optional(),
     status: linkStatus,
     removedAt: timestamp.optional().describe('When the link expired or was deleted.'),
     removedBy: z.string().optional().describe('The name of the token that deleted the link.'),
@@ -74,6 +80,10 @@ export const searchOperations = {
         .describe(
           'Only links that have had no visitor since this UTC date or RFC 3339 timestamp. total is then returned only if there is a single page.',
         ),
+      omitNew: z
+        .boolean()
+        .optional()
+        .describe('With unusedSince, omits the links whose unusedWarning would be new or scheduled.'),
       sort: z
         .enum(['newest', 'clicks', 'relevance', 'oldest', 'lastClick'])
         .default('newest')
@@ -107,6 +117,7 @@ export const searchOperations = {
           unusedSince: timestamp
             .optional()
             .describe('Confirms that the filter was applied. Nodes before release 0.9 ignore it.'),
+          omitNew: z.boolean().optional().describe('Confirms that parameter. Nodes before release 0.10 ignore it.'),
           unusedCaveat: z
             .string()
             .optional()

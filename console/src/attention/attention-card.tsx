@@ -1,81 +1,56 @@
 // SPDX-License-Identifier: Apache-2.0
-// The Needs attention list on the home screen.
-import type { Api } from '@shortlink/client';
+// The Needs attention list on the home screen: the problems of the user's links and their teams' links.
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { api } from '../state/api.ts';
+import { Store, useStore } from '../state/store.ts';
 import { useQuery } from '../state/use-query.ts';
-import { formatDate, plural } from '../text/format.ts';
-import { linkName } from '../text/link-name.ts';
 import { Button } from '../ui/button.tsx';
 import { Icon } from '../ui/icon.tsx';
-import { EntryActions } from './entry-actions.tsx';
-import { reasonTexts } from './reason-texts.ts';
+import { EntryList } from './entry-list.tsx';
+import { loadEntries } from './load-entries.ts';
+import { useEntryFocus } from './use-entry-focus.ts';
 
-const collapsedEntries = 3;
-const expandedEntries = 50;
+const collapsedEntries = 5;
+/** A narrow display shows the entries on request. They stay open after a switch to another team. */
+const opened = new Store(false);
 
 /** Shows nothing if the list is empty, or if the cluster does not provide it. */
 export function AttentionCard(): VNode | null {
+  const isOpen = useStore(opened);
   const [isExpanded, setExpanded] = useState(false);
-  const limit = isExpanded ? expandedEntries : collapsedEntries;
-  const { data } = useQuery(String(limit), async (options) => api.listAttention({ limit }, options));
-  if (data === undefined || data.entries.length === 0) return null;
+  const [hasOthers, setOthers] = useState(false);
+  const view = hasOthers ? 'fixable' : 'mine';
+  const { data } = useQuery(view, async (options) => loadEntries({ view }, options));
+  const { entries = [], otherOwners = 0, hasMore = false } = data ?? {};
+  const shown = isExpanded || hasOthers ? entries : entries.slice(0, collapsedEntries);
+  const focus = useEntryFocus(shown);
+  if (data === undefined || entries.length + otherOwners === 0) return null;
+  const toggleOthers = (): void => {
+    setOthers(!hasOthers);
+    opened.set(true);
+  };
   return (
-    <section class="card attention" aria-label="Needs attention">
+    <section class="card attention" aria-label="Needs attention" data-open={isOpen} data-empty={entries.length === 0}>
       <header>
         <Icon name="alert" />
-        <h2 class="grow">Needs attention</h2>
-        <small>Last 30 days</small>
+        <h2>Needs attention</h2>
+        <span class="badge">{hasMore ? `${entries.length}+` : entries.length}</span>
+        <small class="grow wide-only">{entries.length === 0 ? 'None of your links' : 'Last 30 days'}</small>
+        {(hasOthers || otherOwners > 0) && (
+          <button type="button" class="button quiet other-entries" onClick={toggleOthers}>
+            {hasOthers ? 'Show only mine' : `Show other owners (${otherOwners.toLocaleString('en')})`}
+          </button>
+        )}
+        <button type="button" class="button quiet narrow-only" aria-expanded={isOpen} onClick={() => opened.set(!isOpen)}>
+          {isOpen ? 'Hide' : 'Show'}
+        </button>
       </header>
-      <ul>
-        {data.entries.map((entry) => (
-          <li key={`${entry.kind} ${entry.code}`}>
-            <strong>{plural(entry.visitors, 'visitor')}</strong>
-            <p class="breakable">
-              {entry.link ? <PageLink code={entry.code} /> : <bdi>{linkName(entry.code)}</bdi>}{' '}
-              <span class="muted">
-                <Problem {...entry} />
-              </span>
-            </p>
-            <EntryActions entry={entry} />
-          </li>
-        ))}
-      </ul>
-      {!data.complete && <small>Not all links could be examined, so entries may be missing.</small>}
-      {isExpanded && data.hasMore && <small>More entries appear as you fix or dismiss these.</small>}
-      {(data.hasMore || data.entries.length > collapsedEntries) && (
+      <EntryList list={data} entries={shown} focus={focus} />
+      {!hasOthers && entries.length > collapsedEntries && (
         <Button variant="quiet" onClick={() => setExpanded(!isExpanded)}>
-          {isExpanded ? 'Show fewer' : 'Show more'}
+          {isExpanded ? 'Show fewer' : `Show ${entries.length - collapsedEntries} more`}
         </Button>
       )}
     </section>
   );
-}
-
-function PageLink({ code }: { readonly code: string }): VNode {
-  return (
-    <a href={`#/links/${code}`}>
-      <bdi>{linkName(code)}</bdi>
-    </a>
-  );
-}
-
-function Problem({ kind, link, suggestion, deadUrls }: Api.AttentionEntry): VNode {
-  if (suggestion)
-    return (
-      <>
-        does not exist, but resembles <PageLink code={suggestion.code} />
-      </>
-    );
-  if (link === undefined) return <>does not exist</>;
-  if (deadUrls)
-    return (
-      <>
-        leads to a dead page: <bdi>{deadUrls.join(', ')}</bdi>
-      </>
-    );
-  if (link.expiresAt && kind === 'expiring') return <>expires on {formatDate(link.expiresAt)}</>;
-  if (link.expiresAt && link.status === 'expired') return <>expired on {formatDate(link.expiresAt)}</>;
-  return <>is {reasonTexts[link.status]?.toLowerCase()}</>;
 }

@@ -5,49 +5,63 @@ import { defaultDomain, splitCode } from '@shortlink/client/codes.ts';
 import { addAlias } from '@shortlink/client/link-aliases.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { editableScope, isEditable } from '../link/editable.ts';
 import { ExpiryDialog } from '../link/expiry-dialog.tsx';
+import { setDisabled } from '../link/link-actions.ts';
 import { RestoreButton } from '../link/restore-button.tsx';
+import { teamNameOf } from '../owners/owner-names.ts';
 import { api } from '../state/api.ts';
-import { canEdit } from '../state/session.ts';
-import { refreshQueries } from '../state/use-query.ts';
+import { session } from '../state/session.ts';
+import { switchTo } from '../teams/own-owners.ts';
 import { linkName } from '../text/link-name.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { showToast } from '../ui/toasts.ts';
+import { dismiss } from './dismiss.ts';
 
-export function EntryActions({ entry }: { readonly entry: Api.AttentionEntry }): VNode | null {
-  const { kind, code, fix, link, suggestion } = entry;
-  if (link ? !isEditable(link) : !canEdit()) return null;
-  const setDismissed = async (dismissed: boolean): Promise<void> =>
-    api.dismissAttention({ body: { kind, code, dismissed } }).finally(refreshQueries);
-  const dismiss = async (): Promise<void> => {
-    await setDismissed(true);
-    showToast({ text: `Dismissed ${linkName(code)} for 30 days`, undo: async () => setDismissed(false) });
-  };
+interface ActionsProps {
+  readonly entry: Api.AttentionEntry;
+  /** Whether the user may change the links of all owners. */
+  readonly changesAll: boolean;
+}
+
+export function EntryActions({ entry, changesAll }: ActionsProps): VNode {
+  const creatorId = (entry.link ?? entry.suggestion)?.creatorId;
+  if (!changesAll && creatorId !== undefined && creatorId !== session.value.user?.creatorId) {
+    const team = teamNameOf(creatorId);
+    const owner = { team, creatorId, label: team ?? 'Personal' };
+    return (
+      <div class="actions">
+        <Button onClick={async () => switchTo(owner)}>Switch to {owner.label}</Button>
+      </div>
+    );
+  }
   return (
     <div class="actions">
-      {suggestion && isEditable(suggestion) && <AliasButton code={code} target={suggestion} />}
-      {link ? (
-        <LinkFix link={link} fix={fix} />
-      ) : (
-        <Button label={`Create link ${linkName(code)}`} onClick={() => startLink(code)}>
-          Create link
-        </Button>
-      )}
-      {(link !== undefined || editableScope().creatorId === undefined) && (
-        <Button variant="quiet" label={`Dismiss ${linkName(code)}`} onClick={dismiss}>
-          Dismiss
-        </Button>
-      )}
+      <Fix {...entry} />
+      <Button
+        variant="quiet"
+        label={`Dismiss ${linkName(entry.code)}`}
+        onClick={async () => dismiss(entry, changesAll)}
+      >
+        Dismiss
+      </Button>
     </div>
   );
 }
 
-function startLink(code: string): void {
+function Fix({ code, fix, link, suggestion }: Api.AttentionEntry): VNode {
+  if (suggestion) return <AliasButton code={code} target={suggestion} />;
+  if (link) return <LinkFix link={link} fix={fix} />;
   const { path, domain = defaultDomain } = splitCode(code);
-  location.assign(`#/?${new URLSearchParams({ code: path, domain })}`);
-  document.querySelector<HTMLElement>('main form :is(input, textarea)')?.focus();
+  return (
+    <a
+      class="button"
+      aria-label={`Create link ${linkName(code)}`}
+      href={`#/?${new URLSearchParams({ code: path, domain })}`}
+    >
+      Create link
+    </a>
+  );
 }
 
 /** It asks first, because the alias reveals the link to everyone who requests that code. */
@@ -78,9 +92,15 @@ function AliasButton({ code, target }: { readonly code: string; readonly target:
   );
 }
 
-function LinkFix({ link, fix }: { readonly link: Api.Link; readonly fix: Api.AttentionEntry['fix'] }): VNode {
+function LinkFix({ link, fix }: { readonly link: Api.FoundLink; readonly fix: Api.AttentionEntry['fix'] }): VNode {
   const [isOpen, setOpen] = useState(false);
   if (fix === 'restore') return <RestoreButton label={`Restore ${linkName(link.code)}`} links={[link]} />;
+  if (link.status === 'disabled')
+    return (
+      <Button label={`Enable ${linkName(link.code)}`} onClick={async () => setDisabled([link], false)}>
+        Enable
+      </Button>
+    );
   if (fix === 'edit')
     return (
       <a class="button" aria-label={`Edit ${linkName(link.code)}`} href={`#/links/${link.code}?tab=settings`}>

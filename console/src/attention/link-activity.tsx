@@ -6,7 +6,7 @@ import { formatDate, plural } from '../text/format.ts';
 import { Table } from '../ui/layout.tsx';
 import { reasonTexts } from './reason-texts.ts';
 
-/** The day of a link's last click, and the visitors that it has turned away. */
+/** The day of a link's last click, and the visits that it has turned away. */
 export function LinkActivity({ code }: { readonly code: string }): VNode | null {
   const { data, isLoading } = useQuery(code, async (options) => api.getLinkActivity({ code }, options));
   if (isLoading || data === undefined) return null;
@@ -16,13 +16,13 @@ export function LinkActivity({ code }: { readonly code: string }): VNode | null 
     <>
       {total > 0 && (
         <details class="card turned-away">
-          <summary>{plural(total, 'visitor')} turned away in the last 30 days</summary>
+          <summary>{plural(total, 'visit')} turned away in the last 30 days</summary>
           <Table
             rows={rows}
             columns={{
               'Day (UTC)': ({ date }) => formatDate(`${date}T12:00`),
               Reason: ({ reason }) => reasonTexts[reason],
-              Visitors: ({ visitors }) => visitors.toLocaleString('en'),
+              Visits: ({ visitors }) => visitors.toLocaleString('en'),
             }}
           />
         </details>

@@ -7,5 +7,5 @@ export const reasonTexts: Readonly<Partial<Record<Api.LinkStatus, string>>> = {
   usedUp: 'Used up',
   disabled: 'Disabled',
   deleted: 'Deleted',
-  scheduled: 'Not yet valid',
+  scheduled: 'Scheduled',
 };

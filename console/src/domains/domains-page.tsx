@@ -6,8 +6,12 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { AddressWarning } from '../addresses/address-warning.tsx';
 import { shownHost } from '../addresses/short-url.ts';
+import { UnknownCodesLink, UnknownCodesPage, useUnknownCodes } from '../attention/unknown-codes-page.tsx';
 import { KubernetesBadge } from '../link/managed.tsx';
 import { api } from '../state/api.ts';
+import { route } from '../state/route.ts';
+import { canAdminister } from '../state/session.ts';
+import { useStore } from '../state/store.ts';
 import { useQuery } from '../state/use-query.ts';
 import { plural } from '../text/format.ts';
 import { readableUrl } from '../text/readable-url.ts';
@@ -30,7 +34,14 @@ async function countLinks(domain: string, options: { signal: AbortSignal }): Pro
   return page?.complete ? page.total : undefined;
 }
 
+/** Editors see the list without its controls, to reach the unknown codes of each domain. */
 export function DomainsPage(): VNode {
+  const domain = useStore(route).path.split('/')[2];
+  return domain ? <UnknownCodesPage key={domain} domain={domain} /> : <DomainList />;
+}
+
+function DomainList(): VNode {
+  const unknownCodes = useUnknownCodes();
   const query = useQuery('domains', async (options) => api.listDomains({}, options));
   const [dialog, setDialog] = useState<VNode>();
   const close = (): void => setDialog(undefined);
@@ -44,9 +55,11 @@ export function DomainsPage(): VNode {
   return (
     <>
       <PageHeader title="Domains" subtitle="Serve short links under your own names. Each domain has its own codes.">
-        <Button variant="primary" icon="plus" onClick={add}>
-          New domain
-        </Button>
+        {canAdminister() && (
+          <Button variant="primary" icon="plus" onClick={add}>
+            New domain
+          </Button>
+        )}
       </PageHeader>
       <Loaded query={query} subject="domains">
         {({ domains }) => (
@@ -56,15 +69,18 @@ export function DomainsPage(): VNode {
               columns={{
                 Domain: (domain) => <DomainName {...domain} />,
                 'Home page': ({ rootUrl, notFoundUrl }) => destination(rootUrl ?? notFoundUrl),
-                'Unknown codes': ({ notFoundUrl }) => destination(notFoundUrl),
+                'Not-found page': ({ notFoundUrl }) => destination(notFoundUrl),
+                'Unknown codes': ({ name }) => <UnknownCodesLink name={name} query={unknownCodes} />,
                 Links: ({ name }) => <LinkCount name={name} />,
-                Actions: (domain) => <Actions domain={domain} setDialog={setDialog} />,
+                ...(canAdminister() && {
+                  Actions: (domain: Api.Domain & { id: string }) => <Actions domain={domain} setDialog={setDialog} />,
+                }),
               }}
             />
           </div>
         )}
       </Loaded>
-      {query.data && <FormerHosts {...query.data} />}
+      {query.data && canAdminister() && <FormerHosts {...query.data} />}
       <AddressWarning code="" />
       {dialog}
     </>

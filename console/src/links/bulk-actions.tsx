@@ -16,25 +16,34 @@ import { plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Icon } from '../ui/icon.tsx';
+import { Notice } from '../ui/states.tsx';
 import { ReplaceDialog } from './replace-dialog.tsx';
 import type { Selection } from './selection.tsx';
 
 type Links = readonly Api.FoundLink[];
 
 const icons = { Disable: 'block', Enable: 'check', Delete: 'trash' } as const;
+const effects = {
+  Disable: 'They will stop redirecting.',
+  Enable: 'They will redirect again, unless they have expired.',
+  Delete:
+    'They will stop redirecting. Their codes stay reserved, and the links can return only while they are in the trash. To correct an import, repeat it and update the links instead.',
+};
 
 export function BulkActions({ selection }: { readonly selection: Selection }): VNode {
   const { links, page, clear } = selection;
   const [dialog, setDialog] = useState<VNode>();
   const close = (): void => setDialog(undefined);
   const editable = links.filter(isEditable);
-  /** Asks first if the action deletes several links, reaches beyond the visible rows, or omits some that are selected. */
+  /** Asks first before deleting several links, stopping one that programs fetch, or acting on hidden or only some rows. */
   const button = (verb: keyof typeof icons, some: Links, act: (links: Links) => Promise<void>): VNode | false => {
     const run = async (): Promise<void> => {
       clear();
       await act(some);
     };
+    const fetched = verb === 'Enable' ? [] : some.filter(({ unusedWarning }) => unusedWarning === 'requested');
     const isObvious =
+      fetched.length === 0 &&
       (verb !== 'Delete' || some.length === 1) &&
       editable.length === links.length &&
       some.every((link) => page.includes(link));
@@ -45,12 +54,9 @@ export function BulkActions({ selection }: { readonly selection: Selection }): V
     };
     const confirmation = (
       <Dialog title={`${action.label}?`} action={action} onClose={close}>
-        <p class="muted">
-          {verb === 'Enable' ? 'They will redirect again, unless they have expired.' : 'They will stop redirecting.'}
-          {verb === 'Delete' &&
-            ' Their codes stay reserved, and the links can return only while they are in the trash. To correct an import, repeat it and update the links instead.'}
-        </p>
+        <p class="muted">{effects[verb]}</p>
         <LinkExamples links={some} />
+        {fetched.length > 0 && <FetchedNotice links={fetched} selection={selection} onClose={close} />}
         <Omitted all={links} editable={editable} />
       </Dialog>
     );
@@ -90,6 +96,24 @@ export function BulkActions({ selection }: { readonly selection: Selection }): V
       {button('Delete', editable, deleteLinks)}
       {dialog}
     </>
+  );
+}
+
+interface FetchedProps {
+  readonly links: Links;
+  readonly selection: Selection;
+  readonly onClose: () => void;
+}
+
+function FetchedNotice({ links, selection, onClose }: FetchedProps): VNode {
+  const deselect = (): void => {
+    selection.set(links, false);
+    onClose();
+  };
+  return (
+    <Notice tone="warn" action={<Button onClick={deselect}>Deselect {plural(links.length, 'link')}</Button>}>
+      Programs such as feed readers, mail proxies or crawlers still fetch {plural(links.length, 'link')}.
+    </Notice>
   );
 }
 

@@ -17,10 +17,11 @@ const unusedSince = '2030-01-01';
 const page = { links: [{ code: 'visited' } as Api.FoundLink], complete: true };
 
 test('a bulk action gets no unused links from a node that ignores the filter, or may lack clicks', async () => {
-  searchLinks.mockResolvedValue(page);
-  await expect(findAll({ unusedSince })).rejects.toThrow('release 0.9');
-  searchLinks.mockResolvedValue({ ...page, unusedSince, complete: false, unusedCaveat: 'a node is unreachable' });
-  await expect(findAll({ unusedSince })).rejects.toThrow('a node is unreachable');
+  const search = { unusedSince, omitNew: true };
+  searchLinks.mockResolvedValue({ ...page, unusedSince });
+  await expect(findAll(search)).rejects.toThrow('release 0.10');
+  searchLinks.mockResolvedValue({ ...page, ...search, complete: false, unusedCaveat: 'a node is unreachable' });
+  await expect(findAll(search)).rejects.toThrow('a node is unreachable');
 });
 
 test('a search is simplified for an older cluster only if that keeps its order', async () => {

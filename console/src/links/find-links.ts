@@ -45,13 +45,15 @@ export async function findLinks(search: Search, options?: { signal: AbortSignal 
     const disabled = status.length === 1 ? status.includes('disabled') : undefined;
     return api.searchLinks({ ...rest, disabled, sort: sort === 'clicks' ? sort : 'newest' }, options);
   });
-  if (search.unusedSince !== undefined && page.unusedSince === undefined)
-    throw new Error('finding unused links requires release 0.9 or later on all nodes');
+  if (search.omitNew === true && page.omitNew !== true)
+    throw new Error('finding unused links requires release 0.10 or later on all nodes');
   return page;
 }
 
 /** Returns every match. A bulk action must not silently miss links, so an incomplete result is an error. */
-export async function findAll(filter: ExportFilter & Pick<Search, 'unusedSince'>): Promise<readonly Api.FoundLink[]> {
+export async function findAll(
+  filter: ExportFilter & Pick<Search, 'unusedSince' | 'omitNew'>,
+): Promise<readonly Api.FoundLink[]> {
   const links: Api.FoundLink[] = [];
   let cursor: string | undefined;
   do {

@@ -28,6 +28,7 @@ import { unusedSinceOf } from './unused-filter.ts';
 import { usePages } from './use-pages.tsx';
 
 const details = { includeClicks: true, includeLastClick: true, includeTotal: true };
+const unusedText = 'Scheduled links, and links that were created or started in this period, are not listed.';
 const incompleteText = 'The search index is incomplete, so some links may not be listed.';
 
 function truncatedText(at: string | undefined): string {
@@ -42,7 +43,8 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
   const filter = filterOf(params, domains);
   const sort = (['clicks', 'oldest', 'lastClick'] as const).find((one) => params.has('sort', one)) ?? 'relevance';
   const unusedSince = unusedSinceOf(params);
-  const search = { ...filter, unusedSince };
+  const search = { ...filter, ...(unusedSince && { unusedSince, omitNew: true }) };
+  const isSearch = ['q', 'tag', 'creator', 'status', 'unused'].some((name) => params.has(name));
   const key = JSON.stringify(search);
   const query = usePages(`${key} ${sort}`, async (page, options) => ({
     ...(await findLinks({ ...search, ...page, sort, ...details }, options)),
@@ -57,11 +59,12 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
       <PageHeader title="Links" />
       {canEdit() && <ShortenForm domains={domains} />}
       {user.role === 'admin' && query.data?.total === 0 && !query.data.isFiltered && <SetupChecklist startsOpen />}
-      <AttentionCard />
       <Filters user={user} domains={domains} />
+      {canEdit() && !isSearch && <AttentionCard />}
       <Loaded query={query} subject="links">
         {({ links, total, complete, truncated, truncatedAt, unusedCaveat, warnings, isFiltered }) => (
           <div class="stack" aria-busy={query.isLoading}>
+            {unusedSince && <small>{unusedText}</small>}
             {unusedCaveat && <Notice tone="warn">This list is incomplete: {unusedCaveat}.</Notice>}
             {!complete && (truncated || !unusedCaveat) && (
               <Notice tone="warn">{truncated ? truncatedText(truncatedAt) : incompleteText}</Notice>

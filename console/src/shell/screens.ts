@@ -5,6 +5,7 @@ import type { Api } from '@shortlink/client';
 
 const anyone = (): boolean => true;
 const isAdmin = (user: Api.Session): boolean => user.role === 'admin';
+const editsAll = (user: Api.Session): boolean => isAdmin(user) || user.role === 'editor';
 const mayAudit = (user: Api.Session): boolean => isAdmin(user) || user.role === 'auditor';
 const isPerson = (user: Api.Session): boolean => user.userId !== undefined;
 const hasDevices = (user: Api.Session): boolean => user.method !== undefined;
@@ -23,7 +24,7 @@ export const screens = [
   { path: '/trash', label: 'Trash', icon: 'trash', place: 'secondary', isAllowed: anyone },
   { path: '/people', label: 'People', icon: 'person', place: 'administration', isAllowed: mayAudit },
   { path: '/teams', label: 'Teams', icon: 'team', place: 'administration', isAllowed: mayAudit },
-  { path: '/domains', label: 'Domains', icon: 'globe', place: 'administration', isAllowed: isAdmin },
+  { path: '/domains', label: 'Domains', icon: 'globe', place: 'administration', isAllowed: editsAll },
   { path: '/audit', label: 'Audit log', icon: 'audit', place: 'administration', isAllowed: mayAudit },
   { path: '/cluster', label: 'Cluster', icon: 'cluster', place: 'system', isAllowed: hasScope },
   { path: '/api-keys', label: 'API keys', icon: 'key', place: 'system', isAllowed: mayAudit },

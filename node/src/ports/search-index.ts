@@ -21,6 +21,8 @@ export interface LinkFilter {
   readonly statuses?: readonly LinkStatus[] | undefined;
   /** Only links for which the index knows no click at or after this time. It needs `attentionLevel`. */
   readonly unusedSinceMs?: number | undefined;
+  /** Only links that were created before this time. An index of release 0.9 ignores it. */
+  readonly createdBeforeMs?: number | undefined;
   /** Only links whose `statusUntilMs` is at or before this time. It needs `attentionLevel`. */
   readonly changesByMs?: number | undefined;
 }

@@ -40,9 +40,10 @@ interface Query {
 
 function queryOf(filter: LinkFilter): Query | undefined {
   const terms = queryTerms(filter);
-  const { statuses, unusedSinceMs, changesByMs } = filter;
+  const { statuses, unusedSinceMs, createdBeforeMs, changesByMs } = filter;
   const conditions = [hasStatus(statuses)];
   if (unusedSinceMs !== undefined) conditions.push(lacksClicksWith(`last_ms >= ${unusedSinceMs}`));
+  if (createdBeforeMs !== undefined) conditions.push(`id >> ${sequenceBits} < ${createdBeforeMs}`);
   if (changesByMs !== undefined) conditions.push(`id IN (SELECT id FROM links WHERE until_ms <= ${changesByMs})`);
   return terms && { terms, condition: conditions.join(' AND ') };
 }

@@ -157,7 +157,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...banHandlers(services),
     ...presetHandlers(services.presets, services.teams),
     ...searchHandlers(services, shortUrls),
-    ...attentionHandlers(services.attention, shortUrls),
+    ...attentionHandlers(services, shortUrls),
     ...clickHandlers(services.clicks, localUrls),
     ...sharedReportHandlers(services, shortUrls),
     ...keyHandlers(services.kv),

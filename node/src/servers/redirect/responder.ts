@@ -11,7 +11,7 @@ import type { ConditionalLink } from '../../core/statemachine/reads/resolution.t
 import type { MissReason } from '../../services/attention/record/misses.ts';
 import { fallbackRevision } from '../../services/click-storage/click-series.ts';
 import { isCodePath } from '../../services/links/fields/link-codes.ts';
-import { findLink, isAlias } from '../../services/links/visit/find-link.ts';
+import { findLink, isAlias, repairedPath } from '../../services/links/visit/find-link.ts';
 import type { LinkQuery, Match } from '../../services/links/visit/find-link.ts';
 import { acceptsForm } from '../../services/links/visit/link-gate.ts';
 import type { GateOutcome, LinkGate } from '../../services/links/visit/link-gate.ts';
@@ -212,8 +212,9 @@ export class Responder {
     if (resolution.kind !== 'notFound') return;
     if (removedPrefix !== undefined) return onMiss?.(removedPrefix.code, removedPrefix.reason, this.#socket, slot.head);
     if (resolution.reason === 'disabled') return onMiss?.(code, 'disabled', this.#socket, slot.head);
-    if (resolution.reason === 'blocked' || !isCodePath(slot.path)) return;
-    const path = this.#ignoresCase(slot) ? slot.path.toLowerCase() : slot.path;
+    const repaired = repairedPath(slot.path);
+    if (resolution.reason === 'blocked' || !isCodePath(repaired)) return;
+    const path = this.#ignoresCase(slot) ? repaired.toLowerCase() : repaired;
     onMiss?.(joinCode(path, slot.domain?.name), 'unknown', this.#socket, slot.head);
   }
 

@@ -2,6 +2,8 @@
 // An API and a redirect server on the same fake cluster, with the pipeline that records misses between them.
 import { connect } from '@shortlink/client';
 import { defined } from '@shortlink/common/assert.ts';
+import type { AttentionView } from '@shortlink/common/attention.ts';
+import type { Role } from '@shortlink/common/roles.ts';
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, onTestFinished } from 'vitest';
 import { SystemRandom } from '../../adapters/system/system-random.ts';
@@ -55,6 +57,11 @@ export async function startAttention() {
     api,
     tools,
     recorder,
+    /** Returns the client of a new key, whose name is its creator ID. */
+    clientOf: async (name: string, role: Role, team?: string) => {
+      const { token } = await api.createApiKey({ body: { name, role } });
+      return connect({ nodes: [node.origin], token, team }).api;
+    },
     expiryIn: (ms: number): string => new Date(shards.nowMs + ms).toISOString(),
     /** Requests a path, and commits the misses. */
     visit: async (path: string, times = 1, userAgent = browser): Promise<void> => {
@@ -68,8 +75,8 @@ export async function startAttention() {
         );
       await recorder.flush();
     },
-    listed: async (client = api): Promise<string[]> =>
-      (await client.listAttention({})).entries.map(({ visitors: count, code, fix }) => `${count} ${code} ${fix}`),
+    listed: async (client = api, view?: AttentionView): Promise<string[]> =>
+      (await client.listAttention({ view })).entries.map(({ visitors: count, code, fix }) => `${count} ${code} ${fix}`),
     serviceWith: (changed: Partial<AttentionContext['settings']>): AttentionService =>
       new AttentionService({
         ...tools,

@@ -3,43 +3,52 @@
 // is not stored. Each request derives it from the recorded misses and link checks, and the current state of the links.
 import { attentionDays } from '@shortlink/common/attention.ts';
 import type { AttentionKind } from '@shortlink/common/attention.ts';
+import { defaultDomain } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { dayMs, firstKeptDay } from '../click-storage/click-series.ts';
+import type { Days } from '../click-storage/click-series.ts';
 import { ruleIdOf } from '../click-storage/combinations.ts';
-import { countsClicks } from '../clicks/click-policy.ts';
 import { daysOf } from '../clicks/query/sum-query.ts';
 import { periodOf } from '../clicks/read/click-period.ts';
 import type { PeriodQuery } from '../clicks/read/click-period.ts';
 import { knownCode } from '../links/fields/link-codes.ts';
+import { domainNameOf } from '../links/fields/link-domains.ts';
 import type { OwnerRestriction } from '../links/fields/link-fields.ts';
 import { checkWriter } from '../links/write/write-rules.ts';
 import { changeRecords, getRecords } from '../records/record-batches.ts';
 import type { RecordChange } from '../records/record-batches.ts';
 import type { LinkState } from '../search/read-links.ts';
-import type { SearchOptions, SearchQuery } from '../search/search.ts';
+import type { SearchOptions } from '../search/search.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { linkSeries } from '../shared/link-series.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { foreignLink, notFound } from '../shared/result-errors.ts';
 import type { AttentionContext, Entries } from './context.ts';
 import { setDismissed } from './dismissals.ts';
+import type { DismissalChoice } from './dismissals.ts';
 import { linkEntries } from './link-entries.ts';
+import { SimilarCodeCache } from './similar-code-cache.ts';
 import { deadUrlIds, entryId, listedDays, utcDayOf } from './storage/attention-records.ts';
+import { fixableTasks, isOwnedBy, unownedCodes } from './tasks.ts';
+import type { Responsibility, TaskContext } from './tasks.ts';
 import { readTurnedAway } from './turned-away.ts';
 import type { TurnedAway } from './turned-away.ts';
-import { unknownEntries, withSuggestions } from './unknown-entries.ts';
+import { requestedCodes, stillUnknown, suggestionFor, withSuggestions } from './unknown-entries.ts';
 import { unusedLinks } from './unused-links.ts';
-import type { UnusedPage } from './unused-links.ts';
+import type { UnusedPage, UnusedQuery } from './unused-links.ts';
 
 type ChangeOptions = WriteOptions & OwnerRestriction;
 
-interface Dismissal {
+interface Dismissal extends DismissalChoice {
   readonly kind: AttentionKind;
   readonly code: string;
-  readonly dismissed: boolean;
+}
+
+interface EntryPage extends Entries {
+  readonly hasMore: boolean;
 }
 
 interface LinkCheck {
@@ -54,38 +63,65 @@ interface Activity {
 
 /** Failures are ServiceErrors. */
 export class AttentionService {
-  readonly #context: AttentionContext;
+  readonly #context: TaskContext;
 
   constructor(context: AttentionContext) {
-    this.#context = context;
+    this.#context = { ...context, similar: new SimilarCodeCache(context.search, context.clock) };
   }
 
-  /** Returns the entries that affect the most visitors. */
-  async list(limit: number, options: SearchOptions): Promise<Entries & { readonly hasMore: boolean }> {
+  /** Returns the entries that affect the most visitors, among all that the caller may read. */
+  async list(limit: number, options: SearchOptions): Promise<EntryPage> {
     const context = this.#context;
-    const { clock, shards, settings } = context;
-    await requireLevel(context, features.attention, options);
-    const end = utcDayOf(clock.nowMs()) + 1;
-    const days = { first: Math.max(0, end - listedDays(settings.keepDays)), end };
-    const showsUnknown =
-      options.ifCreator === undefined && settings.unknownCodes && countsClicks(settings.enabled, shards.map());
-    const [links, unknown] = await Promise.all([
-      linkEntries(context, days, options),
-      showsUnknown ? unknownEntries(context, days, limit + 1, options) : [],
+    const { ifCreator } = options;
+    const days = await this.#listedDays(options);
+    const [links, requested] = await Promise.all([
+      linkEntries(context, { owners: ifCreator === undefined ? undefined : [ifCreator], days, visitsMin: 1 }, options),
+      ifCreator === undefined ? requestedCodes(context, { days }, options) : [],
     ]);
-    const all = [...links.entries, ...unknown].sort((a, b) => b.visitors - a.visitors);
-    const { entries, complete } = await withSuggestions(context, all.slice(0, limit), options);
-    return { entries, hasMore: all.length > limit, complete: complete && links.complete };
+    const unknown = await stillUnknown(context, requested, limit + 1, options);
+    const page = pageOf({ ...links, entries: [...links.entries, ...unknown] }, limit);
+    const { entries, complete } = await withSuggestions(context, page.entries, options);
+    return { ...page, entries, complete: complete && page.complete };
   }
 
-  async dismiss({ kind, code, dismissed }: Dismissal, options: ChangeOptions): Promise<void> {
+  /** `otherOwners` counts the further tasks that the caller could fix. It is set if they may change all links. */
+  async tasks(
+    { limit, onlyOwn }: { readonly limit: number; readonly onlyOwn: boolean },
+    responsibility: Responsibility,
+    { deadlineMs }: CallOptions,
+  ): Promise<EntryPage & { readonly otherOwners: number | undefined }> {
+    const days = await this.#listedDays({ deadlineMs });
+    const all = await fixableTasks(this.#context, days, responsibility, { deadlineMs });
+    const entries = all.entries.filter((entry) => !onlyOwn || isOwnedBy(responsibility.owners, entry));
+    const otherOwners = responsibility.changesAll ? all.entries.length - entries.length : undefined;
+    return { ...pageOf({ ...all, entries }, limit), otherOwners };
+  }
+
+  /** Returns the unknown codes that resemble no link. The caller must be allowed to change all links. */
+  async unknownCodes(limit: number, host: string | undefined, options: CallOptions): Promise<EntryPage> {
+    const days = await this.#listedDays(options);
+    const domain = host === undefined || host === defaultDomain ? host : domainNameOf(this.#context.shards, host);
+    return pageOf(await unownedCodes(this.#context, days, { domain, limit: limit + 1 }, options), limit);
+  }
+
+  async dismiss({ kind, code, ...choice }: Dismissal, options: ChangeOptions): Promise<void> {
     const { ifCreator, actor } = options;
+    const isPermanent = choice.permanent === true;
+    if (isPermanent && kind !== 'unknownCode')
+      throw new ServiceError('invalid', 'only an unknown code can be dismissed permanently', { field: 'permanent' });
     await this.#beginChange(options);
-    if (kind === 'unknownCode' && ifCreator !== undefined)
-      throw new ServiceError('forbidden', 'dismissing an unknown code requires permission to change all links');
+    if (isPermanent) await requireLevel(this.#context, features.permanentDismissals, options);
+    if (kind === 'unknownCode' && ifCreator !== undefined) {
+      const suggestion = isPermanent ? await suggestionFor(this.#context, knownCode(code), options) : undefined;
+      if (suggestion?.creatorId !== ifCreator)
+        throw new ServiceError(
+          'forbidden',
+          'dismissing an unknown code requires permission to change all links; the owner of a link can only dismiss its misprints, permanently',
+        );
+    }
     const link = kind === 'unknownCode' ? undefined : await this.#link(code, { ...options, ifCreator: actor?.owner });
-    if (ifCreator !== undefined && link?.creatorId !== ifCreator) throw foreignLink();
-    await setDismissed(this.#context, { kind, code: knownCode(code), link }, dismissed, options);
+    if (link !== undefined && (ifCreator ?? link.creatorId) !== link.creatorId) throw foreignLink();
+    await setDismissed(this.#context, { kind, code: knownCode(code), link }, choice, options);
   }
 
   /** Returns the number of dead links that were skipped, because they do not exist or the caller may not change them. */
@@ -139,10 +175,17 @@ export class AttentionService {
       .map((ms) => (ms !== undefined && ms >= keptFromMs ? ms : undefined));
   }
 
-  async unusedLinks(query: SearchQuery, sinceMs: number, options: SearchOptions): Promise<UnusedPage> {
+  async unusedLinks(query: UnusedQuery, sinceMs: number, options: SearchOptions): Promise<UnusedPage> {
     if (sinceMs > this.#context.clock.nowMs())
       throw new ServiceError('invalid', 'unusedSince must not be in the future', { field: 'unusedSince' });
     return unusedLinks(this.#context, query, sinceMs, options);
+  }
+
+  async #listedDays(options: CallOptions): Promise<Days> {
+    const { clock, settings } = this.#context;
+    await requireLevel(this.#context, features.attention, options);
+    const end = utcDayOf(clock.nowMs()) + 1;
+    return { first: Math.max(0, end - listedDays(settings.keepDays)), end };
   }
 
   #firstKeptDay(): number {
@@ -159,4 +202,9 @@ export class AttentionService {
     if (link === undefined) throw notFound();
     return link;
   }
+}
+
+function pageOf({ entries, complete }: Entries, limit: number): EntryPage {
+  const ranked = entries.toSorted((a, b) => b.visitors - a.visitors);
+  return { entries: ranked.slice(0, limit), hasMore: ranked.length > limit, complete };
 }

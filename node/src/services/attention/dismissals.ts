@@ -12,6 +12,11 @@ import { entryId } from './storage/attention-records.ts';
 
 type Subject = Pick<Entry, 'kind' | 'code' | 'link'>;
 
+export interface DismissalChoice {
+  readonly dismissed: boolean;
+  readonly permanent?: boolean | undefined;
+}
+
 const digestBytes = 8;
 
 /** An unknown code is hashed, so that dismissing it does not keep its text for longer. */
@@ -31,12 +36,12 @@ function digestOf({ sha256 }: ServiceDependencies, { link }: Subject): Uint8Arra
 export async function setDismissed(
   dependencies: ServiceDependencies,
   subject: Subject,
-  isDismissed: boolean,
+  { dismissed, permanent = false }: DismissalChoice,
   options: CallOptions,
 ): Promise<void> {
   const id = idOf(dependencies, subject);
-  const expiresAtMs = Math.floor(dependencies.clock.nowMs()) + attentionDays * dayMs;
-  const change = isDismissed ? { id, value: digestOf(dependencies, subject), expiresAtMs } : { id, value: undefined };
+  const expiresAtMs = permanent ? undefined : Math.floor(dependencies.clock.nowMs()) + attentionDays * dayMs;
+  const change = dismissed ? { id, value: digestOf(dependencies, subject), expiresAtMs } : { id, value: undefined };
   await changeRecords(dependencies, 'dismissal', [change], options);
 }
 

@@ -5,6 +5,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { destinationsOf } from '@shortlink/common/link-destinations.ts';
+import type { CallOptions } from '../../ports/shards.ts';
 import { dayMs } from '../click-storage/click-series.ts';
 import type { Days } from '../click-storage/click-series.ts';
 import { ruleIdOf } from '../click-storage/combinations.ts';
@@ -23,15 +24,28 @@ import { readTurnedAway } from './turned-away.ts';
 
 const flagsMax = 10_000;
 const flagsPerRead = 1000;
-const expiryNoticeMs = 7 * dayMs;
+export const expiryNoticeMs = 7 * dayMs;
+
+interface LinkScope {
+  /** Undefined for the links of all owners. */
+  readonly owners: readonly string[] | undefined;
+  readonly days: Days;
+  /** The caller needs no expiring link with fewer clicks. */
+  readonly visitsMin: number;
+}
 
 /** @throws ServiceError */
-export async function linkEntries(context: AttentionContext, days: Days, options: SearchOptions): Promise<Entries> {
-  const [flagged, expiring] = await Promise.all([
-    flaggedEntries(context, days, options),
-    expiringEntries(context, options),
+export async function linkEntries(context: AttentionContext, scope: LinkScope, options: CallOptions): Promise<Entries> {
+  const { owners = [undefined], days, visitsMin } = scope;
+  const found = await Promise.all([
+    flaggedEntries(context, scope, options),
+    ...owners.map(async (ifCreator) => expiringEntries(context, visitsMin, { ...options, ifCreator })),
   ]);
-  const candidates = await withoutDismissed(context, [...flagged.entries, ...expiring.entries], options);
+  const candidates = await withoutDismissed(
+    context,
+    found.flatMap((one) => one.entries),
+    options,
+  );
   const counted = await withClicks(
     context,
     candidates.filter(({ kind }) => kind !== 'turnedAway'),
@@ -41,11 +55,15 @@ export async function linkEntries(context: AttentionContext, days: Days, options
   const entries = [...candidates.filter(({ kind }) => kind === 'turnedAway'), ...counted.entries];
   return {
     entries: entries.filter(({ kind, visitors }) => visitors > 0 || kind === 'deadDestination'),
-    complete: flagged.complete && expiring.complete && counted.complete,
+    complete: [...found, counted].every(({ complete }) => complete),
   };
 }
 
-async function flaggedEntries(context: AttentionContext, days: Days, options: SearchOptions): Promise<Entries> {
+async function flaggedEntries(
+  context: AttentionContext,
+  { owners, days }: LinkScope,
+  options: CallOptions,
+): Promise<Entries> {
   const entries: Entry[] = [];
   let after: string | undefined;
   for (let read = 0; read < flagsMax; read += flagsPerRead) {
@@ -53,7 +71,7 @@ async function flaggedEntries(context: AttentionContext, days: Days, options: Se
     const flags = new Map(records.map(({ id, value }) => [id, value]));
     const codes = new Set(records.map(({ id }) => codeOfEntryId(id)));
     const links = [...(await context.search.byCodes([...codes], options)).values()].filter(
-      ({ block }) => block === undefined,
+      ({ block, creatorId }) => block === undefined && (owners?.includes(creatorId) ?? true),
     );
     const closed = links.filter((link) => flags.has(entryId(link.code, 'turnedAway')) && turnsAway(link));
     const counts = await readTurnedAway(context.shards, closed, days, options);
@@ -92,7 +110,11 @@ function deadEntry(link: LinkState, flag: Uint8Array | undefined): Entry | undef
 }
 
 /** Ranking scans the totals of all links, so it is used only if too many links expire to examine them all. */
-async function expiringEntries({ search, clock }: AttentionContext, options: SearchOptions): Promise<Entries> {
+async function expiringEntries(
+  { search, clock }: AttentionContext,
+  visitsMin: number,
+  options: SearchOptions,
+): Promise<Entries> {
   const changesByMs = Math.floor(clock.nowMs()) + expiryNoticeMs;
   const query = { statuses: ['active'], changesByMs, limit: limits.listMaxLinks } as const;
   const page = await search
@@ -104,7 +126,7 @@ async function expiringEntries({ search, clock }: AttentionContext, options: Sea
     entries: page.links
       .filter(({ expiresAtMs = Infinity }) => expiresAtMs <= changesByMs)
       .map((link) => ({ kind: 'expiring', code: link.code, link, visitors: 0, fix: 'changeExpiry' })),
-    complete: page.complete && (page.nextCursor === undefined || page.links.at(-1)?.clicks === 0),
+    complete: page.complete && (page.nextCursor === undefined || (page.links.at(-1)?.clicks ?? Infinity) < visitsMin),
   };
 }
 
@@ -113,7 +135,7 @@ async function withClicks(
   { reader, clock }: AttentionContext,
   entries: readonly Entry[],
   days: Days,
-  { deadlineMs }: SearchOptions,
+  { deadlineMs }: CallOptions,
 ): Promise<Entries> {
   if (entries.length === 0) return { entries, complete: true };
   const seriesOf = ({ link }: Entry): string => linkSeries(defined(link, 'the link of an entry'));

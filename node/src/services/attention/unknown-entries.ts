@@ -9,6 +9,7 @@ import { addAmount } from '../../core/statemachine/rows/add-sums.ts';
 import { remainingMs } from '../../ports/deadline.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import type { Days } from '../click-storage/click-series.ts';
+import { countsClicks } from '../clicks/click-policy.ts';
 import { findLink } from '../links/visit/find-link.ts';
 import type { Match } from '../links/visit/find-link.ts';
 import { newRedirectService } from '../links/visit/redirect.ts';
@@ -16,35 +17,54 @@ import type { Resolution } from '../links/visit/redirect.ts';
 import { allRecords } from '../records/all-records.ts';
 import { newRecordStore } from '../records/records.ts';
 import type { LinkState } from '../search/read-links.ts';
-import type { SearchOptions } from '../search/search.ts';
 import { currentMap } from '../shared/find-shard.ts';
 import { asServiceError } from '../shared/result-errors.ts';
 import type { AttentionContext, Entries, Entry } from './context.ts';
 import { withoutDismissed } from './dismissals.ts';
 import { finalCodeOf } from './final-code.ts';
+import type { SimilarCodes } from './similar-code-cache.ts';
 import { partsOfUnknownCodesId, unknownCodeRecords } from './storage/attention-records.ts';
 
 const codesPerBatch = 100;
 const candidatesPerCode = 5;
 
-/** Returns at least the `limit` most requested codes, if there are as many. @throws ServiceError */
-export async function unknownEntries(
+interface CodeScope {
+  readonly days: Days;
+  /** Undefined for all domains. */
+  readonly domain?: string | undefined;
+  readonly browsersOnly?: boolean;
+}
+
+/** Returns the stored codes, the most requested first. Some may have been fixed or dismissed. @throws ServiceError */
+export async function requestedCodes(
   context: AttentionContext,
-  days: Days,
-  limit: number,
+  { days, domain: onlyDomain, browsersOnly = false }: CodeScope,
   options: CallOptions,
 ): Promise<Entry[]> {
-  const domains = new Set([defaultDomain, ...(currentMap(context.shards).domains ?? []).map(({ name }) => name)]);
+  const { settings, shards } = context;
+  if (!settings.unknownCodes || !countsClicks(settings.enabled, shards.map())) return [];
+  const domains = new Set([defaultDomain, ...(currentMap(shards).domains ?? []).map(({ name }) => name)]);
   const counts = new Map<string, number>();
   for (const { id, value } of await allRecords(newRecordStore(context, unknownCodeRecords), options)) {
     const { domain, day } = partsOfUnknownCodesId(id);
-    if (day < days.first || !domains.has(domain)) continue;
-    for (const { path, requests } of value) addAmount(counts, joinCode(path, domain), requests);
+    if (day < days.first || !domains.has(domain) || (onlyDomain ?? domain) !== domain) continue;
+    for (const { path, requests, scripted = 0 } of value)
+      addAmount(counts, joinCode(path, domain), browsersOnly ? requests - scripted : requests);
   }
-  const candidates = [...counts]
+  return [...counts]
     .filter(([code]) => isLinkCode(code))
     .map(([code, visitors]): Entry => ({ kind: 'unknownCode', code, visitors, fix: 'createLink' }))
     .sort((a, b) => b.visitors - a.visitors);
+}
+
+/** Omits the codes that were fixed or dismissed, and stops once it has at least `limit`. @throws ServiceError */
+export async function stillUnknown(
+  context: AttentionContext,
+  requested: readonly Entry[],
+  limit: number,
+  options: CallOptions,
+): Promise<Entry[]> {
+  const candidates = [...requested];
   const entries: Entry[] = [];
   while (candidates.length > 0 && entries.length < limit) {
     const batch = await withoutDismissed(context, candidates.splice(0, codesPerBatch), options);
@@ -81,17 +101,22 @@ async function leadsNowhere({ shards, clock }: AttentionContext, code: string, o
 export async function withSuggestions(
   { search }: AttentionContext,
   entries: readonly Entry[],
-  options: SearchOptions,
+  { deadlineMs }: CallOptions,
+  index: SimilarCodes = search,
 ): Promise<Entries> {
+  // A code has the same suggestion for every caller.
+  const options = { deadlineMs };
   const codes = entries.filter(({ kind }) => kind === 'unknownCode').map(({ code }) => code);
   if (codes.length === 0) return { entries, complete: true };
-  const similar = await search.similarCodes(codes, candidatesPerCode, options).catch(asServiceError);
+  const similar = await index.similarCodes(codes, candidatesPerCode, options).catch(asServiceError);
   if (similar instanceof ServiceError) return { entries, complete: false };
   const links = await search.byCodes([...new Set(similar.flat())], options);
   // An alias cannot lead to another alias, so the target of a similar alias is suggested.
   const targets = await search.byCodes([...new Set(Array.from(links.values(), finalCodeOf))], options);
+  const similarByCode = new Map(codes.map((code, i) => [code, similar[i]]));
   const suggest = (entry: Entry): Entry => {
-    const suggestion = similar[codes.indexOf(entry.code)]
+    const suggestion = similarByCode
+      .get(entry.code)
       ?.flatMap((code) => links.get(code) ?? [])
       .filter(isSuitable)
       .flatMap((link) => targets.get(finalCodeOf(link)) ?? [])
@@ -99,6 +124,18 @@ export async function withSuggestions(
     return suggestion === undefined ? entry : { ...entry, suggestion, fix: 'addAlias' };
   };
   return { entries: entries.map(suggest), complete: true };
+}
+
+/** @throws ServiceError */
+export async function suggestionFor(
+  context: AttentionContext,
+  code: string,
+  options: CallOptions,
+): Promise<LinkState | undefined> {
+  const entry = { kind: 'unknownCode', code, visitors: 0, fix: 'createLink' } as const;
+  const { entries, complete } = await withSuggestions(context, [entry], options);
+  if (!complete) throw new ServiceError('unavailable', 'the search index is unavailable; retry later');
+  return entries[0]?.suggestion;
 }
 
 function isSuitable({ status }: LinkState): boolean {

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds links without a visitor since some time. People delete what this returns, so the search index only supplies
 // candidates. Each is checked against its shard, and omitted if it may have had a visitor whose time is unknown.
+import type { UnusedWarning } from '@shortlink/common/attention.ts';
 import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
+import { originalCreationMs } from '@shortlink/common/link-origin.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
 import { whyClicksAreHeld } from '../admin/cluster-health.ts';
 import { firstKeptDay, overviewSeries } from '../click-storage/click-series.ts';
 import { quarterMs } from '../click-storage/combinations.ts';
@@ -19,7 +22,18 @@ import { finalCodeOf } from './final-code.ts';
 import { utcDayOf } from './storage/attention-records.ts';
 import { readTurnedAway } from './turned-away.ts';
 
+export interface UnusedQuery extends SearchQuery {
+  /** Omits the links that have the warning `new` or `scheduled`. */
+  readonly omitNew?: boolean | undefined;
+}
+
+export interface UnusedLink extends FoundLink {
+  /** Why the link may be needed, although it has had no visitor. */
+  readonly unusedWarning?: UnusedWarning | undefined;
+}
+
 export interface UnusedPage extends SearchPage {
+  readonly links: readonly UnusedLink[];
   /** Why links that may be unused were omitted. */
   readonly unusedCaveat?: string | undefined;
 }
@@ -30,15 +44,16 @@ const undatedCaveat =
 /** @throws ServiceError */
 export async function unusedLinks(
   context: AttentionContext,
-  query: SearchQuery,
+  { omitNew = false, ...query }: UnusedQuery,
   sinceMs: number,
   options: SearchOptions,
 ): Promise<UnusedPage> {
-  const unusedSinceMs = Math.floor(sinceMs / quarterMs) * quarterMs;
-  const page = await context.search.links({ ...query, unusedSinceMs, includeTotal: false }, options);
+  const unusedSinceMs = startOfQuarter(sinceMs);
+  const createdBeforeMs = omitNew ? Math.max(0, sinceMs) : undefined;
+  const page = await context.search.links({ ...query, unusedSinceMs, createdBeforeMs, includeTotal: false }, options);
   const obstacle = await whyClicksAreMissing(context);
   if (obstacle !== undefined) return { links: [], nextCursor: undefined, complete: false, unusedCaveat: obstacle };
-  const { links, caveat } = await confirmUnused(context, page.links, unusedSinceMs, options);
+  const { links, caveat } = await confirmUnused(context, page.links, { sinceMs, omitNew }, options);
   const isOnlyPage = query.cursor === undefined && page.nextCursor === undefined;
   return {
     ...page,
@@ -66,22 +81,40 @@ async function whyClicksAreMissing({
 async function confirmUnused(
   context: AttentionContext,
   candidates: readonly FoundLink[],
-  sinceMs: number,
+  { sinceMs, omitNew }: { readonly sinceMs: number; readonly omitNew: boolean },
   options: SearchOptions,
-): Promise<{ readonly links: readonly FoundLink[]; readonly caveat: string | undefined }> {
+): Promise<{ readonly links: readonly UnusedLink[]; readonly caveat: string | undefined }> {
   const targets = candidates.filter(({ url }) => !isAliasUrl(url));
   const codes = targets.map(({ code }) => code);
   const aliases = await context.search.aliasesOf(codes, options);
   if (!aliases.complete) return { links: [], caveat: 'the search index may lack aliases that have had visitors' };
-  const { visited, undated } = await readUse(context, [...targets, ...aliases.links], sinceMs, options);
-  const visitedCodes = new Set(visited.map(finalCodeOf));
-  const undatedCodes = new Set(undated.map(finalCodeOf));
-  const idle = targets.filter(({ code }) => !visitedCodes.has(code));
-  const links = idle.filter(({ code }) => !undatedCodes.has(code));
+  const all = [...targets, ...aliases.links];
+  const use = await readUse(context, all, startOfQuarter(sinceMs), options);
+  const isYoung = (link: Link): boolean => Math.max(originalCreationMs(link), link.validFromMs ?? 0) >= sinceMs;
+  const young = finalCodesOf(all.filter(isYoung));
+  const scheduled = finalCodesOf(all.filter(({ status }) => status === 'scheduled'));
+  const warningOf = (code: string): UnusedWarning | undefined => {
+    if (scheduled.has(code)) return 'scheduled';
+    if (young.has(code)) return 'new';
+    return use.requested.has(code) ? 'requested' : undefined;
+  };
+  const idle = targets.filter(({ code }) => !use.visited.has(code) && !(omitNew && young.has(code)));
+  const links = idle
+    .filter(({ code }) => !use.undated.has(code))
+    .map((link) => ({ ...link, unusedWarning: warningOf(link.code) }));
   return { links, caveat: links.length < idle.length ? undatedCaveat : undefined };
 }
 
-/** Returns the links that have had a visitor since the time, and those that may have had one. */
+function finalCodesOf(links: readonly Link[]): ReadonlySet<string> {
+  return new Set(links.map(finalCodeOf));
+}
+
+/** Visits are dated to the quarter hour. */
+function startOfQuarter(timeMs: number): number {
+  return Math.floor(timeMs / quarterMs) * quarterMs;
+}
+
+/** Returns the codes that have had a visitor since the time, may have had one, or were requested by a program. */
 async function readUse(
   context: AttentionContext,
   candidates: readonly FoundLink[],
@@ -90,9 +123,11 @@ async function readUse(
 ) {
   const { shards, clock, reader } = context;
   const days = { first: utcDayOf(sinceMs), end: utcDayOf(clock.nowMs()) + 1 };
-  const [links, visits, turnedAway, isCovered] = await Promise.all([
+  const series = candidates.map(linkSeries);
+  const [links, visits, requests, turnedAway, isCovered] = await Promise.all([
     withFormerUrls(shards, candidates, linearizable({ deadlineMs })),
-    reader.lastVisits({ series: candidates.map(linkSeries), kinds: ['person', 'fallback'] }, { deadlineMs }),
+    reader.lastVisits({ series, kinds: ['person', 'fallback'] }, { deadlineMs }),
+    reader.lastVisits({ series, kinds: ['bot', 'preview'] }, { deadlineMs }),
     readTurnedAway(shards, candidates, days, { deadlineMs }),
     keepsClicksOf(context, days.first, { deadlineMs }),
   ]);
@@ -104,7 +139,12 @@ async function readUse(
     const visit = visits.get(linkSeries(link));
     return !isCovered && (visit === undefined ? !hasAlwaysCounted : visit.lastMs === undefined);
   };
-  return { visited: links.filter(isVisited), undated: links.filter(isUndated) };
+  const isRequested = (link: AttributedLink): boolean => (requests.get(linkSeries(link))?.lastMs ?? -1) >= sinceMs;
+  return {
+    visited: finalCodesOf(links.filter(isVisited)),
+    undated: finalCodesOf(links.filter(isUndated)),
+    requested: finalCodesOf(links.filter(isRequested)),
+  };
 }
 
 /** Whether the link was imported, reset or an alias. The missing clicks are only known to precede its last change. */

@@ -77,6 +77,7 @@ const isFilter = hasFields<LinkFilter>({
   disabled: isOptional(isFlag),
   domain: isOptional(isText),
   unusedSinceMs: isOptional(isCount),
+  createdBeforeMs: isOptional(isCount),
   changesByMs: isOptional(isCount),
   statuses: isOptional(isListOf(isOneOf(...linkStatuses))),
 });

@@ -51,13 +51,53 @@ test('every printed fix is a command that removes its entry', async () => {
   expect((await run('attention list')).out).toBe('no entries');
 });
 
-test('--unused-since prints nothing from a node of an earlier release, which ignores the filter', async () => {
-  const page = JSON.stringify({ links: [{ code: 'visited', url }], complete: true });
+test('a member can run the fixes of their own view, also for a team, and dismiss a misprint permanently', async () => {
+  const { node, api, visit } = await startAttention();
+  const { token } = await api.createApiKey({ body: { name: 'ann', role: 'member' } });
+  const run = async (line: string, as = token) =>
+    runCli(line.split(' '), { SHORTLINK_API: node.origin, SHORTLINK_TOKEN: as });
+  await api.setTeam({ name: 'shop', body: { members: ['ann'] } });
+  for (const code of ['menu', 'off', 'gone']) await api.createLink({ body: { code, url, creatorId: 'team:shop' } });
+  await api.createLink({ body: { code: 'text', url, creatorId: 'ann' } });
+  await api.updateLink({ code: 'off', body: { disabled: true } });
+  await api.deleteLink({ code: 'gone' });
+  for (const path of ['mneu', 'off', 'gone', 'test', 'admin']) await visit(path, 3);
+  expect((await run('attention dismiss unknownCode test --permanent')).out).toContain('hidden permanently');
+  const fixes = (await run('attention list --view mine')).out.match(/(?<=shortlink ).*/g) ?? [];
+  expect(fixes).toHaveLength(3);
+  for (const fix of fixes) expect(await run(fix), fix).toMatchObject({ exitCode: 0 });
+  expect((await run('attention list --view mine')).out).toBe('no entries');
+  expect((await run('attention list --view unknownCodes --domain default', adminToken)).out).toMatch(/\n3 .*admin$/);
+  expect(await run('attention list --domain default')).toMatchObject({ exitCode: 2 });
+});
+
+test('--unused-since warns about links that are new or that programs request, and --omit-new omits the new', async () => {
+  const { node, api } = await startAttention();
+  const run = async (line: string) =>
+    runCli(line.split(' '), { SHORTLINK_API: node.origin, SHORTLINK_TOKEN: adminToken });
+  await api.createLink({ body: { code: 'feed', url } });
+  node.shards.nowMs += 40 * 86_400_000;
+  await api.importClicks({ body: { code: 'feed', visits: [{ at: '2030-04-20', userAgent: 'Feedly/1.0' }] } });
+  await api.createLink({ body: { code: 'poster', url } });
+  const released = await run('link search --unused-since 2030-04-01');
+  expect(released.out).toMatch(/poster .* new\nfeed .* requested$/);
+  expect(released.err).toMatch(/new or scheduled.*: poster; --omit-new.*\n.*requested by programs.*: feed$/);
+  const omitted = await run('link search --unused-since 2030-04-01 --omit-new');
+  expect([omitted.out.includes('poster'), omitted.err.includes('poster')]).toEqual([false, false]);
+  expect(await run('link search --omit-new')).toMatchObject({ exitCode: 2 });
+});
+
+test.each([
+  ['link search --unused-since 2020-01-01', {}, 'release 0.9'],
+  ['link search --unused-since 2020-01-01 --omit-new', { unusedSince: '2020-01-01T00:00:00Z' }, 'release 0.10'],
+  ['attention list --view mine', { entries: [] }, 'release 0.10'],
+])('%s prints nothing from a node of an earlier release, which ignores the filter', async (line, fields, message) => {
+  const page = JSON.stringify({ links: [{ code: 'visited', url }], complete: true, ...fields });
   await using server = createServer((_, response) => response.setHeader('content-type', 'application/json').end(page));
   await listen(server, { host: '127.0.0.1', port: 0 });
   const { port } = server.address() as AddressInfo;
-  const result = await runCli(['link', 'search', '--unused-since', '2020-01-01'], {
+  const result = await runCli(line.split(' '), {
     SHORTLINK_API: `http://127.0.0.1:${port}`,
   });
-  expect(result).toMatchObject({ exitCode: 1, out: '', err: expect.stringContaining('release 0.9') });
+  expect(result).toMatchObject({ exitCode: 1, out: '', err: expect.stringContaining(message) });
 });

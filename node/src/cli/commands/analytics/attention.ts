@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows the visitors who do not reach their destination (`shortlink attention`, `shortlink link activity`).
 import type { AttentionEntry, LinkStatus } from '@shortlink/client/api.gen.ts';
-import { attentionKinds, attentionMaxEntries } from '@shortlink/common/attention.ts';
+import { attentionKinds, attentionMaxEntries, attentionViews } from '@shortlink/common/attention.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { splitCode } from '@shortlink/common/domains.ts';
 import { shellWord } from '@shortlink/common/shell-word.ts';
+import { teamNameOf } from '@shortlink/common/team-names.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { codeArgument, codeOf } from '../../client/typed-codes.ts';
@@ -18,19 +19,35 @@ export const attentionList = command({
   summary: 'List the unknown codes and the links that fail visitors, with their fixes',
   args: [],
   flags: {
+    view: {
+      kind: 'enum',
+      values: attentionViews,
+      default: 'all',
+      help: 'mine is the console’s list: the problems of your links and your teams’. fixable has those of all links that you may change, and unknownCodes the codes that resemble no link.',
+    },
+    domain: { kind: 'string', help: 'With --view unknownCodes, only this domain, which may be "default".' },
     limit: { kind: 'int', min: 1, max: attentionMaxEntries, default: 50, help: 'Maximum number of entries.' },
     ...teamFlags,
     ...clientFlags,
   },
   run: async ({ flags, io }) => {
-    const list = await clientOf(apiOf(flags)).listAttention({ limit: flags.limit });
-    const rows = list.entries.map((entry) =>
-      cells(entry.visitors, entry.kind, entry.code, detailOf(entry), `shortlink ${fixOf(entry)}`),
-    );
+    const { domain, limit } = flags;
+    const view = flags.view === 'all' ? undefined : flags.view;
+    if (domain !== undefined && view !== 'unknownCodes')
+      throw new CliError('usage', '--domain requires --view unknownCodes');
+    const list = await clientOf(apiOf(flags)).listAttention({ view, domain, limit });
+    if (list.view !== view) throw new CliError('failed', '--view requires release 0.10 or later on all nodes');
+    // Members and contributors must act for a team to change its links.
+    const needsTeam = view !== undefined && list.otherOwners === undefined;
+    const rows = list.entries.map((entry) => {
+      const fix = fixOf(entry, needsTeam ? teamFlagOf(entry) : '');
+      return cells(entry.visitors, entry.kind, entry.code, detailOf(entry), `shortlink ${fix}`);
+    });
     printResult(io, flags.output, list, () =>
-      rows.length === 0 ? 'no entries' : renderTable(['visitors', 'kind', 'code', 'detail', 'fix'], rows),
+      rows.length === 0 ? 'no entries' : renderTable(['visits', 'kind', 'code', 'detail', 'fix'], rows),
     );
     if (list.hasMore) io.err('there are more entries; raise --limit, or fix or dismiss these');
+    if (list.otherOwners) io.err(`other owners have ${list.otherOwners} more; list them with --view fixable`);
     if (!list.complete)
       io.err(
         'warning: entries may be missing: the search index is incomplete or disabled, or too many links are affected',
@@ -40,9 +57,18 @@ export const attentionList = command({
 
 export const attentionDismiss = command({
   path: ['attention', 'dismiss'],
-  summary: 'Hide an entry from everyone for 30 days',
+  summary: 'Hide an entry from everyone for 30 days, or an unknown code permanently',
   args: [{ name: 'kind', help: `one of ${attentionKinds.join(', ')}` }, codeArgument],
-  flags: { undo: { kind: 'bool', default: false, help: 'Show the entry again.' }, ...teamFlags, ...clientFlags },
+  flags: {
+    permanent: {
+      kind: 'bool',
+      default: false,
+      help: 'Hide an unknown code without a time limit. The owner of a link may do this for its misprints.',
+    },
+    undo: { kind: 'bool', default: false, help: 'Show the entry again.' },
+    ...teamFlags,
+    ...clientFlags,
+  },
   run: async ({ flags, args, io }) => {
     const kind = attentionKinds.find((one) => one.toLowerCase() === args.kind.toLowerCase());
     if (kind === undefined)
@@ -50,14 +76,11 @@ export const attentionDismiss = command({
         'usage',
         `the kind must be one of ${attentionKinds.join(', ')}, but is ${JSON.stringify(args.kind)}`,
       );
-    const body = { kind, code: await codeOf(apiOf(flags), args.code), dismissed: !flags.undo };
+    const code = await codeOf(apiOf(flags), args.code);
+    const body = { kind, code, dismissed: !flags.undo, ...(flags.permanent && { permanent: true }) };
     await clientOf(apiOf(flags)).dismissAttention({ body });
-    printResult(
-      io,
-      flags.output,
-      body,
-      () => `${kind} ${body.code} is ${flags.undo ? 'no longer hidden' : 'hidden for 30 days'}`,
-    );
+    const hidden = flags.permanent ? 'hidden permanently' : 'hidden for 30 days';
+    printResult(io, flags.output, body, () => `${kind} ${code} is ${flags.undo ? 'no longer hidden' : hidden}`);
   },
 });
 
@@ -92,14 +115,20 @@ const statusFixes: Partial<Record<LinkStatus, string>> = {
   scheduled: '--valid-from TIME',
 };
 
-function fixOf({ kind, fix, code, link, suggestion, deadUrls = [] }: AttentionEntry): string {
-  if (suggestion !== undefined) return `link alias ${operands(suggestion.code, splitCode(code).path)}`;
+function teamFlagOf({ link, suggestion }: AttentionEntry): string {
+  const team = teamNameOf((link ?? suggestion)?.creatorId);
+  return team === undefined ? '' : `--team ${team} `;
+}
+
+function fixOf({ kind, fix, code, link, suggestion, deadUrls = [] }: AttentionEntry, teamFlag: string): string {
+  if (suggestion !== undefined) return `link alias ${teamFlag}${operands(suggestion.code, splitCode(code).path)}`;
   if (link === undefined) return `link create URL --code=${shellWord(code)}`;
-  if (fix === 'restore') return `link restore ${operands(code)}`;
-  if (fix === 'changeExpiry') return `link update --expires-in 30d ${operands(code)}`;
-  if (kind === 'turnedAway') return `link update ${statusFixes[link.status]} ${operands(code)}`;
-  if (deadUrls.includes(link.url)) return `link update --url URL ${operands(code)}`;
-  return `link update ${deadUrls.some((url) => url === link.expiredUrl) ? '--expired-url URL' : '--rule RULE'} ${operands(code)}`;
+  const target = teamFlag + operands(code);
+  if (fix === 'restore') return `link restore ${target}`;
+  if (fix === 'changeExpiry') return `link update --expires-in 30d ${target}`;
+  if (kind === 'turnedAway') return `link update ${statusFixes[link.status]} ${target}`;
+  if (deadUrls.includes(link.url)) return `link update --url URL ${target}`;
+  return `link update ${deadUrls.some((url) => url === link.expiredUrl) ? '--expired-url URL' : '--rule RULE'} ${target}`;
 }
 
 /** Visitors choose the unknown codes, so one must not be read as a flag. */

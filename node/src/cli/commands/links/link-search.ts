@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Searches links and counts tags (`shortlink link search`, `shortlink link tags`).
-import type { FoundLink } from '@shortlink/client/api.gen.ts';
+import type { FoundLink, SearchPage } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
@@ -18,6 +18,7 @@ import { printResult } from '../../output/print-result.ts';
 
 const creatorFlag = { kind: 'string', verbatim: true, help: 'Only links of this creator.' } as const;
 const limitFlag = { kind: 'int', min: 1, max: limits.listMaxLinks } as const;
+const namedLinksMax = 5;
 export const incompleteWarning =
   'warning: results may be incomplete: the search index is being built, is behind, or has exceeded search.maxLinks';
 
@@ -54,6 +55,11 @@ export const linkSearch = command({
       unit: 'DATE',
       help: 'Only links that have had no visitor since this date or time.',
     },
+    'omit-new': {
+      kind: 'bool',
+      default: false,
+      help: 'With --unused-since, omit scheduled links and those created or started since then, as the console does.',
+    },
     sort: {
       kind: 'enum',
       values: ['newest', 'oldest', 'clicks', 'relevance', 'lastClick'],
@@ -70,10 +76,9 @@ export const linkSearch = command({
     const { tag, url, domain, sort, limit, 'creator-id': creatorId } = flags;
     const disabled = flags.disabled === 'any' ? undefined : flags.disabled === 'true';
     const status = flags.status === 'any' ? [] : [flags.status];
-    const since = flags['unused-since'];
-    const unusedSince = since === undefined ? undefined : timestampOf('unused-since', since, '00:00');
-    const column = sort === 'clicks' ? sort : sort === 'lastClick' || since !== undefined ? 'last click' : 'created';
-    const query = { q: args.word.join(' '), tag, creatorId, domain, status, url, disabled, unusedSince, sort, limit };
+    const unused = unusedFilterOf(flags['unused-since'], flags['omit-new']);
+    const column = sort === 'clicks' ? sort : sort === 'lastClick' || unused !== undefined ? 'last click' : 'created';
+    const query = { q: args.word.join(' '), tag, creatorId, domain, status, url, disabled, ...unused, sort, limit };
     const client = queryClientOf(apiOf(flags), io);
     const links: FoundLink[] = [];
     let { cursor } = flags;
@@ -83,8 +88,7 @@ export const linkSearch = command({
     let unusedCaveat: string | undefined;
     do {
       const page = await client.searchLinks({ ...query, cursor });
-      if (unusedSince !== undefined && page.unusedSince === undefined)
-        throw new CliError('failed', '--unused-since requires release 0.9 or later on all nodes');
+      if (unused !== undefined) requireApplied(unused, page);
       links.push(...page.links);
       cursor = page.nextCursor;
       complete &&= page.complete;
@@ -98,6 +102,7 @@ export const linkSearch = command({
       resultText(links, cursor, column),
     );
     if (links.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']], { printsWarnings: true });
+    for (const warning of unusedWarnings(links)) io.err(warning);
     if (unusedCaveat !== undefined) io.err(`warning: results are incomplete: ${unusedCaveat}`);
     if (truncated === true) io.err(truncatedWarning(truncatedAt));
     else if (!complete && unusedCaveat === undefined) io.err(incompleteWarning);
@@ -126,6 +131,41 @@ export const linkTags = command({
   },
 });
 
+interface UnusedFilter {
+  readonly unusedSince: string;
+  readonly omitNew: true | undefined;
+}
+
+function unusedFilterOf(since: string | undefined, omitNew: boolean): UnusedFilter | undefined {
+  if (since !== undefined)
+    return { unusedSince: timestampOf('unused-since', since, '00:00'), omitNew: omitNew || undefined };
+  if (omitNew) throw new CliError('usage', '--omit-new requires --unused-since');
+  return undefined;
+}
+
+/** A node ignores the parameters that it does not know. */
+function requireApplied({ omitNew }: UnusedFilter, page: SearchPage): void {
+  if (page.unusedSince === undefined)
+    throw new CliError('failed', '--unused-since requires release 0.9 or later on all nodes');
+  if (page.omitNew !== omitNew) throw new CliError('failed', '--omit-new requires release 0.10 or later on all nodes');
+}
+
+function unusedWarnings(links: readonly FoundLink[]): string[] {
+  const young = links.filter(({ unusedWarning }) => unusedWarning === 'new' || unusedWarning === 'scheduled');
+  const requested = links.filter(({ unusedWarning }) => unusedWarning === 'requested');
+  const warnings: string[] = [];
+  if (young.length > 0)
+    warnings.push(`warning: new or scheduled, and so not unused for that long: ${named(young)}; --omit-new omits them`);
+  if (requested.length > 0)
+    warnings.push(`warning: still requested by programs, such as feed readers or crawlers: ${named(requested)}`);
+  return warnings;
+}
+
+function named(links: readonly FoundLink[]): string {
+  const codes = links.slice(0, namedLinksMax).map(({ code }) => code);
+  return codes.join(', ') + (links.length > codes.length ? ` and ${links.length - codes.length} more` : '');
+}
+
 const columnFields = { created: 'createdAt', clicks: 'clicks', 'last click': 'lastClickAt' } as const;
 
 function resultText(
@@ -133,9 +173,11 @@ function resultText(
   cursor: string | undefined,
   column: keyof typeof columnFields,
 ): string {
-  const rows = links.map((link) =>
-    cells(link.code, link[columnFields[column]], link.title, link.tags?.join(','), urlText(link)),
-  );
-  const table = renderTable(['code', column, 'title', 'tags', 'url'], rows);
+  const hasWarnings = links.some(({ unusedWarning }) => unusedWarning !== undefined);
+  const rows = links.map((link) => [
+    ...cells(link.code, link[columnFields[column]], link.title, link.tags?.join(','), urlText(link)),
+    ...(hasWarnings ? cells(link.unusedWarning) : []),
+  ]);
+  const table = renderTable(['code', column, 'title', 'tags', 'url', ...(hasWarnings ? ['warning'] : [])], rows);
   return cursor === undefined ? table : `${table}\nmore: --cursor ${cursor}`;
 }

@@ -1,24 +1,46 @@
 // SPDX-License-Identifier: Apache-2.0
+import { write } from '@shortlink/api/permissions.ts';
 import type { attentionOperations } from '@shortlink/api/resources/attention.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import { defined } from '@shortlink/common/assert.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { teamPrefix } from '@shortlink/common/team-names.ts';
+import type { Teams } from '../../../services/access/teams.ts';
 import type { AttentionService } from '../../../services/attention/attention.ts';
+import type { Responsibility } from '../../../services/attention/tasks.ts';
 import type { ShortUrls } from '../../../services/domains/short-urls.ts';
+import type { QueryOptions } from '../../../services/shared/dependencies.ts';
+import { missingPermission } from '../../auth/authorization.ts';
+import type { Principal } from '../../auth/principals.ts';
+import { isInTeam } from '../../auth/team-principals.ts';
 import { foundJson, optionalTimestamp } from '../links/search-handlers.ts';
 import type { Handlers } from '../request/handler.ts';
 
+type ListView = (
+  ...request: Parameters<Handlers<typeof attentionOperations>['listAttention']>
+) => ReturnType<AttentionService['list']>;
+
 export function attentionHandlers(
-  attention: AttentionService,
+  { attention, teams }: { readonly attention: AttentionService; readonly teams: Teams },
   shortUrls: ShortUrls,
 ): Handlers<typeof attentionOperations> {
+  const listView: ListView = async ({ view = 'all', domain, limit }, { options, principal }) => {
+    if (view === 'all') return attention.list(limit, options);
+    const responsibility = await responsibilityOf(defined(principal, 'principal'), teams, options);
+    if (view !== 'unknownCodes') return attention.tasks({ limit, onlyOwn: view === 'mine' }, responsibility, options);
+    if (!responsibility.changesAll)
+      throw new ServiceError('forbidden', 'listing unknown codes requires permission to change all links');
+    return attention.unknownCodes(limit, domain, options);
+  };
   return {
-    listAttention: async ({ limit }, { options }) => {
-      const list = await attention.list(limit, options);
+    listAttention: async (input, context) => {
+      const list = await listView(input, context);
       const entries = list.entries.map(({ link, suggestion, ...entry }) => ({
         ...entry,
         link: link && foundJson(link, shortUrls),
         suggestion: suggestion && foundJson(suggestion, shortUrls),
       }));
-      return { ...list, entries };
+      return { ...list, entries, view: input.view };
     },
     dismissAttention: async ({ body }, { options }) => attention.dismiss(body, options),
     reportLinkChecks: async ({ body }, { options }) => ({ skipped: await attention.reportChecks(body.links, options) }),
@@ -33,4 +55,14 @@ export function attentionHandlers(
       };
     },
   };
+}
+
+/** It covers all of the caller's teams, whichever is selected, because the caller could select any of them. */
+async function responsibilityOf(principal: Principal, teams: Teams, options: QueryOptions): Promise<Responsibility> {
+  if (missingPermission(principal, [write('links', 'all')]) !== undefined) return { owners: [], changesAll: false };
+  const changesAll = principal.writeOwner === undefined;
+  const self = principal.memberId ?? principal.writeOwner ?? principal.creatorId;
+  if (self === undefined) return { owners: undefined, changesAll };
+  const own = (await teams.list(options)).filter((team) => isInTeam(principal, team));
+  return { owners: [...new Set([self, ...own.map(({ name }) => teamPrefix + name)])], changesAll };
 }

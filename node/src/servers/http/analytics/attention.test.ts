@@ -170,6 +170,15 @@ test('an unknown code gets a suggestion, and disappears once it leads somewhere'
   expect(await listed()).toEqual(['3 MENU addAlias', '3 phisch createLink']);
 });
 
+test('a misprint is counted without the punctuation that was pasted with it', async () => {
+  const { api, visit, listed } = await startAttention();
+  await api.createLink({ body: { code: 'summer', url } });
+  for (const ending of ['', ')', ',', '.', '/', ').', '%20', '%22%3E']) await visit(`sumer${ending}`, 1);
+  await visit('/sumer');
+  for (const path of ['.env)', 'c++']) await visit(path, 3);
+  expect(await listed()).toEqual(['9 sumer addAlias']);
+});
+
 test('the list is marked as incomplete if either of its searches fails', async () => {
   const { node, api, visit } = await withDisabledLink();
   await visit('flyre', 3);

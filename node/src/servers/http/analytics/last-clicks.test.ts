@@ -115,6 +115,37 @@ test('no link is unused while clicks may be missing, or below feature level 10',
   await expect(unused('2030-03-01')).rejects.toMatchObject({ status: 412 });
 });
 
+test('new and scheduled links are marked or omitted, and those that programs request are marked', async () => {
+  const { node, api, click } = await withClicks();
+  node.shards.nowMs += dayMs;
+  await api.createLink({ body: { code: 'scheduled', url, validFrom: '2031-01-01T00:00:00Z' } });
+  await api.createLink({ body: { code: 'started', url, validFrom: '2030-04-20T00:00:00Z' } });
+  node.shards.nowMs += 40 * dayMs;
+  await click('b', '2030-04-20', 'Feedly/1.0 (+http://www.feedly.com/fetcher.html)');
+  await api.createLink({ body: { code: 'poster', url: 'alias-of:c' } });
+  for (const code of ['new1', 'new2']) await api.createLink({ body: { code, url } });
+  const search = { unusedSince: '2030-04-01', sort: 'oldest' } as const;
+  const warnings = async (omitNew?: boolean) =>
+    (await api.searchLinks({ ...search, omitNew })).links.map((link) =>
+      [link.code, link.unusedWarning].join(' ').trim(),
+    );
+  expect(await warnings()).toEqual([
+    'a',
+    'b requested',
+    'c new',
+    'd',
+    'scheduled scheduled',
+    'started new',
+    'new1 new',
+    'new2 new',
+  ]);
+  expect(await warnings(true)).toEqual(['a', 'b requested', 'd']);
+  // The index skips new links, so that a large import does not leave the first pages empty.
+  const newest = await api.searchLinks({ unusedSince: '2030-04-01', q: 'new', omitNew: true, limit: 1 });
+  expect(newest).toEqual({ links: [], complete: true, omitNew: true, unusedSince: '2030-04-01T00:00:00.000Z' });
+  await expect(api.searchLinks({ omitNew: true })).rejects.toThrow('requires unusedSince');
+});
+
 test('no link is unused while its aliases are unknown', async () => {
   const { node, unused } = await withClicks();
   using _ = vi.spyOn(node.search, 'aliasesOf').mockResolvedValue({ links: [], complete: false });

@@ -2,9 +2,11 @@
 // Implements link searches and tag counts. An empty parameter, which HTML forms send, is treated as absent.
 import type { searchOperations } from '@shortlink/api/resources/search.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
 import type { LinkStatus } from '@shortlink/common/link-status.ts';
 import type { LinkFilter } from '../../../ports/search-index.ts';
 import type { AttentionService } from '../../../services/attention/attention.ts';
+import type { UnusedPage } from '../../../services/attention/unused-links.ts';
 import type { ClickService } from '../../../services/clicks/clicks.ts';
 import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import type { LinksService } from '../../../services/links/links.ts';
@@ -34,10 +36,13 @@ export function searchHandlers(
         byRelevance: sort === 'relevance',
         oldestFirst: sort === 'oldest',
       };
+      const { omitNew } = input;
+      if (omitNew === true && unusedSince === undefined)
+        throw new ServiceError('invalid', 'omitNew requires unusedSince', { field: 'omitNew' });
       const query = { ...filter, ...order, includeTotal, limit, cursor: unlessEmpty(cursor) };
-      const { truncatedAtMs, ...page } = await (unusedSince === undefined
+      const { truncatedAtMs, ...page }: UnusedPage = await (unusedSince === undefined
         ? search.links(query, options)
-        : attention.unusedLinks(query, unusedSince.ms, options));
+        : attention.unusedLinks({ ...query, omitNew }, unusedSince.ms, options));
       const needsLastClicks = includeLastClick === true || order.byLastClick || unusedSince !== undefined;
       const [totals, lastClicks, targets] = await Promise.all([
         includeClicks && !order.byClicks ? clicks.totals(page.links, options) : [],
@@ -47,10 +52,12 @@ export function searchHandlers(
       return {
         ...page,
         unusedSince: optionalTimestamp(unusedSince?.ms),
+        omitNew,
         truncatedAt: optionalTimestamp(truncatedAtMs),
         links: page.links.map((link, i) => ({
           ...foundJson(link, shortUrls),
           clicks: link.clicks ?? totals[i],
+          unusedWarning: link.unusedWarning,
           targetStatus: targets.get(link.code),
           lastClickAt: optionalTimestamp(lastClicks[i]),
         })),

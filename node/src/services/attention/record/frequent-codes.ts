@@ -12,6 +12,8 @@ export interface TrackedCode {
   lastSeenMs: number;
   /** The requests that are not stored yet. */
   pending: number;
+  /** Those of them that did not come from a browser. */
+  pendingScripted: number;
 }
 
 const codesMax = 10_000;
@@ -37,17 +39,18 @@ export class FrequentCodes {
   readonly #codes = new Map<string, TrackedCode>();
 
   /** Counts one observation that stands for `requests`. Returns false if the code is ignored. */
-  add(code: string, requests: number, nowMs: number): boolean {
+  add(code: string, requests: number, nowMs: number, isScripted = false): boolean {
     let tracked = this.#codes.get(code);
     if (tracked === undefined || nowMs - tracked.lastSeenMs > idleMaxMs) {
       if (!couldBeMisprint(code)) return false;
       if (this.#codes.size >= codesMax) this.#dropRareHalf();
-      tracked = { code, seen: 0, lastSeenMs: nowMs, pending: 0 };
+      tracked = { code, seen: 0, lastSeenMs: nowMs, pending: 0, pendingScripted: 0 };
       this.#codes.set(code, tracked);
     }
     tracked.seen++;
     tracked.lastSeenMs = nowMs;
     tracked.pending += requests;
+    if (isScripted) tracked.pendingScripted += requests;
     return true;
   }
 

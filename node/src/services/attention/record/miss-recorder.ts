@@ -32,6 +32,8 @@ interface MissOptions extends ServiceDependencies, FlushTimes, Pick<BufferOption
   readonly keepDays: number;
 }
 
+type Requester = Pick<Visitor, 'kind' | 'browser' | 'app'>;
+
 const linksMax = 10_000;
 const bufferMaxBytes = 16 * 2 ** 20;
 const linksPerStep = 250;
@@ -56,9 +58,10 @@ export class MissRecorder {
     this.#buffer = newCountBuffer({ ...options, maxBytes: bufferMaxBytes });
   }
 
-  add(code: string, kind: MissKind, visitor: Pick<Visitor, 'kind'>): void {
+  add(code: string, kind: MissKind, visitor: Requester): void {
     if (visitor.kind !== 'person' || !storesAttention(this.#options.shards)) return;
-    if (kind === 'unknown' || kind === 'sampled') this.#addUnknown(code, kind === 'sampled' ? sampleWeight : 1);
+    if (kind === 'unknown' || kind === 'sampled')
+      this.#addUnknown(code, kind === 'sampled' ? sampleWeight : 1, visitor);
     else this.#addTurnedAway(code, kind);
     this.#schedule();
   }
@@ -80,8 +83,10 @@ export class MissRecorder {
     await this.#buffer.close(timeoutMs / 2);
   }
 
-  #addUnknown(code: string, requests: number): void {
-    if (this.#unknown.add(code, requests, this.#options.clock.nowMs())) this.#changedDomains.add(domainOf(code));
+  #addUnknown(code: string, requests: number, { browser, app }: Requester): void {
+    const isScripted = browser === 'HTTP client' || (browser ?? app) === undefined;
+    if (this.#unknown.add(code, requests, this.#options.clock.nowMs(), isScripted))
+      this.#changedDomains.add(domainOf(code));
   }
 
   #addTurnedAway(code: string, reason: TurnAwayReason): void {

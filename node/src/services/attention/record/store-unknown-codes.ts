@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { splitCode } from '@shortlink/common/domains.ts';
-import { addAmount } from '../../../core/statemachine/rows/add-sums.ts';
+import { attentionTaskLevel } from '@shortlink/common/levels.ts';
+import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { dayMs } from '../../click-storage/click-series.ts';
 import { newRecordStore } from '../../records/records.ts';
@@ -29,19 +30,28 @@ export async function storeUnknownCodes(
   const today = utcDayOf(dependencies.clock.nowMs());
   const id = unknownCodesId(domain, today);
   const stored = await store.get(id, linearizable(options));
-  const counts = new Map(stored?.value.map(({ path, requests }) => [path, requests]));
+  const counts = new Map(stored?.value.map((one) => [one.path, one]));
+  const storesScripted = levelOf(dependencies.shards.map()) >= attentionTaskLevel;
   const additions = codes
-    .map((tracked) => ({ tracked, path: splitCode(tracked.code).path, requests: tracked.pending }))
-    .filter(({ tracked, path }) => tracked.seen >= seenMin || counts.has(path));
-  for (const { path, requests } of additions) addAmount(counts, path, requests);
-  const top = new Map([...counts].sort((a, b) => b[1] - a[1]).slice(0, codesPerDay));
-  const accepted = additions.filter(({ path }) => top.has(path));
+    .map((tracked) => ({ tracked, ...tracked, path: splitCode(tracked.code).path }))
+    .filter(({ seen, path }) => seen >= seenMin || counts.has(path));
+  for (const { path, pending, pendingScripted } of additions) {
+    const { requests = 0, scripted = 0 } = counts.get(path) ?? {};
+    const sum = { path, requests: requests + pending };
+    counts.set(path, storesScripted ? { ...sum, scripted: scripted + pendingScripted } : sum);
+  }
+  const value = [...counts.values()].sort((a, b) => b.requests - a.requests).slice(0, codesPerDay);
+  const kept = new Set(value.map(({ path }) => path));
+  const accepted = additions.filter(({ path }) => kept.has(path));
   if (accepted.length === 0) return;
-  const value = Array.from(top, ([path, requests]) => ({ path, requests }));
   const expiresAtMs = (today + listedDays(dependencies.keepDays)) * dayMs;
   await store.put(id, value, { ...options, ifRevision: stored?.revision ?? 0, expiresAtMs }).catch((error: unknown) => {
     // The write may have been applied, and repeating it would count the requests twice.
     if (asServiceError(error).kind !== 'timeout') throw error;
   });
-  for (const { tracked, requests } of accepted) tracked.pending -= requests;
+  // More requests may have arrived during the write.
+  for (const { tracked, pending, pendingScripted } of accepted) {
+    tracked.pending -= pending;
+    tracked.pendingScripted -= pendingScripted;
+  }
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Defines the records behind the Needs attention list (docs/spec/attention.md). They all expire, and none holds a URL.
+// Defines the records behind the Needs attention list (docs/spec/attention.md). None holds a URL.
 import { attentionDays, attentionKinds } from '@shortlink/common/attention.ts';
 import type { AttentionKind } from '@shortlink/common/attention.ts';
 import { attentionLevel } from '@shortlink/common/levels.ts';
-import { hasFields, isCount, isListOf, isText } from '@shortlink/common/shape.ts';
+import { hasFields, isCount, isListOf, isOptional, isText } from '@shortlink/common/shape.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { CallOptions, Shards } from '../../../ports/shards.ts';
 import { dayMs } from '../../click-storage/click-series.ts';
@@ -31,12 +31,14 @@ export const deadUrlIds: RecordType<readonly number[]> = jsonRecords('linkFlag',
 export interface UnknownCode {
   readonly path: string;
   readonly requests: number;
+  /** Those of the requests that did not come from a browser. It is stored from `attentionTaskLevel` on. */
+  readonly scripted?: number | undefined;
 }
 
 /** The most requested unknown codes of one domain on one day. */
 export const unknownCodeRecords: RecordType<readonly UnknownCode[]> = jsonRecords(
   'unknownCodes',
-  isListOf(hasFields<UnknownCode>({ path: isText, requests: isCount })),
+  isListOf(hasFields<UnknownCode>({ path: isText, requests: isCount, scripted: isOptional(isCount) })),
 );
 
 export function unknownCodesId(domain: string, day: number): string {

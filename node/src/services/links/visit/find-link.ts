@@ -5,6 +5,7 @@
 //
 // Without a quorum, a miss is only known to have been true some time ago. A template or a lower-case code may then
 // still redirect, with that age, but every other outcome is `unavailable`.
+import { defined } from '@shortlink/common/assert.ts';
 import { joinCode } from '@shortlink/common/domains.ts';
 import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { acceptsRemainder, remainderOf } from '@shortlink/common/url-template.ts';
@@ -78,6 +79,17 @@ function withoutLeadingSlashes(query: LinkQuery): LinkQuery {
   return { ...query, path: query.path.replace(/^\/+/, ''), rawPath: query.rawPath.replace(/^(?:\/|%2f)+/i, '') };
 }
 
+/** Returns the last spelling that `findLink` tries for a path, without what was pasted around it. */
+export function repairedPath(path: string): string {
+  return defined(spellingsOf(path.replace(/^\/+/, '')).at(-1), 'a spelling');
+}
+
+function spellingsOf(path: string): readonly string[] {
+  const spellings = [path];
+  for (let next = pastedCode(path); next !== undefined; next = pastedCode(next)) spellings.push(next);
+  return spellings;
+}
+
 function candidatesOf({ path, domain, ignoresCase, exact }: LinkQuery): readonly Candidate[] {
   const first = path.includes('/') ? path.slice(0, path.indexOf('/')) : '';
   const candidates: Candidate[] = [];
@@ -88,8 +100,7 @@ function candidatesOf({ path, domain, ignoresCase, exact }: LinkQuery): readonly
     const isFirstSegment = text === first || text === first.toLowerCase();
     candidates.push({ code, kind, isFirstSegment, resolution: kind === 'exact' ? exact : undefined });
   };
-  const spellings = [path];
-  for (let next = pastedCode(path); next !== undefined; next = pastedCode(next)) spellings.push(next);
+  const spellings = spellingsOf(path);
   for (const text of spellings) add(text === path ? 'exact' : 'repair', text);
   if (ignoresCase) for (const text of spellings) add('lowerCase', text.toLowerCase());
   add('prefix', first);
