@@ -20,6 +20,17 @@ export async function allPeople(api: Methods, options?: { signal: AbortSignal })
   return pages.flatMap(({ users }) => users).toSorted((a, b) => a.name.localeCompare(b.name));
 }
 
+/**
+ * Orders two entries at one address if they cannot be merged, because the provider has replaced the account of the one that
+ * was offboarded. That happens when someone is hired again.
+ */
+export function replacementOf(a: User, b: User): { readonly former: User; readonly current: User } | undefined {
+  const [former, current] = a.disabled ? [a, b] : [b, a];
+  const hasAccount = ({ invited, providerGone }: User): boolean => !invited && !providerGone;
+  const isReplaced = former.disabled && !current.disabled && hasAccount(current);
+  return isReplaced && (hasAccount(former) || former.deactivated) ? { former, current } : undefined;
+}
+
 /** Merges another user or an address into the user `id`, and moves all of its links. Repeat it after a failure. */
 export async function mergePeople(
   api: Methods,

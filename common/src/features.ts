@@ -124,7 +124,7 @@ export const features = {
   applicationKeys: {
     level: personLevel,
     feature: 'application keys with an address',
-    page: 'reference/people.md#address-keys',
+    page: 'reference/address-matching.md#address-keys',
   },
   teams: { level: teamLevel, feature: 'teams', page: 'teams.md' },
   contributorKeys: { level: teamLevel, feature: 'contributor keys', page: 'teams.md' },

@@ -46,4 +46,13 @@ export const changedHistories: readonly ChangedHistory[] = [
       /^(?:changePublicUrl|setHosts): listDomains\(root\) retiredHosts(?:\.length: .*\(fewer\)|: .* → undefined)$/,
     diverges: true,
   },
+  {
+    wrong: 'A sign-in at the new address of a SCIM account could become a colleague whose address it had by mistake.',
+    releases: ['0.9.0'],
+    changelog: 'An invited person whom SCIM has renamed gets a second entry at their first single sign-on',
+    example: 'invite; changeAddress; singleSignOn',
+    after: /changeAddress who=(\w+).*singleSignOn who=\1\b(?![^;]* verified=)[^;]*$/,
+    pattern: /^singleSignOn: getSession\(.*\) (?:userId|creatorId|userCreatorId):/,
+    diverges: true,
+  },
 ];

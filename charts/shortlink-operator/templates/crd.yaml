@@ -2339,6 +2339,10 @@ spec:
                         description: A domain, such as `example.com`.
                         maxLength: 253
                         pattern: ^[A-Za-z0-9][A-Za-z0-9.-]*$
+                    trustEmail:
+                      type: boolean
+                      description: Treats every email address from the provider as verified. Set it only if people cannot choose their own address there.
+                      default: false
                     scimClaim:
                       type: string
                       description: Claim that equals a person's SCIM `externalId`. With `oid`, for Entra ID, existing users have no access until they sign in again.

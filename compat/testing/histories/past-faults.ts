@@ -36,12 +36,6 @@ export const faultsOf08: readonly Fault[] = [
     likelySeed: 2,
   },
   {
-    name: 'an invited person gets a second entry after SCIM has renamed them',
-    history: 'invite; changeAddress; singleSignOn',
-    violation: /has signed in as a new person/,
-    likelySeed: 2,
-  },
-  {
     name: 'a transfer from an address also moves the links of its former holder',
     history:
       'addressKey; importForPerson; singleSignOn; singleSignOn address=new; passAddressOn; singleSignOn who=newann; transferAll who=newann byAddress=yes',
@@ -118,6 +112,7 @@ export const breaksOf08: readonly Fault[] = [
 /** The faults that release 0.8 fixed, and others that need a rare history. */
 export const regressions: readonly string[] = [
   'importForPerson; invite',
+  'invite; createLink as=ann-session; changeAddress; singleSignOn; merge',
   'addressKey; shareReport; inviteAgain; revokeKey',
   'addressKey; shareReport; singleSignOn; revokeKey',
   'addDomain; createLink domain=a.example; addClicks link=menu@a.example; shareDomain domain=a.example; createLink; addClicks link=menu; renameDomain domain=a.example host=b.example',

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows the entries that are probably one person, and merges them after a preview.
 import type { Api } from '@shortlink/client';
-import { describeHoldings, mergePeople } from '@shortlink/client/people.ts';
+import { describeHoldings, mergePeople, replacementOf } from '@shortlink/client/people.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { Previewed, usePreview } from '../jobs/preview.tsx';
@@ -38,6 +38,18 @@ export function signInText({ keysOnly, invited, emailUnverified }: Api.User): st
   return invited ? 'Invited' : `Single sign-on${emailUnverified ? ', unverified address' : ''}`;
 }
 
+function isReplacement({ person, other }: Merge): boolean {
+  return other !== undefined && replacementOf(person, other) !== undefined;
+}
+
+function noticeText(merge: Merge): string {
+  if (merge.other === undefined) return `A merge into ${merge.person.name} was interrupted.`;
+  const shared = `Two entries have the address ${merge.other.email}`;
+  return isReplacement(merge)
+    ? `${shared}. If that person has a new account, transfer the links of the former entry, and then delete it.`
+    : `${shared}, and are probably one person.`;
+}
+
 interface NoticesProps {
   readonly people: readonly Api.User[];
   readonly setDialog: (dialog: VNode | undefined) => void;
@@ -63,11 +75,13 @@ export function MergeNotices({ people, setDialog }: NoticesProps): VNode {
         <Notice
           key={merge.person.id + merge.from}
           tone="warn"
-          action={canAdminister() ? <Button onClick={() => review(merge)}>Review merge</Button> : undefined}
+          action={
+            canAdminister() && !isReplacement(merge) ? (
+              <Button onClick={() => review(merge)}>Review merge</Button>
+            ) : undefined
+          }
         >
-          {merge.other
-            ? `Two entries have the address ${merge.other.email}, and are probably one person.`
-            : `A merge into ${merge.person.name} was interrupted.`}
+          {noticeText(merge)}
         </Notice>
       ))}
       {merges.length > shownMerges && <small>{plural(merges.length - shownMerges, 'more merge')} to review.</small>}

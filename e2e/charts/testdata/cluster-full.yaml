@@ -281,6 +281,7 @@ spec:
       - profile
       - email
       - groups
+    trustEmail: true
   paused: true
   podTemplate:
     metadata:

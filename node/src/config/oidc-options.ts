@@ -106,6 +106,13 @@ export const oidcOptions = {
     check: (text) => (/^@?[\p{L}\p{N}][\p{L}\p{N}.-]*$/u.test(text) ? undefined : 'not a domain such as example.com'),
     help: 'If set, only people with a verified email address in one of these domains can sign in.',
   },
+  'oidc.trustEmail': {
+    since: '0.10',
+    field: 'spec.oidc.trustEmail',
+    kind: 'bool',
+    default: false,
+    help: 'Treats every email address from the provider as verified. Set it only if people cannot choose their own address there.',
+  },
   'oidc.scimClaim': {
     since: '0.5',
     field: 'spec.oidc.scimClaim',

@@ -280,7 +280,7 @@ describe('people', () => {
     await rememberAccount(
       api,
       { externalId: 'ann' },
-      { externalId: 'ann', addresses: [email], takenAddresses: [] },
+      { externalId: 'ann', addresses: [email], takenAddresses: [], sharedAddresses: [] },
       options,
     );
     expect(await api.users.allWithTombstones(options)).toEqual([]);

@@ -2115,6 +2115,10 @@ export const shortLinkClusterSchema: Schema = {
               },
               "x-kubernetes-list-type": "set"
             },
+            "trustEmail": {
+              "type": "boolean",
+              "default": false
+            },
             "scimClaim": {
               "type": "string",
               "default": "sub",

@@ -1263,6 +1263,11 @@ export interface OidcSpec {
   /** If set, only people with a verified email address in one of these domains can sign in. */
   readonly emailDomains: readonly string[];
   /**
+   * Treats every email address from the provider as verified. Set it only if people cannot choose their own address
+   * there.
+   */
+  readonly trustEmail: boolean;
+  /**
    * Claim that equals a person's SCIM `externalId`. With `oid`, for Entra ID, existing users have no access until they
    * sign in again.
    */

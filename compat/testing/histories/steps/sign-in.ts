@@ -96,7 +96,8 @@ function entryOfAccount(turn: Turn, human: Human, id: string, role: Role): Entry
   const isVerified = human.verified === 'true';
   const ofAccount = human.entries.find(({ provider }) => provider === world.settings.provider);
   const invited = human.entries.find(({ provider }) => provider === undefined);
-  const expected = ofAccount ?? (isVerified ? invited : undefined);
+  // A sign-in continues an invited person only at their listed address.
+  const expected = ofAccount ?? (isVerified && invited?.listed?.email === human.address ? invited : undefined);
   const found = world.people.entries.find((entry) => entry.id === id);
   world.require(
     found === expected,

@@ -104,7 +104,7 @@ export async function requireUserId(client: Methods, given: string): Promise<str
   if (ids.length > 1)
     throw new CliError(
       'usage',
-      `several users have the address ${text}; specify one of ${ids.join(', ')}, or merge them with shortlink user merge`,
+      `several users have the address ${text}; specify one of ${ids.join(', ')}; shortlink user list says how to merge or replace them`,
     );
   if (ids[0] !== undefined) return ids[0];
   // A caller who may not see people finds nobody, and must get that error instead.

@@ -130,6 +130,7 @@ export class PrincipalResolver {
     if (stored === undefined || key === undefined) return undefined;
     if (key.userId !== undefined)
       return principalOfPersonalKey(stored, key, key.userId, { ignoresAbsence: lookup === 'active' });
+    if (stored.users.keyHolders.hasLostRole(stored.apiKeys.holderIdOf(key))) return undefined;
     if (!this.#keyPrincipals.has(key)) this.#keyPrincipals.set(key, principalOfApiKey(key));
     return this.#keyPrincipals.get(key);
   }
@@ -226,11 +227,14 @@ async function loadParent(stored: StoredCredentials, id: string | undefined): Pr
   await (userId === undefined ? loadKey(stored, apiKeyIdOf(id)) : stored.users.load(userId));
 }
 
-/** Also loads the user and team of a personal key. */
+/** Also loads the holder of an address key, or the user and team of a personal key. */
 function loadKey({ apiKeys, users, teams }: StoredCredentials, id: string | undefined): Promise<void> | undefined {
   if (id === undefined) return undefined;
   const loadHolder = async (key: ApiKey | undefined): Promise<void> => {
-    if (key?.userId === undefined) return;
+    if (key === undefined) return;
+    const holderId = apiKeys.holderIdOf(key);
+    if (holderId !== undefined) await users.keyHolders.load(holderId);
+    if (key.userId === undefined) return;
     const team = teamNameOf(key.creatorId);
     await Promise.all([users.load(key.userId), team && teams.load(team)]);
     // The key may be newer than the cached user.

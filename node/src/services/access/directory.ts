@@ -4,12 +4,13 @@
 //
 // Keys name their holder by ID. If the holder has no record, it is computed from their keys. An address only suggests that
 // two entries are one person, so it can withdraw access or cause a warning, but never gives access. The functions throw
-// ServiceError.
+// ServiceError. docs/spec/people.md specifies the rules.
 import { roles } from '@shortlink/common/roles.ts';
 import { creatorIdOf, normalAddress } from '@shortlink/common/user-ids.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { isUnrevoked } from './api-keys.ts';
 import type { ApiKey, ApiKeys } from './api-keys.ts';
+import { unmatchedAddressOf } from './unmatched-keys.ts';
 import type { Profile } from './user-policy.ts';
 import { addressesOf, addressIn, distinct, idsOf, isLive, ownerIdsOf, principalIdsOf, union } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
@@ -39,7 +40,7 @@ export interface Belongings {
   readonly keysEver: readonly ApiKey[];
   /** The names under which the person, and each admin key that derives from them, created things. */
   readonly authors: ReadonlySet<string>;
-  /** The other active keys that those authors created, or that have one of the creator IDs. They outlast offboarding. */
+  /** The other active keys that those authors created, or that have a creator ID or name an address of the person. */
   readonly serviceKeys: readonly ApiKey[];
 }
 
@@ -88,6 +89,7 @@ class Directory {
   readonly #keysHeldBy: Lookup<ApiKey>;
   readonly #keysWritingAs: Lookup<ApiKey>;
   readonly #keysCreatedBy: Lookup<ApiKey>;
+  readonly #unmatchedKeysAt: Lookup<ApiKey>;
 
   constructor(stores: PeopleStores, records: readonly User[], keys: readonly ApiKey[]) {
     const stored = records.filter(isLive);
@@ -105,6 +107,7 @@ class Directory {
     this.#keysHeldBy = indexBy(keys, (key) => [holderIdOf(key)]);
     this.#keysWritingAs = indexBy(keys, ({ creatorId }) => [creatorId]);
     this.#keysCreatedBy = indexBy(keys, ({ createdBy }) => [createdBy]);
+    this.#unmatchedKeysAt = indexBy(keys, (key) => [unmatchedAddressOf(key)]);
     this.#peopleAt = indexBy(this.people, (user) => [...addressesOf(user), ...this.#idsInUse(user).map(addressIn)]);
   }
 
@@ -123,7 +126,10 @@ class Directory {
     const keysEver = distinct([...held, ...covered.keysEver]);
 
     const names = [user, ...others].flatMap(principalIdsOf);
-    const writers = this.#keysWritingAs([...names, ...creatorIds, ...others.map(creatorIdOf)]);
+    const writers = [
+      ...this.#keysWritingAs([...names, ...creatorIds, ...others.map(creatorIdOf)]),
+      ...this.#unmatchedKeysAt(addressesOf(user)),
+    ];
     const authors = new Set([...names, ...keysEver.map(({ name }) => name), ...adminNames(writers)]);
     // The loop also visits the names that it adds.
     for (const author of authors) for (const name of adminNames(this.#keysCreatedBy([author]))) authors.add(name);

@@ -51,8 +51,18 @@ test.each<[Claims, Partial<ProfileRules>, string]>([
   [{ ...verified, email: 'ann@notexample.com' }, domain, 'not in an allowed domain'],
   [{ ...verified, email: '"@example.com"@other.example' }, domain, 'not in an allowed domain'],
   [{ ...verified, iss: 'https://accounts.google.com' }, domain, 'personal Google account'],
+  [{ ...verified, iss: 'https://accounts.google.com' }, { ...domain, trustEmail: true }, 'personal Google account'],
+  [{}, { ...domain, trustEmail: true }, 'no email address'],
 ])('rejects claims that do not satisfy the profile rules (case %#)', async (claims, rules, message) => {
   await expect(read(claims, rules)).rejects.toThrow(message);
+});
+
+test.for([false, 'false', undefined])('oidc.trustEmail verifies an address with email_verified: %j', async (flag) => {
+  const claims = { email: 'Ann@example.com', email_verified: flag, groups: ['a'] };
+  expect((await read(claims)).verifiedAddress).toBeUndefined();
+  const noUserInfo = new SignInError('provider', 'UserInfo is unavailable.', 'Try again.');
+  const profile = await read(claims, { ...domain, trustEmail: true }, noUserInfo);
+  expect(profile).toMatchObject({ verifiedAddress: 'ann@example.com', isEmailUnverified: undefined });
 });
 
 test('accepts a managed Google account, and can use its email address as the group name', async () => {

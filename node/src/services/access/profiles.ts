@@ -9,6 +9,8 @@ import type { SignInProfile, UserPolicy } from './user-policy.ts';
 
 export interface ProfileRules extends Pick<UserPolicy, 'roles' | 'emailDomains' | 'scimClaim'> {
   readonly groupsClaim: string;
+  /** Treats every address as verified, whatever `email_verified` says. */
+  readonly trustEmail?: boolean;
 }
 
 /** Leaves space for the other fields in a record of 64 KiB. */
@@ -20,13 +22,12 @@ export async function profileOf(identity: VerifiedIdentity, rules: ProfileRules)
   const { issuer, subject } = identity;
   // With `email` as the groups claim, an address grants a role, so it must be as trustworthy as for `emailDomains`.
   const checksEmail = rules.emailDomains.length > 0 || rules.groupsClaim === 'email';
-  const claims = await allClaims(identity, {
-    required: [
-      ...(rules.roles.length > 0 ? [rules.groupsClaim] : []),
-      ...(checksEmail ? ['email', 'email_verified'] : []),
-    ],
-    optional: ['name', 'email', 'email_verified', rules.groupsClaim],
+  const emailClaims = rules.trustEmail === true ? ['email'] : ['email', 'email_verified'];
+  const received = await allClaims(identity, {
+    required: [...(rules.roles.length > 0 ? [rules.groupsClaim] : []), ...(checksEmail ? emailClaims : [])],
+    optional: ['name', ...emailClaims, rules.groupsClaim],
   });
+  const claims = rules.trustEmail === true ? { ...received, email_verified: true } : received;
   if (checksEmail) checkEmail(issuer, claims, rules);
   const email = textOf(claims['email']);
   const name = textOf(claims['name']) ?? textOf(claims['preferred_username']) ?? email ?? textOf(subject) ?? 'Unnamed';
@@ -99,7 +100,7 @@ function checkEmail(issuer: string, claims: Claims, { emailDomains }: ProfileRul
     throw new SignInError(
       'denied',
       `The provider has not verified your email address, ${email}.`,
-      'Verify it with the provider. If the provider never sends email_verified, an administrator must use groups instead of oidc.emailDomains.',
+      'Verify it with the provider. If the provider never sends email_verified, an administrator must use groups instead of oidc.emailDomains, or set oidc.trustEmail.',
     );
   if (emailDomains.length === 0) return;
   const fix = 'Sign in with your organization’s account, or ask an administrator to change oidc.emailDomains.';

@@ -8,10 +8,11 @@ import { accountOf, belongingsOf, directoryAt, hasAddress, isEnabled, matchesAt 
 import { lostKeyHolderAt } from './people.ts';
 import type { ScimUsers } from './scim-users.ts';
 import type { NewSession } from './sessions.ts';
+import { unmatchedKeysAt } from './unmatched-keys.ts';
 import { deletePersonalKeys, deleteSessions, storePerson } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
 import type { Profile, SignInProfile } from './user-policy.ts';
-import { idsOf, withOtherAddresses } from './user-record.ts';
+import { addressIn, idsOf, withOtherAddresses } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
 import { userNotFound } from './users.ts';
 import type { User } from './users.ts';
@@ -84,17 +85,17 @@ async function invitedAt(stores: UserStores, profile: SignInProfile, options: Wr
   const { users } = stores;
   if (!users.storesInvited) return undefined;
   const { verifiedAddress: address } = profile;
-  const invited = (await matchesAt(stores, [address], options)).people.filter((user) => user.invited);
-  const user =
-    invited.find((one) => users.externalIdOf(one) === users.externalIdOf(profile)) ??
+  // Only the listed address counts, because what looks like a rename may have corrected another person's account (PE-I1).
+  const user = (await matchesAt(stores, [address], options)).people
+    .filter((one) => one.invited !== undefined && hasAddress(one, address))
     // Another account cannot take over a person who has a SCIM account, but their deactivation denies its sign-in.
-    invited.find((one) => hasAddress(one, address) && (users.externalIdOf(one) === undefined || one.isDeactivated));
+    .find((one) => [undefined, users.externalIdOf(profile)].includes(users.externalIdOf(one)) || one.isDeactivated);
   // A deleted account gets its own ID back.
   if (user !== undefined || (await users.isTaken(users.idOf(profile), options))) return user;
   return lostKeyHolderAt(stores, address, options);
 }
 
-/** Keeps a user connected to their probable duplicates and revoked keys after the provider changes their address. */
+/** Keeps a user connected to their probable duplicates and their keys after the provider changes their address. */
 async function rememberAddress(
   stores: UserStores,
   user: StoredUser,
@@ -104,7 +105,9 @@ async function rememberAddress(
   if (user.email === profile.email || !stores.users.storesIdentity) return;
   const { duplicates, keysEver } = await belongingsOf(stores, user, options);
   const unclaimed = keysEver.filter((key) => !idsOf(user).includes(stores.apiKeys.holderIdOf(key) ?? user.id));
-  if (duplicates.people.length + duplicates.keys.length + unclaimed.length === 0) return;
+  const serviceKeys = await stores.apiKeys.listServiceIfAvailable(options);
+  const mayHaveKeys = serviceKeys === undefined || unmatchedKeysAt([addressIn(user.email)], serviceKeys).length > 0;
+  if (duplicates.people.length + duplicates.keys.length + unclaimed.length === 0 && !mayHaveKeys) return;
   await stores.users.modify(user.id, options, (current = userNotFound(user.id)) =>
     withOtherAddresses(current, [user.email]),
   );

@@ -13,7 +13,6 @@ import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
 import { hasFields, isCount, isListOf, isOptional, isText } from '@shortlink/common/shape.ts';
-import { normalAddress } from '@shortlink/common/user-ids.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { IndexedRecords } from '../records/indexed-records.ts';
 import { jsonRecords } from '../records/json-records.ts';
@@ -21,22 +20,18 @@ import type { StoredRecord } from '../records/records.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { requireLevel } from '../shared/require-level.ts';
+import { AccountAddresses, identityOf } from './account-addresses.ts';
+import type { Identity, ScimAttributes } from './account-addresses.ts';
 import { isUnrevoked } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
 import { belongingsOf, directoryAt, isEnabled } from './directory.ts';
 import { hashOf } from './secrets.ts';
+import { unmatchedKeysAt } from './unmatched-keys.ts';
 import { rememberAccount, restoreAddresses, setDeactivated } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
 import { addressIn, union } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
 import type { User } from './users.ts';
-
-/** Further attributes are stored only to be returned to the provider. */
-export interface ScimAttributes {
-  readonly userName: string;
-  readonly externalId: string;
-  readonly emails?: readonly { readonly value?: string }[] | undefined;
-}
 
 /** If `active` is undefined, the account keeps its state. */
 export type ScimChange = ScimAttributes & { readonly active?: boolean | undefined };
@@ -49,7 +44,7 @@ export interface ScimRecord<Attributes> {
 }
 
 interface Account extends ScimRecord<ScimAttributes> {
-  /** The keys that the account's former addresses had while it had no person. Its deactivation revokes them. */
+  /** The keys that the account's former addresses had, and that no person holds. Its deactivation revokes them. */
   readonly keyIds?: readonly string[] | undefined;
 }
 
@@ -63,13 +58,6 @@ export interface ScimResult extends ScimUser {
   readonly matchedUsers?: number | undefined;
   /** The IDs of their service keys, which keep working. */
   readonly remainingKeys?: readonly string[] | 'unknown';
-}
-
-/** The people whom an account may stand for. */
-interface Identity {
-  readonly id: string;
-  readonly externalId: string;
-  readonly addresses: readonly string[];
 }
 
 interface Names {
@@ -93,6 +81,7 @@ export class ScimUsers {
   readonly #dependencies: ServiceDependencies;
   readonly #stores: UserStores;
   readonly #store: IndexedRecords<Account>;
+  readonly #addresses: AccountAddresses;
 
   constructor(dependencies: ServiceDependencies, stores: UserStores) {
     this.#dependencies = dependencies;
@@ -100,6 +89,7 @@ export class ScimUsers {
     this.#store = new IndexedRecords(dependencies, jsonRecords('scimUser', isAccount), ({ attributes }) =>
       keysOf(attributes),
     );
+    this.#addresses = new AccountAddresses(stores, this.#store);
   }
 
   async requireLevel(options: CallOptions): Promise<void> {
@@ -121,7 +111,7 @@ export class ScimUsers {
 
   /** Returns the `externalId` of each account that has an address. */
   async externalIdsAt(address: string, options: CallOptions): Promise<readonly string[]> {
-    return (await this.#accountsAt([address], options)).map(({ externalId }) => externalId);
+    return (await this.#addresses.at([address], options)).map(({ externalId }) => externalId);
   }
 
   async get(id: string, options: CallOptions): Promise<ScimUser> {
@@ -215,16 +205,11 @@ export class ScimUsers {
       const accounts = await this.#store.find(keysOf({ userName }), options);
       if (accounts.some(({ id }) => id !== identity.id)) takenAddresses.push(userName);
     }
-    const former = { externalId, addresses: lost, takenAddresses };
+    const sharedAddresses = await this.#addresses.shared({ ...identity, addresses: lost }, options, old.createdAtMs);
+    const former = { externalId, addresses: lost, takenAddresses, sharedAddresses };
     const keys = await rememberAccount(this.#stores, identity, former, options);
     const ids = keys.map(({ id }) => id);
     return ids.length > 0 && this.#stores.users.storesAccountAddresses ? union(old.keyIds, ids) : old.keyIds;
-  }
-
-  /** Reads all accounts, because `emails` has no index. */
-  async #accountsAt(addresses: readonly string[], options: CallOptions): Promise<readonly Identity[]> {
-    const accounts = (await this.#store.all(options)).map(({ id, value }) => identityOf(id, value.attributes));
-    return accounts.filter((account) => account.addresses.some((address) => addresses.includes(address)));
   }
 
   async #unrevokedKeys({ keyIds = [] }: Pick<Account, 'keyIds'>, options: CallOptions): Promise<readonly ApiKey[]> {
@@ -248,11 +233,16 @@ export class ScimUsers {
     identity: Identity,
     active: boolean,
     options: WriteOptions,
-    account: Pick<Account, 'keyIds'> = {},
+    account?: Pick<Account, 'keyIds'>,
   ): Promise<readonly StoredUser[]> {
-    const matched = await setDeactivated(this.#stores, identity, !active, options);
-    if (active) return matched;
-    for (const { id } of await this.#unrevokedKeys(account, options)) await this.#stores.apiKeys.revoke(id, options);
+    if (active) return setDeactivated(this.#stores, identity, false, options);
+    const { apiKeys } = this.#stores;
+    const sharedAddresses = await this.#addresses.passedOn(identity, options);
+    const matched = await setDeactivated(this.#stores, { ...identity, sharedAddresses }, true, options);
+    const addresses = identity.addresses.filter((address) => !sharedAddresses.includes(address));
+    const keys = await this.#unrevokedKeys(account ?? {}, options);
+    const unmatched = unmatchedKeysAt(addresses, await this.#serviceKeys(matched, account !== undefined, options));
+    for (const { id } of [...keys, ...unmatched]) await apiKeys.revoke(id, options);
     const candidates = await this.#stores.users.knownAs(identity.addresses, options);
     const user = await this.#unmatchedUser(identity, candidates, options);
     if (user === undefined) return matched;
@@ -261,6 +251,20 @@ export class ScimUsers {
       `${user.email?.toLowerCase()} still has access, because user ${user.id} does not have the externalId "${identity.externalId}"; ` +
         'map externalId to the claim in oidc.scimClaim, give that user an account of their own, or disable them',
     );
+  }
+
+  /**
+   * If the keys are unavailable, a person's are still named in the list of people; otherwise the provider must retry. A first
+   * synchronization can create thousands of inactive accounts without a person, so those read no keys.
+   */
+  async #serviceKeys(
+    matched: readonly StoredUser[],
+    existed: boolean,
+    options: WriteOptions,
+  ): Promise<readonly ApiKey[]> {
+    const { apiKeys } = this.#stores;
+    if (matched.length > 0) return (await apiKeys.listServiceIfAvailable(options)) ?? [];
+    return existed ? apiKeys.listService(options) : [];
   }
 
   async #withState(record: AccountRecord, options: CallOptions): Promise<ScimUser> {
@@ -283,12 +287,17 @@ export class ScimUsers {
       .filter(isDeactivated)
       .flatMap(({ id, value }) => identityOf(id, value.attributes).addresses);
     const directory = await directoryAt(this.#stores, addresses, options);
+    const isCovering = (identity: Identity): boolean => {
+      const { people, keys } = directory.coveredBy(identity);
+      // An entry of a former provider cannot sign in.
+      return keys.length > 0 || people.some((user) => user.invited && isEnabled(user));
+    };
     const leavesAccess = async ({ id, value }: AccountRecord): Promise<boolean> => {
       if ((await this.#unrevokedKeys(value, options)).length > 0) return true;
       const identity = identityOf(id, value.attributes);
-      const { people, keys } = directory.coveredBy(identity);
-      // An entry of a former provider cannot sign in.
-      if (keys.length > 0 || people.some((user) => user.invited && isEnabled(user))) return true;
+      const passedOn = isCovering(identity) ? await this.#addresses.passedOn(identity, options) : [];
+      if (isCovering({ ...identity, addresses: identity.addresses.filter((one) => !passedOn.includes(one)) }))
+        return true;
       return (await this.#unmatchedUser(identity, directory.at(identity.addresses).people, options)) !== undefined;
     };
     const accounts = records.map(async ({ id, value }) => {
@@ -333,17 +342,6 @@ function keysOf({ userName, externalId }: Names): readonly string[] {
     ...(userName === undefined ? [] : [`userName:${userName.toLowerCase()}`]),
     ...(externalId === undefined ? [] : [`externalId:${externalId}`]),
   ];
-}
-
-function identityOf(id: string, attributes: ScimAttributes, old = attributes): Identity {
-  const texts = [attributes, old].flatMap(({ userName, emails = [] }) => [
-    userName,
-    ...emails.map(({ value }) => value),
-  ]);
-  const addresses = new Set(
-    texts.flatMap((text) => (text === undefined ? [] : [text.trim().toLowerCase(), normalAddress(text)])),
-  );
-  return { id, externalId: attributes.externalId, addresses: [...addresses] };
 }
 
 function taken(attribute: string, value: string, id: string): ServiceError {

@@ -14,6 +14,7 @@ import type { PeopleStores } from './directory.ts';
 import { lostKeyHolderAt, personalKeysOf } from './people.ts';
 import type { Sessions } from './sessions.ts';
 import type { Teams } from './teams.ts';
+import { unmatchedKeysAt } from './unmatched-keys.ts';
 import { addressesOf, addressIn, distinct, principalIdsOf, union, withOtherAddresses } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
 import { userNotFound } from './users.ts';
@@ -40,6 +41,13 @@ interface ScimAccount {
 interface FormerAccount extends Required<ScimAccount> {
   /** The lost addresses that are the name of another account. */
   readonly takenAddresses: readonly string[];
+  /** The lost addresses that an older, active account has. Whoever is at them does not follow this one. */
+  readonly sharedAddresses: readonly string[];
+}
+
+interface Deactivated extends ScimAccount {
+  /** The addresses that have passed to another account, and so are not covered. */
+  readonly sharedAddresses?: readonly string[];
 }
 
 /** Stores a new user or the holder of a key, unless they are stored already. */
@@ -97,7 +105,7 @@ export async function enableUser(stores: UserStores, user: User, options: WriteO
  */
 export async function setDeactivated(
   stores: UserStores,
-  { externalId, addresses = [] }: ScimAccount,
+  { externalId, addresses: all = [], sharedAddresses = [] }: Deactivated,
   isDeactivated: boolean,
   options: WriteOptions,
 ): Promise<readonly StoredUser[]> {
@@ -106,6 +114,7 @@ export async function setDeactivated(
   if (!isDeactivated && before === undefined) return [];
   // This write comes first, because it ends the access even if the shards that the lookup needs are unavailable.
   if (before === undefined) await users.deactivations.set(externalId, true, options);
+  const addresses = all.filter((address) => !sharedAddresses.includes(address));
   const covered = isDeactivated ? await deactivateCovered(stores, { externalId, addresses }, options) : [];
   const matches = await users.withExternalId(externalId, options);
   if (before === undefined || before.isUnaudited === true) {
@@ -113,8 +122,9 @@ export async function setDeactivated(
     await users.deactivations.markAudited(externalId, options);
   }
   for (const user of matches) {
-    const keys = isDeactivated ? (await belongingsOf(stores, user, options)).offboarded.keys : [];
-    await revokeAll(stores, user, keys, options);
+    const belongings = isDeactivated ? await belongingsOf(stores, user, options) : undefined;
+    const isShared = sharedAddresses.some((address) => address === addressIn(user.email));
+    await revokeAll(stores, user, (isShared ? belongings?.keys : belongings?.offboarded.keys) ?? [], options);
   }
   if (isDeactivated) return distinct([...covered, ...matches]);
   await users.deactivations.set(externalId, false, options);
@@ -124,7 +134,7 @@ export async function setDeactivated(
 
 /**
  * Stores which entries and keys a SCIM account stands for, before it loses the addresses or the ID that suggest them.
- * Returns the unrevoked keys for which the account has no person.
+ * Returns the unrevoked keys that no person holds.
  */
 export async function rememberAccount(
   stores: PeopleStores,
@@ -135,15 +145,15 @@ export async function rememberAccount(
   const { users, apiKeys } = stores;
   if (!users.storesInvited) return [];
   const { externalId: formerId, addresses: lostAddresses } = former;
-  const directory = await directoryAt(stores, lostAddresses, options);
-  const { people } = directory.coveredBy({ ...account, addresses: lostAddresses });
+  const addresses = lostAddresses.filter((address) => !former.sharedAddresses.includes(address));
+  const { people } = (await directoryAt(stores, addresses, options)).coveredBy({ ...account, addresses });
   // Moving a deactivated person to another account would reactivate them.
   const covered = people.filter(({ isDeactivated }) => !isDeactivated);
   // A profile keeps its address until the next sign-in, but a later provider knows the person only by the new one.
   const own = await users.withExternalId(account.externalId, options);
   // A new ID may be a successor's, so only someone whom no address would find follows it.
   const moved = (await users.withExternalId(formerId, options)).filter((user) => user.invited?.addresses?.length === 0);
-  const ownAddresses = await withoutAliases(stores, former, [...own, ...moved, ...covered], options);
+  const ownAddresses = await withoutAliases(stores, { ...former, addresses }, [...own, ...moved, ...covered], options);
   for (const address of ownAddresses) {
     const lostKeyHolder = await lostKeyHolderAt(stores, addressIn(address), options);
     if (lostKeyHolder !== undefined) covered.push(lostKeyHolder);
@@ -154,11 +164,12 @@ export async function rememberAccount(
   const keys = users.storesIdentity
     ? (await directoryAt(stores, ownAddresses, options)).unclaimedKeysAt(ownAddresses)
     : [];
+  const unmatched = unmatchedKeysAt(ownAddresses, await apiKeys.listService(options));
   const [holder] = linked;
-  if (holder === undefined) return keys.filter(isUnrevoked);
+  if (holder === undefined) return [...keys.filter(isUnrevoked), ...unmatched];
   for (const { id } of keys) await apiKeys.reassign(id, { holderId: holder.id }, options);
   for (const { id } of linked) await setAccount(stores, id, { ...account, lostAddresses }, options);
-  return [];
+  return unmatched;
 }
 
 /** Omits the lost addresses that are another account's, unless one of this account's people is listed under them. */

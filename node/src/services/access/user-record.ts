@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The stored form of a user. `invited`, `creatorId` and `revokedKeyIds` are written from feature level 8, and the fields
-// after them from level 9.
+// after them from level 9. docs/spec/people.md says which fields are valid in which state.
 import { roles } from '@shortlink/common/roles.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { hasFields, isCount, isFlag, isListOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
@@ -126,6 +126,11 @@ export function tombstone(id: string, mergedInto?: string): StoredUser {
     isTombstone: true,
     mergedInto,
   };
+}
+
+/** Returns an invited user without their sessions and their unused URL. */
+export function signedOut(user: StoredUser, sessionEpoch: string): StoredUser {
+  return user.invited ? { ...user, invited: { ...user.invited, sessionEpoch, invitation: undefined } } : user;
 }
 
 export function isLive({ isTombstone }: StoredUser): boolean {

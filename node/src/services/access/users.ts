@@ -16,6 +16,7 @@ import { linearizable } from '../shared/dependencies.ts';
 import type { Caller, QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { Deactivations } from './deactivations.ts';
+import { KeyHolders } from './key-holders.ts';
 import { RecordCache } from './record-cache.ts';
 import { derivedUserId, newId } from './secrets.ts';
 import { userEvent } from './user-event.ts';
@@ -32,6 +33,7 @@ import {
   isMerged,
   isUser,
   noAccount,
+  signedOut,
   tombstone,
   union,
 } from './user-record.ts';
@@ -52,6 +54,7 @@ const pointReadsMax = 64;
 /** All methods that take options throw ServiceError. */
 export class Users {
   readonly deactivations: Deactivations;
+  readonly keyHolders: KeyHolders;
   readonly #dependencies: ServiceDependencies;
   readonly #store: IndexedRecords<StoredUser>;
   readonly #cache: RecordCache<User>;
@@ -64,6 +67,7 @@ export class Users {
     this.#policy = policy;
     this.#store = new IndexedRecords(dependencies, jsonRecords('user', isUser), indexKeysOf);
     this.deactivations = new Deactivations(dependencies, policy.issuer);
+    this.keyHolders = new KeyHolders(this, dependencies.clock);
     this.#cache = new RecordCache({ get: async (id, options) => this.#get(id, options) }, dependencies.clock);
   }
 
@@ -254,13 +258,13 @@ export class Users {
 
   async setDisabled(id: string, disabled: boolean, options: WriteOptions): Promise<User> {
     return this.modify(id, options, (user = userNotFound(id)) =>
-      user.disabled === disabled ? user : { ...this.#signedOut(user), disabled },
+      user.disabled === disabled ? user : { ...signedOut(user, newId(this.#dependencies)), disabled },
     );
   }
 
   /** Invalidates the sessions and the unused URL of an invited user in one write. */
   async signOut(id: string, options: WriteOptions): Promise<void> {
-    await this.modify(id, options, (user = userNotFound(id)) => this.#signedOut(user));
+    await this.modify(id, options, (user = userNotFound(id)) => signedOut(user, newId(this.#dependencies)));
   }
 
   /** Returns all records in ID order. */
@@ -380,11 +384,6 @@ export class Users {
   /** Returns the ID under which SCIM deactivates the person. */
   externalIdOf(person: Person): string | undefined {
     return person.invited ? person.invited.externalId : externalIdOf(this.#policy, person);
-  }
-
-  #signedOut(user: StoredUser): StoredUser {
-    if (user.invited === undefined) return user;
-    return { ...user, invited: { ...user.invited, sessionEpoch: newId(this.#dependencies), invitation: undefined } };
   }
 
   #recordChange(before: User | undefined, after: User, actor: Caller | undefined): void {

@@ -46,13 +46,13 @@ function areDifferentAccounts(users: Users, target: StoredUser, source: StoredUs
 
 export function checkJoin(users: Users, target: User, source: User): void {
   const both = `${describePerson(source)} and ${describePerson(target)}`;
-  if (isEnabled(target) !== isEnabled(source))
-    throw new ServiceError('preconditionFailed', `only one of ${both} has access; disable both or enable both first`);
   if (areDifferentAccounts(users, target, source))
     throw new ServiceError(
       'preconditionFailed',
-      `${both} are different accounts of the provider; transfer the links instead`,
+      `${both} are different accounts of the provider; transfer the links instead, and delete the unused entry`,
     );
+  if (isEnabled(target) !== isEnabled(source))
+    throw new ServiceError('preconditionFailed', `only one of ${both} has access; disable both or enable both first`);
 }
 
 /** Returns the target as it is after absorbing the source. */

@@ -6,11 +6,11 @@ import { teamPrefix } from '@shortlink/common/team-names.ts';
 import { creatorIdOf } from '@shortlink/common/user-ids.ts';
 import type { ApiKey } from '../access/api-keys.ts';
 import { hasLostAddress } from '../access/directory.ts';
+import { personPrefix } from '../access/person-names.ts';
 import type { Team } from '../access/teams.ts';
 import { idsOf, ownerIdsOf, principalIdsOf } from '../access/user-record.ts';
 import type { User } from '../access/users.ts';
 import type { Owners, ResolveOptions } from './owners.ts';
-import { personPrefix } from './person-names.ts';
 
 interface Candidate {
   readonly kind: 'person' | 'team' | 'apiKey';

@@ -7,6 +7,7 @@ import { creatorIdOf, userIdOf, userPrefix } from '@shortlink/common/user-ids.ts
 import { shortened } from '../../ports/deadline.ts';
 import { directoryAt, hasAddress, hasLostAddress, matchesAt } from '../access/directory.ts';
 import { describePerson, findPerson } from '../access/people.ts';
+import { isPersonName, literalWarning, namesPerson, personIn, personPrefix } from '../access/person-names.ts';
 import type { ScimUsers } from '../access/scim-users.ts';
 import { addressesOf, addressIn } from '../access/user-record.ts';
 import type { User } from '../access/users.ts';
@@ -17,7 +18,6 @@ import { adoptableAt, countLinks, preassignedAt } from './holdings.ts';
 import type { Holdings, OwnerServices } from './holdings.ts';
 import { mergePeople } from './merge-people.ts';
 import type { MergePage, MergeRequest } from './merge-people.ts';
-import { isPersonName, literalWarning, namesPerson, personIn, personPrefix } from './person-names.ts';
 
 export interface ResolveOptions extends WriteOptions {
   readonly viewer: Viewer;

@@ -173,6 +173,24 @@ export class FakeShards implements Shards {
     for (const { state } of this.#shards.values()) state.revision += count;
   }
 
+  /** Returns a function that restores the current rows and time, but not the log. */
+  checkpoint(): () => void {
+    const { nowMs } = this;
+    const saved = [...this.#shards.values()].map((shard) => ({
+      shard,
+      state: structuredClone(shard.state),
+      rows: [...shard.rows.rows()],
+    }));
+    return () => {
+      this.nowMs = nowMs;
+      for (const { shard, state, rows } of saved) {
+        Object.assign(shard.state, structuredClone(state));
+        shard.rows.deleteRange({ gte: emptyBytes, lt: Uint8Array.of(0xff, 0xff) });
+        for (const { key, value } of rows) shard.rows.put(key, value);
+      }
+    };
+  }
+
   logOf(shard: ShardId): FakeLog {
     return defined(this.#shards.get(shard), `shard ${shard}`).log;
   }

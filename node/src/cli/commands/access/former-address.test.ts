@@ -104,7 +104,8 @@ test.for([...methods, 'single sign-on'])(
 
 test('a transfer to an address selects its successor, and names the person whose owner ID it is', async () => {
   const { admin, invite, singleSignOn, run, id } = await startRenamed('a key');
-  await singleSignOn({ email: 'lee@example.com' });
+  const { userId: from = '' } = await (await singleSignOn({ email: 'lee@example.com' })).getSession();
+  await admin.mergeUser({ id, body: { from } });
   const { userId } = await invite();
   const { code } = await admin.createLink({ body: { url } });
   const { err } = await run(`link transfer ${code} --to ${email}`);

@@ -127,14 +127,18 @@ describe('an account', () => {
     expect((await api.scimUsers.list(options)).filter(({ active }) => active)).toEqual([]);
   });
 
-  test.for([true, undefined])('continues the invited person whom SCIM renamed (verified: %s)', async (verified) => {
-    const { api, invite, singleSignOn, id } = await start();
-    await invite();
-    const account = await api.scimUsers.create({ userName: email, externalId: 'ann' }, options);
-    await api.scimUsers.update(account.id, (old) => ({ ...old, userName: 'lee@example.com' }), options);
-    const ann = await singleSignOn({ email: 'lee@example.com', email_verified: verified });
-    expect((await ann.getSession()).userId === id).toBe(verified === true);
-  });
+  test.for([true, undefined])(
+    'is a duplicate of the invited person whom SCIM renamed (verified: %s)',
+    async (verified) => {
+      const { api, invite, singleSignOn, run, id } = await start();
+      await invite();
+      const account = await api.scimUsers.create({ userName: email, externalId: 'ann' }, options);
+      await api.scimUsers.update(account.id, (old) => ({ ...old, userName: 'lee@example.com' }), options);
+      const ann = await singleSignOn({ email: 'lee@example.com', email_verified: verified });
+      expect((await ann.getSession()).userId).not.toBe(id);
+      expect((await run('user list')).err).toContain('shortlink user merge');
+    },
+  );
 
   test.for([
     [true, 200, 1],

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists, invites and changes people (`shortlink user …`).
 import type { Invitation, User } from '@shortlink/client/api.gen.ts';
-import { allPeople, describeHoldings } from '@shortlink/client/people.ts';
+import { allPeople, describeHoldings, replacementOf } from '@shortlink/client/people.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
@@ -89,8 +89,8 @@ function entryWarnings(user: User, users: readonly User[]): readonly string[] {
   const isOpen = (other: User): boolean =>
     (!user.disabled && !other.disabled) || [user, other].some(({ disabled, keysOnly }) => !disabled && !keysOnly);
   const warnings = duplicateIds
-    .filter((otherId) => id < otherId && users.some((other) => other.id === otherId && isOpen(other)))
-    .map((otherId) => `${id} and ${otherId} share an address; if both are ${email}, see shortlink user merge --help`);
+    .flatMap((otherId) => users.filter((other) => other.id === otherId && id < otherId && isOpen(other)))
+    .map((other) => `${id} and ${other.id} share an address; if both are ${email}, ${duplicateAdvice(user, other)}`);
   if (unfinishedMerge !== undefined)
     warnings.push(`a merge into ${name} was interrupted; run shortlink user merge ${unfinishedMerge} --into ${id}`);
   if (invitationInvalid === true)
@@ -98,6 +98,13 @@ function entryWarnings(user: User, users: readonly User[]): readonly string[] {
       `the invitation of ${email} is invalid, because its issuer has lost access; repeat shortlink user invite`,
     );
   return warnings;
+}
+
+function duplicateAdvice(user: User, other: User): string {
+  const replacement = replacementOf(user, other);
+  if (replacement === undefined) return 'see shortlink user merge --help';
+  const { former, current } = replacement;
+  return `run shortlink link transfer --from person:${former.id} --to person:${current.id}, and then shortlink user delete ${former.id}`;
 }
 
 function statusOf({ deactivated, disabled, pending, addressKeys = [] }: User): string {

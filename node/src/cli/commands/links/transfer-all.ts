@@ -7,7 +7,7 @@ import type { OwnersPreview } from '@shortlink/client/transfer-owners.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { counted } from '@shortlink/common/plural.ts';
-import { warningClientOf } from '../../client/api-client.ts';
+import { clientOf, warningClientOf } from '../../client/api-client.ts';
 import type { Api } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { selectOwner } from '../../client/find-owner.ts';
@@ -28,8 +28,9 @@ interface Request {
 /** @throws CliError */
 export async function transferAll(api: Api, io: Io, request: Request): Promise<void> {
   const { from, to, toName, output } = request;
-  const client = warningClientOf(api, io);
-  const { owner, literal, personIds, warnings } = await selectOwner(client, from);
+  const { owner, literal, personIds, warnings } = await selectOwner(warningClientOf(api, io), from);
+  // The node would warn that the address alone misses the person's links, but their creator IDs are included.
+  const client = literal.length > 0 ? clientOf(api) : warningClientOf(api, io);
   const sources = [...new Set([...literal, owner, ...personIds])].filter((id) => id !== to);
   if (sources.length === 0) throw new CliError('usage', '--from and --to name the same owner');
   printWarnings(io, { warnings });

@@ -7,7 +7,8 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { creatorIdOf, looksLikeUser } from '@shortlink/common/user-ids.ts';
 import { apiKeyPrefix } from '../../../services/access/api-keys.ts';
 import type { ApiKey, ApiKeys, NewApiKey } from '../../../services/access/api-keys.ts';
-import { findPerson, holderFieldsOf, lostAddressWarnings } from '../../../services/access/people.ts';
+import { isEnabled } from '../../../services/access/directory.ts';
+import { describePerson, findPerson, holderFieldsOf, lostAddressWarnings } from '../../../services/access/people.ts';
 import { anonymousCreatorId } from '../../../services/links/fields/link-fields.ts';
 import { authenticationDisabled } from '../../auth/authorization.ts';
 import { checkGrants, grantWarning, ownerOf } from '../../auth/grants.ts';
@@ -86,7 +87,12 @@ async function successorWarnings(
   const others = (await apiKeys.listWritingAs(creatorId, options)).filter(
     (key) => apiKeys.holderIdOf(key) !== holderId,
   );
-  return [...others.map(sharingWarning), ...lostAddressWarnings(await findPerson(stores, holderId, options))];
+  const holder = await findPerson(stores, holderId, options);
+  const offboarded =
+    holder === undefined || isEnabled(holder)
+      ? []
+      : [`this gives the access of ${describePerson(holder)}, who has been offboarded; for a successor, revoke it`];
+  return [...others.map(sharingWarning), ...lostAddressWarnings(holder), ...offboarded];
 }
 
 function sharingWarning({ name, id, creatorId }: ApiKey): string {

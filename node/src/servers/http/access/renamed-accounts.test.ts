@@ -153,12 +153,16 @@ test.for([
   expect(await rolesOf(ann)).toEqual([401]);
 });
 
-test('an invited person follows a rename through a name that is no address', async () => {
-  const { invite, singleSignOn, createAccount, id } = await start();
+test('an invited person who was renamed gets a second entry, which is suggested for a merge', async () => {
+  const { admin, invite, singleSignOn, createAccount, id } = await start();
   await invite();
   const updateAnn = await createAccount(email, 'ann');
   for (const userName of ['kim', lee]) await updateAnn({ userName });
-  expect(await (await singleSignOn({ email: lee })).getSession()).toMatchObject({ userId: id });
+  const ann = await singleSignOn({ email: lee });
+  const { userId: from = '' } = await ann.getSession();
+  expect(await admin.getUser({ id })).toMatchObject({ duplicateIds: [from] });
+  await admin.mergeUser({ id, body: { from } });
+  expect(await ann.getSession()).toMatchObject({ userId: id });
 });
 
 test('after a merge into the entry at the new address, another account at the former one cannot become the person', async () => {
@@ -287,7 +291,7 @@ describe('an account that loses an alias does not get the key at that address', 
 });
 
 test('the links of a key that was revoked before the rename go to the renamed account, not to a successor', async () => {
-  const { api, using, addPerson, createAccount, singleSignOn } = await start();
+  const { api, admin, using, addPerson, createAccount, singleSignOn, id } = await start();
   const key = await addPerson();
   const { code } = await using(key).createLink({ body: { url } });
   const updateAnn = await createAccount(email, 'ann');
@@ -295,5 +299,29 @@ test('the links of a key that was revoked before the rename go to the renamed ac
   await updateAnn({ userName: lee });
   await createAccount(email, 'next');
   expect(await statusOf((await singleSignOn({}, 'next')).getLink({ code }))).toBe(404);
-  expect(await statusOf((await singleSignOn({ email: lee })).getLink({ code }))).toBe(200);
+  const ann = await singleSignOn({ email: lee });
+  await admin.mergeUser({ id, body: { from: (await ann.getSession()).userId ?? '' } });
+  expect(await statusOf(ann.getLink({ code }))).toBe(200);
+});
+
+test('a leaver’s account stays inactive, and spares a successor at an address in its emails', async () => {
+  const { api, invite, accept, addPerson, using, createAccount } = await start();
+  const updateLeaver = await createAccount(email, 'gil', { emails: [{ value: email }] });
+  const leaver = await updateLeaver({ userName: 'deleted-gil', active: false });
+  await createAccount(email, 'next');
+  const successor = [await accept(await invite()), using(await addPerson())];
+  expect(await api.scimUsers.get(leaver.id, options)).toMatchObject({ active: false });
+  await api.scimUsers.delete(leaver, options);
+  expect(await rolesOf(...successor)).toEqual(['member', 'member']);
+});
+
+test('a leaver with single sign-on spares the key of a successor who has an account', async () => {
+  const { api, singleSignOn, addPerson, using, createAccount } = await start();
+  await singleSignOn({ email_verified: undefined }, 'gil');
+  const updateLeaver = await createAccount(email, 'gil', { emails: [{ value: email }] });
+  const leaver = await updateLeaver({ userName: 'deleted-gil', active: false });
+  await createAccount(email, 'next');
+  const key = using(await addPerson());
+  await api.scimUsers.delete(leaver, options);
+  expect(await rolesOf(key)).toEqual(['member']);
 });

@@ -55,6 +55,7 @@ async function start(change: (issuer: string) => Partial<Config['oidc']> = () =>
     scopes: ['profile email'],
     groupsClaim: 'groups',
     emailDomains: ['example.com'],
+    trustEmail: false,
     ...change(provider.issuer),
   };
   const base = fakeServices(true, 86_400_000);

@@ -6,6 +6,7 @@ import type { Clock } from '../../../ports/clock.ts';
 import { shortened } from '../../../ports/deadline.ts';
 import { belongingsOf, matchesAt } from '../../../services/access/directory.ts';
 import type { PeopleStores } from '../../../services/access/directory.ts';
+import { personPrefix } from '../../../services/access/person-names.ts';
 import { distinct, union } from '../../../services/access/user-record.ts';
 import { checkBan } from '../../../services/bans/bans.ts';
 import type { BanService } from '../../../services/bans/bans.ts';
@@ -13,7 +14,6 @@ import { bannedValues } from '../../../services/links/write/brand-rules.ts';
 import { keptBy, remainingAccess, withdrawals } from '../../../services/offboarding/remaining-access.ts';
 import type { RemainingAccess } from '../../../services/offboarding/remaining-access.ts';
 import type { Owners, ResolveOptions } from '../../../services/owners/owners.ts';
-import { personPrefix } from '../../../services/owners/person-names.ts';
 import { unlessEmpty } from '../access/user-json.ts';
 import type { Handlers, RequestOptions } from '../request/handler.ts';
 

@@ -42,7 +42,7 @@ export class RequestAuthentication {
   #invalidCredentials(): ServiceError {
     const days = this.#keyGraceDays;
     if (days === undefined || this.#credentials.authorization?.includes('slk_') !== true) return missingToken();
-    const hint = `a personal key also stops working ${days} days after your last sign-in to the console, or when you leave its team`;
+    const hint = `a personal key also stops working ${days} days after your last sign-in to the console, or when you leave its team, and any key of yours stops while you have no role`;
     return new ServiceError('unauthenticated', `the key is invalid, expired or revoked; ${hint}`);
   }
 }

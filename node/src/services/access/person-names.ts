@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Recognizes the text that names a person, without a lookup.
 import { userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
-import { addressIn } from '../access/user-record.ts';
+import { addressIn } from './user-record.ts';
 
 export const personPrefix = 'person:';
 

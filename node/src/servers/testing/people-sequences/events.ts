@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: Apache-2.0
+// The events of docs/spec/people.md for two people and two addresses, and what is true outside the cluster after each.
+import { defined } from '@shortlink/common/assert.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { SignInError } from '../../../ports/identity-provider.ts';
+import type { ScimAttributes } from '../../../services/access/account-addresses.ts';
+import type { ScimResult } from '../../../services/access/scim-users.ts';
+import { options } from './cluster.ts';
+import type { Cluster, Issued } from './cluster.ts';
+
+export const addresses = { a: 'a@example.com', b: 'b@example.com' } as const;
+
+/** Where a SCIM account has its address. `mistaken` has the other address in `emails`, and not its own. */
+type Shape = 'userName' | 'emails' | 'both' | 'mistaken';
+
+export interface Human {
+  readonly name: string;
+  address?: string | undefined;
+  account?: { readonly shape: Shape; readonly addresses: readonly string[]; readonly isActive: boolean } | undefined;
+  /** The user as whom their account signs in. */
+  accountUserId?: string;
+  /** Their latest user. */
+  userId?: string | undefined;
+  hasLeft?: boolean;
+  /** Set if they have signed in with an address that is not theirs, so that nothing connects their users. */
+  hasClaimed?: boolean;
+  /** Set if another account has had their address while they had no older account. */
+  isShadowed?: boolean;
+}
+
+export interface Credential extends Issued {
+  readonly kind: 'invitation' | 'sign-in' | 'key';
+  /** The human who holds it. */
+  holder: string;
+  /** Set for a key that matched nobody. */
+  isUnmatched?: boolean;
+  state: 'working' | 'suspended' | 'revoked';
+}
+
+/** Plain data, so that it can be copied and compared. */
+export interface World {
+  readonly humans: readonly Human[];
+  readonly credentials: Credential[];
+  /** The human behind each owner ID. */
+  readonly owners: Record<string, string>;
+}
+
+export interface Outcome {
+  readonly issued?: Issued & Pick<Credential, 'kind'>;
+  /** The address that the provider has verified for this sign-in. */
+  readonly verifiedAddress?: string | undefined;
+  /** Set if the event has reported an offboarding as complete: the text that names what remains. */
+  readonly remaining?: string | undefined;
+  /** The account that the event has deactivated or deleted, as it was before. */
+  readonly deactivated?: Human['account'];
+  readonly offboardedId?: string;
+  readonly hasLostRole?: boolean;
+}
+
+export interface Turn {
+  readonly cluster: Cluster;
+  readonly human: Human;
+  readonly other: Human;
+  readonly address: string;
+}
+
+interface PersonEvent {
+  readonly isPossible: (turn: Turn) => boolean;
+  /** @throws if the cluster rejects the event */
+  readonly run: (turn: Turn) => Promise<Outcome>;
+}
+
+const departure = { hasLeft: true, address: undefined };
+const always = (): boolean => true;
+const hasActiveAccount = ({ human }: Turn): boolean => human.account?.isActive === true;
+const otherAddress = (address: string): string => (address === addresses.a ? addresses.b : addresses.a);
+
+function attributesOf(name: string, shape: Shape, address: string): ScimAttributes {
+  const userName = shape === 'userName' || shape === 'both' ? address : name;
+  return { userName, externalId: name, emails: shape === 'userName' ? [] : [{ value: address }] };
+}
+
+async function updateAccount({ cluster, human }: Turn, changes: object): Promise<ScimResult> {
+  const { id } = await cluster.accountOf(human.name);
+  return cluster.services.scimUsers.update(id, (old) => ({ ...old, ...changes }), options);
+}
+
+function provision(shape: Shape): PersonEvent {
+  return {
+    isPossible: ({ human }) => human.account === undefined,
+    run: async ({ cluster, human, address: own }) => {
+      const address = shape === 'mistaken' ? otherAddress(own) : own;
+      await cluster.services.scimUsers.create(attributesOf(human.name, shape, address), options);
+      human.account = { shape, addresses: [address], isActive: true };
+      return {};
+    },
+  };
+}
+
+async function moveAccount(turn: Turn, shape: Shape, address: string): Promise<Outcome> {
+  await updateAccount(turn, attributesOf(turn.human.name, shape, address));
+  turn.human.address = address;
+  turn.human.account = { shape, addresses: [address], isActive: true };
+  return {};
+}
+
+/** A deactivation applies even if the request then fails, because a user without an account has the address. */
+function deactivate(request: (turn: Turn) => Promise<ScimResult>, changes: Partial<Human> = {}): PersonEvent {
+  return {
+    isPossible: ({ human }) => human.account !== undefined,
+    run: async (turn) => {
+      const deactivated = defined(turn.human.account, 'the account');
+      turn.human.account = { ...deactivated, isActive: false };
+      const result = await request(turn).catch(ignoreRejection);
+      if (result === undefined) return { deactivated };
+      Object.assign(turn.human, changes);
+      return { deactivated, remaining: result.active ? undefined : String(result.remainingKeys) };
+    },
+  };
+}
+
+function signIn(verified: boolean | undefined, addressOf = (own: string) => own): PersonEvent {
+  return {
+    isPossible: always,
+    run: async ({ cluster, human, address }) => {
+      const claims = { email: addressOf(address), email_verified: verified, groups: ['admins'] };
+      const issued = await cluster.signIn(human.name, claims);
+      human.hasClaimed ||= claims.email !== address;
+      human.accountUserId = issued.id;
+      human.userId = issued.id;
+      return { issued: { ...issued, kind: 'sign-in' }, verifiedAddress: verified ? address : undefined };
+    },
+  };
+}
+
+function offboard(how: 'disable' | 'delete'): PersonEvent {
+  return {
+    isPossible: ({ human }) => human.userId !== undefined,
+    run: async ({ cluster, human }) => {
+      const offboardedId = defined(human.userId, 'the user');
+      const remaining = await cluster.offboard(offboardedId, how);
+      if (how === 'delete') human.userId = undefined;
+      return { remaining, offboardedId };
+    },
+  };
+}
+
+export const events: Readonly<Record<string, PersonEvent>> = {
+  invite: {
+    isPossible: always,
+    run: async ({ cluster, human, address }) => {
+      const issued = await cluster.invite(address);
+      human.userId = issued.id;
+      return { issued: { ...issued, kind: 'invitation' } };
+    },
+  },
+  createKey: {
+    isPossible: always,
+    run: async ({ cluster, address }) => ({
+      issued: { ...(await cluster.createKey(`person:${address}`)), kind: 'key' },
+    }),
+  },
+  signInVerified: signIn(true),
+  signInUnverified: signIn(false),
+  signInWithoutClaim: signIn(undefined),
+  claimOtherAddress: signIn(false, otherAddress),
+  loseRole: {
+    isPossible: ({ human }) => human.userId !== undefined && human.userId === human.accountUserId,
+    run: async ({ cluster, human, address }) => {
+      await cluster.signIn(human.name, { email: address, groups: [] }).catch(ignoreRejection);
+      return { hasLostRole: true };
+    },
+  },
+  provisionUserName: provision('userName'),
+  provisionEmails: provision('emails'),
+  provisionBoth: provision('both'),
+  provisionMistaken: provision('mistaken'),
+  correctAccount: {
+    isPossible: (turn) => hasActiveAccount(turn) && turn.human.account?.shape === 'mistaken',
+    run: async (turn) => moveAccount(turn, 'emails', turn.address),
+  },
+  rename: {
+    isPossible: (turn) =>
+      hasActiveAccount(turn) && turn.human.account?.shape !== 'mistaken' && turn.other.address === undefined,
+    run: async (turn) =>
+      moveAccount(turn, defined(turn.human.account, 'the account').shape, otherAddress(turn.address)),
+  },
+  deactivate: deactivate(async (turn) => updateAccount(turn, { active: false })),
+  reactivate: {
+    isPossible: ({ human }) => human.account?.isActive === false && human.hasLeft !== true,
+    run: async (turn) => {
+      await updateAccount(turn, { active: true });
+      turn.human.account = { ...defined(turn.human.account, 'the account'), isActive: true };
+      return {};
+    },
+  },
+  // Entra ID renames the account of a leaver, but keeps its `emails`.
+  leave: deactivate(
+    async (turn) => updateAccount(turn, { active: false, userName: `deleted-${turn.human.name}` }),
+    departure,
+  ),
+  deleteAccount: deactivate(
+    async ({ cluster, human }) => cluster.services.scimUsers.delete(await cluster.accountOf(human.name), options),
+    { ...departure, account: undefined },
+  ),
+  disableUser: offboard('disable'),
+  deleteUser: offboard('delete'),
+};
+
+/** The events that remain for someone who has left. */
+export const eventsAfterLeaving = ['deactivate', 'deleteAccount', 'disableUser', 'deleteUser'];
+
+export function ignoreRejection(error: unknown): undefined {
+  if (error instanceof ServiceError || error instanceof SignInError) return undefined;
+  throw error;
+}
