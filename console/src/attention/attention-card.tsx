@@ -41,7 +41,12 @@ export function AttentionCard(): VNode | null {
             {hasOthers ? 'Show only mine' : `Show other owners (${otherOwners.toLocaleString('en')})`}
           </button>
         )}
-        <button type="button" class="button quiet narrow-only" aria-expanded={isOpen} onClick={() => opened.set(!isOpen)}>
+        <button
+          type="button"
+          class="button quiet narrow-only"
+          aria-expanded={isOpen}
+          onClick={() => opened.set(!isOpen)}
+        >
           {isOpen ? 'Hide' : 'Show'}
         </button>
       </header>
