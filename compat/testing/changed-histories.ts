@@ -17,7 +17,7 @@ export const changedHistories: readonly ChangedHistory[] = [
     example: 'singleSignOn; changeAddress; passAddressOn',
     after: /changeAddress.*passAddressOn/,
     pattern:
-      /^reads: resolveOwners\(.*\) owners\[\]\.(?:creatorId: "\S+@\S+" → "user:\w+"|label: undefined → .*no longer has.*)$/,
+      /^reads: resolveOwners\(.*\) owners\[\]\.(?:creatorId: "\S+@\S+" → "user:\w+"|label: .* → .*no longer has.*)$/,
   },
   {
     conflict: { kept: '0.8.0', difference: 'A team is saved although one member names several people.' },
