@@ -19,6 +19,7 @@ import { benchClickCpu } from './workloads/click-cpu.ts';
 import { benchClickStorage } from './workloads/click-storage.ts';
 import { benchClicks } from './workloads/clicks.ts';
 import { benchCosts } from './workloads/costs.ts';
+import { benchDeletions } from './workloads/deletions.ts';
 import { benchEventReads, benchEventWrites } from './workloads/events.ts';
 import { benchEveryday } from './workloads/everyday.ts';
 import { benchFailover } from './workloads/failover.ts';
@@ -107,6 +108,7 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     size: async () => size(sized, flags, processes),
     search: async () => benchSearch({ ...sized, settings: flags.set }, processes),
     attention: async () => benchAttention(sized, processes),
+    deletions: async () => benchDeletions({ ...sized, nodes: flags.nodes, settings: flags.set }, processes),
     series: async () => benchSeries(),
     planners: async () => benchPlanners(plan),
     import: async () => benchImport({ ...sized, nodes: flags.nodes, settings: flags.set }, processes),

@@ -35,6 +35,7 @@ export const workloads = [
   'size',
   'search',
   'attention',
+  'deletions',
   'series',
   'caches',
   'split',
@@ -70,12 +71,12 @@ const flags = {
   rows: {
     kind: 'string',
     default: '',
-    help: 'Measure only the report rows whose name contains this text, or one of several separated by | (workloads: analytics, writes, release, costs, import, everyday, scale, shorteners).',
+    help: 'Measure only the report rows whose name contains this text, or one of several separated by | (workloads: analytics, writes, release, deletions, costs, import, everyday, scale, shorteners).',
   },
   release: {
     kind: 'string',
     default: '',
-    help: 'The release to compare with instead of the latest (workloads: release, restart), or to measure instead of this checkout (workloads: costs, nodes, shards).',
+    help: 'The release to compare with instead of the latest (workloads: release, restart, deletions), or to measure instead of this checkout (workloads: costs, nodes, shards).',
   },
   record: { kind: 'bool', default: false, help: 'Save the counts in bench/costs.json (workload: costs).' },
   kutt: { kind: 'string', default: '', help: 'Directory in which Kutt is installed (workload: shorteners).' },
@@ -101,7 +102,7 @@ const flags = {
     default: 1_000_000,
     min: 1000,
     max: 100_000_000_000,
-    help: 'Total number of links (workloads: everyday, shorteners, release, chunk, clicks, click-storage, load, scale, size, search, attention, import, split, event-reads).',
+    help: 'Total number of links (workloads: everyday, shorteners, release, chunk, clicks, click-storage, load, scale, size, search, attention, deletions, import, split, event-reads).',
   },
   loaded: {
     kind: 'string',
@@ -144,7 +145,7 @@ const flags = {
     default: 3,
     min: 1,
     max: 7,
-    help: 'Number of nodes (workloads: release, import, split, events, event-reads).',
+    help: 'Number of nodes (workloads: release, deletions, import, split, events, event-reads).',
   },
   'round-trip': {
     kind: 'durationMs',
@@ -239,6 +240,7 @@ export function usage(): string {
     '  size       startup, memory, snapshot, creates and redirects of one node with --links links, and with 10% of that number',
     '  search     build time, memory and query latency of a search index of --links links; creates with and without the index',
     '  attention  latency of the Needs attention list, and of searches by last click, with --links links',
+    '  deletions  CPU time per deletion and per create with --links links in four shards, compared with --release',
     '  import     rows per second and client memory of the shortlink import and export commands',
     '  series     log entries, rows and checkpoint sizes caused by additions to many distinct series',
     '  caches     GET and SET with redis-benchmark, compared with Redis; memory of a full cache; downtime after a restart or SIGKILL',

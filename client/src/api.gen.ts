@@ -2863,7 +2863,7 @@ export interface LinkTransfer {
   readonly creatorId: string;
   /** Returns 404 unless the link has this owner. */
   readonly ifCreatorId?: string;
-  /** Unless false, also transfers the aliases that had the same owner, and names those that remain in `warnings`. Uses the search index. */
+  /** Unless false, also transfers the aliases that had the same owner, and names those that remain in `warnings`. */
   readonly withAliases?: boolean;
 }
 

@@ -2,6 +2,7 @@
 // The features that users can observe and that depend on the feature level. Error messages, `shortlink level` and
 // docs/reference/feature-levels.md are derived from this table.
 import {
+  aliasRecordLevel,
   attentionLevel,
   attentionTaskLevel,
   actorLevel,
@@ -283,6 +284,11 @@ export const features = {
     level: recordIndexLevel,
     feature: 'indexed SCIM lookups',
     page: 'sign-in.md#deactivate-people-with-scim',
+  },
+  aliasRecords: {
+    level: aliasRecordLevel,
+    feature: 'warnings about aliases without search',
+    page: 'reference/links.md#aliases',
   },
   coldExpiry: { level: coldExpiryLevel, feature: 'expiry events for uploaded links', page: 'audit-log.md' },
 } as const satisfies Readonly<Record<string, Feature>>;

@@ -217,7 +217,7 @@ export const healthStates = {
     severity: 'warning',
     affects: ['retention'],
     alert: 'ShortLinkWorkStopped',
-    meaning: 'A job that deletes expired links, clicks or streams keeps failing.',
+    meaning: 'A job that deletes expired links, clicks or streams, or the scan for aliases, keeps failing.',
     todo: 'Fix the cause in the message. The job is retried.',
   },
   ErasureOverdue: {

@@ -243,6 +243,9 @@ export const attentionLevel = 10;
 /** From this level on, the requests of scripts for unknown codes are counted apart, and a dismissal can be permanent. */
 export const attentionTaskLevel = 11;
 
+/** From this level on, the shard of a link has a record of each of its aliases (docs/spec/aliases.md). */
+export const aliasRecordLevel = 11;
+
 /** From this level on, the clicks of a link can be reset. */
 export const clickResetLevel = 9;
 

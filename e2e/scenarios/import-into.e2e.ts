@@ -84,6 +84,16 @@ it('a later import finds the secret codes of a load, and corrects its cold links
   expect(exported.out.split('\n').filter((line) => line.includes(`${url}right`))).toHaveLength(1000);
 });
 
+it('the links of a load name their aliases', { timeout: 300_000 }, async () => {
+  await using store = directoryStore();
+  const file = join(directory, 'aliases.csv');
+  writeFileSync(file, `code,url\nmenu,${url}\n0,alias-of:menu\nz,alias-of:menu\n`);
+  expect((await cli(offline, 'import', file, '--into', store.url)).out).toContain('3 created');
+  await using cluster = await TestCluster.open((await rebuild(store, 1)).place);
+  const { err } = await cli(cluster, 'link', 'delete', 'menu', '--token', token);
+  expect(err.trim()).toBe('shortlink: warning: this also affects the aliases of menu: 0, z');
+});
+
 it('a cluster that is rebuilt from an import serves its links', { timeout: 300_000 }, async () => {
   await using store = directoryStore();
   await using backups = directoryStore();

@@ -67,14 +67,15 @@ test('the first search builds the index from cold and hot links', async () => {
     async () => (await metric(cluster.node(0), 'shortlink_node_hot_keys')) === 0,
   );
   await api.updateLink({ code: 'z-1', body: { tags: ['hot'] } });
+  await api.createLink({ body: { code: 'z-alias', url: 'alias-of:0-0' } });
+  expect((await cli(cluster, 'link', 'delete', '0-0')).err).toMatch(/the aliases of 0-0: z-alias\s*$/);
+  expect(await cli(cluster, 'link', 'delete', 'z-alias')).toMatchObject({ exitCode: 0, err: '' });
+  existing.delete('0-0');
   for (const node of cluster.nodes) {
     expect(existsSync(indexFile(node))).toBe(false);
     expect(await metric(node, 'shortlink_node_heap_bytes{thread="search"')).toBe(0);
   }
 
-  // A deletion searches for the link's aliases.
-  await api.deleteLink({ code: '0-0' });
-  existing.delete('0-0');
   for (const node of cluster.nodes) await expectAllLinks(node);
   expect(cluster.nodes.map((node) => existsSync(indexFile(node)))).toEqual([true, true, false]);
   expect(await find(cluster.node(2), 'example.com/archive/2399')).toEqual(['z-2399']);

@@ -46,7 +46,7 @@ export const linkControlOperations = {
           .boolean()
           .optional()
           .describe(
-            'Unless false, also transfers the aliases that had the same owner, and names those that remain in `warnings`. Uses the search index.',
+            'Unless false, also transfers the aliases that had the same owner, and names those that remain in `warnings`.',
           ),
       })
       .meta({ id: 'LinkTransfer' }),

@@ -15,6 +15,7 @@ import type { PeerHandler } from '../../src/ports/peers.ts';
 import type { CallOptions } from '../../src/ports/shards.ts';
 import { ClickFolder } from '../../src/services/clicks/fold/click-folder.ts';
 import { ClickRecorder } from '../../src/services/clicks/record/click-recorder.ts';
+import { AliasScan } from '../../src/services/links/aliases/alias-scan.ts';
 import { newLinksService } from '../../src/services/links/links.ts';
 import type { LinksService } from '../../src/services/links/links.ts';
 import { ExpiryJanitor } from '../../src/services/links/retention/expiry-janitor.ts';
@@ -72,7 +73,7 @@ export class NodeProcess implements Endpoint {
   pausedUntilUs = 0;
   readonly #options: NodeOptions;
   readonly #disk: FakeDisk;
-  readonly #jobs: readonly (ClickFolder | ExpiryJanitor)[];
+  readonly #jobs: readonly (AliasScan | ClickFolder | ExpiryJanitor)[];
 
   constructor(options: NodeOptions) {
     const { network, machine, config, stores, random } = options;
@@ -109,6 +110,7 @@ export class NodeProcess implements Endpoint {
     this.recorder = new ClickRecorder({ ...jobTools, ...config.counters, ...config.clicks });
     this.#jobs = [
       new ClickFolder({ ...jobTools, ...config.clicks }),
+      new AliasScan(jobTools),
       new ExpiryJanitor({ ...jobTools, retention: policy }),
     ];
     network.attach(this);

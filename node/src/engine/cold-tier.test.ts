@@ -170,6 +170,19 @@ it('retries a read when the chunk set has changed', async () => {
   expect(chunks.queries.length).toBe(requestCount + 3);
 });
 
+it('keeps the generated code of an alias, under which the gateway has recorded it', async () => {
+  const { cluster, chunks } = await coldCluster();
+  await write(cluster, engineAt(cluster, 0), create('a', 'https://a/'));
+  await chunks.retire(cluster, 1);
+  const writeAlias = async (code: string, byte: number) => {
+    const dedup = { key: new Uint8Array(16).fill(byte), fingerprint: new Uint8Array(8) };
+    return write(cluster, engineAt(cluster, 0), { ...create(code, 'alias-of:a'), generated: true, dedup } as Command);
+  };
+  expect(await writeAlias('b', 8)).toMatchObject({ link: { code: 'b' } });
+  expect(chunks.queries.at(-1)?.needs).toMatchObject([{ kind: 'row' }]);
+  expect(await writeAlias('a', 9)).toEqual({ kind: 'redraw' });
+});
+
 it("regenerates a code that matches a chunk filter, and reads the chunk's rows only after eight such attempts", async () => {
   const { cluster, chunks } = await coldCluster();
   await write(cluster, engineAt(cluster, 0), create('a', 'https://a/'));

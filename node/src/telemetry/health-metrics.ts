@@ -12,7 +12,15 @@ export const healthMetrics = {
   shortlink_node_job_failures_total: {
     type: 'counter',
     labels: {
-      task: ['clickFolds', 'clickFoldLag', 'clickRetention', 'linkRetention', 'coldExpiry', 'streamRetention'],
+      task: [
+        'clickFolds',
+        'clickFoldLag',
+        'clickRetention',
+        'linkRetention',
+        'coldExpiry',
+        'streamRetention',
+        'aliasScan',
+      ],
     },
     help: 'Rounds of a periodic job that failed in whole or in part. The next round repeats the work.',
   },

@@ -138,6 +138,11 @@ export interface ClusterPolicy {
   /** Set if the cluster has kept expired links since it was formed. It selects the default of `links.keepExpiredDays`. */
   readonly keepsExpiredLinks?: boolean | undefined;
   /**
+   * Set if the cluster has recorded its aliases since it was formed. It is the restore count at which they need no scan:
+   * 0 for a new cluster, and 1 for a bulk load.
+   */
+  readonly aliasRecordRebuilds?: number | undefined;
+  /**
    * Set only if the cluster was restored. Like `formedForLevel`, it is in the policy so that release 0.1 preserves it.
    */
   readonly rebuilt?: Rebuilt | undefined;

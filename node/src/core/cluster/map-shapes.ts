@@ -63,6 +63,7 @@ const isPolicy = hasFields<ClusterPolicy>({
   formedForLevel: isOptional(isCount),
   countsClicks: isOptional(isFlag),
   keepsExpiredLinks: isOptional(isFlag),
+  aliasRecordRebuilds: isOptional(isCount),
   rebuilt: isOptional(hasFields<Rebuilt>({ origin: isText, count: isCount, isCopy: isOptional(isFlag) })),
 });
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
-import { expiredLinkLevel, firstLevel, recordLevel } from '@shortlink/common/levels.ts';
+import { aliasRecordLevel, expiredLinkLevel, firstLevel, recordLevel } from '@shortlink/common/levels.ts';
 import type { MetaCommand } from '../../core/cluster/meta-commands.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { FormationGuard } from '../../ports/formation-guard.ts';
@@ -173,13 +173,14 @@ export class ClusterMember {
     this.#isInitializing = true;
     const formedForLevel = this.#supportedLevel > firstLevel ? this.#supportedLevel : undefined;
     const countsClicks = this.#supportedLevel >= recordLevel ? true : undefined;
-    const keepsExpiredLinks = Math.min(record.level ?? 0, this.#supportedLevel) >= expiredLinkLevel ? true : undefined;
-    const policy = { ...record.policy, formedForLevel, countsClicks, keepsExpiredLinks };
+    const level = Math.min(record.level ?? 0, this.#supportedLevel);
+    const keepsExpiredLinks = level >= expiredLinkLevel ? true : undefined;
+    const aliasRecordRebuilds = level >= aliasRecordLevel ? 0 : undefined;
+    const policy = { ...record.policy, formedForLevel, countsClicks, keepsExpiredLinks, aliasRecordRebuilds };
     const commands: MetaCommand[] = [{ type: 'initialize', record: { ...record, policy } }];
     if (record.level !== undefined) {
-      const to = Math.min(record.level, this.#supportedLevel);
       const members = record.founders.map(({ id }) => id);
-      commands.push({ type: 'raiseLevel', to, members, reason: 'the cluster is new' });
+      commands.push({ type: 'raiseLevel', to: level, members, reason: 'the cluster is new' });
     }
     await this.driver.propose(...commands);
     this.#isInitializing = false;

@@ -45,6 +45,8 @@ const kinds = [
   'unknownCodes',
   'dismissal',
   'reuseKey',
+  'linkAlias',
+  'aliasScan',
 ] as const;
 
 function storesOf({ dependencies }: ReshardingCluster) {

@@ -8,6 +8,7 @@ import { actorsOf } from '../../core/statemachine/commands/base/actors.ts';
 import type { ImportLink } from '../../core/statemachine/commands/links/import-link.ts';
 import type { ReplaceLink } from '../../core/statemachine/commands/links/replace-link.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
+import { recordAliases } from '../links/aliases/alias-records.ts';
 import { responseBytes } from '../links/response-size.ts';
 import type { CreateContext } from '../links/write/new-links.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
@@ -35,6 +36,7 @@ export async function writeImports(
   const importMark = actor?.writeOwner === undefined ? importMarks.byEditor : importMarks.byOwner;
   const marked = (link: Link): Link => (levelOf(map) < importMarkLevel ? link : { ...link, importMark });
   const commands = plans.map((plan) => commandOf(context, plan, marked)).filter((command) => command !== undefined);
+  await recordAliases(context, commands.flatMap(latestStateOf), { deadlineMs });
   const actors = actorsOf([actor]);
   const taken = new Set<string>();
   const writes = [...Map.groupBy(commands, ({ code }) => shardOfCode(map, code))].flatMap(([shard, own]) =>
@@ -68,6 +70,12 @@ function commandOf(
   const link = create.link && marked(create.link);
   const keepMs = context.policy.historyMs ?? 100 * 365 * 86_400_000;
   return { type: 'importLink', code, link, removal: link === undefined ? removal : undefined, versions, keepMs };
+}
+
+/** For a removed link, this is the first version of its history, if there is one. */
+function latestStateOf(command: ImportCommand): readonly Pick<Link, 'code' | 'url'>[] {
+  const link = command.type === 'replaceLink' ? command.link : (command.link ?? command.versions[0]?.link);
+  return link === undefined ? [] : [{ code: command.code, url: link.url }];
 }
 
 function bytesOf(command: ImportCommand): number {

@@ -22,6 +22,9 @@ import { proposeCommand } from '../shared/propose-command.ts';
 import { failureOf, foreignLink, gone, notFound } from '../shared/result-errors.ts';
 import { aliasWarnings, stopsAliases } from './aliases/affected-aliases.ts';
 import type { StoppingFields } from './aliases/affected-aliases.ts';
+import { recordedAliases } from './aliases/alias-records.ts';
+import type { RecordedAliases } from './aliases/alias-records.ts';
+import { areAliasesRecorded } from './aliases/alias-scan.ts';
 import { targetStatuses } from './aliases/alias-targets.ts';
 import { requireLevelFor } from './fields/check-attributes.ts';
 import { requireKnownCode } from './fields/code-support.ts';
@@ -70,6 +73,8 @@ export interface LinksService {
   supportsAliases(): boolean;
   /** Names the aliases of a link that was deleted, purged or blocked. A failure is only a warning. */
   aliasWarnings(code: string, options: WriteOptions): Promise<readonly string[]>;
+  /** Returns a link's aliases of any status and owner, or undefined if only the search index knows them all. */
+  recordedAliases(code: string, options: CallOptions): Promise<RecordedAliases | undefined>;
   /** Returns the status of the target of each alias among these links, unless it is unavailable. */
   targetStatuses(links: readonly Link[], options: CallOptions): Promise<ReadonlyMap<string, LinkStatus>>;
   create(link: NewLink, options: MutationOptions): Promise<SavedLink>;
@@ -142,6 +147,8 @@ export function newLinksService(
     routingHint: () => drawRoutingHint(dependencies),
     supportsAliases: () => levelOf(shards.map()) >= linkAliasLevel,
     aliasWarnings: async (code, options) => aliasWarnings(context, [knownCode(code)], options),
+    recordedAliases: async (code, options) =>
+      (await areAliasesRecorded(context, options)) ? recordedAliases(context, [code], options) : undefined,
     targetStatuses: async (links, options) => targetStatuses(context, links, options),
     createMany,
     get: async (code, options) => getLink(dependencies, knownCode(code), options),

@@ -6,13 +6,14 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { aliasUrl, isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { linkStatuses } from '@shortlink/common/link-status.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
+import type { FoundAliases } from '../links/aliases/affected-aliases.ts';
 import type { LinksService } from '../links/links.ts';
 import type { TransferOptions } from '../links/write/transfer-link.ts';
 import type { SearchOptions, SearchService } from '../search/search.ts';
 import { asServiceError } from '../shared/result-errors.ts';
 
 interface Services {
-  readonly links: Pick<LinksService, 'transfer' | 'getWithExpired'>;
+  readonly links: Pick<LinksService, 'transfer' | 'getWithExpired' | 'recordedAliases'>;
   readonly search: Pick<SearchService, 'links'>;
 }
 
@@ -87,20 +88,31 @@ async function currentLink(
 
 /** Includes deleted aliases, which their owner can restore. */
 async function findAliases(
-  { search }: Services,
+  services: Services,
   code: string,
   options: SearchOptions,
 ): Promise<{ readonly aliases: readonly Link[]; readonly warnings: readonly string[] }> {
-  const { path, domain = defaultDomain } = splitCode(code);
-  const warning = `if ${code} has aliases, some may still belong to the former owner`;
-  try {
-    const page = await search.links(
-      { url: aliasUrl(path), domain, statuses: linkStatuses, limit: aliasesMax },
-      options,
-    );
-    const isComplete = page.complete && page.nextCursor === undefined;
-    return { aliases: page.links, warnings: isComplete ? [] : [`${warning}: the search results are incomplete`] };
-  } catch (error) {
-    return { aliases: [], warnings: [`${warning}: ${asServiceError(error).message}`] };
+  const { links, gap } = await lookUp(services, code, options).catch((error: unknown) => ({
+    links: [],
+    gap: asServiceError(error).message,
+  }));
+  const warnings =
+    gap === undefined ? [] : [`if ${code} has aliases, some may still belong to the former owner: ${gap}`];
+  return { aliases: links, warnings };
+}
+
+async function lookUp({ links, search }: Services, code: string, options: SearchOptions): Promise<FoundAliases> {
+  const recorded = await links.recordedAliases(code, options);
+  if (recorded !== undefined) {
+    const visible = recorded.aliases
+      .map(({ link }) => link)
+      .filter(({ creatorId }) => (options.ifCreator ?? creatorId) === creatorId)
+      .toSorted((a, b) => b.createdAtMs - a.createdAtMs);
+    const gap = visible.length > aliasesMax ? `it has more than ${aliasesMax}` : recorded.gap;
+    return { links: visible.slice(0, aliasesMax), gap };
   }
+  const { path, domain = defaultDomain } = splitCode(code);
+  const page = await search.links({ url: aliasUrl(path), domain, statuses: linkStatuses, limit: aliasesMax }, options);
+  const isComplete = page.complete && page.nextCursor === undefined;
+  return { links: page.links, gap: isComplete ? undefined : 'the search results are incomplete' };
 }

@@ -86,6 +86,8 @@ export class FakeShards implements Shards {
   formedForLevel: number | undefined;
   /** Set this to false to simulate a cluster that was upgraded from release 0.4. */
   keepsExpiredLinks = true;
+  /** Set this to undefined to simulate a cluster that was upgraded from release 0.9. */
+  aliasRecordRebuilds: number | undefined = 0;
   /** The feature level of the cluster. */
   level = newestLevel;
   /** The leaders' setting of `links.unambiguousCodes`. */
@@ -117,6 +119,7 @@ export class FakeShards implements Shards {
       rebuilt: this.rebuilt,
       formedForLevel: this.formedForLevel,
       keepsExpiredLinks: this.keepsExpiredLinks,
+      aliasRecordRebuilds: this.aliasRecordRebuilds,
     };
     return this.formed
       ? { ...this.#map, policy, level: this.level, clusterId: this.clusterId ?? this.#map.clusterId }

@@ -52,6 +52,7 @@ import { newImportExportService } from '../../services/import-export/import-expo
 import type { ImportExportService } from '../../services/import-export/import-export.ts';
 import { newKvService } from '../../services/kv/kv.ts';
 import type { KvService } from '../../services/kv/kv.ts';
+import { AliasScan } from '../../services/links/aliases/alias-scan.ts';
 import type { LinkPolicy } from '../../services/links/fields/link-fields.ts';
 import { retentionOf } from '../../services/links/fields/link-retention.ts';
 import { newLinksService } from '../../services/links/links.ts';
@@ -139,6 +140,7 @@ export interface Services extends WebhookServices {
   /** Creates and starts the background cleanup of streams. One per process is enough. */
   readonly newStreamJanitor: (listener: JobListener) => StreamJanitor;
   /** Creates and starts the background retention of expired links. One per process is enough. */
+  readonly newAliasScan: (listener: JobListener) => AliasScan;
   readonly newExpiryJanitor: (listener: JobListener) => ExpiryJanitor;
   readonly streamTails: StreamTails;
   readonly admin: AdminService;
@@ -237,6 +239,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     newLagMonitor: (listener) => new LagMonitor({ ...timedDependencies, ...listener, topics, groups }),
     acks: new Acks(dependencies, streams, memorySizes(config).queueBytes / 2),
     largeMessages: newLargeMessages(partsTools, streams),
+    newAliasScan: (listener) => new AliasScan({ ...timedDependencies, ...listener }),
     newExpiryJanitor: (listener) => new ExpiryJanitor({ ...timedDependencies, ...listener, retention: policy }),
     newStreamJanitor: (listener) => new StreamJanitor({ ...timedDependencies, ...listener }),
     streamTails: new StreamTails({ ...timedDependencies, feeds, streams }),

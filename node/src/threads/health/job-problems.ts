@@ -9,6 +9,7 @@ const jobs: Readonly<Record<JobName, { readonly reason: HealthReason; readonly w
   clickRetention: { reason: 'RetentionFailing', work: 'apply clicks.keepDays' },
   linkRetention: { reason: 'RetentionFailing', work: 'apply links.keepExpiredDays' },
   coldExpiry: { reason: 'RetentionFailing', work: 'collect the expired links in chunks' },
+  aliasScan: { reason: 'RetentionFailing', work: 'record the existing aliases' },
   streamRetention: { reason: 'RetentionFailing', work: 'delete expired streams and unused message parts' },
 };
 

@@ -220,12 +220,8 @@ describe('the new cluster', () => {
     ]);
     const { map, shards } = await readTarget();
     expect(map).toMatchObject({ level: newestLevel, domains: [{ name: 'a.example' }, { name: 'b.example' }] });
-    expect(map.policy).toEqual({
-      shardReplicas: 5,
-      reuseDeadCodes: false,
-      countsClicks: true,
-      keepsExpiredLinks: true,
-    });
+    const ofNewCluster = { countsClicks: true, keepsExpiredLinks: true, aliasRecordRebuilds: 1 };
+    expect(map.policy).toEqual({ shardReplicas: 5, reuseDeadCodes: false, ...ofNewCluster });
     expect(shards.map(({ info, rows }) => [fromUtf8(info.start), rows.length])).toEqual([
       ['', 2],
       ['i0', 0],

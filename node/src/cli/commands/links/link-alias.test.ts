@@ -105,8 +105,33 @@ test('undoing a transfer leaves the aliases that the recipient already owned', a
   }
 });
 
-test('a transfer succeeds with a warning if search is unavailable', async () => {
-  const { cli, search } = await startWithAliases('mneu');
+test('a transfer and a deletion do not use search', async () => {
+  const { cli, get, search } = await startWithAliases('a');
+  const searches = [vi.spyOn(search, 'links'), vi.spyOn(search, 'aliasesOf')];
+  expect(await cli('link', 'transfer', 'menu', '--to=bob')).toMatchObject({
+    err: expect.not.stringContaining('alias'),
+  });
+  expect((await get('a')).body).toMatchObject({ creatorId: 'bob' });
+  expect((await cli('link', 'delete', 'menu')).err).toBe(
+    'shortlink: warning: this also affects the aliases of menu: a',
+  );
+  for (const spy of searches) expect(spy).not.toHaveBeenCalled();
+});
+
+test('until the scan after an upgrade has finished, transfers and the rule against chains use search', async () => {
+  const { cli, get, shards } = await start(adminToken);
+  Object.assign(shards, { level: 10, aliasRecordRebuilds: undefined });
+  for (const code of ['menu', 'new']) await cli('link', 'create', url, `--code=${code}`, '--creator-id=ann');
+  await cli('link', 'alias', 'menu', 'a');
+  shards.level = 11;
+  expect((await cli('link', 'update', 'menu', '--url=alias-of:new')).err).toContain('while it has aliases (a)');
+  await cli('link', 'transfer', 'menu', '--to=bob');
+  expect((await get('a')).body).toMatchObject({ creatorId: 'bob' });
+});
+
+test('below level 11, a transfer succeeds with a warning if search is unavailable', async () => {
+  const { cli, search, shards } = await startWithAliases('mneu');
+  shards.level = 10;
   vi.spyOn(search, 'links').mockRejectedValue(new ServiceError('unavailable', 'no index'));
   const { exitCode, err } = await cli('link', 'transfer', 'menu', '--to=bob');
   expect(exitCode).toBe(0);
@@ -168,8 +193,9 @@ test('lists, QR codes, statistics and blocks of an alias refer to its target', a
   expect((await cli('link', 'block', 'a')).err).toContain('does not block its target, menu');
 });
 
-test('a deletion succeeds with a warning if search is unavailable', async () => {
-  const { cli, search } = await startWithAliases('a');
+test('below level 11, a deletion succeeds with a warning if search is unavailable', async () => {
+  const { cli, search, shards } = await startWithAliases('a');
+  shards.level = 10;
   vi.spyOn(search, 'aliasesOf').mockRejectedValue(new ServiceError('unavailable', 'no index'));
   const { exitCode, err } = await cli('link', 'delete', 'menu');
   expect(exitCode).toBe(0);

@@ -5,6 +5,7 @@ import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { concatBytes, fromUtf8, isUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import {
+  aliasRecordLevel,
   attentionLevel,
   attributionLevel,
   clickLevel,
@@ -44,6 +45,8 @@ export const recordKinds = {
   linkPurge: 21,
   expiredLinkScan: 22,
   reuseKey: 24,
+  linkAlias: 25,
+  aliasScan: 26,
   submittedForm: 29,
   clickSegment: 30,
   clickRow: 31,
@@ -84,6 +87,8 @@ export const recordKindLevels: Readonly<Record<RecordKind, number>> = {
   linkPurge: recordLevel,
   expiredLinkScan: expiredLinkLevel,
   reuseKey: reuseLevel,
+  linkAlias: aliasRecordLevel,
+  aliasScan: aliasRecordLevel,
   submittedForm: submittedFormLevel,
   clickSegment: clickLevel,
   clickRow: clickLevel,

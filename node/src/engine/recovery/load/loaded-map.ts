@@ -32,7 +32,7 @@ export function loadedMap(
     clusterId,
     epoch: 1,
     ringEpoch: 1,
-    policy: { ...policy, countsClicks: true, keepsExpiredLinks: true },
+    policy: { ...policy, countsClicks: true, keepsExpiredLinks: true, aliasRecordRebuilds: 1 },
     nodes: [],
     meta: [],
     shards: initialRanges(1).map(withoutReplicas),

@@ -53,7 +53,10 @@ export function stagedKey(code: Uint8Array): Uint8Array {
 
 /** Supports only one import request at a time: `write` relies on the caller's lookup of each code. */
 export class StagedLinks implements Shards {
-  /** The key of derived codes, if a row needed it. A later import into the cluster finds its links with that key. */
+  /**
+   * The records of aliases, and the key of derived codes if a row needed it. A later import into the cluster finds its
+   * links with that key.
+   */
   readonly records: Row[] = [];
   readonly #store: StagingStore;
   readonly #map: ClusterMap;
@@ -84,11 +87,12 @@ export class StagedLinks implements Shards {
 
   async write(_shard: ShardId, commands: readonly Command[]): Promise<readonly CommandResult[]> {
     const totals = this.#totals;
-    const [first] = commands;
-    if (first?.type === 'writeRecord') {
-      const record = { value: defined(first.value, 'value'), revision: 1, expiresAtMs: undefined };
-      this.records.push({ key: first.key, value: encodeRecordRow(record) });
-      return [{ kind: 'kv', revision: record.revision, existed: false }];
+    if (commands.every((command) => command.type === 'writeRecord')) {
+      return commands.map(({ key, value }) => {
+        const record = { value: defined(value, 'value'), revision: 1, expiresAtMs: undefined };
+        this.records.push({ key: copyBytes(key), value: encodeRecordRow(record) });
+        return { kind: 'kv', revision: record.revision, existed: false };
+      });
     }
     const state = { level: levelOf(this.#map), timeMs: this.#advanceTime() };
     for (const command of commands) {

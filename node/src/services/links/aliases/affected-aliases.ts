@@ -1,19 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
-// Names the aliases of links that a write stops. Only the search index knows them, so a failed lookup becomes a warning.
+// Names the aliases of links that a write stops. They are found through their records or, below
+// `aliasRecordLevel`, in the search index. The write does not depend on them, so a failed lookup becomes a warning.
 import { linkAliasLevel } from '@shortlink/common/levels.ts';
 import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import { shortened } from '../../../ports/deadline.ts';
+import type { CallOptions } from '../../../ports/shards.ts';
 import type { SearchService } from '../../search/search.ts';
 import { codeList } from '../../shared/code-list.ts';
 import type { Caller, ServiceDependencies, WriteOptions } from '../../shared/dependencies.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
+import { recordedAliases, recordsAliases } from './alias-records.ts';
+import { areAliasesRecorded } from './alias-scan.ts';
 import { targetCodeOf } from './alias-targets.ts';
 
 export interface AliasDependencies extends ServiceDependencies {
-  /** Without it, aliases are not looked up. */
+  /** Without it, aliases are found only through their records. */
   readonly search?: Pick<SearchService, 'aliasesOf'> | undefined;
+}
+
+export interface FoundAliases {
+  readonly links: readonly Link[];
+  /** Why there may be further aliases. */
+  readonly gap: string | undefined;
 }
 
 interface AliasNames {
@@ -32,29 +42,56 @@ export interface StoppingFields {
   readonly maxVisits?: number | null | undefined;
 }
 
-/** A write must not wait long for an index that is still being built. */
+/** A write must not wait long for a slow shard, or for an index that is still being built. */
 const lookupLimit = { share: 0.5, maxMs: 1500 };
 
 export function stopsAliases({ url, disabled, expiresAtMs, validFromMs, maxVisits }: StoppingFields): boolean {
   return isAliasUrl(url) || [disabled, expiresAtMs, validFromMs, maxVisits].some(Boolean);
 }
 
+/** @param lookup where to look; by default, the records if the cluster has them, so that no index is built */
 export async function aliasNames(
-  { search, shards, clock }: AliasDependencies,
+  dependencies: AliasDependencies,
   codes: readonly string[],
   options: WriteOptions,
+  lookup: 'records' | 'search' = recordsAliases(dependencies.shards) ? 'records' : 'search',
 ): Promise<AliasNames> {
   const byTarget = new Map<string, string>();
-  if (search === undefined || codes.length === 0 || levelOf(shards.map()) < linkAliasLevel) return { byTarget };
+  if (codes.length === 0) return { byTarget };
   const doubt = 'any aliases are affected too, but could not all be listed';
   try {
-    const { links, complete } = await search.aliasesOf(codes, shortened(clock, options, lookupLimit));
+    const find = lookup === 'records' ? findInRecords : findInSearch;
+    const { links, gap } = await find(dependencies, codes, shortened(dependencies.clock, options, lookupLimit));
     for (const [target, aliases] of Map.groupBy(links, targetCodeOf))
       if (target !== undefined && codes.includes(target)) byTarget.set(target, namesFor(options.actor, aliases));
-    return { byTarget, doubt: complete ? undefined : `${doubt}: the search results are incomplete` };
+    return { byTarget, doubt: gap && `${doubt}: ${gap}` };
   } catch (error) {
     return { byTarget, doubt: `${doubt}: ${asServiceError(error).message}` };
   }
+}
+
+async function findInRecords(
+  dependencies: AliasDependencies,
+  codes: readonly string[],
+  options: CallOptions,
+): Promise<FoundAliases> {
+  // The scan must have finished before the records are read.
+  const isScanned = await areAliasesRecorded(dependencies, options);
+  const { aliases, gap } = await recordedAliases(dependencies, codes, options);
+  const links = aliases
+    .filter(({ link, removal }) => removal === undefined || (removal === 'expired' && link.expiredUrl !== undefined))
+    .map(({ link }) => link);
+  return { links, gap: isScanned ? gap : 'the cluster is still looking for the aliases from before its upgrade' };
+}
+
+async function findInSearch(
+  { search, shards }: AliasDependencies,
+  codes: readonly string[],
+  options: CallOptions,
+): Promise<FoundAliases> {
+  if (search === undefined || levelOf(shards.map()) < linkAliasLevel) return { links: [], gap: undefined };
+  const { links, complete } = await search.aliasesOf(codes, options);
+  return { links, gap: complete ? undefined : 'the search results are incomplete' };
 }
 
 export function aliasWarning(code: string, names: string): string {

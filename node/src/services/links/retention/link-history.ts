@@ -16,6 +16,7 @@ import { requestDedup, writeOptionalNumber } from '../../shared/idempotency-keys
 import { proposeCommand } from '../../shared/propose-command.ts';
 import { requireLevel } from '../../shared/require-level.ts';
 import { failureOf, foreignLink, gone, notFound } from '../../shared/result-errors.ts';
+import { recordAliases } from '../aliases/alias-records.ts';
 import type { OwnerRestriction } from '../fields/link-fields.ts';
 import type { CreateContext } from '../write/new-links.ts';
 import { checkRestore } from '../write/write-rules.ts';
@@ -69,7 +70,10 @@ export async function restoreLink(context: CreateContext, code: string, options:
   const revision = options.revision ?? beforeResets;
   // If the version is not found, still propose the command: this may be a retry, for which the shard has a stored result.
   const wanted = versionToRestore(versions, revision);
-  if (wanted !== undefined) await checkRestore(context, latest, wanted.link, options);
+  if (wanted !== undefined) {
+    await checkRestore(context, latest, wanted.link, options);
+    await recordAliases(context, [wanted.link], options);
+  }
   // When a link expires, the history first reports the expiry with the link's last revision. After the expired link has
   // been garbage-collected, the history reports the expiry with a new revision. Accept either revision, so that garbage
   // collection does not cause the caller's precondition to fail.

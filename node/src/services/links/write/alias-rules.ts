@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps aliases from forming chains: the target must already exist and not be an alias, and a link that has aliases
-// cannot become one. Code reuse, concurrent writes and an incomplete search index bypass this, so the redirect server
+// cannot become one. Code reuse, concurrent writes and a failed lookup bypass this, so the redirect server
 // checks each target again.
 import { joinCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
@@ -15,6 +15,7 @@ import { requireLevel } from '../../shared/require-level.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import type { AliasDependencies } from '../aliases/affected-aliases.ts';
 import { aliasNames } from '../aliases/affected-aliases.ts';
+import { areAliasesRecorded } from '../aliases/alias-scan.ts';
 import { blockedAliases } from '../aliases/alias-targets.ts';
 
 export interface Alias {
@@ -51,7 +52,8 @@ export async function checkAliasChange(
   const [error] = await aliasErrors(dependencies, [alias], options);
   if (error !== undefined) throw error;
   if (isAliasUrl(before.url)) return;
-  const names = (await aliasNames(dependencies, [code], options)).byTarget.get(code);
+  const lookup = (await areAliasesRecorded(dependencies, options)) ? 'records' : 'search';
+  const names = (await aliasNames(dependencies, [code], options, lookup)).byTarget.get(code);
   if (names !== undefined)
     throw invalid(
       `"${code}" cannot become an alias while it has aliases (${names}); change their URL to ${alias.url} first`,

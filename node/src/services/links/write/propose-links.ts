@@ -10,6 +10,7 @@ import { fromUtf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { keyedBatchLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { attributeBytes } from '@shortlink/common/link-attributes.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
@@ -43,6 +44,7 @@ import type {
 } from './create-request.ts';
 import { rerouted, routedByKey, routedFreely } from './create-routing.ts';
 import { withWarnings } from './link-warnings.ts';
+import { createsAlias, withRecordedAliases } from './new-aliases.ts';
 import { checkNewLink, createLinkCommand, createLinksCommand } from './new-links.ts';
 import type { CheckedLink, CreateContext } from './new-links.ts';
 import { spellingWarnings, withSpellingWarning } from './other-spellings.ts';
@@ -201,18 +203,24 @@ function groupLinks(context: CreateContext, links: readonly CheckedRequest[]): U
   if (individual.length === 0) return groupCombined(context, combinable);
   const map = currentMap(context.shards);
   const canBatch = levelOf(map) >= keyedBatchLevel;
-  const { keyed = [], other = [] } = Object.groupBy(individual, ({ link, command }) =>
-    canBatch && isPlain(link) && !command.declined ? 'keyed' : 'other',
-  );
+  // Aliases also depend on the shards of their targets, whose failure must not affect other links.
+  const {
+    keyed = [],
+    aliases = [],
+    other = [],
+  } = Object.groupBy(individual, ({ link, command }) => {
+    if (isAliasUrl(link.url)) return 'aliases';
+    return canBatch && isPlain(link) && !command.declined ? 'keyed' : 'other';
+  });
   return [
     ...groupCombined(context, combinable),
     ...groupByShard(map, keyed).map((same) => (same.length > 1 ? [keyedUnitOf(context, same)] : separateUnits(same))),
-    ...groupByShard(map, other).map(separateUnits),
+    ...[...groupByShard(map, aliases), ...groupByShard(map, other)].map(separateUnits),
   ];
 }
 
-function isPlain({ code, domain, attributes }: CheckedLink): boolean {
-  return (code ?? domain ?? attributes) === undefined;
+function isPlain({ code, domain, attributes, url }: CheckedLink): boolean {
+  return (code ?? domain ?? attributes) === undefined && !isAliasUrl(url);
 }
 
 /** Combines links with the same code length into one `createLinks` command per proposal. */
@@ -293,7 +301,8 @@ async function propose(context: CreateContext, proposal: Proposal, settle: Settl
   for (const { links } of units) for (const { actor } of links) actor?.writtenShards?.add(shard);
   let results: readonly CommandResult[];
   try {
-    results = await context.shards.write(shard, commands, options);
+    const sent = commands.some(createsAlias) ? await withRecordedAliases(context, commands, options) : commands;
+    results = await context.shards.write(shard, sent, options);
   } catch (thrown) {
     const error = asServiceError(thrown);
     const keyed = units.find(({ command }) => isKeyedBatch(command));

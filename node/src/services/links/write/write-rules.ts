@@ -36,6 +36,7 @@ import type { Holder } from '../../shared/code-holders.ts';
 import type { Caller, ServiceDependencies, WriteOptions } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
+import { recordAliases, recordsAliases } from '../aliases/alias-records.ts';
 import { blockedAliases } from '../aliases/alias-targets.ts';
 import { checkDestinations } from '../fields/check-attributes.ts';
 import { anonymousCreatorId } from '../fields/link-fields.ts';
@@ -158,7 +159,7 @@ export async function creationErrors(
   return errors;
 }
 
-/** Checks the link commands of a transaction, which all have the same code. @throws ServiceError */
+/** Checks the link commands of a transaction, which all have the same code, and records an alias. @throws ServiceError */
 export async function checkTransaction(
   context: CreateContext,
   commands: readonly (CreateLink | UpdateLink | DeleteLink)[],
@@ -178,11 +179,12 @@ export async function checkTransaction(
   const link = { ...created, url, attributes: attributesOf(attributes) };
   const [error] = await creationErrors(context, [{ link, actor: options.actor }], options);
   if (error !== undefined) throw error;
+  await recordAliases(context, [{ code: defined(created.code, 'code in a transaction'), url }], options);
 }
 
 /**
- * Checks the updates that one request makes to one link. The link is read only if they could change where its
- * visitors go. @throws ServiceError
+ * Checks the updates that one request makes to one link, and records it if it becomes an alias. The link is read only if
+ * they could change where its visitors go. @throws ServiceError
  */
 export async function checkUpdates(
   context: CreateContext,
@@ -193,15 +195,23 @@ export async function checkUpdates(
   const { code, ifCreator } = updates.find((update) => dependsOnLink(context, update, options.actor)) ?? {};
   if (code === undefined) return;
   const holder = (await readHolders(context, [code], options)).get(code);
-  if (holder?.link === undefined || holder.removal === 'deleted') return;
-  const { link } = holder;
+  const url = updates.findLast((update) => update.url !== undefined)?.url;
+  const link = holder?.removal === 'deleted' ? undefined : holder?.link;
   // The shard rejects these updates, and an error from here would reveal the link's fields.
-  if (holder.isBlocked || (ifCreator ?? link.creatorId) !== link.creatorId) return;
+  if (link === undefined || holder?.isBlocked !== false || (ifCreator ?? link.creatorId) !== link.creatorId) {
+    // A concurrent write, such as an unblock, can still make the shard accept them.
+    if (!isAliasUrl(url) || !recordsAliases(context.shards)) return;
+    const alias = { url, domain: splitCode(code).domain, owns: writerOf(options.actor).owns };
+    const [error] = await aliasErrors(context, [alias], options);
+    if (error === undefined) await recordAliases(context, [{ code, url }], options);
+    return;
+  }
   const after = updates.reduce(withUpdate, link);
   const getsFallback = link.expiredUrl === undefined && after.expiredUrl !== undefined;
   const endsRemoval = holder.removal === 'expired' && (getsFallback || after.expiresAtMs !== link.expiresAtMs);
   const writer = writerOf(options.actor, link.creatorId);
   await checkChange(context, { before: { ...holder, link }, after, endsRemoval, writer }, options);
+  if (url !== undefined) await recordAliases(context, [after], options);
 }
 
 /** The link is read only if the writer is confined and the code has a repair. @throws ServiceError */

@@ -6,6 +6,7 @@ import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { isHostName } from '../../codes/link-code.ts';
 import { routingPoint } from '../../codes/routing-point.ts';
 import type { CommandResult } from '../../results/command-result.ts';
@@ -38,7 +39,7 @@ import { findLink, isExpiryHeld, linkRowOf, putLinkRow } from './link-rows.ts';
 export interface CreateLink extends Pick<LinkExtension, 'attributes'> {
   readonly type: 'createLink';
   readonly dedup: Dedup;
-  /** Undefined until the leader has generated a code. `generated` stays true after this field is set. */
+  /** Undefined until a code has been generated. `generated` stays true after this field is set. */
   readonly code: string | undefined;
   readonly generated: boolean;
   /** Creates nothing, but stores the result `taken`, which sends the request and its retries to another shard. */
@@ -55,8 +56,13 @@ export interface CreateLink extends Pick<LinkExtension, 'attributes'> {
   readonly cold?: ColdLookupResult | undefined;
 }
 
+/** The gateway records an alias under its code before proposing it, so only the gateway may replace that code. */
+function mayReplaceCode({ generated, url }: CreateLink): boolean {
+  return generated && !isAliasUrl(url);
+}
+
 const coldCheck: ColdCheckSpec<CreateLink> = {
-  hasGeneratedCode: ({ generated }) => generated,
+  hasGeneratedCode: mayReplaceCode,
   withColdRows: (command, [coldRow]) =>
     coldRow === 'perhapsTaken' ? { ...command, code: undefined, cold: undefined } : { ...command, cold: coldRow },
 };
@@ -72,7 +78,7 @@ const codes: CodesSpec<CreateLink> = {
     return draw?.code === undefined ? undefined : { ...command, code: draw.code, generated: true };
   },
   withoutTaken(command) {
-    const isTaken = command.generated && (command.code === undefined || command.cold?.prior !== undefined);
+    const isTaken = mayReplaceCode(command) && (command.code === undefined || command.cold?.prior !== undefined);
     return isTaken ? { ...command, code: undefined, cold: undefined } : undefined;
   },
 };
@@ -155,9 +161,6 @@ export const createLink: CommandSpec<CreateLink> = {
     textProblem('creatorId', command.creatorId, limits.creatorIdMaxBytes) ??
     numberProblem('expiresAtMs', command.expiresAtMs),
   rows: ({ code }) => [linkRowOf(defined(code, 'code of a link that is created'))],
-  /**
-   * Without a code, the idempotency key selects the shard, so that a retry reaches the shard with the stored result.
-   */
   links: {
     changedRedirects: ({ code, reuseDeadCodes }) => (reuseDeadCodes && code !== undefined ? [code] : []),
     // Generated codes are omitted, because collisions are too rare to justify a lookup for each.
@@ -166,12 +169,21 @@ export const createLink: CommandSpec<CreateLink> = {
     newOwners: ({ code, creatorId }) => (code === undefined ? [] : [{ code, creatorId }]),
   },
   adds: () => 'rows',
-  routingKeys: ({ code, dedup, codeLength }) => [code === undefined ? routingPoint(dedup.key, codeLength) : utf8(code)],
+  routingKeys,
   coldCheck,
   codes,
   compactResult,
   apply,
 };
+
+/**
+ * For a generated code, the idempotency key selects the shard, so that a retry reaches the shard with the stored result.
+ * A split can separate that key from a code that the gateway generated, and must then fail the command (AL-I2).
+ */
+function routingKeys({ code, generated, url, dedup, codeLength }: CreateLink): readonly Uint8Array[] {
+  if (code === undefined) return [routingPoint(dedup.key, codeLength)];
+  return generated && isAliasUrl(url) ? [routingPoint(dedup.key, codeLength), utf8(code)] : [utf8(code)];
+}
 
 function createdCodeProblem({ code, generated, codeLength, domain }: CreateLink): string | undefined {
   if (domain !== undefined && !isHostName(domain)) return 'domain is not a host name';

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+// Records the aliases that may lack a record: those from below `aliasRecordLevel`, and those of a restored cluster, whose
+// shards may differ in age. The node that leads the first shard reads all links once, and stores its position. Writing a
+// record twice is harmless, so the leader may change at any time.
+import { assert } from '@shortlink/common/assert.ts';
+import { compareBytes, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
+import { aliasRecordLevel } from '@shortlink/common/levels.ts';
+import { hasFields, isCount, isFlag, isOptional, isText } from '@shortlink/common/shape.ts';
+import { readWithin } from '../../../ports/deadline.ts';
+import type { CallOptions, Shards } from '../../../ports/shards.ts';
+import { jsonRecords } from '../../records/json-records.ts';
+import { newRecordStore } from '../../records/records.ts';
+import { readStates } from '../../shared/code-holders.ts';
+import { linearizable } from '../../shared/dependencies.ts';
+import type { ServiceDependencies } from '../../shared/dependencies.ts';
+import { currentMap } from '../../shared/find-shard.ts';
+import { JobScheduler, ledShards } from '../../shared/leader-jobs.ts';
+import type { JobTools } from '../../shared/leader-jobs.ts';
+import { recordAliases, recordsAliases } from './alias-records.ts';
+
+interface Progress {
+  /** The cluster's restore count. Any other count restarts the scan. */
+  readonly rebuilds: number;
+  /** The last code that was scanned. Undefined once the scan has reached the end. */
+  readonly after?: string | undefined;
+  /** Set until the links of the first `settleMs` are scanned again. */
+  readonly startedAtMs?: number | undefined;
+  /** Whether the aliases from below `aliasRecordLevel` have been recorded. A restore does not reset it. */
+  readonly hasOldAliases: boolean;
+}
+
+const progressRecords = jsonRecords(
+  'aliasScan',
+  hasFields<Progress>({
+    rebuilds: isCount,
+    after: isOptional(isText),
+    startedAtMs: isOptional(isCount),
+    hasOldAliases: isFlag,
+  }),
+);
+const progressId = 'scan';
+
+/** For this long after the level is raised, a node that has not learned of it may write an alias without a record. */
+const settleMs = 60_000;
+const roundIntervalMs = 1000;
+/** How often the other nodes check whether they have become the leader. */
+const followerIntervalMs = 10_000;
+/** These limit the scan to 50,000 links per second. */
+const linksPerPage = 1000;
+const pagesPerRound = 50;
+const timeoutMs = 30_000;
+
+/** `hasOldAliases` never becomes false again, so each client of the shards reads it only until it is true. */
+const knownComplete = new WeakSet<Shards>();
+
+/** Returns false while the scan after an upgrade has not finished. @throws ServiceError */
+export async function areAliasesRecorded(dependencies: ServiceDependencies, options: CallOptions): Promise<boolean> {
+  const { shards } = dependencies;
+  if (!recordsAliases(shards)) return false;
+  if (currentMap(shards).policy.aliasRecordRebuilds !== undefined || knownComplete.has(shards)) return true;
+  const stored = await newRecordStore(dependencies, progressRecords).get(progressId, linearizable(options));
+  if (stored?.value.hasOldAliases === true) knownComplete.add(shards);
+  return knownComplete.has(shards);
+}
+
+export class AliasScan {
+  readonly #tools: ServiceDependencies & JobTools;
+  readonly #jobs: JobScheduler;
+  /** The monotonic time before which no round has work. */
+  #idleUntilMs = -Infinity;
+
+  constructor(tools: ServiceDependencies & JobTools) {
+    this.#tools = tools;
+    this.#jobs = new JobScheduler(tools);
+    this.#jobs.repeat('aliasScan', async () => this.round(), roundIntervalMs);
+  }
+
+  stop(): void {
+    this.#jobs.stop();
+  }
+
+  /** Scans the next links, if a scan is due. @throws ServiceError */
+  async round(): Promise<void> {
+    const { shards, clock } = this.#tools;
+    if (clock.monotonicMs() < this.#idleUntilMs || !recordsAliases(shards)) return;
+    const { policy, shards: all } = currentMap(shards);
+    const rebuilds = policy.rebuilt?.count ?? 0;
+    if (rebuilds === policy.aliasRecordRebuilds) return;
+    if (!(await ledShards(this.#tools, aliasRecordLevel)).some((id) => id === all[0]?.id)) {
+      this.#idleUntilMs = clock.monotonicMs() + followerIntervalMs;
+      return;
+    }
+    const store = newRecordStore(this.#tools, progressRecords);
+    const stored = (await store.get(progressId, readWithin(clock, timeoutMs)))?.value;
+    const nowMs = Math.floor(clock.nowMs());
+    const hasOldAliases = policy.aliasRecordRebuilds !== undefined || stored?.hasOldAliases === true;
+    let progress: Progress =
+      stored?.rebuilds === rebuilds
+        ? stored
+        : { rebuilds, after: '', startedAtMs: hasOldAliases ? undefined : nowMs, hasOldAliases };
+    if (progress.startedAtMs !== undefined && Math.abs(nowMs - progress.startedAtMs) >= settleMs)
+      progress = { rebuilds, after: '', hasOldAliases };
+    if (progress.after === undefined) {
+      if (progress.startedAtMs === undefined) this.#idleUntilMs = Infinity;
+      return;
+    }
+    const after = await this.#scan(progress.after);
+    const advanced = { ...progress, after, hasOldAliases: hasOldAliases || after === undefined };
+    await store.put(progressId, advanced, readWithin(clock, timeoutMs));
+  }
+
+  /** Returns the new position. It is a code, so it stays valid when shards split or merge. */
+  async #scan(start: string): Promise<string | undefined> {
+    const { shards, clock } = this.#tools;
+    let after = start;
+    let pages = 0;
+    for (const { id, end } of currentMap(shards).shards) {
+      if (end !== undefined && compareBytes(end, keyAfter(utf8(after))) <= 0) continue;
+      for (;;) {
+        const options = readWithin(clock, timeoutMs);
+        const [page] = await shards.read(id, [{ type: 'linkRange', after, limit: linksPerPage }], options);
+        assert(page?.kind === 'linkRange', 'a range read returns a range');
+        const removedCodes = page.removed.map(({ code }) => code);
+        const histories = await readStates(this.#tools, removedCodes, options);
+        const removed = [...histories.values()].flatMap((states) => states.slice(0, 1));
+        await recordAliases(this.#tools, [...page.links, ...removed], options);
+        if (page.next === undefined) break;
+        after = page.next;
+        if (++pages === pagesPerRound || this.#jobs.isStopped) return after;
+      }
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// Records new aliases before they are created. A record contains the alias's code, so if that code is generated, this
+// node generates it instead of the shard's leader.
+import { defined } from '@shortlink/common/assert.ts';
+import { utf8 } from '@shortlink/common/bytes.ts';
+import { joinCode } from '@shortlink/common/domains.ts';
+import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
+import { shardOf } from '../../../core/cluster/cluster-map.ts';
+import { codeSpace, drawCode, inRange, lacksUnambiguousCodes } from '../../../core/statemachine/codes/code-space.ts';
+import { routingPoint } from '../../../core/statemachine/codes/routing-point.ts';
+import type { CreateLink } from '../../../core/statemachine/commands/links/create-link.ts';
+import type { Command } from '../../../core/statemachine/commands/table.ts';
+import type { CallOptions } from '../../../ports/shards.ts';
+import { readHolders } from '../../shared/code-holders.ts';
+import { currentMap } from '../../shared/find-shard.ts';
+import { recordAliases, recordsAliases } from '../aliases/alias-records.ts';
+import { alphabetsOf } from '../fields/code-alphabets.ts';
+import type { CreateContext } from './new-links.ts';
+
+/** As many as a leader makes. */
+const drawsMax = 48;
+
+export function createsAlias(command: Command): command is CreateLink {
+  return command.type === 'createLink' && isAliasUrl(command.url) && command.declined !== true;
+}
+
+/** Returns the commands, in which every alias has a code and a record. @throws ServiceError */
+export async function withRecordedAliases(
+  context: CreateContext,
+  commands: readonly Command[],
+  options: CallOptions,
+): Promise<readonly Command[]> {
+  if (!recordsAliases(context.shards)) return commands;
+  const drawn = await Promise.all(
+    commands.map(async (command) =>
+      createsAlias(command) && command.generated
+        ? { ...command, code: await freeCode(context, command, options) }
+        : command,
+    ),
+  );
+  const aliases = drawn.filter(createsAlias).flatMap(({ code, url }) => (code === undefined ? [] : { code, url }));
+  await recordAliases(context, aliases, options);
+  return drawn;
+}
+
+/**
+ * Generates a code in the shard that the command's idempotency key selects. If every attempt collides, returns a taken
+ * code, because that shard may still have the result of an earlier request.
+ */
+async function freeCode(
+  context: CreateContext,
+  { dedup, codeLength, domain }: CreateLink,
+  options: CallOptions,
+): Promise<string | undefined> {
+  const { shards, policy, random } = context;
+  const shard = defined(shardOf(currentMap(shards), routingPoint(dedup.key, codeLength)), 'shard of a create');
+  const alphabet = lacksUnambiguousCodes(shard, codeLength) ? 'full' : alphabetsOf(shards, policy)[0];
+  const space = codeSpace(shard, codeLength, alphabet);
+  let taken: string | undefined;
+  for (let draw = 0; draw < drawsMax; draw++) {
+    const code = joinCode(drawCode(space, random), domain);
+    // Appending the domain can move a shard's last code into the next shard's range.
+    if (!inRange(shard, utf8(code))) continue;
+    if ((await readHolders(context, [code], options)).size === 0) return code;
+    taken = code;
+  }
+  return taken;
+}
