@@ -20,13 +20,15 @@ export const booleanOptions = {
 
 export type BooleanOptionName = keyof typeof booleanOptions;
 export const booleanOptionNames = Object.keys(booleanOptions) as readonly BooleanOptionName[];
+/** The boolean options that withhold the destination. */
+export const booleanRestrictionNames = booleanOptionNames.filter((name) => booleanOptions[name].isRestriction);
 
 /** The options of every kind that a request can set or remove. */
 export const settableOptionNames = ["validFrom","expiredUrl","urlTemplate","password","maxVisits","forwardQuery","forwardPath","confirmVisit","rules","redirectStatus"] as const;
 
 /** Returns whether a boolean option that withholds the destination is on. */
 export function hasBooleanRestriction(link: { readonly [Name in BooleanOptionName]?: boolean | undefined }): boolean {
-  return booleanOptionNames.some((name) => booleanOptions[name].isRestriction && link[name] === true);
+  return booleanRestrictionNames.some((name) => link[name] === true);
 }
 
 /** Returns an object with one property for each boolean option. */

@@ -15,6 +15,11 @@ export interface AttributeSpec {
   readonly description: string;
 }
 
+export interface PublicAttributeSpec extends AttributeSpec {
+  /** The name of the field in the console. */
+  readonly label: string;
+}
+
 export type StoredSpec = Pick<AttributeSpec, 'tag' | 'level'> & {
   readonly apiName?: string;
   readonly description?: string;

@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// The optional fields of a link. Storage, validation, history, API fields and CLI flags are derived from these tables.
-import type { AttributeSpec, BooleanOptionSpec, StoredSpec, TextOptionSpec } from './attribute-specs.ts';
+// The optional fields of a link. Storage, validation, history, API fields, CLI flags, imports and exports are derived from
+// these tables.
+import type {
+  AttributeSpec,
+  BooleanOptionSpec,
+  PublicAttributeSpec,
+  StoredSpec,
+  TextOptionSpec,
+} from './attribute-specs.ts';
 import { fitsUtf8, utf8 } from './bytes.ts';
 import {
   blockCauseLevel,
@@ -17,7 +24,10 @@ import type { RedirectRule } from './redirect-rules.ts';
 
 export type { AttributeSpec };
 
-/** The descriptive attributes. The APIs expose them in the same form in which they are stored. */
+/**
+ * The descriptive attributes. The APIs expose them in the same form in which they are stored. Adding an entry here adds
+ * the attribute to both APIs, the CLI, the console, search, imports and exports. It also needs a field in `links.proto`.
+ */
 export const publicAttributes = {
   title: {
     tag: 1,
@@ -25,6 +35,7 @@ export const publicAttributes = {
     kind: 'line',
     maxBytes: 512,
     flag: 'title',
+    label: 'Title',
     description: 'A display name for the link.',
   },
   tags: {
@@ -33,10 +44,19 @@ export const publicAttributes = {
     kind: 'labels',
     maxBytes: 64,
     flag: 'tag',
+    label: 'Tags',
     description: 'Labels for filtering, stored in lower case.',
   },
-  notes: { tag: 3, level: recordLevel, kind: 'text', maxBytes: 4096, flag: 'notes', description: 'Free-form notes.' },
-} as const satisfies Record<string, AttributeSpec>;
+  notes: {
+    tag: 3,
+    level: recordLevel,
+    kind: 'text',
+    maxBytes: 4096,
+    flag: 'notes',
+    label: 'Notes',
+    description: 'Free-form notes.',
+  },
+} as const satisfies Record<string, PublicAttributeSpec>;
 
 /**
  * The boolean options of a link. Adding an entry here adds the option to both APIs, the CLI, the console, imports and
@@ -193,6 +213,13 @@ export const settableOptionNames = [
   'rules',
   'redirectStatus',
 ] as const;
+
+/** Returns an object with one property for each descriptive attribute. */
+export function mapPublicAttributes<T>(valueOf: (name: PublicAttributeName) => T): Record<PublicAttributeName, T> {
+  const values = {} as Record<PublicAttributeName, T>;
+  for (const name of publicAttributeNames) values[name] = valueOf(name);
+  return values;
+}
 
 /** Returns an object with one property for each boolean option. */
 export function mapBooleanOptions<T>(valueOf: (name: BooleanOptionName) => T): Record<BooleanOptionName, T> {

@@ -28,6 +28,7 @@ import { gitAttributes } from './git-attributes.ts';
 import { healthPage } from './health-page.ts';
 import { httpApiPage } from './http-api-page.ts';
 import { levelsPage } from './levels-page.ts';
+import { linkAttributesFile } from './link-attributes.ts';
 import { metricsPage, operatorMetricsPage } from './metrics-page.ts';
 import { nodeOptionsFile } from './node-options.ts';
 import { nodeRules } from './node-rules.ts';
@@ -56,6 +57,7 @@ const outputs: readonly Generated[] = [
   openApiFile(),
   ...apiClientFiles(),
   booleanOptionsFile(),
+  linkAttributesFile(),
   ...[
     'ab-tests',
     'control-characters',

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes all links as text, one page at a time.
 import type { ExportedLink, Methods } from '../api.gen.ts';
-import { booleanOptionNames, hasBooleanRestriction } from '../boolean-options.gen.ts';
+import { hasBooleanRestriction } from '../boolean-options.gen.ts';
 import { splitCode } from '../codes.ts';
 import { isAliasUrl } from '../link-aliases.gen.ts';
+import { exportedAttributeNames } from '../link-attributes.gen.ts';
 import { originalsCell, originalsHeading, textHeadings } from './fields/converted-text.ts';
 import { csvLine, guarded } from './formats/csv.ts';
+import { snakeCase } from './model/headings.ts';
 
 export const exportFormats = ['ndjson', 'csv', 'shlink-csv'] as const;
 export type ExportFormat = (typeof exportFormats)[number];
@@ -33,11 +35,11 @@ interface Writer {
 const tagsCell = (tags: readonly string[] = []): string =>
   tags.join(', ') + (/^[^,]*[|;][^,]*$/.test(tags.join(',')) ? ',' : '');
 
-const snakeCase = (name: string): string => name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+type Cell = string | number | boolean | undefined;
+type Columns = Readonly<Record<string, (link: ExportedLink, base: string | undefined) => Cell>>;
 
-const csvColumns: Readonly<
-  Record<string, (link: ExportedLink, base: string | undefined) => string | number | boolean | undefined>
-> = {
+/** Scripts depend on the positions of these columns, so never insert one. */
+const fixedColumns: Columns = {
   code: ({ code }) => splitCode(code).path,
   domain: ({ domain }) => domain,
   url: ({ url, expiredUrl }) => url ?? expiredUrl,
@@ -58,8 +60,8 @@ const csvColumns: Readonly<
   password_hash: ({ passwordHash }) => passwordHash,
   forward_query: ({ forwardQuery }) => forwardQuery,
   rules: ({ rules }) => rules && JSON.stringify(rules),
-  // A column that is already listed keeps its released position.
-  ...Object.fromEntries(booleanOptionNames.map((name) => [snakeCase(name), (link: ExportedLink) => link[name]])),
+  forward_path: ({ forwardPath }) => forwardPath,
+  confirm_visit: ({ confirmVisit }) => confirmVisit,
   url_template: ({ urlTemplate }) => urlTemplate,
   blocked: ({ blocked }) => blocked,
   short_url: ({ code }, base) => base && `${base.replace(/\/+$/, '')}/${splitCode(code).path}`,
@@ -67,7 +69,22 @@ const csvColumns: Readonly<
   [originalsHeading]: (link, base) =>
     originalsCell(textHeadings.map((heading) => [heading, String(csvColumns[heading]?.(link, base) ?? '')])),
 };
+
+/** Every other attribute follows in the order of its tag, so a new one is always last. */
+const csvColumns: Columns = {
+  ...fixedColumns,
+  ...Object.fromEntries(
+    exportedAttributeNames
+      .filter((name) => !(snakeCase(name) in fixedColumns))
+      .map((name) => [snakeCase(name), (link: ExportedLink) => cellOf(link[name])]),
+  ),
+};
 const csvCells = Object.values(csvColumns);
+
+function cellOf(value: Cell | readonly unknown[]): Cell {
+  if (typeof value !== 'object') return value;
+  return value.every((item) => typeof item === 'string') ? tagsCell(value) : JSON.stringify(value);
+}
 
 /** An expired link with `expiredUrl` still redirects. */
 const isDead = ({ url, expiredUrl }: ExportedLink): boolean => (url ?? expiredUrl) === undefined;

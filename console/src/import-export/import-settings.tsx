@@ -8,6 +8,7 @@ import type { ReadOptions, Separator } from '@shortlink/client/import-export/mod
 import type { VNode } from 'preact';
 import { DomainSelect } from '../domains/domain-select.tsx';
 import { useDomains } from '../state/domains.ts';
+import { furtherAttributeLabels } from '../text/field-labels.ts';
 import { capitalize } from '../text/format.ts';
 import { Field as TextField } from '../ui/field.tsx';
 import { Select } from '../ui/select.tsx';
@@ -28,7 +29,7 @@ export const fieldLabels: Readonly<Partial<Record<Field, string>>> = {
   utmContent: 'UTM content',
   utmId: 'UTM ID',
   tags: 'Tags',
-  notes: 'Notes',
+  ...furtherAttributeLabels,
   createdAt: 'Created',
   validFrom: 'Starts',
   expiresAt: 'Expires',

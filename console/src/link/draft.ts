@@ -3,6 +3,8 @@
 import type { Api } from '@shortlink/client';
 import { booleanOptionNames, mapBooleanOptions } from '@shortlink/client/boolean-options.gen.ts';
 import type { settableOptionNames } from '@shortlink/client/boolean-options.gen.ts';
+import { mapPublicAttributes, publicAttributeNames, publicAttributes } from '@shortlink/client/link-attributes.gen.ts';
+import type { PublicAttributeName, PublicAttributeValues } from '@shortlink/client/link-attributes.gen.ts';
 import { fieldLabels } from '../text/field-labels.ts';
 import { formatTime, fromLocalInput, toLocalInput } from '../text/format.ts';
 import { readableUrl } from '../text/readable-url.ts';
@@ -25,14 +27,12 @@ export const storedPassword = '\n';
 
 /** Shows the destinations whole. Forms use `editableDraft`. */
 export function draftOf(link: Partial<Api.Link>): Draft {
-  const { url = '', title = '', tags = [], expiresAt, notes = '', expiredUrl = '' } = link;
+  const { url = '', expiresAt, expiredUrl = '' } = link;
   return {
     url: editableUrl(url),
     utm: '',
-    title,
-    tags: tags.join(', '),
+    ...mapPublicAttributes((name) => [link[name] ?? ''].flat().join(', ')),
     expiresAt: toLocalInput(expiresAt),
-    notes,
     validFrom: toLocalInput(link.validFrom),
     expiredUrl: editableUrl(expiredUrl),
     password: link.hasPassword ? storedPassword : '',
@@ -97,13 +97,11 @@ export function conflictingFields(edits: Edits, latest: Draft): readonly DraftFi
 
 /** Includes only what the edits change, so that concurrent changes to other fields are kept. */
 export function changesOf(edits: Edits, link: Api.Link): Api.LinkChanges {
-  const { title, tags, expiresAt, notes, validFrom, password, maxVisits, redirectStatus } = edits;
+  const { expiresAt, validFrom, password, maxVisits, redirectStatus } = edits;
   return {
     ...(destinationFields.some((field) => field in edits) && changedDestinations(edits, link)),
-    ...(title && { title: title.to.trim() }),
-    ...(tags && { tags: parseTags(tags.to) }),
+    ...attributesOf((name) => edits[name]?.to),
     ...(expiresAt && { expiresAt: fromLocalInput(expiresAt.to) }),
-    ...(notes && { notes: notes.to }),
     ...(validFrom && { validFrom: fromLocalInput(validFrom.to) }),
     ...(password && { password: password.to || null }),
     ...(maxVisits && { maxVisits: maxVisits.to === '' ? null : Number(maxVisits.to) }),
@@ -125,19 +123,29 @@ function changedDestinations(edits: Edits, link: Api.Link): Api.LinkChanges {
 
 /** Returns the fields that are set in the form for a new link with one URL. @throws InputError */
 export function newLinkOf(draft: Draft): Api.NewLink {
-  const { title, tags, expiresAt, notes, validFrom, password, maxVisits, redirectStatus } = draft;
+  const { expiresAt, validFrom, password, maxVisits, redirectStatus } = draft;
   return {
     ...destinationsOf(draft),
-    ...(title.trim() && { title: title.trim() }),
-    ...(tags.trim() && { tags: parseTags(tags) }),
+    ...attributesOf((name) => (parsers[publicAttributes[name].kind](draft[name]).length > 0 ? draft[name] : undefined)),
     ...(expiresAt && { expiresAt: new Date(expiresAt).toISOString() }),
-    ...(notes && { notes }),
     ...(validFrom && { validFrom: new Date(validFrom).toISOString() }),
     ...(password && { password }),
     ...(maxVisits && { maxVisits: Number(maxVisits) }),
     ...(redirectStatus && { redirectStatus: Number(redirectStatus) }),
     ...Object.fromEntries(booleanOptionNames.filter((name) => draft[name]).map((name) => [name, true])),
   };
+}
+
+const parsers = { line: (text: string) => text.trim(), text: (text: string) => text, labels: parseTags };
+
+/** Parses the descriptive attributes that have a text. */
+function attributesOf(textOf: (name: PublicAttributeName) => string | undefined): PublicAttributeValues {
+  return Object.fromEntries(
+    publicAttributeNames.flatMap((name) => {
+      const text = textOf(name);
+      return text === undefined ? [] : [[name, parsers[publicAttributes[name].kind](text)]];
+    }),
+  );
 }
 
 export function parseTags(text: string): string[] {

@@ -13,6 +13,7 @@ import { Disclosure } from '../ui/disclosure.tsx';
 import { Field } from '../ui/field.tsx';
 import type { FieldProps } from '../ui/field.tsx';
 import { ErrorNotice, Notice } from '../ui/states.tsx';
+import { AttributeFields } from './attribute-fields.tsx';
 import { destinationFields, hasUntaggedDestination, withTypedCampaign, withUrl } from './campaign.ts';
 import { CampaignChips } from './destination.tsx';
 import {
@@ -149,7 +150,7 @@ function BasicFields({
         <TagsField {...bind('tags')} />
         <LinkExpiryField {...bind('expiresAt')} />
       </div>
-      <Field {...bind('notes')} type="multiline" />
+      <AttributeFields bind={bind} />
     </div>
   );
 }

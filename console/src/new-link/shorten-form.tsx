@@ -3,6 +3,7 @@ import type { Api } from '@shortlink/client';
 import { joinCode } from '@shortlink/client/codes.ts';
 import type { VNode } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
+import { AttributeFields } from '../link/attribute-fields.tsx';
 import { withoutUtmValues, withTypedCampaign } from '../link/campaign.ts';
 import { CampaignChips } from '../link/destination.tsx';
 import { draftFields } from '../link/draft.ts';
@@ -133,7 +134,7 @@ function OptionsPanel({ form: { bind, values, domain } }: { readonly form: NewLi
   return (
     <div class="shorten-panel stack">
       <div class="field-grid">
-        <Field {...bind('notes')} type="multiline" />
+        <AttributeFields bind={bind} />
         <LinkExpiryField {...bind('expiresAt')} />
       </div>
       <OptionFields bind={bind} code={joinCode(codeOf(values) || 'code', domain)} />

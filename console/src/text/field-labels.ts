@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // The labels of form fields. Messages from the server name fields as the API does, and are shown with these instead.
 import { booleanOptions, mapBooleanOptions } from '@shortlink/client/boolean-options.gen.ts';
+import { mapPublicAttributes, publicAttributes } from '@shortlink/client/link-attributes.gen.ts';
+
+const { title, tags, ...further } = mapPublicAttributes((name) => publicAttributes[name].label);
+/** The labels of the descriptive attributes, other than the title and the tags. */
+export const furtherAttributeLabels = further;
 
 /** The fields of a link's form. */
 export const fieldLabels = {
   url: 'Destination',
   utm: 'UTM parameters',
-  title: 'Title',
-  tags: 'Tags',
+  title,
+  tags,
   expiresAt: 'Expires',
-  notes: 'Notes',
+  ...further,
   validFrom: 'Starts',
   expiredUrl: 'Fallback URL',
   password: 'Password',

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Maps columns to the fields of a link by their headings, and accounts for every other column: it is reported as ignored,
 // or rejects its row if it may hold a restriction or the code.
+import { booleanRestrictionNames } from '../../boolean-options.gen.ts';
 import { parameterOf } from '../../url-parameters.ts';
 import {
   impliedUtmColumns,
@@ -88,7 +89,7 @@ const ownHeadings = [
   ['code', 'url', 'creator_id', 'used_visits', 'has_password', 'password_hash'],
 ];
 const restrictingFields = Object.keys(restrictions) as readonly (keyof typeof restrictions)[];
-const flagFields = new Set<Field>(['password', 'deleted', 'banned', 'disabled', 'expired', 'confirmVisit']);
+const flagFields = new Set<Field>(['password', 'deleted', 'banned', 'disabled', 'expired', ...booleanRestrictionNames]);
 
 /** A restriction must not be lost because it is in a second column, or in one with an unusual heading. */
 export function columnsOf(headings: readonly string[], choices: Choices): Columns {

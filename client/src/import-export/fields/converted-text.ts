@@ -3,14 +3,16 @@
 // is saved as `7`. Escaping such cells would change them for every other program. The export therefore repeats them in
 // one more column, as JSON, and the import restores each cell that is a conversion of its original and not an edit.
 // It compares dates by their numbers, so that the language of the month does not matter.
+import { publicAttributeNames } from '../../link-attributes.gen.ts';
 import { cellAt, isOff, isOn, jsonListOf } from '../model/cells.ts';
+import { snakeCase } from '../model/headings.ts';
 import { excerpt, isObject } from '../model/source.ts';
 import type { Guesses } from '../model/source.ts';
 import { pathCode } from './link-names.ts';
 import { isMonthName } from './month-names.ts';
 
 export const originalsHeading = 'original_text';
-export const textHeadings = ['code', 'title', 'tags', 'notes', 'creator_id'];
+export const textHeadings = ['code', ...publicAttributeNames.map(snakeCase), 'creator_id'];
 
 const convertibleMaxLength = 64;
 /** These two patterns only select the texts that an export repeats. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Recognizes the columns that restrict access to a link, or may do so. The word lists err on the side of suspicion,
 // because a wrong match rejects a row with a message, whereas a missed one publishes a link.
+import { booleanRestrictionNames } from '../../boolean-options.gen.ts';
 import { isDenial, isNull, isOn, isSet } from '../model/cells.ts';
 import { isHeadingOf, normalizeHeading } from '../model/headings.ts';
 import { parseDate } from './dates.ts';
@@ -25,7 +26,7 @@ export const restrictions = {
   validFrom: /^valid(?:from|since)/,
   maxVisits: /^max(?:imum)?(?:click|visit|use)|^(?:click|visit|use)s?limit/,
   usedVisits: /^usedvisits$/,
-  confirmVisit: /^confirmvisit$/,
+  ...Object.fromEntries(booleanRestrictionNames.map((name) => [name, new RegExp(`^${name.toLowerCase()}$`)])),
   status: /^(?:link)?status$/,
   enabled: /^(?:is)?(?:enabled|active)$/,
 } as const;

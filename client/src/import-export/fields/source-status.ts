@@ -2,6 +2,7 @@
 // Finds the HTTP status with which the source redirected. A link keeps it only on request, because browsers may cache a
 // permanent redirect, which hides clicks and later edits. Otherwise, the report says that the status is not kept.
 import type { ImportedLink } from '../../api.gen.ts';
+import { settableOptionNames } from '../../boolean-options.gen.ts';
 import { cellAt, isOff, isOn } from '../model/cells.ts';
 import type { SourceRow } from '../model/source.ts';
 
@@ -12,16 +13,13 @@ const namedStatuses = new Map([
   ['seeother', 303],
 ]);
 
-/** A link with one of these always redirects with 302, or with 303 after a form. */
-const temporaryOptions = [
-  'hasPassword',
-  'maxVisits',
-  'confirmVisit',
-  'validFrom',
-  'expiredUrl',
-  'forwardPath',
-  'urlTemplate',
-] as const;
+const compatibleOptions = new Set(['forwardQuery', 'redirectStatus', 'rules']);
+/** A link with one of these always redirects with 302, or with 303 after a form. A warning names the first that it has. */
+const temporaryOptions = (
+  ['password', 'maxVisits', 'confirmVisit', 'validFrom', 'expiredUrl', 'forwardPath', ...settableOptionNames] as const
+)
+  .filter((name) => !compatibleOptions.has(name))
+  .map((name) => (name === 'password' ? 'hasPassword' : name));
 
 /** Reads `301`, `301!`, `301 Moved Permanently` or `permanent`. */
 export function redirectStatusOf(cell = ''): number | undefined {

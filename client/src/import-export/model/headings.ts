@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The fields of a link, and the headings that other shorteners and people give them.
 import { mapBooleanOptions } from '../../boolean-options.gen.ts';
+import { exportedAttributeNames } from '../../link-attributes.gen.ts';
+import type { ExportedAttributeName } from '../../link-attributes.gen.ts';
 
 /** Each list is in order of preference. Case, spaces and punctuation are ignored. */
 const synonyms = {
@@ -65,13 +67,22 @@ const synonyms = {
   history: 'history',
 } as const;
 
-export type Field = keyof typeof synonyms;
-export const fields = Object.keys(synonyms) as readonly Field[];
-export const headingsOf = new Map(fields.map((field) => [field, synonyms[field].split(' ')]));
+export type Field = keyof typeof synonyms | ExportedAttributeName;
+export const fields: readonly Field[] = [
+  ...new Set([...(Object.keys(synonyms) as Field[]), ...exportedAttributeNames]),
+];
+const listed: Readonly<Partial<Record<Field, string>>> = synonyms;
+/** An attribute without synonyms has its name as its heading. */
+export const headingsOf = new Map(fields.map((field) => [field, (listed[field] ?? field.toLowerCase()).split(' ')]));
 export const nameFields = ['code', 'shortUrl', 'customLink'] as const;
 
 /** The parameter that a heading such as "Keyword (utm_term)" or "Name: utm_campaign" states. */
 const statedParameter = /[([:/\n–-] ?[?&]?(utm[_ ]?(?:source|medium|campaign|term|content|id))=? ?(?:[)\]]|$)/;
+
+/** Returns the heading of a field in a CSV export. */
+export function snakeCase(name: string): string {
+  return name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+}
 
 export function normalizeHeading(heading: string): string {
   // Bitly puts the date of the export in this heading.

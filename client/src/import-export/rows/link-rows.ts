@@ -3,6 +3,8 @@
 // access does.
 import type { ImportedLink } from '../../api.gen.ts';
 import { mapBooleanOptions } from '../../boolean-options.gen.ts';
+import { mapPublicAttributes, publicAttributes } from '../../link-attributes.gen.ts';
+import type { ExportedAttributeName, PublicAttributeName, PublicAttributeValues } from '../../link-attributes.gen.ts';
 import { variantRules } from '../fields/ab-variants.ts';
 import { withCampaign, withPath } from '../fields/campaigns.ts';
 import { parseDate, precisionOf } from '../fields/dates.ts';
@@ -147,7 +149,8 @@ function removalOf({ removedAt, removalReason: reason }: Fields): ImportedLink['
   return removedAt !== undefined && (reason === 'deleted' || reason === 'expired') ? reason : undefined;
 }
 
-function linkOf(fields: Fields, reading: Reading): LinkFields {
+/** The result's type requires every attribute, so that a new one cannot be dropped silently. */
+function linkOf(fields: Fields, reading: Reading): LinkFields & Record<ExportedAttributeName, unknown> {
   const removalReason = removalOf(fields);
   const clicks = countIn(fields.clicks, (problem) => reading.warn(`the click total ${problem}, and was ignored`));
   const maxVisits = countIn(isOff(fields.maxVisits) ? undefined : fields.maxVisits, (problem) =>
@@ -163,9 +166,7 @@ function linkOf(fields: Fields, reading: Reading): LinkFields {
       removalReason === undefined
         ? destinationOf(fields.url && withPath(fields.url, fields.appendedPath), reading)
         : undefined,
-    title: fields.title?.replaceAll(/[^\P{Cc}\t]+/gu, ' '),
-    tags: tagsOf(fields.tags),
-    notes: fields.notes,
+    ...descriptionsOf(fields),
     creatorId: fields.creatorId,
     createdAt: information(fields.createdAt, 'creation date'),
     updatedAt: information(fields.updatedAt, 'modification date'),
@@ -186,6 +187,18 @@ function linkOf(fields: Fields, reading: Reading): LinkFields {
     history: listIn(fields.history, () => reading.warn('the field history was ignored: it is not a JSON array')),
     ...mapBooleanOptions((name) => isSet(fields[name]) || undefined),
   };
+}
+
+type Descriptions = { readonly [Name in PublicAttributeName]: PublicAttributeValues[Name] };
+
+const descriptionReaders = {
+  line: (cell: string | undefined) => cell?.replaceAll(/[^\P{Cc}\t]+/gu, ' '),
+  text: (cell: string | undefined) => cell,
+  labels: tagsOf,
+};
+
+function descriptionsOf(fields: Fields): Descriptions {
+  return mapPublicAttributes((name) => descriptionReaders[publicAttributes[name].kind](fields[name])) as Descriptions;
 }
 
 function withoutUndefined(fields: LinkFields): ImportedLink {

@@ -2,8 +2,9 @@
 // Adds `source` to the links that need it. The cluster sees one batch at a time, and only the fields that have a value,
 // so it cannot know about earlier rows, ignored columns or empty cells.
 import type { ImportedLink, RowSource } from '../../api.gen.ts';
-import { settableOptionNames } from '../../boolean-options.gen.ts';
+import { booleanRestrictionNames, settableOptionNames } from '../../boolean-options.gen.ts';
 import { hostNameOf } from '../../codes.ts';
+import { publicAttributeNames } from '../../link-attributes.gen.ts';
 import { isHttpStatus } from '../model/cells.ts';
 import { ImportError } from '../model/source.ts';
 import type { RawRow, ReadOptions } from '../model/source.ts';
@@ -20,7 +21,7 @@ interface SourceOptions extends Pick<ReadOptions, 'columns' | 'forwardQuery'> {
 }
 
 const options = [...settableOptionNames.filter((name) => name !== 'password'), 'expiresAt'] as const;
-const removable = ['title', 'tags', 'notes', ...options] as const;
+const removable = [...publicAttributeNames, ...options] as const;
 const rememberedMax = 5_000_000;
 
 export class RowSources {
@@ -70,7 +71,7 @@ export class RowSources {
     const group = this.#groupOf(link);
     if (group === undefined) return false;
     const id = digestOf([link.domain, group]);
-    const own = digestOf(link.code === undefined ? [link.title, link.tags, link.notes, key] : link);
+    const own = digestOf(link.code === undefined ? [descriptionsOf(link), key] : link);
     const first = this.#firstRows.get(id);
     if (first !== undefined) return first !== own;
     if (this.#firstRows.set(id, own).size > rememberedMax)
@@ -81,7 +82,7 @@ export class RowSources {
   #groupOf(link: ImportedLink): unknown {
     const { onConflict, reuse } = this.#options;
     if (link.code !== undefined) return onConflict === 'update' ? link.code.normalize() : undefined;
-    if (isExclusive(link)) return [behaviorOf(link), link.creatorId, link.title, link.tags, link.notes];
+    if (isExclusive(link)) return [behaviorOf(link), link.creatorId, descriptionsOf(link)];
     return reuse === true ? [behaviorOf(link), link.creatorId] : undefined;
   }
 
@@ -98,6 +99,10 @@ export class RowSources {
   }
 }
 
+function descriptionsOf(link: ImportedLink): readonly unknown[] {
+  return publicAttributeNames.map((name) => link[name]);
+}
+
 export function isExclusive({ hasPassword, passwordHash, maxVisits }: ImportedLink): boolean {
   return hasPassword === true || (passwordHash ?? maxVisits) !== undefined;
 }
@@ -109,7 +114,7 @@ const restrictions = [
   'maxVisits',
   'expiresAt',
   'validFrom',
-  'confirmVisit',
+  ...booleanRestrictionNames,
 ] as const;
 
 export function restrictionsOf(link: ImportedLink): readonly string[] {

@@ -4,6 +4,7 @@
 import { hash } from 'node:crypto';
 import { domainToUnicode } from 'node:url';
 import { defaultDomain, splitCode } from '@shortlink/common/domains.ts';
+import { publicAttributeNames } from '@shortlink/common/link-attributes.ts';
 import { clickedUrlsOf, destinationsOf } from '@shortlink/common/link-destinations.ts';
 import type { IndexedLink, LinkFilter, SummaryFilter } from '../../ports/search-index.ts';
 import { utmFields, utmOf, utmPhrases } from '../../ports/utm-values.ts';
@@ -45,9 +46,10 @@ const specialLetters = new RegExp(`[${Object.keys(plainLetters).join('')}]`, 'g'
 
 /** Returns the distinct terms of a link, each preceded by a space. */
 export function linkTerms(link: IndexedLink): string {
-  const { code, url, title = '', notes = '', tags = [], creatorId, disabled, status } = link;
+  const { code, url, tags = [], creatorId, disabled, status } = link;
   const urls = destinationsOf(link).map((destination) => destination.url);
-  const words = new Set(wordsOf(`${code} ${urls.join(' ')} ${title} ${tags.join(' ')} ${notes}`));
+  const descriptions = publicAttributeNames.flatMap((name) => link[name] ?? []);
+  const words = new Set(wordsOf([code, ...urls, ...descriptions].join(' ')));
   const { domain = defaultDomain } = splitCode(code);
   const utm = phrasesOf(link);
   const fields = fieldTerms({ tags, creatorId, url, utm, disabled, domain, statuses: [status] });

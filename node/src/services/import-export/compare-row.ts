@@ -3,6 +3,7 @@
 import {
   apiNameOf,
   booleanOptionNames,
+  booleanOptions,
   optionNames,
   publicAttributeNames,
   statusConflictOf,
@@ -37,7 +38,7 @@ export const restrictions = new Set([
   'maxVisits',
   'expiresAt',
   'validFrom',
-  'confirmVisit',
+  ...booleanOptionNames.filter((name) => booleanOptions[name].isRestriction),
 ]);
 
 export function isForeign({ link }: Holder, { ifCreator }: ImportOptions): boolean {

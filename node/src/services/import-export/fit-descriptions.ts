@@ -1,34 +1,49 @@
 // SPDX-License-Identifier: Apache-2.0
-// Truncates the title, notes and tags of an imported link to their limits. Other products have different limits, and an
+// Truncates the descriptive attributes of an imported link to their limits. Other products have different limits, and an
 // oversized description must not prevent a published link from being imported.
-import { attributeProblem, linkAttributes, maxLabels, normalizeTag } from '@shortlink/common/link-attributes.ts';
+import {
+  attributeProblem,
+  maxLabels,
+  normalizeTag,
+  publicAttributeNames,
+  publicAttributes,
+} from '@shortlink/common/link-attributes.ts';
 import type { LinkAttributeChanges, PublicAttributeName } from '@shortlink/common/link-attributes.ts';
 
 type Descriptions = Pick<LinkAttributeChanges, PublicAttributeName>;
 
+const isList = (name: PublicAttributeName): number => Number(publicAttributes[name].kind === 'labels');
+/** The order of the warnings. */
+const textsFirst = publicAttributeNames.toSorted((a, b) => isList(a) - isList(b));
+
 /** Adds a warning for each value that loses content. */
-export function fitDescriptions({ title, notes, tags }: Descriptions, warnings: string[]): Descriptions {
-  const fit = (text: string, name: 'title' | 'notes', warning: string): string => {
-    const fitted = truncated(text.toWellFormed(), linkAttributes[name].maxBytes);
-    if (fitted.length < text.length) warnings.push(warning);
-    return fitted.replaceAll(/[^\P{Cc}\t\r\n]/gu, ' ');
-  };
-  return {
-    title: title && fit(title, 'title', 'the title was shortened'),
-    notes: notes && fit(notes, 'notes', 'the notes were shortened'),
-    tags: tags && fitTags(tags, warnings),
-  };
+export function fitDescriptions(row: Descriptions, warnings: string[]): Descriptions {
+  const fitted: Record<string, Descriptions[PublicAttributeName]> = {};
+  for (const name of textsFirst) {
+    const value = row[name];
+    fitted[name] =
+      value && (typeof value === 'string' ? fitText(name, value, warnings) : fitLabels(name, value, warnings));
+  }
+  return fitted;
 }
 
-function fitTags(given: readonly string[], warnings: string[]): readonly string[] {
-  const all = [...new Set(given.map(normalizeTag))].filter((tag) => tag !== '');
-  const tags = all.filter((tag) => attributeProblem('tags', [tag]) === undefined).slice(0, maxLabels);
-  const ignored = all.length - tags.length;
+function fitText(name: PublicAttributeName, text: string, warnings: string[]): string {
+  const fitted = truncated(text.toWellFormed(), publicAttributes[name].maxBytes);
+  if (fitted.length < text.length) warnings.push(`the ${name} ${name.endsWith('s') ? 'were' : 'was'} shortened`);
+  return fitted.replaceAll(/[^\P{Cc}\t\r\n]/gu, ' ');
+}
+
+function fitLabels(name: PublicAttributeName, given: readonly string[], warnings: string[]): readonly string[] {
+  const all = [...new Set(given.map(normalizeTag))].filter((label) => label !== '');
+  const labels = all.filter((label) => attributeProblem(name, [label]) === undefined).slice(0, maxLabels);
+  const ignored = all.length - labels.length;
+  // The flag takes one label, so its name is the singular.
+  const { flag, maxBytes } = publicAttributes[name];
   if (ignored > 0)
     warnings.push(
-      `${ignored === 1 ? 'a tag was' : `${ignored} tags were`} ignored; a link can have at most ${maxLabels} tags of up to ${linkAttributes.tags.maxBytes} bytes each`,
+      `${ignored === 1 ? `a ${flag} was` : `${ignored} ${name} were`} ignored; a link can have at most ${maxLabels} ${name} of up to ${maxBytes} bytes each`,
     );
-  return tags;
+  return labels;
 }
 
 export function truncated(text: string, maxBytes: number): string {

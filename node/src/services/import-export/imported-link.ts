@@ -96,8 +96,7 @@ export function candidateOf(context: CreateContext, row: ImportedLink, caller: C
   const creatorId = row.creatorId ?? caller.defaultCreatorId ?? caller.actor?.creatorId ?? anonymousCreatorId;
   checkCreatorId(creatorId);
   const warnings: string[] = [];
-  const { title, notes, tags } = fitDescriptions(row, warnings);
-  const whole = { ...row, title, notes, tags, creatorId };
+  const whole = { ...row, ...fitDescriptions(row, warnings), creatorId };
   const link =
     row.removalReason === undefined ? withBlock(linkOf(context, whole, whole), row.blocked === true) : undefined;
   if (link?.expiresAtMs !== undefined && !isExpired) checkExpiry(link.expiresAtMs, nowMs);

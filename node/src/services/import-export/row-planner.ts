@@ -6,6 +6,7 @@
 // restricted or removed; otherwise, a repeated import would publish a copy without those changes.
 import { assert, defined } from '@shortlink/common/assert.ts';
 import { features, levelTooLow } from '@shortlink/common/features.ts';
+import { publicAttributeNames } from '@shortlink/common/link-attributes.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { Alphabet } from '../../core/statemachine/codes/code-space.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
@@ -38,8 +39,8 @@ interface Probed {
   readonly unused: string | undefined;
 }
 
-export function descriptionOf({ url, title, tags, notes }: Link): string {
-  return JSON.stringify([url, title, tags, notes]);
+export function descriptionOf(link: Link): string {
+  return JSON.stringify([link.url, ...publicAttributeNames.map((name) => link[name])]);
 }
 
 /** Plans the rows of one request in order. Each row sees the effects of the rows before it. */

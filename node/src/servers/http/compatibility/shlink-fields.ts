@@ -4,6 +4,7 @@ import { linkChanges } from '@shortlink/api/resources/links.ts';
 import { timestampMs } from '@shortlink/api/schemas.ts';
 import { defaultDomain, hostsOf, joinCode, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { publicAttributeNames } from '@shortlink/common/link-attributes.ts';
 import { normalizeHost } from '../../../services/links/fields/link-codes.ts';
 import type { NewFields } from './create-link.ts';
 import type { Exchange } from './exchange.ts';
@@ -26,7 +27,7 @@ export const shlinkFieldNames: ReadonlyMap<string, string> = new Map(
   }),
 );
 
-const harmlessNames = new Set(['url', 'title', 'tags', 'notes', 'maxVisits', 'forwardQuery']);
+const harmlessNames = new Set(['url', ...publicAttributeNames, 'maxVisits', 'forwardQuery']);
 /** Ignoring one of these would change where or whether a link redirects. Like Shlink, the API ignores other fields. */
 const rejectedNames = [
   'deviceLongUrls',
