@@ -66,8 +66,8 @@ export async function areAliasesRecorded(dependencies: ServiceDependencies, opti
 export class AliasScan {
   readonly #tools: ServiceDependencies & JobTools;
   readonly #jobs: JobScheduler;
-  /** The monotonic time before which no round has work. */
-  #idleUntilMs = -Infinity;
+  /** The monotonic time of the next check whether this node is the leader. */
+  #nextCheckMs = -Infinity;
 
   constructor(tools: ServiceDependencies & JobTools) {
     this.#tools = tools;
@@ -82,12 +82,12 @@ export class AliasScan {
   /** Scans the next links, if a scan is due. @throws ServiceError */
   async round(): Promise<void> {
     const { shards, clock } = this.#tools;
-    if (clock.monotonicMs() < this.#idleUntilMs || !recordsAliases(shards)) return;
+    if (this.#jobs.isStopped || clock.monotonicMs() < this.#nextCheckMs || !recordsAliases(shards)) return;
     const { policy, shards: all } = currentMap(shards);
     const rebuilds = policy.rebuilt?.count ?? 0;
-    if (rebuilds === policy.aliasRecordRebuilds) return;
+    if (rebuilds === policy.aliasRecordRebuilds) return this.#finish();
     if (!(await ledShards(this.#tools, aliasRecordLevel)).some((id) => id === all[0]?.id)) {
-      this.#idleUntilMs = clock.monotonicMs() + followerIntervalMs;
+      this.#nextCheckMs = clock.monotonicMs() + followerIntervalMs;
       return;
     }
     const store = newRecordStore(this.#tools, progressRecords);
@@ -101,12 +101,18 @@ export class AliasScan {
     if (progress.startedAtMs !== undefined && Math.abs(nowMs - progress.startedAtMs) >= settleMs)
       progress = { rebuilds, after: '', hasOldAliases };
     if (progress.after === undefined) {
-      if (progress.startedAtMs === undefined) this.#idleUntilMs = Infinity;
+      if (progress.startedAtMs === undefined) this.#finish();
       return;
     }
     const after = await this.#scan(progress.after);
     const advanced = { ...progress, after, hasOldAliases: hasOldAliases || after === undefined };
     await store.put(progressId, advanced, readWithin(clock, timeoutMs));
+  }
+
+  #finish(): void {
+    // A stopped scheduler no longer reports its round, so an earlier failure would remain a health problem.
+    this.#tools.onRound?.('aliasScan', undefined);
+    this.stop();
   }
 
   /** Returns the new position. It is a code, so it stays valid when shards split or merge. */
