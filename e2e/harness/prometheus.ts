@@ -31,6 +31,12 @@ export interface QueryResult {
   readonly error: string | undefined;
 }
 
+export interface TimeRange {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly stepMs: number;
+}
+
 interface QueryResponse {
   readonly error?: string;
   readonly data?: { readonly result: readonly { readonly metric: Readonly<Record<string, string>> }[] };
@@ -90,6 +96,14 @@ export class PrometheusServer implements AsyncDisposable {
     return data.result.map(({ metric }) => metric);
   }
 
+  /** Returns each series with its samples, as Prometheus's API does. */
+  async samples(query: string, { fromMs, toMs, stepMs }: TimeRange): Promise<readonly object[]> {
+    const range = { start: String(fromMs / 1000), end: String(toMs / 1000), step: String(stepMs / 1000) };
+    const { data, error } = await this.#post('query_range', { query, ...range });
+    if (data === undefined) throw new Error(`Prometheus rejected ${query}: ${error}`);
+    return data.result;
+  }
+
   /** Returns the sorted names of the alerts that were pending or firing at `time`. */
   async alerts(time: Date): Promise<readonly string[]> {
     const series = await this.labels('count by (alertname) (ALERTS)', time);
@@ -127,9 +141,13 @@ export class PrometheusServer implements AsyncDisposable {
   }
 
   async #evaluate(query: string, time: Date | undefined): Promise<QueryResponse> {
-    const response = await fetch(`${this.#url}/api/v1/query`, {
+    return this.#post('query', time === undefined ? { query } : { query, time: time.toISOString() });
+  }
+
+  async #post(endpoint: string, parameters: Readonly<Record<string, string>>): Promise<QueryResponse> {
+    const response = await fetch(`${this.#url}/api/v1/${endpoint}`, {
       method: 'POST',
-      body: new URLSearchParams(time === undefined ? { query } : { query, time: time.toISOString() }),
+      body: new URLSearchParams(parameters),
       signal: AbortSignal.timeout(10_000),
     });
     return (await response.json()) as QueryResponse;

@@ -69,11 +69,12 @@ function queriesOf(path: string): (readonly [title: string, query: string])[] {
     return metric === undefined ? [] : [[`choice of ${label}`, fill(`count by (${label}) (${metric})`)] as const];
   });
   // Remove each tile's fallback value for missing data, because the fallback would hide a query that matches no series.
-  // Also remove the filter from the list of problems, which is empty in a healthy cluster.
+  // Also remove the filter from the list of problems, which is empty in a healthy cluster, and those that
+  // hide series without recent activity.
   const shown = panels
     .flatMap((panel) => panel.panels ?? panel)
     .flatMap(({ title, targets = [] }) =>
-      targets.map(({ expr }) => [title, fill(expr.replace(/ or vector\(-1\)$| > 0$/, ''))] as const),
+      targets.map(({ expr }) => [title, fill(expr.replace(/ or vector\(-1\)$| > 0(?=\)?$)| >= 0/g, ''))] as const),
     );
   return [...choices, ...shown];
 }

@@ -38,6 +38,7 @@ const files = {
   memoryLimits: 'e2e/memory/limits.e2e.ts',
   memoryRequests: 'e2e/memory/requests.e2e.ts',
   incidents: 'e2e/monitoring/incidents.e2e.ts',
+  drawnDashboards: 'e2e/monitoring/drawn-dashboards.e2e.ts',
   largeExport: 'e2e/scenarios/static-export-size.e2e.ts',
 } as const;
 
@@ -165,6 +166,7 @@ export function extendedStages(): Stage[] {
     onKind(vitest('arm64', ['platforms'], 'arm64.platform.ts')),
     onKind(stage('release-build', ['make', 'release'])),
     onKind(stage('release-push', [node, 'e2e/release/main.ts'])),
+    vitest('dashboards', ['processes'], files.drawnDashboards),
     vitest('large-export', ['bundles'], files.largeExport),
     bench('large-cluster', 'scale', '--links=100000000', '--load-percent=25'),
     simulator('soak-sim-dense', '--seeds=1..40'),

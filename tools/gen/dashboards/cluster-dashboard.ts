@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { overviewRows } from './cluster-overview.ts';
 import type { Dashboard, Row } from './dashboard.ts';
-import { conditionTimeline, highest, lines, lowest } from './panels.ts';
-import { byOperator, inKubernetes, ofCluster as c, quantile, rate, share, totalRate } from './queries.ts';
+import { conditionTimeline, highest, lines, lowest, onlyWith, outcomes } from './panels.ts';
+import { byOperator, inKubernetes, mean, ofCluster as c, quantile, rate, share, totalRate } from './queries.ts';
 
 const redirects: Row = {
   title: 'Redirects',
   panels: [
-    lines('Redirects by result', 'reqps', [[rate(`shortlink_node_redirects_total{${c}}`, 'result'), '{{result}}']]),
+    outcomes('Redirects by result', 'reqps', [[rate(`shortlink_node_redirects_total{${c}}`, 'result'), '{{result}}']]),
     lines(
       'Redirect latency',
       's',
@@ -20,7 +20,7 @@ const redirects: Row = {
       [share('shortlink_node_link_cache_lookups_total', c, 'result="hit"'), 'hits'],
     ]),
     highest('Redirects by pod', 'reqps', [rate(`shortlink_node_redirects_total{${c}}`, 'pod'), '{{pod}}']),
-    highest('Open connections', 'short', [`sum by (pod) (shortlink_node_redirect_connections{${c}})`, '{{pod}}']),
+    highest('Open connections', 'locale', [`sum by (pod) (shortlink_node_redirect_connections{${c}})`, '{{pod}}']),
     highest('Dropped connections', 'ops', [
       rate(`shortlink_node_redirect_connections_dropped_total{${c}}`, 'pod'),
       '{{pod}}',
@@ -31,7 +31,7 @@ const redirects: Row = {
 const counts: Row = {
   title: 'Clicks and counters',
   panels: [
-    lines('Classified visits', 'reqps', [[rate(`shortlink_node_visits_total{${c}}`, 'result'), '{{result}}']]),
+    outcomes('Classified visits', 'reqps', [[rate(`shortlink_node_visits_total{${c}}`, 'result'), '{{result}}']]),
     lines('Dropped counts', 'ops', [
       [totalRate(`shortlink_node_visits_dropped_total{${c}}`), 'queueFull'],
       [rate(`shortlink_node_counts_dropped_total{${c}}`, 'reason'), '{{reason}}'],
@@ -56,7 +56,7 @@ const leases: Row = {
       [totalRate(`shortlink_node_leased_redirects_total{${c}}`), 'leased'],
       [totalRate(`shortlink_node_redirects_total{${c}}`), 'all'],
     ]),
-    lines(
+    outcomes(
       'ReadIndex requests',
       'ops',
       [[rate(`shortlink_node_read_indexes_total{${c}}`, 'result'), '{{result}}']],
@@ -68,23 +68,20 @@ const leases: Row = {
 const writes: Row = {
   title: 'APIs and writes',
   panels: [
-    lines('Requests', 'reqps', [
+    outcomes('Requests', 'reqps', [
       [rate(`shortlink_node_api_requests_total{${c}}`, 'transport, outcome'), '{{transport}} {{outcome}}'],
     ]),
     lines('Request latency, p99', 's', [
       [quantile(0.99, 'shortlink_node_api_request_seconds', { matchers: c, by: 'transport' }), '{{transport}}'],
     ]),
-    lines('Writes by result', 'ops', [[rate(`shortlink_node_proposals_total{${c}}`, 'result'), '{{result}}']]),
+    outcomes('Writes by result', 'ops', [[rate(`shortlink_node_proposals_total{${c}}`, 'result'), '{{result}}']]),
     highest('Fsync latency, p99', 's', [
       quantile(0.99, 'shortlink_node_fsync_seconds', { matchers: c, by: 'pod' }),
       '{{pod}}',
     ]),
-    lines('Queue length', 'short', [[`sum by (queue) (shortlink_node_queue_length{${c}})`, '{{queue}}']]),
+    lines('Queue length', 'locale', [[`sum by (queue) (shortlink_node_queue_length{${c}})`, '{{queue}}']]),
     lines('Mutations per proposal, mean', 'short', [
-      [
-        `sum(rate(shortlink_node_proposal_mutations_sum{${c}}[$__rate_interval])) / sum(rate(shortlink_node_proposal_mutations_count{${c}}[$__rate_interval]))`,
-        'mutations',
-      ],
+      [mean('shortlink_node_proposal_mutations', { matchers: c, by: '' }), 'mutations'],
     ]),
   ],
 };
@@ -105,7 +102,7 @@ const resources: Row = {
       ],
       'The eight nodes that use the most.',
     ),
-    highest('Requests waiting for memory', 'short', [
+    highest('Requests waiting for memory', 'locale', [
       `sum by (pod) (shortlink_node_requests_waiting{${c}} or 0 * shortlink_node_memory_used_bytes{${c}})`,
       '{{pod}}',
     ]),
@@ -122,7 +119,10 @@ const resources: Row = {
 const jobs: Row = {
   title: 'Webhooks and background jobs',
   panels: [
-    highest('Webhook lag', 's', [`max by (webhook) (shortlink_node_webhook_lag_seconds{${c}})`, '{{webhook}}']),
+    ...onlyWith(
+      'a webhook',
+      highest('Webhook lag', 's', [`max by (webhook) (shortlink_node_webhook_lag_seconds{${c}})`, '{{webhook}}']),
+    ),
     highest('Failed jobs', 'ops', [rate(`shortlink_node_job_failures_total{${c}}`, 'task'), '{{task}}']),
   ],
 };
@@ -130,15 +130,15 @@ const jobs: Row = {
 const streams: Row = {
   title: 'Streams',
   panels: [
-    lines(
+    outcomes(
       'Stream requests over HTTP',
       'reqps',
       [[rate(`shortlink_node_stream_requests_total{${c}}`, 'operation, outcome'), '{{operation}} {{outcome}}']],
       'gRPC stream calls are counted with the other API requests.',
     ),
     highest(
-      'Open stream requests over HTTP',
-      'short',
+      'Open HTTP stream requests',
+      'locale',
       [`sum by (pod) (shortlink_node_stream_requests_open{${c}})`, '{{pod}}'],
       'Mostly consumers that wait for messages.',
     ),
@@ -152,12 +152,12 @@ const watches: Row = {
   title: 'Watches',
   panels: [
     // A node reports this gauge only after its first watch.
-    highest('Open watches', 'short', [
+    highest('Open watches', 'locale', [
       `sum by (pod) (shortlink_node_watches{${c}} or 0 * shortlink_node_info{${c}})`,
       '{{pod}}',
     ]),
     lines('Watch events', 'ops', [[rate(`shortlink_node_watch_events_total{${c}}`, 'event'), '{{event}}']]),
-    lines('Dropped watches and connections', 'ops', [
+    outcomes('Dropped watches and connections', 'ops', [
       [rate(`shortlink_node_watches_dropped_total{${c}}`, 'result'), '{{result}}'],
       [totalRate(`shortlink_node_live_connections_dropped_total{${c}}`), 'connection limit'],
     ]),
@@ -167,19 +167,22 @@ const watches: Row = {
 const consensus: Row = {
   title: 'Nodes and consensus',
   panels: [
-    highest('Leaders per pod', 'short', [`sum by (pod) (shortlink_node_raft_leader{${c}})`, '{{pod}}']),
-    highest('Unreachable voters by shard', 'short', [
+    highest('Leaders per pod', 'locale', [`sum by (pod) (shortlink_node_raft_leader{${c}})`, '{{pod}}']),
+    highest('Unreachable voters by shard', 'locale', [
       `max by (shard) (shortlink_node_raft_voters{${c}} - shortlink_node_raft_voters_connected{${c}})`,
       'shard {{shard}}',
     ]),
-    highest('Elections in 10 minutes', 'short', [
+    highest('Elections in 10 minutes', 'locale', [
       `max by (shard) (changes(shortlink_node_raft_term{${c}}[10m]))`,
       'shard {{shard}}',
     ]),
-    lines('Nodes by state', 'short', [[`max by (state) (shortlink_node_ring_nodes{${c}})`, '{{state}}']]),
-    highest('Apply lag in entries', 'short', [`max by (pod) (shortlink_node_raft_apply_lag_entries{${c}})`, '{{pod}}']),
-    lowest('Ring epoch', 'short', [`max by (pod) (shortlink_node_ring_epoch{${c}})`, '{{pod}}']),
-    lines('Feature level', 'short', [
+    outcomes('Nodes by state', 'locale', [[`max by (state) (shortlink_node_ring_nodes{${c}})`, '{{state}}']]),
+    highest('Apply lag in entries', 'locale', [
+      `max by (pod) (shortlink_node_raft_apply_lag_entries{${c}})`,
+      '{{pod}}',
+    ]),
+    lowest('Ring epoch', 'locale', [`max by (pod) (shortlink_node_ring_epoch{${c}})`, '{{pod}}']),
+    lines('Feature level', 'locale', [
       [`max(shortlink_node_level{${c}})`, 'active'],
       [`max(shortlink_node_level_possible{${c}})`, 'supported by all nodes'],
     ]),
@@ -190,13 +193,16 @@ const consensus: Row = {
 const shards: Row = {
   title: 'Shards',
   panels: [
-    highest('Writes by shard', 'ops', [`max by (shard) (shortlink_node_shard_writes_per_second{${c}})`, '{{shard}}']),
+    highest('Writes by shard', 'ops', [
+      `max by (shard) (shortlink_node_shard_writes_per_second{${c}})`,
+      'shard {{shard}}',
+    ]),
     highest('Writes by leader', 'ops', [`sum by (pod) (shortlink_node_shard_writes_per_second{${c}})`, '{{pod}}']),
-    highest('Size by shard', 'bytes', [`max by (shard) (shortlink_node_shard_size_bytes{${c}})`, '{{shard}}']),
+    highest('Size by shard', 'bytes', [`max by (shard) (shortlink_node_shard_size_bytes{${c}})`, 'shard {{shard}}']),
     highest(
       'Key range by shard',
       'percentunit',
-      [`max by (shard) (shortlink_node_shard_code_share{${c}})`, '{{shard}}'],
+      [`max by (shard) (shortlink_node_shard_code_share{${c}})`, 'shard {{shard}}'],
       'The share of all generated link codes that the shard owns.',
     ),
     lines('Split or merge progress', 'percentunit', [
@@ -209,44 +215,50 @@ const cold: Row = {
   title: 'Cold data',
   panels: [
     highest('Hot tier size', 'bytes', [`max by (shard) (shortlink_node_hot_bytes{${c}})`, 'shard {{shard}}']),
-    highest('Hot links and keys', 'short', [`max by (shard) (shortlink_node_hot_keys{${c}})`, 'shard {{shard}}']),
+    highest('Hot links and keys', 'locale', [`max by (shard) (shortlink_node_hot_keys{${c}})`, 'shard {{shard}}']),
     highest(
       'Upload backlog in generations',
-      'short',
+      'locale',
       [`max by (shard) (shortlink_node_generations_waiting{${c}})`, 'shard {{shard}}'],
       'Normally 0 to 2. Writes can be rejected at 16.',
     ),
-    lines('Chunks by state', 'short', [[`max by (state) (shortlink_node_chunks{${c}})`, '{{state}}']]),
-    highest('Chunk copies', 'short', [`sum by (pod) (shortlink_node_chunks_held{${c}})`, '{{pod}}']),
-    lines('Chunk replication', 'short', [
-      [`max(shortlink_node_chunks_under_replicated{${c}})`, 'under-replicated chunks'],
+    lines('Chunks by state', 'locale', [[`max by (state) (shortlink_node_chunks{${c}})`, '{{state}}']]),
+    highest('Chunk copies', 'locale', [`sum by (pod) (shortlink_node_chunks_held{${c}})`, '{{pod}}']),
+    outcomes('Chunk replication', 'locale', [
+      [`max(shortlink_node_chunks_under_replicated{${c}})`, 'underReplicated'],
       [`max(shortlink_node_chunks_moving{${c}})`, 'pending copies'],
     ]),
     highest('Checkpoint age', 's', [
       `max by (shard) (shortlink_node_checkpoint_age_seconds{${c}} < inf)`,
       'shard {{shard}}',
     ]),
-    highest('Chunk operations', 'ops', [rate(`shortlink_node_chunk_events_total{${c}}`, 'event'), '{{event}}']),
-    highest('Chunk throughput', 'Bps', [rate(`shortlink_node_chunk_bytes_total{${c}}`, 'event'), '{{event}}']),
+    highest('Chunk operations', 'ops', [
+      `${rate(`shortlink_node_chunk_events_total{${c}}`, 'event')} > 0`,
+      '{{event}}',
+    ]),
+    highest('Chunk throughput', 'Bps', [`${rate(`shortlink_node_chunk_bytes_total{${c}}`, 'event')} > 0`, '{{event}}']),
     highest('Failed chunk operations', 'ops', [rate(`shortlink_node_chunk_failures_total{${c}}`, 'pod'), '{{pod}}']),
     lines('Cold reads by source', 'ops', [[rate(`shortlink_node_chunk_reads_total{${c}}`, 'tier'), '{{tier}}']]),
-    highest('Maximum chunks per lookup', 'short', [
+    highest('Maximum chunks per lookup', 'locale', [
       `max by (shard) (shortlink_node_chunk_candidates{${c}})`,
       'shard {{shard}}',
     ]),
     lines('Garbage in the object store', 'bytes', [[`max(shortlink_node_chunk_garbage_bytes{${c}})`, 'garbage']]),
-    lines('Time since the last backup and verification', 's', [
-      [`time() - max(shortlink_node_backup_last_seconds{${c}} > 0)`, 'backup'],
-      [`time() - max(shortlink_node_backup_verified_seconds{${c}} > 0)`, 'verification'],
-    ]),
-    lines('Backup size', 'bytes', [[`max(shortlink_node_backup_bytes{${c}})`, 'newest backup']]),
-    lines('Backup problems', 'short', [
-      [`max by (reason) (shortlink_node_backup_problem{${c}})`, '{{reason}}'],
-      [`max(shortlink_node_backup_damaged_objects{${c}})`, 'damaged objects'],
-    ]),
-    lines('Last scrub', 'short', [[`max by (result) (shortlink_node_chunk_scrub_objects{${c}})`, '{{result}}']]),
+    ...onlyWith(
+      'backups',
+      lines('Time since backup and verification', 's', [
+        [`time() - max(shortlink_node_backup_last_seconds{${c}} > 0)`, 'backup'],
+        [`time() - max(shortlink_node_backup_verified_seconds{${c}} > 0)`, 'verification'],
+      ]),
+      lines('Backup size', 'bytes', [[`max(shortlink_node_backup_bytes{${c}})`, 'newest backup']]),
+      lines('Backup problems', 'locale', [
+        [`max by (reason) (shortlink_node_backup_problem{${c}})`, '{{reason}}'],
+        [`max(shortlink_node_backup_damaged_objects{${c}})`, 'damaged objects'],
+      ]),
+    ),
+    outcomes('Last scrub', 'locale', [[`max by (result) (shortlink_node_chunk_scrub_objects{${c}})`, '{{result}}']]),
     lines('Time since the last scrub', 's', [[`time() - max(shortlink_node_chunk_scrub_seconds{${c}} > 0)`, 'scrub']]),
-    lines('Missing and corrupt chunks', 'ops', [
+    outcomes('Missing and corrupt chunks', 'ops', [
       [`sum(rate(shortlink_node_chunk_missing_total{${c}}[$__rate_interval]))`, 'missing'],
       [`sum(rate(shortlink_node_chunk_events_total{${c}, event="corrupt"}[$__rate_interval]))`, 'corrupt'],
     ]),
@@ -257,8 +269,9 @@ const fromHome = 'Reported by shard leaders, so select the ShortLinkCluster of a
 
 const regions: Row = {
   title: 'Regions',
-  panels: [
-    highest('Nodes by region', 'short', [
+  panels: onlyWith(
+    'several regions',
+    highest('Nodes by region', 'locale', [
       `sum by (region, role) (shortlink_node_region_info{${c}})`,
       '{{region}} ({{role}})',
     ]),
@@ -270,36 +283,39 @@ const regions: Row = {
     ),
     highest(
       'Entries behind the leader',
-      'short',
+      'locale',
       [`max by (region, shard) (shortlink_node_reader_lag_entries{${c}})`, '{{region}}, shard {{shard}}'],
       fromHome,
     ),
     lowest(
       'Responding read replicas',
-      'short',
+      'locale',
       [`min by (region) (shortlink_node_readers_responding{${c}})`, '{{region}}'],
       `In the shard with the fewest. ${fromHome}`,
     ),
-  ],
+  ),
 };
 
 const operator: Row = {
   title: 'Status reported by the operator',
-  panels: [
+  panels: onlyWith(
+    'the operator',
     conditionTimeline('Conditions', [
       `max by (type) (shortlink_operator_cluster_condition{${byOperator}})`,
       '{{type}}',
     ]),
-    lines('Pods', 'short', [[`max by (pods) (shortlink_operator_cluster_pods{${byOperator}})`, '{{pods}}']]),
+    lines('Pods', 'locale', [[`max by (pods) (shortlink_operator_cluster_pods{${byOperator}})`, '{{pods}}']]),
     lines('Time in the current step', 's', [[`max(shortlink_operator_cluster_step_seconds{${byOperator}})`, 'step']]),
-    lines('Members by state', 'short', [
+    outcomes('Members by state', 'locale', [
       [`max by (state) (shortlink_operator_cluster_nodes{${byOperator}})`, '{{state}}'],
     ]),
-    lines('Shards', 'short', [
+    outcomes('Shards', 'locale', [
       [`max by (leader) (shortlink_operator_cluster_shards{${byOperator}})`, 'leader {{leader}}'],
     ]),
-    lines('Chunks', 'short', [[`max by (chunks) (shortlink_operator_cluster_chunks{${byOperator}})`, '{{chunks}}']]),
-  ],
+    outcomes('Chunks', 'locale', [
+      [`max by (chunks) (shortlink_operator_cluster_chunks{${byOperator}})`, '{{chunks}}'],
+    ]),
+  ),
 };
 
 export const clusterDashboard: Dashboard = {

@@ -29,20 +29,20 @@ const visitors: Row = {
     // The error rate is valid only while at least one node is serving. Otherwise, the Service has no endpoints and
     // drops requests before any node can count them.
     health(
-      'Redirect errors',
+      'Failed visits',
       'percentunit',
       `(${share('shortlink_node_redirects_total', c, 'result="unavailable"', '5m')}) and ${ready} + ${staleRedirects} > 0`,
       {
         below: 0.001,
-        help: 'Share of 503 responses in five minutes. Unavailable if no node is ready or serving stale redirects.',
+        help: 'Share of redirects that returned 503 in five minutes. Unavailable if no node is ready or serving stale redirects.',
       },
     ),
     // Without any redirects, the quantile is not a number.
     health(
-      'Redirect latency, p99',
+      'p99 latency',
       's',
       `(histogram_quantile(0.99, ${redirectLatency}) >= 0 or vector(0)) and ${ready} + ${staleRedirects} > 0`,
-      { below: 0.25, help: 'Measured in the nodes, over five minutes.' },
+      { below: 0.25, help: 'The latency of redirects, measured in the nodes over five minutes.' },
     ),
     health(
       'Failed writes',
@@ -54,22 +54,25 @@ const visitors: Row = {
       },
     ),
     health(
-      'Ready nodes',
+      'Readiness',
       'percentunit',
       `${ready} / (max(shortlink_operator_cluster_pods{${byOperator}, pods="wanted"}) or count(up{${c}}))`,
-      { atLeast: 1, help: 'Share of spec.replicas, or of the scrape targets if the operator is not scraped.' },
+      {
+        atLeast: 1,
+        help: 'Ready nodes, as a share of spec.replicas, or of the scrape targets if the operator is not scraped.',
+      },
     ),
     // The query looks back one day, so that a shard is still counted after all of its replicas have stopped reporting.
     // The lookback is disabled while any node is writable. In that case, a shard can be missing only because it was
     // split or moved to another region.
     health(
-      'Shards without a leader',
+      'Leaderless',
       'short',
       `sum(1 - (max by (shard) (${dataLeaders}) or (0 * max by (shard) (max_over_time(${dataLeaders}[1d])) unless on () ${writable})))`,
       {
         below: 1,
         elsewhereIf: inReaderRegion,
-        help: 'Data shards that cannot accept writes. The meta group is not counted.',
+        help: 'Data shards without a leader, which cannot accept writes. The meta group is not counted.',
       },
     ),
   ],
@@ -96,7 +99,7 @@ const data: Row = {
   title: 'Is the data safe?',
   panels: [
     health(
-      'Data problems',
+      'Problems',
       'short',
       `sum(max by (reason) (${problems})) unless on () (up{${c}} unless on (pod) ${problems})`,
       {
@@ -104,16 +107,11 @@ const data: Row = {
         help: 'States that stop uploads, checkpoints, backups, click commits or retention. Unavailable unless every node reports them.',
       },
     ),
-    health(
-      'Missing or corrupt data',
-      'short',
-      `${damage.map((query) => `(${query} or vector(0))`).join(' + ')} and ${writable}`,
-      {
-        below: 1,
-        help: 'Diverged replicas, nodes that read a missing chunk in 15 minutes, and damaged objects in the last scrub.',
-      },
-    ),
-    health('Newest backup', 's', `(${backupAge}) and ${writable}`, {
+    health('Corruption', 'short', `${damage.map((query) => `(${query} or vector(0))`).join(' + ')} and ${writable}`, {
+      below: 1,
+      help: 'Diverged replicas, nodes that read a missing chunk in 15 minutes, and damaged objects in the last scrub.',
+    }),
+    health('Backup age', 's', `(${backupAge}) and ${writable}`, {
       texts: {
         [noBackup]: { text: 'No backups', color: 'orange' },
         [notCurrent]: { text: 'Not current', color: 'red' },
@@ -122,19 +120,19 @@ const data: Row = {
       disabledIf: `${writable} unless on () shortlink_node_health_problem{${c}, reason="BackupsUnknown"} > 0`,
       help: 'The age of the newest backup. If backups are not current, shortlink backup status shows the cause.',
     }),
-    health('Oldest checkpoint', 's', `max(shortlink_node_checkpoint_age_seconds{${c}}) < inf and ${writable}`, {
+    health('Checkpoint', 's', `max(shortlink_node_checkpoint_age_seconds{${c}}) < inf and ${writable}`, {
       below: 900,
       elsewhereIf: inReaderRegion,
       disabledIf: `${writable} unless on () shortlink_node_hot_bytes{${c}}`,
-      help: 'Writes since this checkpoint would be lost if all volumes were lost. Requires an object store.',
+      help: 'The age of the oldest shard’s checkpoint. Writes since then would be lost if all volumes were lost. Requires an object store.',
     }),
-    health('Meta group has a leader', 'bool_yes_no', `max(shortlink_node_raft_leader{${c}, shard="0"})`, {
+    health('Meta leader', 'bool_yes_no', `max(shortlink_node_raft_leader{${c}, shard="0"})`, {
       atLeast: 1,
       elsewhereIf: inRegion,
-      help: 'Membership changes and repairs require this leader.',
+      help: 'Whether the meta group has a leader, which membership changes and repairs require.',
     }),
     health(
-      'Unreachable voters',
+      'Voters down',
       'short',
       `max(shortlink_node_raft_voters{${c}} - shortlink_node_raft_voters_connected{${c}}) and ${writable}`,
       { below: 1, elsewhereIf: inReaderRegion, help: 'Voters that the leader cannot reach, in the worst shard.' },
@@ -173,7 +171,7 @@ const nodes: Row = {
         { title: 'Free disk', expr: `min by (pod) (${freeDiskShare(c)})`, unit: 'percentunit', atLeast: 0.1 },
         { title: 'Memory', expr: `max by (pod) (process_resident_memory_bytes{${c}})`, unit: 'bytes' },
         {
-          title: 'Memory of limit',
+          title: 'Of limit',
           unit: 'percentunit',
           below: 0.875,
           expr: `max by (pod) (shortlink_node_memory_used_bytes{${c}} / (shortlink_node_memory_limit_bytes{${c}} > 0) or shortlink_node_memory_limit_bytes{${c}} == 0)`,

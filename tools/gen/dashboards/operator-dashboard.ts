@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Dashboard, Row } from './dashboard.ts';
-import { health, highest, lines, lowest } from './panels.ts';
+import { health, highest, lines, lowest, outcomes } from './panels.ts';
 import { inKubernetes, quantile, rate, totalRate } from './queries.ts';
 
 const o = `${inKubernetes}, namespace="$namespace"`;
@@ -25,28 +25,28 @@ const overview: Row = {
   panels: [
     health('Leaders', 'short', leaders, { atLeast: 1, below: 2, help: 'Exactly one replica should hold the lease.' }),
     health(
-      'Clusters not ready',
+      'Not ready',
       'short',
       whileLeading(`count(${condition('Ready')} < 1 unless ${condition('Suspended')} == 1)`),
-      { below: 1, help: 'Suspended clusters are not counted.' },
+      { below: 1, help: 'Clusters that are not ready. Suspended clusters are not counted.' },
     ),
-    health('Degraded clusters', 'short', whileLeading(`count(${condition('Degraded')} == 1)`), {
+    health('Degraded', 'short', whileLeading(`count(${condition('Degraded')} == 1)`), {
       below: 1,
       help: 'Clusters whose Degraded condition is True.',
     }),
-    health('Longest running step', 's', whileLeading(`max(shortlink_operator_cluster_step_seconds{${o}})`), {
+    health('Step time', 's', whileLeading(`max(shortlink_operator_cluster_step_seconds{${o}})`), {
       below: 3600,
-      help: 'A step that takes an hour is probably stuck.',
+      help: 'The longest running step of any cluster. One that takes an hour is probably stuck.',
     }),
     health(
-      'Reconcile errors',
+      'Errors',
       'short',
       whileLeading(`sum(increase(controller_runtime_reconcile_errors_total{${controller}}[5m]))`),
-      { below: 2, help: 'Failures in five minutes. An occasional conflict is normal.' },
+      { below: 2, help: 'Failed reconciliations in five minutes. An occasional conflict is normal.' },
     ),
-    health('Cache staleness', 's', `max(shortlink_operator_informer_stale_seconds{${o}})`, {
+    health('Cache age', 's', `max(shortlink_operator_informer_stale_seconds{${o}})`, {
       below: 300,
-      help: 'Normally at most about a minute.',
+      help: 'The time since the stalest cache was known to be current. Normally at most about a minute.',
     }),
   ],
 };
@@ -54,7 +54,7 @@ const overview: Row = {
 const clusters: Row = {
   title: 'Clusters',
   panels: [
-    lowest('Ready pods', 'short', [
+    lowest('Ready pods', 'locale', [
       `max by (cluster_namespace, shortlink_cluster) (shortlink_operator_cluster_pods{${o}, pods="ready"})`,
       '{{cluster_namespace}}/{{shortlink_cluster}}',
     ]),
@@ -62,7 +62,7 @@ const clusters: Row = {
       `max by (cluster_namespace, shortlink_cluster) (shortlink_operator_cluster_step_seconds{${o}})`,
       '{{cluster_namespace}}/{{shortlink_cluster}}',
     ]),
-    highest('Unobserved spec generations', 'short', [
+    highest('Unobserved spec generations', 'locale', [
       `max by (cluster_namespace, shortlink_cluster) (shortlink_operator_cluster_generation_lag{${o}})`,
       '{{cluster_namespace}}/{{shortlink_cluster}}',
     ]),
@@ -72,22 +72,22 @@ const clusters: Row = {
 const reconciling: Row = {
   title: 'Reconciliation',
   panels: [
-    lines('Reconciliations', 'ops', [
+    outcomes('Reconciliations', 'ops', [
       [rate(`controller_runtime_reconcile_total{${controller}}`, 'result'), '{{result}}'],
     ]),
-    lines('Failures', 'ops', [
-      [totalRate(`controller_runtime_reconcile_errors_total{${controller}}`), 'all'],
-      [totalRate(`controller_runtime_terminal_reconcile_errors_total{${controller}}`), 'not retryable'],
+    outcomes('Failures', 'ops', [
+      [totalRate(`controller_runtime_reconcile_errors_total{${controller}}`), 'any error'],
+      [totalRate(`controller_runtime_terminal_reconcile_errors_total{${controller}}`), 'terminal error'],
     ]),
     lines('Duration', 's', [
       [quantile(0.5, 'controller_runtime_reconcile_time_seconds', { matchers: controller, by: '' }), 'p50'],
       [quantile(0.99, 'controller_runtime_reconcile_time_seconds', { matchers: controller, by: '' }), 'p99'],
     ]),
-    lines('Workers', 'short', [
+    lines('Workers', 'locale', [
       [`max(controller_runtime_active_workers{${controller}})`, 'busy'],
       [`max(controller_runtime_max_concurrent_reconciles{${controller}})`, 'limit'],
     ]),
-    highest('Queue depth', 'short', [`max by (pod) (workqueue_depth{${controller}})`, '{{pod}}']),
+    highest('Queue depth', 'locale', [`max by (pod) (workqueue_depth{${controller}})`, '{{pod}}']),
     lines('Queue additions and retries', 'ops', [
       [totalRate(`workqueue_adds_total{${controller}}`), 'additions'],
       [totalRate(`workqueue_retries_total{${controller}}`), 'retries'],
@@ -114,7 +114,7 @@ const api: Row = {
       rate(`rest_client_requests_total{${o}}`, 'code, method'),
       '{{method}} {{code}}',
     ]),
-    highest('Cached objects', 'short', [
+    highest('Cached objects', 'locale', [
       `max by (resource) (shortlink_operator_informer_objects{${o}})`,
       '{{resource}}',
     ]),
@@ -123,11 +123,11 @@ const api: Row = {
       '{{resource}}',
     ]),
     highest('Lists', 'ops', [rate(`shortlink_operator_informer_lists_total{${o}}`, 'resource'), '{{resource}}']),
-    lines('List and watch failures', 'ops', [
+    outcomes('List and watch failures', 'ops', [
       [rate(`shortlink_operator_informer_failures_total{${o}}`, 'reason'), '{{reason}}'],
-      [totalRate(`shortlink_operator_informer_listener_errors_total{${o}}`), 'event handler'],
+      [totalRate(`shortlink_operator_informer_listener_errors_total{${o}}`), 'event handler error'],
     ]),
-    lines('Events', 'ops', [[rate(`shortlink_operator_events_total{${o}}`, 'result'), '{{result}}']]),
+    outcomes('Events', 'ops', [[rate(`shortlink_operator_events_total{${o}}`, 'result'), '{{result}}']]),
   ],
 };
 

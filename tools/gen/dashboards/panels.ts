@@ -1,7 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
+import { conditionColors, withOutcomeColors } from './colors.ts';
+import type { FieldConfig } from './colors.ts';
 
-/** Grafana unit IDs. */
-export type Unit = 'short' | 'percentunit' | 's' | 'bytes' | 'ops' | 'Bps' | 'reqps' | 'bool_yes_no' | 'dateTimeAsIso';
+/**
+ * The vertical axis for each unit of a graph, by Grafana's unit ID. Every axis starts at 0, so that noise does not look
+ * like a collapse, and reaches at least `softMax`, because Grafana draws a line of zeros on an axis from 0 to 100.
+ */
+const axes = {
+  /** Whole numbers, in full: abbreviations without decimals would repeat along the axis. */
+  locale: { softMax: 1, decimals: 0 },
+  /** Other numbers, such as means. */
+  short: { softMax: 1 },
+  percentunit: { softMax: 1, max: 1 },
+  s: { softMax: 0.001 },
+  bytes: { softMax: 1024 },
+  Bps: { softMax: 1024 },
+  ops: { softMax: 0.1 },
+  reqps: { softMax: 0.1 },
+} as const;
+
+type GraphUnit = keyof typeof axes;
+export type Unit = GraphUnit | 'bool_yes_no';
 
 /** A PromQL expression with Grafana variables, and a legend template such as `{{pod}}`. */
 type Query = readonly [expr: string, legend: string];
@@ -15,7 +34,7 @@ export interface Panel {
   readonly width?: number;
   readonly transformations?: readonly object[];
   readonly targets: readonly object[];
-  readonly fieldConfig: object;
+  readonly fieldConfig: FieldConfig;
   readonly options: object;
 }
 
@@ -41,6 +60,8 @@ interface Health extends GreenRange {
 
 const [unavailable, disabled, elsewhere] = [-1, -2, -3];
 const rankedSeries = 8;
+/** A counter has no series until its first event. The text must also be true if no node can be scraped. */
+export const noneReported = 'None reported';
 
 /** Returns the name of a panel's query: A, B and so on. */
 export function refIdOf(index: number): string {
@@ -102,13 +123,18 @@ export function health(
  * A graph of a small, fixed set of series. If there is one series per pod, shard or cluster, use `highest` or `lowest`
  * instead.
  */
-export function lines(title: string, unit: Unit, queries: readonly Query[], help?: string): Panel {
+export function lines(title: string, unit: GraphUnit, queries: readonly Query[], help?: string): Panel {
+  const { softMax, ...axis } = axes[unit];
+  const custom = { fillOpacity: 10, showPoints: 'never', axisSoftMax: softMax };
   return {
     title,
     description: help,
     type: 'timeseries',
     targets: queries.map(([expr, legendFormat]) => ({ expr, legendFormat })),
-    fieldConfig: { defaults: { unit, custom: { fillOpacity: 10, showPoints: 'never' } }, overrides: [] },
+    fieldConfig: {
+      defaults: { unit, min: 0, ...axis, noValue: noneReported, color: { mode: 'palette-classic' }, custom },
+      overrides: [],
+    },
     options: {
       legend: { displayMode: 'list', placement: 'bottom', showLegend: true },
       tooltip: { mode: 'multi', sort: 'desc' },
@@ -116,35 +142,39 @@ export function lines(title: string, unit: Unit, queries: readonly Query[], help
   };
 }
 
+/** Like `lines`, for series that name an outcome or a state. */
+export function outcomes(...args: Parameters<typeof lines>): Panel {
+  const panel = lines(...args);
+  return { ...panel, fieldConfig: withOutcomeColors(panel.fieldConfig) };
+}
+
 /** A graph of the series with the highest values at each point in time. */
-export function highest(title: string, unit: Unit, [expr, legend]: Query, help?: string): Panel {
+export function highest(title: string, unit: GraphUnit, [expr, legend]: Query, help?: string): Panel {
   return lines(`${title} (top ${rankedSeries})`, unit, [[`topk(${rankedSeries}, ${expr})`, legend]], help);
 }
 
 /** A graph of the series with the lowest values at each point in time. */
-export function lowest(title: string, unit: Unit, [expr, legend]: Query, help?: string): Panel {
+export function lowest(title: string, unit: GraphUnit, [expr, legend]: Query, help?: string): Panel {
   return lines(`${title} (bottom ${rankedSeries})`, unit, [[`bottomk(${rankedSeries}, ${expr})`, legend]], help);
 }
 
-/**
- * A timeline with one row per condition. The colours are neutral, because True is good for some conditions and bad for
- * others.
- */
+/** Makes the panels name the feature that they need while they have no data. */
+export function onlyWith(requirement: string, ...panels: readonly Panel[]): Panel[] {
+  const noValue = `Reported only with ${requirement}`;
+  return panels.map(({ fieldConfig, ...panel }) => ({
+    ...panel,
+    fieldConfig: { ...fieldConfig, defaults: { ...fieldConfig.defaults, noValue } },
+  }));
+}
+
+/** A timeline with one row per condition. */
 export function conditionTimeline(title: string, [expr, legendFormat]: Query): Panel {
-  const options = {
-    '1': { text: 'True', color: 'blue' },
-    '0': { text: 'False', color: 'gray' },
-    '-1': { text: 'Unknown', color: 'orange' },
-  };
   return {
     title,
     description: undefined,
     type: 'state-timeline',
     targets: [{ expr, legendFormat }],
-    fieldConfig: {
-      defaults: { color: { mode: 'fixed', fixedColor: 'gray' }, mappings: [{ type: 'value', options }] },
-      overrides: [],
-    },
+    fieldConfig: conditionColors,
     options: { mergeValues: true, showValue: 'auto', legend: { showLegend: false } },
   };
 }

@@ -24,14 +24,19 @@ export function totalRate(series: string): string {
   return `sum(rate(${series}[$__rate_interval]))`;
 }
 
-/** Returns a query for a histogram quantile. `name` is the metric name without the `_bucket` suffix. */
+/** Returns a query for a histogram quantile. `name` is the metric name without the `_bucket` suffix. The comparison drops the NaN of an interval without observations. */
 export function quantile(
   q: number,
   name: string,
   { matchers, by }: { readonly matchers: string; readonly by: string },
 ) {
   const labels = by === '' ? 'le' : `${by}, le`;
-  return `histogram_quantile(${q}, ${rate(`${name}_bucket{${matchers}}`, labels)})`;
+  return `histogram_quantile(${q}, ${rate(`${name}_bucket{${matchers}}`, labels)}) >= 0`;
+}
+
+/** Returns a query for the mean of a histogram, which likewise has no value without observations. */
+export function mean(name: string, { matchers, by }: { readonly matchers: string; readonly by: string }): string {
+  return `${rate(`${name}_sum{${matchers}}`, by)} / ${rate(`${name}_count{${matchers}}`, by)} >= 0`;
 }
 
 /**

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Table panels. Grafana turns an instant query into one row per series, with a field for each label, `Time` and `Value`.
 // If a panel has several queries, their values are named `Value #A`, `Value #B` and so on.
-import { refIdOf, thresholds } from './panels.ts';
+import { noneReported, refIdOf, thresholds } from './panels.ts';
 import type { GreenRange, Panel, Unit } from './panels.ts';
 
 interface Table {
@@ -25,7 +25,7 @@ interface Column extends GreenRange {
 export function labelTable(title: string, { expr, ...table }: Table & { readonly expr: string }): Panel {
   return {
     ...tablePanel(title, table, [expr]),
-    fieldConfig: { defaults: { noValue: 'None reported', custom: { minWidth: 90 } }, overrides: [] },
+    fieldConfig: { defaults: { noValue: noneReported, custom: { minWidth: 90 } }, overrides: [] },
     options: { cellHeight: 'sm' },
   };
 }
@@ -42,7 +42,7 @@ export function valueTable(
       { ...table, labels: { ...table.labels, ...titles } },
       columns.map(({ expr }) => expr),
     ),
-    fieldConfig: { defaults: { custom: { minWidth: 90 } }, overrides: columns.map(overrideOf) },
+    fieldConfig: { defaults: { noValue: 'Unknown', custom: { minWidth: 90 } }, overrides: columns.map(overrideOf) },
     options: { cellHeight: 'sm', sortBy: [{ displayName: columns[0].title, desc: true }] },
   };
 }
@@ -72,6 +72,8 @@ function overrideOf({ title, unit = 'short', texts = [], zeroText, ...range }: C
     color: { mode: 'thresholds' },
     thresholds: thresholds(range),
     mappings: [{ type: 'value', options: Object.fromEntries(mapped.map((text, i) => [i, { text }])) }],
+    // The columns share the table's width equally, which is too little for a text.
+    ...(texts.length > 0 && { 'custom.width': 140 }),
     'custom.cellOptions': { type: texts.length > 0 ? 'color-background' : 'color-text' },
   };
   return {
