@@ -34,8 +34,11 @@ export interface RetrierDeps {
   readonly random: Random;
 }
 
-/** The monotonic time by which a call, including all of its attempts, must finish. */
-export type DeadlineMs = number;
+export interface Deadline {
+  /** The monotonic time by which a call, including all of its attempts, must finish. */
+  readonly atMs: number;
+  readonly totalMs: number;
+}
 
 /**
  * Retries an object store call with exponential backoff until it succeeds, fails permanently or reaches its deadline.
@@ -53,9 +56,10 @@ export class Retrier {
    * Returns a call's deadline: its timeout, plus the time to transfer `bytes` at the minimum rate. Without this
    * allowance, large objects would fail on every retry.
    */
-  deadline(timeoutMs: number, bytes = 0): DeadlineMs {
+  deadline(timeoutMs: number, bytes = 0): Deadline {
     const { minTimeoutMs = 0 } = this.#policy;
-    return this.#deps.clock.monotonicMs() + Math.max(timeoutMs, minTimeoutMs) + this.#transferMs(bytes);
+    const totalMs = Math.max(timeoutMs, minTimeoutMs) + this.#transferMs(bytes);
+    return { atMs: this.#deps.clock.monotonicMs() + totalMs, totalMs };
   }
 
   /**
@@ -63,19 +67,22 @@ export class Retrier {
    * transfer.
    * @throws ObjectStoreError from the last attempt.
    */
-  async run<T>(deadline: DeadlineMs, bytes: number, attempt: (timeoutMs: number) => Promise<T>): Promise<T> {
+  async run<T>(deadline: Deadline, bytes: number, attempt: (timeoutMs: number) => Promise<T>): Promise<T> {
     const limitMs = this.#policy.attemptTimeoutMs + this.#transferMs(bytes);
     for (let attempts = 1; ; attempts++) {
+      const timeoutMs = Math.max(1, Math.ceil(Math.min(limitMs, this.#leftMs(deadline))));
       try {
-        return await attempt(Math.max(1, Math.ceil(Math.min(limitMs, this.#leftMs(deadline)))));
+        return await attempt(timeoutMs);
       } catch (error) {
         if (!(error instanceof ObjectStoreError) || !error.retryable) throw error;
         const pauseMs = this.#pauseMs(attempts);
         const { maxAttempts, signal } = this.#policy;
         if (attempts >= maxAttempts || signal?.aborted === true || pauseMs >= this.#leftMs(deadline)) {
-          throw attempts === 1
-            ? error
-            : new ObjectStoreError(error.kind, `${error.message} (attempt ${attempts})`, { cause: error });
+          // A timeout of a few milliseconds would look like a wrong setting.
+          const wasCutShort = error.kind === 'timeout' && timeoutMs < Math.min(limitMs, deadline.totalMs) / 2;
+          if (attempts === 1 && !wasCutShort) throw error;
+          const rest = wasCutShort ? `, which had only the rest of the call's ${Math.round(deadline.totalMs)} ms` : '';
+          throw new ObjectStoreError(error.kind, `${error.message} (attempt ${attempts}${rest})`, { cause: error });
         }
         await this.#sleep(pauseMs);
       }
@@ -86,8 +93,8 @@ export class Retrier {
     return (bytes * 1000) / this.#policy.minBytesPerSecond;
   }
 
-  #leftMs(deadline: DeadlineMs): number {
-    return deadline - this.#deps.clock.monotonicMs();
+  #leftMs(deadline: Deadline): number {
+    return deadline.atMs - this.#deps.clock.monotonicMs();
   }
 
   /** Exponential backoff with jitter, so that callers that failed together do not retry together. */

@@ -18,7 +18,7 @@ import type {
   UploadOptions,
 } from '../../../ports/object-store.ts';
 import { Retrier } from './retrier.ts';
-import type { DeadlineMs, RetrierDeps, RetryPolicy } from './retrier.ts';
+import type { Deadline, RetrierDeps, RetryPolicy } from './retrier.ts';
 import { RetryingUpload } from './retrying-upload.ts';
 
 export interface RetryingDeps extends RetrierDeps {
@@ -106,7 +106,7 @@ export class RetryingObjectStore implements ObjectStore {
       const { nextCursor } = page;
       objects.push(...page.objects);
       if (nextCursor === undefined || objects.length >= limit) return { objects, nextCursor };
-      if (this.#deps.clock.monotonicMs() >= deadline)
+      if (this.#deps.clock.monotonicMs() >= deadline.atMs)
         throw new ObjectStoreError('timeout', `list ${prefix}: the store returned only short pages until the deadline`);
       query = { prefix, limit: limit - objects.length, cursor: nextCursor };
     }
@@ -139,7 +139,7 @@ export class RetryingObjectStore implements ObjectStore {
   }
 
   /** Returns whether the named object has exactly these contents. */
-  async #hasContents(name: string, body: Uint8Array, deadline: DeadlineMs): Promise<boolean> {
+  async #hasContents(name: string, body: Uint8Array, deadline: Deadline): Promise<boolean> {
     const head = await this.#retrier.run(deadline, 0, async (timeoutMs) => this.#store.head(name, { timeoutMs }));
     if (head?.size !== body.length) return false;
     const found = await this.#retrier.run(deadline, body.length, async (timeoutMs) =>

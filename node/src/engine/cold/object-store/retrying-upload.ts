@@ -7,7 +7,7 @@ import type {
   ObjectUpload,
   StoreCallOptions,
 } from '../../../ports/object-store.ts';
-import type { DeadlineMs, Retrier } from './retrier.ts';
+import type { Deadline, Retrier } from './retrier.ts';
 
 export interface StartedUpload {
   readonly name: string;
@@ -66,7 +66,7 @@ export class RetryingUpload implements ObjectUpload {
     return [...this.#written.values()].reduce((sum, part) => sum + part.length, 0);
   }
 
-  async #checkObject(outcome: 'exists' | 'gone', deadline: DeadlineMs): Promise<CompleteOutcome> {
+  async #checkObject(outcome: 'exists' | 'gone', deadline: Deadline): Promise<CompleteOutcome> {
     const { name, store } = this.#started;
     const head = await this.#retrier.run(deadline, 0, async (timeoutMs) => store.head(name, { timeoutMs }));
     if (head === undefined) return outcome;
@@ -74,7 +74,7 @@ export class RetryingUpload implements ObjectUpload {
   }
 
   /** Compares one part at a time to bound memory. */
-  async #isOurs(deadline: DeadlineMs): Promise<boolean> {
+  async #isOurs(deadline: Deadline): Promise<boolean> {
     const { name, partBytes, store } = this.#started;
     for (const [number, { length, digest }] of this.#written) {
       const range = { offset: (number - 1) * partBytes, length };

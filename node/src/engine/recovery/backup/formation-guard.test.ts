@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
+import { assert } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
 import { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts';
 import { SimObjectStore } from '../../../../sim/object-store/sim-object-store.ts';
 import { zlibChunkCodec } from '../../../adapters/system/zlib-chunk-codec.ts';
 import { backupManifestName, clusterManifestName } from '../../../core/backup/backup-names.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
+import { putDocument } from '../../cold/object-store/documents.ts';
 import { rebuildContext } from '../restore/testing/rebuild-in-memory.ts';
+import { readBackupManifest } from './catalog.ts';
 import { newBackupGuard, newFormationGuard } from './formation-guard.ts';
+import { startBackupCluster } from './testing/backup-cluster.ts';
 
 const clusterId = '7f0e3c1a-0000-4000-8000-000000000001';
 
@@ -56,4 +60,16 @@ it('blocks formation if the backup store has a backup, even a damaged one, or ca
   expect((await newBackupGuard('s3://backups', open, zlibChunkCodec).rejectionReason())?.message).toMatch(
     /^the backup store s3:..backups, which may contain .*: no response/,
   );
+});
+
+it('names the cluster of the newest backup, which a restore would use', { tags: ['integration'] }, async () => {
+  const { bucket, run } = await startBackupCluster();
+  await run('create', 'before');
+  const store = { objects: rebuildContext(bucket, 0).from.objects, codec: zlibChunkCodec };
+  const before = await readBackupManifest(store, 'before');
+  assert(!(before instanceof Error), 'the backup must be readable');
+  const restored = { ...before, clusterId, map: { ...before.map, clusterId }, name: 'later', jobId: before.jobId + 1 };
+  await putDocument(store, backupManifestName('later'), restored);
+  const guard = newBackupGuard('s3://backups', async () => store.objects, zlibChunkCodec);
+  expect((await guard.rejectionReason())?.message).toContain(`backups of cluster ${clusterId}`);
 });

@@ -7,7 +7,7 @@ import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { ObjectStore } from '../../../ports/object-store.ts';
 import { usualRetryPolicy } from '../../cold/object-store/retrier.ts';
 import type { RetryPolicy } from '../../cold/object-store/retrier.ts';
-import { backupsIn } from './catalog.ts';
+import { listBackups } from './catalog.ts';
 import { clustersIn } from './find-clusters.ts';
 
 /** A few attempts are enough, because formation repeats the check. */
@@ -33,10 +33,11 @@ export function newFormationGuard(url: string, open: OpenStore): FormationGuard 
  */
 export function newBackupGuard(url: string, open: OpenStore, codec: ChunkCodec): FormationGuard {
   return guardOf(`the backup store ${url}, which may contain another cluster’s backups`, open, async (objects) => {
-    const first = await backupsIn({ objects, codec }).next();
-    if (first.done === true) return undefined;
-    const { manifest } = first.value;
-    return backupRejection(url, manifest instanceof Error ? 'another cluster' : `cluster ${manifest.clusterId}`);
+    // After a restore, the older backups belong to the previous cluster.
+    const { backups, unreadable } = await listBackups({ objects, codec });
+    const [newest] = backups;
+    if (newest !== undefined) return backupRejection(url, `cluster ${newest.clusterId}`);
+    return unreadable.length === 0 ? undefined : backupRejection(url, 'another cluster');
   });
 }
 
