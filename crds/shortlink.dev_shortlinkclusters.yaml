@@ -2399,6 +2399,16 @@ spec:
                           default: 30s
                           maxLength: 20
                           pattern: ^([0-9]+(ms|s|m|h))+$
+                progressDeadline:
+                  type: string
+                  description: >-
+                    How long a rollout may make no progress before the cluster is `Stalled`, which makes `helm --wait`
+                    and Flux fail. The operator keeps trying. Without a deadline, such a rollout is only `Blocked`.
+                  maxLength: 20
+                  pattern: ^([0-9]+(ms|s|m|h))+$
+                  x-kubernetes-validations:
+                    - rule: duration(self) >= duration('1m') && duration(self) <= duration('168h')
+                      message: must be between 1m and 168h
                 paused:
                   type: boolean
                   description: >-
@@ -2453,7 +2463,7 @@ spec:
                   description: The generation of the specification that this status describes, or -1 if there is none yet.
                 conditions:
                   type: array
-                  description: 'The state of the cluster. Each condition has a reason. The types are: Ready, Progressing, Degraded, Scaling, Upgrading, UploadsHealthy, BackupsCurrent, JobsHealthy, RingBalanced, StorageResizing, CertificatesValid, ZonesKnown, PodsSpread, RegionsHealthy, SizeAdvised, Monitored, DomainsSynced, Reconciling, Stalled, Paused, Suspended.'
+                  description: 'The state of the cluster. Each condition has a reason. The types are: Ready, Progressing, Degraded, Scaling, Upgrading, UploadsHealthy, BackupsCurrent, JobsHealthy, RingBalanced, StorageResizing, CertificatesValid, ZonesKnown, PodsSpread, RegionsHealthy, SizeAdvised, Monitored, DomainsSynced, Reconciling, Blocked, Stalled, Paused, Suspended.'
                   maxItems: 32
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
@@ -2803,6 +2813,19 @@ spec:
                       type: string
                       format: date-time
                       description: Time of the next scheduled upload.
+                rollout:
+                  type: object
+                  description: What the rollout of a spec change is waiting for. Absent while data is being moved.
+                  required: [cause, since]
+                  properties:
+                    cause:
+                      type: string
+                      description: The cause in a few words, such as `pod links-2 not scheduled`. The wording can change.
+                      maxLength: 256
+                    since:
+                      type: string
+                      format: date-time
+                      description: When the cause last changed.
                 plan:
                   type: object
                   description: Progress of the operator's current plan.

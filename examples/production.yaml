@@ -12,6 +12,8 @@ spec:
   resources:
     requests: { cpu: 1, memory: 2Gi }
     limits: { memory: 2Gi }
+  # Fail `helm --wait` and Flux if a rollout makes no progress for this long.
+  progressDeadline: 10m
   scheduling: { hostSpread: Exclusive }
   links: { publicUrl: 'https://s.example.com' }
   events: { keepDays: 90 }

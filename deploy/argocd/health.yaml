@@ -19,6 +19,7 @@ data:
           { "Suspended", "True", "Suspended" },
           { "Paused", "True", "Suspended" },
           { "Stalled", "True", "Degraded" },
+          { "Blocked", "True", "Degraded" },
           -- Each restart of a rollout makes the cluster Degraded for a moment.
           { "Reconciling", "True", "Progressing" },
           { "Degraded", "True", "Degraded" },

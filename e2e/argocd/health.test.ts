@@ -70,6 +70,13 @@ describe.skipIf(why !== undefined)(`Argo CD's health script${why === undefined ?
     expect(healthOf(history)).toEqual(['Progressing', 'Healthy']);
   });
 
+  it('reports a rollout without progress as degraded after ten minutes, until it continues', async () => {
+    expect(healthOf(await record({ scheduling: { nodeSelector: { disk: 'typo' } } }, 15))).toEqual(['Progressing']);
+    await scene.double.run(10 * 60_000, 60_000);
+    expect(healthOf(await record({}, 3))).toEqual(['Progressing', 'Degraded']);
+    expect(healthOf(await record({ scheduling: undefined }, 15))).toEqual(['Progressing', 'Healthy']);
+  });
+
   it('reports a stalled update and a later failure as degraded', async () => {
     scene.nodes.scripted.badImages.add('node:typo');
     expect(healthOf(await record({ image: 'node:typo' }, 15))).toEqual(['Progressing', 'Degraded']);

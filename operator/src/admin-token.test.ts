@@ -2,7 +2,7 @@
 import { assert } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
 import { KubeDouble } from '../testing/kube-double.ts';
-import { adminToken } from './admin-token.ts';
+import { AdminTokens } from './admin-token.ts';
 import { readCluster } from './crd/read-cluster.ts';
 import { resources } from './desired/resources.ts';
 import { CachedReads } from './reconcile/kube/cached-reads.ts';
@@ -16,8 +16,8 @@ it("reads a cluster's admin token, and picks up a changed token after 45 seconds
   const spec = { replicas: 3, storage: { size: '1Gi' } };
   const read = readCluster({ apiVersion: 'shortlink.dev/v1alpha1', kind: 'ShortLinkCluster', metadata, spec });
   assert('cluster' in read, 'the ShortLinkCluster must be valid');
-  const cachedReads = new CachedReads(api, double.clock);
-  const token = async () => adminToken(read.cluster, cachedReads, signal);
+  const tokens = new AdminTokens(new CachedReads(api, double.clock));
+  const token = async () => tokens.at('10.0.0.1:8086', read.cluster, [], signal);
   expect(await token()).toBe('');
   const secret = (value: string) => {
     const about = { name: 'links-admin-token', namespace: 'default' };

@@ -4,7 +4,7 @@ import type { Clock, Timers } from '@shortlink/common/clock.ts';
 import type { Random } from '@shortlink/common/random.ts';
 import { GrpcClusterApi } from './adapters/grpc-cluster-api.ts';
 import { sha256 } from './adapters/sha256.ts';
-import { adminToken } from './admin-token.ts';
+import { AdminTokens } from './admin-token.ts';
 import { ClusterConnections } from './cluster-connections.ts';
 import { storedCluster } from './crd/read-cluster.ts';
 import type { ShortLinkCluster } from './crd/shortlink-cluster.gen.ts';
@@ -112,11 +112,15 @@ export class Operator {
 
   #newConnections(): ClusterConnections<GrpcClusterApi> {
     return new ClusterConnections(
-      (current) =>
-        new GrpcClusterApi(
-          async (signal) => adminToken(current(), this.#cachedReads, signal),
+      (current) => {
+        const tokens = new AdminTokens(this.#cachedReads);
+        const { namespace = '', name } = current().metadata;
+        const caches = new Caches(this.#all.filter(({ resource }) => resource === pods));
+        return new GrpcClusterApi(
+          async (address, signal) => tokens.at(address, current(), caches.of({ namespace, name }).pods, signal),
           async (address) => routeTo(current(), address),
-        ),
+        );
+      },
       () => this.#list(),
     );
   }

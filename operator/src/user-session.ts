@@ -12,7 +12,7 @@ import { PromMetrics } from './adapters/prom-metrics.ts';
 import { sha256 } from './adapters/sha256.ts';
 import { systemClock } from './adapters/system-clock.ts';
 import { systemRandom } from './adapters/system-random.ts';
-import { adminToken } from './admin-token.ts';
+import { AdminTokens } from './admin-token.ts';
 import type { KubeTarget, Session } from './cli/session/session.ts';
 import { routeTo } from './node-routes.ts';
 import { ClusterError } from './ports/cluster-api.ts';
@@ -39,9 +39,9 @@ export function connectSession(target: KubeTarget): Session {
     digest: sha256,
     pki: nodePki,
     clusterApiOf: (cluster, pods, signal) => {
-      const cachedReads = new CachedReads(kube.api, systemClock);
+      const tokens = new AdminTokens(new CachedReads(kube.api, systemClock));
       const clusterApi = new GrpcClusterApi(
-        async (own) => adminToken(cluster, cachedReads, own),
+        async (address, own) => tokens.at(address, cluster, pods, own),
         async (address) => {
           const { address: forwarded, denial } = await forward(kube, pods, address, signal);
           return { ...routeTo(cluster, address, forwarded), denial };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import type { ShardListing } from '@shortlink/common/shard-listing.ts';
-import { fenceAnnotation, nodeContainer } from '../src/desired/names.ts';
+import { fenceAnnotation, nodeContainer, tlsPorts } from '../src/desired/names.ts';
 import type {
   JoinProblem,
   NodeReport,
@@ -12,15 +12,23 @@ import type {
   ReshardRequest,
   UploadReport,
 } from '../src/ports/cluster-api.ts';
-import { ClusterError } from '../src/ports/cluster-api.ts';
+import { ClusterError, TokenRejectedError } from '../src/ports/cluster-api.ts';
 import type { BackupReport } from '../src/ports/recovery-api.ts';
 import { claims } from '../src/reconcile/kube/watched.ts';
+import { applyCommand } from './admin-commands.ts';
 import { ClusterModel, usualLevel } from './cluster-model.ts';
 import type { Pod } from './kinds/workloads.ts';
+import { NodeFiles } from './node-files.ts';
 import { ScriptedRuntime } from './pod-runtime.ts';
 import type { PodRuntime, ProbeResult, StartResult } from './pod-runtime.ts';
 import { ReshardingModel } from './resharding-model.ts';
 import type { Core } from './server/core.ts';
+
+interface RunningNode {
+  readonly pod: Pod;
+  readonly nodeId: string;
+  readonly files: NodeFiles;
+}
 
 /** A simulated cluster whose nodes run as pods of the fake kubelet. Each node's identity is stored on its volume. */
 export class ClusterDouble implements PodRuntime, ClusterApi {
@@ -63,10 +71,14 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
   readonly #rejected = new Map<string, JoinProblem>();
   /** Maps the UID of each volume claim to the ID of the node that stores its data there. */
   readonly #data = new Map<string, string>();
-  readonly #running = new Map<string, { readonly pod: Pod; readonly nodeId: string }>();
+  readonly #running = new Map<string, RunningNode>();
   readonly #addresses = new Map<string, string>();
   /** UIDs of pods whose node is fenced: the process runs but does not open its volume. */
   readonly #fenced = new Set<string>();
+  /** UIDs of pods whose node cannot connect to most of its peers, because of their certificates. */
+  readonly #untrusted = new Set<string>();
+  /** UIDs of pods whose node has rejected its options or files, and is exiting. */
+  readonly #misconfigured = new Set<string>();
   #core: Core | undefined;
   #nextIp = 1;
 
@@ -87,6 +99,11 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     const claim = this.#claimOf(pod);
     const supports = this.#levelOf(pod);
     const uid = pod.metadata.uid ?? '';
+    const files = NodeFiles.open(defined(this.#core, 'the API server'), pod);
+    if (files === undefined) {
+      this.#misconfigured.add(uid);
+      return response;
+    }
     const region = regionOf(pod);
     if (region !== '') this.model.regions ??= { homes: [region], readers: 2 };
     const problem = this.#data.has(claim) ? undefined : this.joinProblem(pod);
@@ -94,7 +111,8 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
       problem === undefined ? (this.#data.get(claim) ?? this.model.join(pod.metadata.name, supports, region)) : uid;
     if (problem === undefined) this.#data.set(claim, nodeId);
     else this.#rejected.set(nodeId, problem);
-    this.#running.set(uid, { pod, nodeId });
+    this.#running.set(uid, { pod, nodeId, files });
+    this.#untrusted.delete(uid);
     // A removed node cannot rejoin, so it waits indefinitely. The same applies to a node that does not support the
     // current feature level.
     if (this.#isKnown(nodeId)) {
@@ -108,13 +126,38 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
   }
 
   probe(pod: Pod): ProbeResult {
+    if (this.#misconfigured.delete(pod.metadata.uid ?? '')) return { state: 'exited', exitCode: 2 };
     const running = this.#running.get(pod.metadata.uid ?? '');
     const response = this.scripted.probe(pod);
+    if (response.state === 'exited') this.#end(pod);
     if (running === undefined || response.state !== 'running') return response;
-    if (this.#isFenced(pod, running.nodeId)) return { state: 'running', isReady: false };
+    if (this.#isFenced(pod, running.nodeId) || this.#isUntrusted(running)) return { state: 'running', isReady: false };
     const isMember = this.#isKnown(running.nodeId) && this.model.shards.length > 0;
     const isRejected = this.#levelOf(pod) < this.model.level.current;
     return { state: 'running', isReady: response.isReady && isMember && !isRejected };
+  }
+
+  /**
+   * Does what precedes each call: the client verifies the node's certificate, and the node verifies the token.
+   * @throws ClusterError
+   */
+  authenticate(address: string, token: string, authorities: string | undefined): void {
+    const { files } = this.#at(address);
+    if (address.endsWith(`:${tlsPorts['tls-grpc']}`) && !files.isTrustedBy(authorities ?? ''))
+      throw new ClusterError(`${address}: unable to verify the certificate`, false);
+    if (token !== files.adminToken) throw new TokenRejectedError(`${address}: unknown token`, false);
+  }
+
+  #isUntrusted({ pod, nodeId, files }: RunningNode): boolean {
+    const uid = pod.metadata.uid ?? '';
+    const peers = [...this.#running.values()].filter((peer) => peer.nodeId !== nodeId);
+    const rejected = peers.filter((peer) => !files.trusts(peer.files) || !peer.files.trusts(files));
+    const isUntrusted = rejected.length > 0 && rejected.length >= this.model.nodes.length / 2;
+    const node = this.model.nodes.find(({ id }) => id === nodeId);
+    if (node !== undefined && isUntrusted !== this.#untrusted.has(uid)) node.liveness = isUntrusted ? 'down' : 'alive';
+    if (isUntrusted) this.#untrusted.add(uid);
+    else this.#untrusted.delete(uid);
+    return isUntrusted;
   }
 
   #cannotDial(a: string, b: string): boolean {
@@ -151,12 +194,16 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
 
   stop(pod: Pod, graceSeconds: number): boolean {
     if (!this.scripted.stop(pod, graceSeconds)) return false;
+    this.#end(pod);
+    return true;
+  }
+
+  #end(pod: Pod): void {
     const uid = pod.metadata.uid ?? '';
     const running = this.#running.get(uid);
     this.#running.delete(uid);
     const node = this.model.nodes.find(({ id }) => id === running?.nodeId);
     if (node !== undefined && node.liveness === 'alive') node.liveness = 'down';
-    return true;
   }
 
   #claimOf({ metadata }: Pod): string {
@@ -170,6 +217,7 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     const isMember = this.#isKnown(nodeId) && model.shards.length > 0;
     const region = model.regionOf({ region: regionOf(pod) });
     const isIsolated = this.isolated.has(region);
+    const isConnected = !isIsolated && !this.#untrusted.has(pod.metadata.uid ?? '');
     const wasMember = model.regions !== undefined && model.forgotten.has(nodeId);
     const meta = model.shards[0];
     const hasMeta = meta !== undefined && model.hasQuorum(meta) && meta.leader !== undefined;
@@ -182,7 +230,7 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
       map: isMember || wasMember ? this.#map() : undefined,
       replicas: own.map(({ id }) => ({ shard: id, commitIndex: 10, appliedIndex: 10, isHealthy: true })),
       leaders: model.shards.flatMap(({ id, leader }) => (leader === undefined ? [] : [{ shard: id, nodeId: leader }])),
-      ring: isMember && hasMeta && !isIsolated ? this.#ring(region) : undefined,
+      ring: isMember && hasMeta && isConnected ? this.#ring(region) : undefined,
       region,
       problems: this.problemsOf(pod),
       joinProblem: this.#rejected.get(nodeId),
@@ -294,25 +342,10 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     if (epoch !== this.#epochOf(regionOf(this.#at(address).pod)))
       throw new ClusterError('another operator is in charge', true);
     if (this.rejects(command)) throw new ClusterError(`${command.kind} is rejected`, true);
-    if (command.kind === 'upload') this.model.uploads++;
-    else if (command.kind === 'putCache') this.model.putCache(command);
-    else if (command.kind === 'deleteCache') this.model.caches.delete(command.name);
-    else if (command.kind === 'setRegions') this.model.setRegions(command);
-    else if (command.kind === 'raiseLevel') this.model.level.current = command.level;
-    else if (command.kind === 'transferLeadership')
-      defined(this.model.shards[command.shard], 'shard').leader = command.toNodeId;
-    else {
-      const node = this.model.nodes.find(({ id }) => id === command.nodeId);
-      if (node === undefined) throw new ClusterError(`there is no node ${command.nodeId}`, true);
-      if (command.kind === 'holdNode') node.isHeld = true;
-      else if (command.kind === 'releaseNode') node.isHeld = false;
-      else if (command.kind === 'removeNode') node.isDraining = true;
-      else if (command.kind === 'cancelRemoveNode') node.isDraining = false;
-      else node.liveness = 'out';
-    }
+    applyCommand(this.model, command);
   }
 
-  #at(address: string): { readonly pod: Pod; readonly nodeId: string } {
+  #at(address: string): RunningNode {
     const uid = this.#addresses.get(address) ?? '';
     const running = this.#running.get(uid);
     if (running === undefined || this.#fenced.has(uid)) throw new ClusterError(`${address}: connection refused`, false);

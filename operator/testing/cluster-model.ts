@@ -148,7 +148,8 @@ export class ClusterModel {
   elect(): boolean {
     let isChanged = false;
     for (const shard of this.shards) {
-      if (this.nodes.some(({ id, liveness }) => id === shard.leader && liveness === 'alive')) continue;
+      const isAlive = this.nodes.some(({ id, liveness }) => id === shard.leader && liveness === 'alive');
+      if (isAlive && this.hasQuorum(shard)) continue;
       const leader = this.hasQuorum(shard) ? this.#alive(shard)[0] : undefined;
       isChanged ||= leader !== shard.leader;
       shard.leader = leader;

@@ -113,7 +113,14 @@ export class KubeDouble {
       client.create(nodes, {
         apiVersion: 'v1',
         kind: 'Node',
-        metadata: { name, labels: { [hostnameLabel]: name, ...(zone === undefined ? {} : { [zoneLabel]: zone }) } },
+        metadata: {
+          name,
+          labels: {
+            'kubernetes.io/os': 'linux',
+            [hostnameLabel]: name,
+            ...(zone === undefined ? {} : { [zoneLabel]: zone }),
+          },
+        },
       });
     }
     client.create(storageClasses, {

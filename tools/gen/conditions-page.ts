@@ -3,6 +3,7 @@ import { healthReasons } from '@shortlink/common/health-states.ts';
 import { backupEventTable } from '../../operator/src/reconcile/status/backup-status.ts';
 import { conditionTable } from '../../operator/src/reconcile/status/condition-table.ts';
 import { eventReason, eventTable, failedEventReason } from '../../operator/src/reconcile/status/event-table.ts';
+import { failureEventTable } from '../../operator/src/reconcile/status/failure-events.ts';
 import { reasonIn } from '../../operator/src/reconcile/status/health-reasons.ts';
 import { reshardingEventTable } from '../../operator/src/reconcile/status/resharding-status.ts';
 import { code, page, table } from './base/markdown.ts';
@@ -17,7 +18,7 @@ All conditions are exported in the metric \`shortlink_operator_cluster_condition
 const conditionsIntro = `Each condition has a status, a machine-readable reason, a message, the observed generation and the time of its last transition.`;
 
 const eventsIntro = `The operator records a \`Normal\` event for each completed step, with its target and cause. A failed step produces a \`Warning\` event
-and is retried with backoff, while \`Degraded\` reports \`StepFailed\`. Repeated events increment a counter. Kubernetes keeps events for about an hour.`;
+and is retried with backoff, while \`Degraded\` reports \`StepFailed\`. Repeated events increment a counter, and each reason has its own rate limit. Kubernetes keeps events for about an hour.`;
 
 function healthNote(type: string, listed: object): readonly string[] {
   const reasons = healthReasons
@@ -53,6 +54,11 @@ export function conditionsPage(): string {
     '## Events',
     eventsIntro,
     table(['reason', 'meaning', 'reason on failure', 'what to check'], events),
+    'These `Warning` events report failures that are not the result of a step:',
+    table(
+      ['reason', 'meaning'],
+      Object.entries(failureEventTable).map(([reason, meaning]) => [code(reason), meaning]),
+    ),
     'When a change of `spec.domains` affects short URLs, the `Warning` event `LinksStranded` reports the number of links.',
     'When the nodes enter a [health state](health.md), the operator records an event with that reason: `Normal` for the severity `unknown`, and otherwise `Warning`.',
     'The operator also reports the [splits and merges](../operations/shards.md) and the [backups](../operations/backup.md) that the cluster performs.',

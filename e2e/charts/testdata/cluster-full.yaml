@@ -320,6 +320,7 @@ spec:
       volumes:
         - emptyDir: {}
           name: scratch
+  progressDeadline: 15m
   redirect:
     accentColor: "#1d5fd1"
     cacheSize: 128Mi

@@ -103,6 +103,7 @@ interface Connection {
   readonly denial: Route['denial'];
 }
 
+type FindToken = (address: string, signal: AbortSignal) => Promise<string>;
 type FindRoute = (address: string, signal: AbortSignal) => Promise<Route>;
 
 /**
@@ -111,12 +112,12 @@ type FindRoute = (address: string, signal: AbortSignal) => Promise<Route>;
  */
 export class GrpcClusterApi implements ClusterApi, RecoveryApi {
   readonly #clients = new Map<string, Connection>();
-  readonly #token: (signal: AbortSignal) => Promise<string>;
+  readonly #token: FindToken;
   readonly #routeTo: FindRoute;
   readonly #uploads = new UploadRequester();
 
-  /** @param token returns the admin token. It is called before each request, because the token may change. */
-  constructor(token: (signal: AbortSignal) => Promise<string>, routeTo: FindRoute) {
+  /** @param token returns a node's admin token. It is called before each request, because the token may change. */
+  constructor(token: FindToken, routeTo: FindRoute) {
     this.#token = token;
     this.#routeTo = routeTo;
   }
@@ -257,7 +258,7 @@ export class GrpcClusterApi implements ClusterApi, RecoveryApi {
   ): Promise<T> {
     signal.throwIfAborted();
     const metadata = new Metadata();
-    metadata.set('authorization', `Bearer ${checkedToken(await this.#token(signal))}`);
+    metadata.set('authorization', `Bearer ${checkedToken(await this.#token(address, signal))}`);
     try {
       return await run(await this.#adminOf(address, signal), { metadata, deadline: Date.now() + callTimeoutMs });
     } catch (error) {

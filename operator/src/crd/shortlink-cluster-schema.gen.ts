@@ -2185,6 +2185,11 @@ export const shortLinkClusterSchema: Schema = {
             }
           }
         },
+        "progressDeadline": {
+          "type": "string",
+          "pattern": "^([0-9]+(ms|s|m|h))+$",
+          "maxLength": 20
+        },
         "paused": {
           "type": "boolean",
           "default": false
@@ -2624,6 +2629,23 @@ export const shortLinkClusterSchema: Schema = {
               "format": "date-time"
             },
             "nextScheduleTime": {
+              "type": "string",
+              "format": "date-time"
+            }
+          }
+        },
+        "rollout": {
+          "type": "object",
+          "required": [
+            "cause",
+            "since"
+          ],
+          "properties": {
+            "cause": {
+              "type": "string",
+              "maxLength": 256
+            },
+            "since": {
               "type": "string",
               "format": "date-time"
             }

@@ -153,6 +153,11 @@ export interface ShortLinkClusterSpec {
   /** Prometheus integration. */
   readonly monitoring: MonitoringSpec;
   /**
+   * How long a rollout may make no progress before the cluster is `Stalled`, which makes `helm --wait` and Flux fail.
+   * The operator keeps trying. Without a deadline, such a rollout is only `Blocked`.
+   */
+  readonly progressDeadline?: string;
+  /**
    * If true, the operator updates the status but makes no other changes. The cluster continues to serve requests and
    * recover from failures.
    */
@@ -1335,8 +1340,8 @@ export interface ShortLinkClusterStatus {
   /**
    * The state of the cluster. Each condition has a reason. The types are: Ready, Progressing, Degraded, Scaling,
    * Upgrading, UploadsHealthy, BackupsCurrent, JobsHealthy, RingBalanced, StorageResizing, CertificatesValid,
-   * ZonesKnown, PodsSpread, RegionsHealthy, SizeAdvised, Monitored, DomainsSynced, Reconciling, Stalled, Paused,
-   * Suspended.
+   * ZonesKnown, PodsSpread, RegionsHealthy, SizeAdvised, Monitored, DomainsSynced, Reconciling, Blocked, Stalled,
+   * Paused, Suspended.
    */
   readonly conditions?: readonly ConditionsItemStatus[];
   /** ID assigned when the cluster formed. */
@@ -1400,6 +1405,8 @@ export interface ShortLinkClusterStatus {
   readonly backup?: BackupStatus;
   /** The last upload that the operator requested, and the next scheduled upload. */
   readonly upload?: UploadStatus;
+  /** What the rollout of a spec change is waiting for. Absent while data is being moved. */
+  readonly rollout?: RolloutStatus;
   /** Progress of the operator's current plan. */
   readonly plan?: PlanStatus;
   /** Fencing epoch of the current operator. The cluster rejects admin commands with an earlier epoch. */
@@ -1555,6 +1562,14 @@ export interface UploadStatus {
   readonly completedAt?: string;
   /** Time of the next scheduled upload. */
   readonly nextScheduleTime?: string;
+}
+
+/** What the rollout of a spec change is waiting for. Absent while data is being moved. */
+export interface RolloutStatus {
+  /** The cause in a few words, such as `pod links-2 not scheduled`. The wording can change. */
+  readonly cause: string;
+  /** When the cause last changed. */
+  readonly since: string;
 }
 
 /** Progress of the operator's current plan. */

@@ -26,7 +26,7 @@ export function planCertificates(
   { tls }: Pick<Intent, 'tls'>,
 ): PlanPart {
   if (certificates === undefined || tls === undefined) return { steps: [] };
-  const { authority, nodes, isRequested, hasOwnerReference, certManagerProblem } = certificates;
+  const { authority, nodes, isRequested, hasOwnerReference, certManagerProblem, previous = [] } = certificates;
   if (tls.mode === 'CertManager' && certManagerProblem !== undefined)
     return { steps: [], waitingFor: certManagerProblem };
   if (!hasOwnerReference && (tls.mode === 'CertManager' || (tls.mode === 'Managed' && isRequested))) {
@@ -43,7 +43,9 @@ export function planCertificates(
     reason === undefined ? [] : [{ action: { kind: 'renewAuthority', secret: tls.authoritySecret }, reason }];
   if (nodes.kind !== 'whole') return { steps: [...renewal, renewCertificate(tls, incomplete(nodes), { issue: true })] };
   if (renewal.length > 0 || authority.kind !== 'whole') return { steps: renewal };
-  return certificatePart(authority.content, nodes.content, tls, nowMs);
+  // Pods that mount another Secret may still depend on any of the trusted CAs.
+  const inUse = previous.length > 0 ? nodes.content.trusted : [];
+  return certificatePart(authority.content, { ...nodes.content, inUse }, tls, nowMs);
 }
 
 /** Returns the certificate problem that prevents pods from starting, or undefined if there is none. */
@@ -75,6 +77,24 @@ export function peerNameProblem(
   return `the certificate in Secret ${tls.nodesSecret} to cover ${tls.peerName}, as spec.region.peerHost requires`;
 }
 
+/**
+ * Holds back a change of the certificate Secret until the nodes of both Secrets trust each other. A replaced pod could
+ * otherwise not connect to its peers.
+ */
+export function planMutualTrust({ certificates, pods }: Observed, { tls }: Intent): PlanPart | undefined {
+  if (tls === undefined || certificates?.nodes.kind !== 'whole' || pods.length < 2) return undefined;
+  const untrusted = certificates.previous?.find(
+    ({ secret, isTrusted }) => !isTrusted && pods.some(({ tlsSecret, isReady }) => isReady && tlsSecret === secret),
+  );
+  if (untrusted === undefined) return undefined;
+  const both = `Secrets ${untrusted.secret} and ${tls.nodesSecret}`;
+  return {
+    steps: [],
+    waitingFor: `${both} to trust each other's CA`,
+    rejections: [`no pod is replaced until ${both} trust each other: put both CAs in the ca.crt of both Secrets`],
+  };
+}
+
 /** Returns instructions for the user if the Secret does not belong to the cluster, or undefined otherwise. */
 export function foreignProblem(state: SecretState<unknown>, secret: string): string | undefined {
   if (state.kind !== 'foreign') return undefined;
@@ -92,8 +112,13 @@ function authorityReason(state: SecretState<AuthorityState>, tls: TlsIntent, now
   return notAfterMs - nowMs < enoughMs ? `the CA expires on ${dateText(notAfterMs)}` : undefined;
 }
 
-function certificatePart(authority: AuthorityState, now: CertificateState, tls: TlsIntent, nowMs: number): PlanPart {
-  const { trusted, issuer, notAfterMs, trustedSinceMs, issuedAtMs } = now;
+function certificatePart(
+  authority: AuthorityState,
+  now: CertificateState & { readonly inUse: readonly string[] },
+  tls: TlsIntent,
+  nowMs: number,
+): PlanPart {
+  const { trusted, inUse, issuer, notAfterMs, trustedSinceMs, issuedAtMs } = now;
   if (notAfterMs <= nowMs) return only(renewCertificate(tls, 'the certificate has expired', { issue: true }));
   const isTrusted = trusted.includes(authority.fingerprint);
   const areTimesKnown = trustedSinceMs !== undefined && issuedAtMs !== undefined;
@@ -110,7 +135,7 @@ function certificatePart(authority: AuthorityState, now: CertificateState, tls: 
   }
   const reason = renewalReason(now, tls, nowMs) ?? notYetValidReason(authority, now, nowMs);
   if (reason !== undefined) return only(renewCertificate(tls, reason, { issue: true }));
-  const drop = trusted.filter((fingerprint) => fingerprint !== authority.fingerprint);
+  const drop = trusted.filter((fingerprint) => fingerprint !== authority.fingerprint && !inUse.includes(fingerprint));
   if (drop.length === 0) return { steps: [] };
   if (nowMs - (issuedAtMs ?? nowMs) < propagationMs)
     return {

@@ -35,6 +35,8 @@ export interface Intent {
   readonly hasObjectStore?: boolean | undefined;
   /** Whether the template omits the object store until the previous one has proved to be unused. */
   readonly detachesStore?: boolean | undefined;
+  /** The URL of the template's object store, until it has passed the check of a node. */
+  readonly uncheckedStore?: string | undefined;
   readonly templateHash: string;
   /** Whether the StatefulSet has the last working template instead of the desired one. */
   readonly usesPreviousTemplate?: boolean | undefined;

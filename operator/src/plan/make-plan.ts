@@ -127,6 +127,7 @@ export function makePlan(observed: Observed, intent: Intent): Plan {
     waitingFor,
     rejections: parts.flatMap(({ part }) => part.rejections ?? []),
     later: parts.find(({ part }) => part.later !== undefined)?.part.later,
+    ...(parts.some(({ part }) => part.awaitsStoreCheck === true) && { awaitsStoreCheck: true }),
   };
 }
 

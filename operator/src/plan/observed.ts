@@ -46,6 +46,12 @@ export interface PodState extends ObjectVersion {
   readonly isProbeReady?: boolean | undefined;
   /** Whether the pod's readiness probe passes while it serves only stale redirects. */
   readonly servesWithoutQuorum?: boolean | undefined;
+  /** The Secret from which the pod's node reads its admin token. */
+  readonly tokenSecret?: string | undefined;
+  /** The Secret from which it reads its certificate. */
+  readonly tlsSecret?: string | undefined;
+  /** The container's memory limit as written, if it is below the minimum that a node needs. */
+  readonly lowMemoryLimit?: string | undefined;
   /** Whether the pod's node rejects the operator's admin token. */
   readonly rejectsToken?: boolean | undefined;
   /**
@@ -273,6 +279,8 @@ export interface CertificatesState {
    * Secret, or the Secret may be deleted together with the Certificate.
    */
   readonly hasOwnerReference: boolean;
+  /** The other certificate Secrets that pods still mount, and whether their nodes and those of `nodes` trust each other. */
+  readonly previous?: readonly { readonly secret: string; readonly isTrusted: boolean }[];
 }
 
 /** An outage in which at least one Raft group has lost its quorum. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { shardName } from '@shortlink/common/shard-name.ts';
-import { peerNameProblem } from './certificate-renewal.ts';
+import { peerNameProblem, planMutualTrust } from './certificate-renewal.ts';
 import { isDispensable, isDown, readinessOf, restartProblem } from './disruption-check.ts';
 import type { Intent } from './intent.ts';
 import { hasLeft, nodeOf, ordinalOf, podOf } from './nodes-of-pods.ts';
@@ -31,6 +31,10 @@ export function planRollingUpdate(observed: Observed, intent: Intent): PlanPart 
     .toSorted((a, b) => updateOrder(observed, intent, a) - updateOrder(observed, intent, b) || b.ordinal - a.ordinal);
   const [first] = queue;
   if (first === undefined) return awaitLastPod(observed, intent);
+  const held = first.isReady
+    ? (planMutualTrust(observed, intent) ?? awaitStoreCheck(observed, intent, first))
+    : undefined;
+  if (held !== undefined) return held;
   const problemOf = (pod: PodState): string | undefined =>
     peerNameProblem(observed, intent) ??
     (isReplaceableBrokenPod(observed, intent, pod) ? undefined : restartProblem(observed, intent, pod.ordinal));
@@ -40,6 +44,23 @@ export function planRollingUpdate(observed: Observed, intent: Intent): PlanPart 
   const other = queue.find((pod) => brokenConnections(observed, intent, pod) > 0 && problemOf(pod) === undefined);
   if (other !== undefined) return { steps: replacePod(observed, intent, other) };
   return { steps: [], waitingFor: `${problem}, before pod ${first.name} is replaced` };
+}
+
+/** Only one pod gets a new object store until it has passed that node's check, so that a mistake costs one restart. */
+function awaitStoreCheck(
+  { pods }: Observed,
+  { uncheckedStore, templateHash }: Intent,
+  next: PodState,
+): PlanPart | undefined {
+  if (uncheckedStore === undefined || next.objectStoreUrl === uncheckedStore) return undefined;
+  const first = pods.find((pod) => pod.isReady && pod.templateHash === templateHash);
+  return (
+    first && {
+      steps: [],
+      awaitsStoreCheck: true,
+      waitingFor: `${uncheckedStore} to pass the check of pod ${first.name}`,
+    }
+  );
 }
 
 function brokenConnections(observed: Observed, { name }: Intent, { ordinal }: PodState): number {

@@ -5,7 +5,7 @@ import { disruptionProblem } from './disruption-check.ts';
 import type { Intent } from './intent.ts';
 import { drainWhenSafe, handoverOf, leaveRejection } from './leaving-nodes.ts';
 import { deleteOwnClaims } from './lost-nodes.ts';
-import { isNodeRemoved, nodesNamed, ordinalOf, podOf } from './nodes-of-pods.ts';
+import { claimOf, isNodeRemoved, nodesNamed, ordinalOf, podOf } from './nodes-of-pods.ts';
 import type { ClaimState, ClusterNode, ClusterState, Observed } from './observed.ts';
 import type { PlanPart, Step } from './step.ts';
 
@@ -107,7 +107,10 @@ function shrink(observed: Observed, intent: Intent, { chunks }: ClusterState, or
     return { steps: [], waitingFor: `${counted(underReplicated, 'chunk')} to be fully replicated on other nodes` };
   const problem = disruptionProblem(observed, intent, ordinal);
   if (problem !== undefined) return { steps: [], waitingFor: `${problem}, before pod ${name} is removed` };
-  const reason = `node ${name} was removed from the cluster, and its data is fully replicated on other nodes`;
+  const reason =
+    claimOf(observed, ordinal)?.nodeId === undefined
+      ? `spec.replicas is ${intent.replicas}, and pod ${name} is not a member of the cluster`
+      : `node ${name} was removed from the cluster, and its data is fully replicated on other nodes`;
   return { steps: [{ action: { kind: 'setReplicas', replicas: ordinal }, reason }] };
 }
 

@@ -71,6 +71,8 @@ export interface PlanPart {
   readonly rejections?: readonly string[] | undefined;
   /** A sentence that describes non-urgent future work. It does not make the cluster count as busy. */
   readonly later?: string | undefined;
+  /** Whether the rolling update has stopped until a new object store passes its check. */
+  readonly awaitsStoreCheck?: boolean;
 }
 
 export interface Plan {
@@ -85,6 +87,7 @@ export interface Plan {
   readonly rejections: readonly string[];
   /** A sentence that describes non-urgent future work, such as the next feature level. */
   readonly later: string | undefined;
+  readonly awaitsStoreCheck?: boolean;
 }
 
 export type Progress =

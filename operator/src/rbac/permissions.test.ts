@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { allowedBy, authorized } from '../../testing/authorized.ts';
 import { KubeDouble } from '../../testing/kube-double.ts';
 import { SeededRandom } from '../../testing/seeded-random.ts';
-import { adminToken } from '../admin-token.ts';
+import { AdminTokens } from '../admin-token.ts';
 import { resources } from '../desired/resources.ts';
 import type { KubeApi } from '../ports/kube-api.ts';
 import { startKeyRig } from '../reconcile/keys/testing/key-rig.ts';
@@ -70,7 +70,7 @@ async function tokens(): Promise<ReadonlySet<string>> {
   const scene = new Scene();
   await scene.want({});
   const cluster = await scene.settle();
-  await adminToken(cluster, new CachedReads(api, double.clock), never);
+  await new AdminTokens(new CachedReads(api, double.clock)).at('10.0.0.1:8086', cluster, [], never);
   return requested;
 }
 

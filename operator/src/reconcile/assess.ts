@@ -18,7 +18,7 @@ import { intentOf } from './intent-of.ts';
 import type { CachedObjects, Caches } from './kube/caches.ts';
 import { metadataPatches } from './metadata-patches.ts';
 import type { PendingPatch } from './metadata-patches.ts';
-import { decideStore, detachedInput, statusAfterDetaching, storeRejection, withoutStore } from './object-store-use.ts';
+import { decideStore, detachedInput, storeRejection, uncheckedStore, withoutStore } from './object-store-use.ts';
 import { findDetachment } from './observe/detachment.ts';
 import { observe } from './observe/observe.ts';
 import { findQuorumLoss, newestMap } from './observe/quorum-loss.ts';
@@ -89,14 +89,14 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
   const level = view.state?.level;
   const current = level === undefined ? cluster : { ...cluster, status: { ...status, level } };
   const evidence = { ...found, statefulSet: cached.statefulSet, responses: view.responses, uploads: input.uploads };
-  const store = decideStore(cluster, evidence);
-  const { detaches } = store;
+  const { detachedUrl } = decideStore(cluster, evidence);
+  const detaches = detachedUrl !== undefined;
   const effective = detaches ? withoutStore(current) : current;
   const specInput = clusterInputOf(effective, image);
-  const clusterInput = detaches ? detachedInput(specInput, store.status.url, formed) : specInput;
+  const clusterInput = detaches ? detachedInput(specInput, detachedUrl, formed) : specInput;
   const { record, isRolledOut = false, ...rollout } = workingTemplate(current, clusterInput, found);
   const wanted = desiredState({ ...input, cluster, input: clusterInput, health: { formed, evictions, ...rollout } });
-  const objectStore = statusAfterDetaching(cluster, evidence, store, isRolledOut);
+  const objectStore = decideStore(cluster, { ...evidence, isRolledOut }).status;
   const quorumLoss = findQuorumLoss(cluster, view, found.claims);
   const detachment = findDetachment(
     cluster,
@@ -123,6 +123,7 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
     templateHash,
     usesPreviousTemplate: rollout.usesPrevious,
     detachesStore: detaches,
+    uncheckedStore: uncheckedStore(effective, objectStore),
     templateRejection: detaches ? undefined : rejection,
     rebuildArguments: rebuildArguments(wanted.input),
     claimDeclaration: claimMetadata(wanted.input).annotations?.[declaredAnnotation],

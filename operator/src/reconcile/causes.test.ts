@@ -57,14 +57,14 @@ describe('the cluster status', () => {
   });
 
   it('names the cause when a pod mounts a missing Secret, and clears the error once the spec is corrected', async () => {
-    await scene.want({ objectStore: { url: 's3://b/p', credentialsSecretRef: { name: 'bucket' } } });
+    await scene.want({ objectStore: { url: 's3://bucket/p', credentialsSecretRef: { name: 'bucket' } } });
     await rounds(35);
     const { degraded, waitingFor } = await reported();
     const cause = 'MountVolume.SetUp failed for volume "object-store" : secret "bucket" not found';
     expect(degraded).toMatchObject({ status: 'True', reason: 'PodNotReady', message: expect.stringContaining(cause) });
     expect(waitingFor).toContain(cause);
     await scene.secret('other');
-    await scene.want({ objectStore: { url: 's3://b/p', credentialsSecretRef: { name: 'other' } } });
+    await scene.want({ objectStore: { url: 's3://bucket/p', credentialsSecretRef: { name: 'other' } } });
     await scene.settle();
     expect((await reported()).degraded).toMatchObject({ status: 'False', reason: 'Whole' });
   });

@@ -15,6 +15,7 @@ export function intentOf(
     | 'templateHash'
     | 'usesPreviousTemplate'
     | 'detachesStore'
+    | 'uncheckedStore'
     | 'templateRejection'
     | 'rebuildArguments'
     | 'claimDeclaration'

@@ -7,8 +7,8 @@ import { observe, pod } from '../plan/testing/examples.ts';
 import type { NodeReport } from '../ports/cluster-api.ts';
 import type { StatefulSetObject } from './kube/kube-views.ts';
 import { pods } from './kube/watched.ts';
-import { decideStore, statusAfterDetaching } from './object-store-use.ts';
-import type { StoreEvidence } from './object-store-use.ts';
+import type { StoreEvidence } from './object-store-facts.ts';
+import { decideStore } from './object-store-use.ts';
 import { RollbackScene } from './testing/rollback-scene.ts';
 import { uploadAnnotation } from './uploads/uploads.ts';
 
@@ -33,7 +33,7 @@ describe('when the spec names another store', () => {
   const unchecked = reporting('ObjectStoreUnchecked');
   const statusOf = (change: Partial<StoreEvidence>, of = cluster, isRolledOut = true) => {
     const evidence = { ...observed, statefulSet, responses: unchecked, uploads: [], ...change };
-    return statusAfterDetaching(of, evidence, decideStore(of, evidence), isRolledOut);
+    return decideStore(of, { ...evidence, isRolledOut }).status;
   };
   const kept = { ...first, used: true };
 
@@ -111,9 +111,9 @@ describe('a store that fails its check', { tags: ['integration'] }, () => {
     await world.wait(120_000);
     expect(await rolloutOf(world)).toBe('ObjectStoreFailed');
     expect(await world.apply({ objectStore: second })).toEqual([]);
-    await world.scene.settle();
+    await world.scene.rounds(30);
     world.scene.nodes.problems = [];
-    await world.scene.round();
+    await world.scene.settle();
     expect(await rolloutOf(world)).toBeUndefined();
     world.failStoreChecks();
     await world.scene.rounds(2);
@@ -127,9 +127,10 @@ describe('a store that fails its check', { tags: ['integration'] }, () => {
     expect(await world.apply({ objectStore: second })).toEqual([]);
     await world.scene.rounds(10);
     expect(await rolloutOf(world)).toBe('Refused');
+    expect(world.scene.uids(pods)).toEqual(before);
     expect(await world.apply({ objectStore: first })).toEqual([]);
     await world.scene.settle();
-    expect(world.scene.uids(pods)).toEqual(before);
+    expect(storesOf(world)).toEqual([first.url]);
   });
 
   function storesOf(world: RollbackScene): readonly string[] {

@@ -20,13 +20,14 @@ import type { Expectations } from '../runtime/writes/expectations.ts';
 import type { Actor, ActionContext } from './actor.ts';
 import { assess } from './assess.ts';
 import { certificatesState, forgetUnusable, readSecrets } from './certificates/read-secrets.ts';
+import type { SecretsRead } from './certificates/read-secrets.ts';
 import { secretText, SecretStates } from './certificates/secret-states.ts';
 import { withDefaults } from './default-image.ts';
 import type { ImageDefaults } from './default-image.ts';
 import type { Epochs } from './epochs.ts';
 import type { CachedReads } from './kube/cached-reads.ts';
 import type { Caches } from './kube/caches.ts';
-import type { PodObject, SecretObject } from './kube/kube-views.ts';
+import type { PodObject } from './kube/kube-views.ts';
 import { NotOursError } from './kube/ownership.ts';
 import { clusters } from './kube/watched.ts';
 import { abandonsStore, unobservedStoreStatus } from './object-store-use.ts';
@@ -39,6 +40,7 @@ import { newBackupEvents } from './status/backup-status.ts';
 import { conditionsAfterFailure } from './status/conditions.ts';
 import type { ClusterEvent } from './status/event-table.ts';
 import { actionText, stepText } from './status/event-text.ts';
+import { newFailureEvents } from './status/failure-events.ts';
 import { newHealthEvents } from './status/health-status.ts';
 import { newReshardingEvents } from './status/resharding-status.ts';
 import { statusOf } from './status/status.ts';
@@ -132,12 +134,12 @@ export class Reconciler {
     const { applier, caches, cachedReads, clock, clusterApiOf, defaultImage, random } = this.#options;
     const cached = caches.of({ namespace: stored.metadata.namespace ?? '', name: stored.metadata.name });
     const secrets = await this.#orReport(stored, 'reading Secrets', signal, async () =>
-      readSecrets(stored, cachedReads, signal),
+      readSecrets(stored, cached.pods, cachedReads, signal),
     );
     const certificates = certificatesState(stored, secrets, this.#secrets);
     const isUsable = certificates?.nodes.kind === 'whole';
     const pinned = withDefaults(stored, [...cached.claims, secrets.authority], this.#options);
-    const cluster = isUsable ? withAuthorities(pinned, secrets.nodes, this.#options.pki) : pinned;
+    const cluster = isUsable ? withAuthorities(pinned, secrets, this.#options.pki) : pinned;
     forgetUnusable(cluster, secrets, certificates, cachedReads);
     const clusterApi = clusterApiOf(cluster);
     const view = await this.#orReport(cluster, 'querying the nodes', signal, async () =>
@@ -186,7 +188,11 @@ export class Reconciler {
       podMonitorProblem: caches.absence(resources.podMonitor),
     });
     await this.#writeStatus(cluster, status, signal);
-    const events = [newReshardingEvents(cluster, listing), newBackupEvents(cluster, backups)];
+    const events = [
+      newReshardingEvents(cluster, listing),
+      newBackupEvents(cluster, backups),
+      newFailureEvents(cluster, status),
+    ];
     for (const event of [...events.flat(), ...newHealthEvents(cluster, observed)])
       this.#options.publishClusterEvent(event);
     if (done.cause !== undefined) throw done.cause;
@@ -319,11 +325,11 @@ function isStepSpecific(error: Error): boolean {
 }
 
 /**
- * Copies the nodes' CA bundle into the status, so that the operator and users without access to the Secret can verify
+ * Copies the CAs of all nodes into the status, so that the operator and users without access to the Secrets can verify
  * the nodes. Only certificates are copied, because a user-provided bundle might also contain a key.
  */
-function withAuthorities(cluster: ShortLinkCluster, nodes: SecretObject | undefined, pki: Pki): ShortLinkCluster {
-  const authorities = pki.read(secretText(nodes, 'ca.crt'));
-  if (authorities === undefined) return cluster;
-  return { ...cluster, status: { ...cluster.status, caBundle: authorities.map(({ pem }) => pem).join('') } };
+function withAuthorities(cluster: ShortLinkCluster, { nodes, previousNodes }: SecretsRead, pki: Pki): ShortLinkCluster {
+  const authorities = [nodes, ...previousNodes].flatMap((secret) => pki.read(secretText(secret, 'ca.crt')) ?? []);
+  const caBundle = [...new Set(authorities.map(({ pem }) => pem))].join('');
+  return { ...cluster, status: { ...cluster.status, caBundle } };
 }

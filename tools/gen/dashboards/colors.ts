@@ -71,6 +71,7 @@ const conditions: Readonly<Record<keyof typeof conditionTable, keyof typeof cond
   Monitored: 'advised',
   SizeAdvised: 'advised',
   Degraded: 'failure',
+  Blocked: 'failure',
   Stalled: 'failure',
   Progressing: 'activity',
   Reconciling: 'activity',

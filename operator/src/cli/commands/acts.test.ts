@@ -19,7 +19,7 @@ beforeEach(async () => {
   scene = new Scene();
   rig = new PluginRig(scene);
   await scene.secret('s3');
-  await scene.want({ replicas: 4, objectStore: { url: 's3://b/p', credentialsSecretRef: { name: 's3' } } });
+  await scene.want({ replicas: 4, objectStore: { url: 's3://bucket/p', credentialsSecretRef: { name: 's3' } } });
   await scene.settle();
 });
 

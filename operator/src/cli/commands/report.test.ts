@@ -73,7 +73,7 @@ beforeAll(async () => {
   }
   await scene.want({
     keyResources: { namespaces: [{ name: namespace, roles: ['member'] }] },
-    objectStore: { url: 's3://b/p', credentialsSecretRef: { name: 's3' } },
+    objectStore: { url: 's3://bucket/p', credentialsSecretRef: { name: 's3' } },
     imagePullSecrets: [{ name: 'registry' }],
     podTemplate: { metadata: {}, spec: { containers: [sidecar] } },
   });

@@ -53,7 +53,7 @@ describe('status', () => {
     await unhealthy.want({ image: 'shortlink/node:bad' });
     for (let i = 0; i < 20; i++) await unhealthy.round();
     const { out } = await new PluginRig(unhealthy).run('status');
-    expect(out).toMatch(/^phase +Upgrading, degraded$/m);
+    expect(out).toMatch(/^phase +Upgrading, degraded, stalled$/m);
     expect(out).toMatch(
       /^waiting for +pod links-\d to be ready \(ErrImageNeverPull: image shortlink\/node:bad is not on /m,
     );

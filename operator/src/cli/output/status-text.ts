@@ -20,7 +20,7 @@ export function listText(views: readonly StatusView[]): string {
   const rows = views.map((view) => [
     view.namespace,
     view.name,
-    view.phase,
+    phaseWithCause(view),
     readyText(view),
     view.shardsWithoutLeader.length === 0
       ? String(view.shardCount)
@@ -62,7 +62,16 @@ function summaryOf(view: StatusView): Record<string, string | undefined> {
   };
 }
 
-function phaseText({ phase, isCurrent, operatorSilentSince }: StatusView): string {
+/** Adds the failures that `phase` does not show, as in `Ready, uploads failing`. */
+function phaseWithCause({ phase, summary }: StatusView): string {
+  const [, state, cause] = /^(Serving|Blocked|Stalled): (.*)$/s.exec(summary ?? '') ?? [];
+  if (state === undefined) return phase;
+  return state === 'Serving' ? `${phase}, ${cause}` : `${phase}, ${state.toLowerCase()}`;
+}
+
+function phaseText(view: StatusView): string {
+  const { isCurrent, operatorSilentSince } = view;
+  const phase = phaseWithCause(view);
   if (operatorSilentSince !== null) return `unknown; it was ${phase} when the operator last reported`;
   return isCurrent ? phase : `${phase} (the operator has not processed the newest spec yet)`;
 }
@@ -91,7 +100,7 @@ function uploadText({ upload }: StatusView): string | undefined {
   const { reason, requestedAt, completedAt, pendingShards, nextScheduleTime } = upload;
   const last =
     completedAt === undefined
-      ? `running since ${requestedAt ?? '?'}, ${pendingShards ?? '?'} shards remaining`
+      ? `running since ${requestedAt ?? '?'}, ${pendingShards === undefined ? '? shards' : counted(pendingShards, 'shard')} remaining`
       : `complete at ${completedAt}`;
   const parts = requestedAt === undefined && completedAt === undefined ? [] : [`${reason ?? 'last'}: ${last}`];
   return [...parts, ...(nextScheduleTime === undefined ? [] : [`next at ${nextScheduleTime}`])].join('; ');

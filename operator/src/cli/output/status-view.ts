@@ -10,10 +10,10 @@ import { isDown } from '../../reconcile/status/ready-pods.ts';
 const byName = new Intl.Collator('en', { numeric: true });
 
 /**
- * `Degraded` and `Stalled` indicate a problem when they are true. The `informational` conditions never indicate a
+ * `Degraded`, `Blocked` and `Stalled` indicate a problem when they are true. The `informational` conditions never indicate a
  * problem. All other conditions indicate a problem unless they are true.
  */
-const badWhenTrue = ['Degraded', 'Stalled'];
+const badWhenTrue = ['Degraded', 'Blocked', 'Stalled'];
 const informational = ['Progressing', 'Reconciling', 'Scaling', 'Upgrading', 'StorageResizing', 'Paused', 'Suspended'];
 
 /** Summarizes a cluster from the status that the operator wrote and the current state of its pods. */
@@ -24,6 +24,7 @@ export function statusView(cluster: ShortLinkCluster, pods: readonly PodObject[]
     namespace: metadata.namespace ?? '',
     name: metadata.name,
     phase: phaseOf(cluster),
+    summary: status.summary ?? null,
     // The status lags behind the spec while the operator is unavailable or busy.
     isCurrent: status.observedGeneration === metadata.generation,
     /** Filled in by the `status` command, which also checks whether an operator is running. */

@@ -64,7 +64,7 @@ export async function planLive(session: Session, cluster: ShortLinkCluster, sign
   const { caches, warnings } = await readSnapshot(session, cluster, signal);
   const cached = caches.of({ namespace: cluster.metadata.namespace ?? '', name: cluster.metadata.name });
   const view = await viewOrWarn(session, cluster, cached.pods, signal);
-  const { secrets, certificates, ...read } = await readSecretsOrWarn(session, cluster, signal);
+  const { secrets, certificates, ...read } = await readSecretsOrWarn(session, cluster, cached.pods, signal);
   const mark = { annotation: appliedAnnotation, digest };
   const seen = assess(cluster, {
     caches,
@@ -92,9 +92,14 @@ export async function planLive(session: Session, cluster: ShortLinkCluster, sign
  * Reads each Secret by name, because permission to list Secrets would expose all of them. If the user lacks permission
  * to read the Secrets, the plan assumes that they are valid.
  */
-async function readSecretsOrWarn({ kube, clock, pki }: Session, cluster: ShortLinkCluster, signal: AbortSignal) {
+async function readSecretsOrWarn(
+  { kube, clock, pki }: Session,
+  cluster: ShortLinkCluster,
+  pods: readonly PodObject[],
+  signal: AbortSignal,
+) {
   try {
-    const secrets = await readSecrets(cluster, new CachedReads(kube, clock), signal);
+    const secrets = await readSecrets(cluster, pods, new CachedReads(kube, clock), signal);
     return { secrets, certificates: certificatesState(cluster, secrets, new SecretStates(pki)), warnings: [] };
   } catch (error) {
     if (!isForbidden(error)) throw error;

@@ -8,11 +8,11 @@ import type { KubeObject } from '../../ports/kube-api.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import type { SecretObject } from '../kube/kube-views.ts';
 import { clusters } from '../kube/watched.ts';
+import { secretOf } from '../testing/given-certificates.ts';
 import { Scene } from '../testing/scene.ts';
 
 const never = new AbortController().signal;
 const namespace = 'default';
-const hourMs = 3_600_000;
 const nodesTls = { namespace, name: 'links-nodes-tls' };
 const byCertManager = { mode: 'CertManager', certManager: { issuerRef: { name: 'ca' } } };
 
@@ -21,22 +21,6 @@ interface Request extends KubeObject {
     readonly secretName: string;
     readonly dnsNames: readonly string[];
     readonly secretTemplate: { readonly annotations: Readonly<Record<string, string>> };
-  };
-}
-
-/** Creates an external CA, and returns a Secret that contains a certificate signed by that CA. */
-function secretOf(scene: Scene, name: string, dnsNames: readonly string[], annotations = {}): SecretObject {
-  const nowMs = scene.double.clock.nowMs();
-  const validity = { notBeforeMs: nowMs - hourMs, notAfterMs: nowMs + 2000 * hourMs };
-  const ca = nodePki.newAuthority('theirs', validity);
-  const pair = nodePki.issue(ca, 'nodes', dnsNames, validity);
-  const data = { 'ca.crt': btoa(ca.certificate), 'tls.crt': btoa(pair.certificate), 'tls.key': btoa(pair.key) };
-  return {
-    apiVersion: 'v1',
-    kind: 'Secret',
-    metadata: { name, namespace, annotations },
-    type: 'kubernetes.io/tls',
-    data,
   };
 }
 

@@ -8,7 +8,8 @@ import type { CertificatesState } from '../../plan/observed.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import type { KubeObject, ObjectKey } from '../../ports/kube-api.ts';
 import type { CachedReads } from '../kube/cached-reads.ts';
-import type { SecretObject } from '../kube/kube-views.ts';
+import { mountedSecret } from '../kube/kube-views.ts';
+import type { PodObject, SecretObject } from '../kube/kube-views.ts';
 import { clusters } from '../kube/watched.ts';
 import type { SecretStates } from './secret-states.ts';
 import { tlsIntentOf } from './tls-intent.ts';
@@ -24,6 +25,8 @@ export interface SecretsRead {
   readonly tokens: SecretObject | undefined;
   readonly authority: SecretObject | undefined;
   readonly nodes: SecretObject | undefined;
+  /** The other certificate Secrets that pods mount until a rolling update has replaced them. */
+  readonly previousNodes: readonly SecretObject[];
   /** The Certificate object that asks cert-manager to issue the node certificate into the Secret `nodes`. */
   readonly request: KubeObject | undefined;
   /** Why cert-manager cannot be used; undefined if it can. */
@@ -37,6 +40,7 @@ export function noSecrets(cluster: ShortLinkCluster): SecretsRead {
     tokens: undefined,
     authority: undefined,
     nodes: undefined,
+    previousNodes: [],
     request: undefined,
     certManagerProblem: undefined,
   };
@@ -44,6 +48,7 @@ export function noSecrets(cluster: ShortLinkCluster): SecretsRead {
 
 export async function readSecrets(
   cluster: ShortLinkCluster,
+  pods: readonly PodObject[],
   cachedReads: CachedReads,
   signal: AbortSignal,
 ): Promise<SecretsRead> {
@@ -62,6 +67,13 @@ export async function readSecrets(
   // The CA has no owner that would reveal a stale copy, and it may have been deleted together with an earlier cluster.
   if (cluster.status?.defaultImage === undefined) cachedReads.forget(resources.secret, { namespace, name: authority });
   const nodes = tls === undefined ? undefined : await secret(tls.nodesSecret);
+  const mounted = new Set(pods.flatMap((pod) => mountedSecret(pod, 'tls') ?? []));
+  const previous = await Promise.all(
+    [...mounted]
+      .filter((name) => name !== tls?.nodesSecret)
+      .toSorted()
+      .map(secret),
+  );
   const isCertManagers = nodes?.metadata.annotations?.[certManagerAnnotation] === nodesTls;
   const request =
     tls?.mode === 'CertManager' || isCertManagers
@@ -75,6 +87,7 @@ export async function readSecrets(
       : cachedReads.get(resources.secret, { namespace, name: secretRef.name }, signal)),
     authority: tls?.mode === 'Managed' ? await secret(tls.authoritySecret) : undefined,
     nodes,
+    previousNodes: previous.filter((one) => one !== undefined),
     request: request.found,
     certManagerProblem: request.problem,
   };
@@ -127,7 +140,7 @@ export function forgetUnusable(
 
 export function certificatesState(
   { metadata }: ShortLinkCluster,
-  { tls, authority, nodes, request, certManagerProblem }: SecretsRead,
+  { tls, authority, nodes, previousNodes, request, certManagerProblem }: SecretsRead,
   states: SecretStates,
 ): CertificatesState | undefined {
   if (tls === undefined) return undefined;
@@ -138,6 +151,10 @@ export function certificatesState(
     // The cluster must own the Secret only in `Managed` mode.
     nodes: states.certificate(nodes, tls.mode === 'Managed' ? metadata : undefined),
     hasOwnerReference: hasOwnerReference(nodes, metadata.uid),
+    previous: previousNodes.map((one) => ({
+      secret: one.metadata.name,
+      isTrusted: states.trusts(one, nodes) && states.trusts(nodes, one),
+    })),
   };
 }
 

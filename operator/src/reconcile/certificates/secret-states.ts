@@ -46,6 +46,12 @@ export class SecretStates {
       once(this.#certificates, found, () => readCertificate(found, this.#pki)),
     );
   }
+
+  /** Returns whether a node that mounts `secret` accepts the certificate of one that mounts `peer`. */
+  trusts(secret: SecretObject | undefined, peer: SecretObject | undefined): boolean {
+    const authorities = this.#pki.read(secretText(secret, 'ca.crt')) ?? [];
+    return issuerOf(this.#pki.read(secretText(peer, 'tls.crt')) ?? [], authorities, this.#pki) !== undefined;
+  }
 }
 
 function once<T>(known: WeakMap<SecretObject, T>, secret: SecretObject, read: () => T): T {

@@ -6,10 +6,12 @@ import type { KubeObject, ObjectMeta } from '../../ports/kube-api.ts';
 export interface PodObject extends KubeObject {
   readonly spec?: {
     readonly nodeName?: string;
+    readonly volumes?: readonly { readonly name: string; readonly secret?: { readonly secretName?: string } }[];
     readonly initContainers?: readonly { readonly name: string; readonly args?: readonly string[] }[];
     readonly containers?: readonly {
       readonly name: string;
       readonly image?: string;
+      readonly resources?: { readonly limits?: { readonly memory?: string } };
       readonly ports?: readonly { readonly name?: string }[];
       readonly readinessProbe?: { readonly httpGet?: { readonly path?: string } };
     }[];
@@ -106,6 +108,11 @@ export interface MachineObject extends KubeObject {
 
 export interface StorageClassObject extends KubeObject {
   readonly allowVolumeExpansion?: boolean;
+}
+
+/** Returns the name of the Secret in one of the pod's volumes. It differs from the spec during a rolling update. */
+export function mountedSecret(pod: PodObject | undefined, volume: 'tokens' | 'tls'): string | undefined {
+  return pod?.spec?.volumes?.find(({ name }) => name === volume)?.secret?.secretName;
 }
 
 export function isTrue(conditions: readonly ConditionView[] | undefined, type: string): boolean {

@@ -28,7 +28,8 @@ import type {
   StorageClassObject,
   TerminationView,
 } from '../kube/kube-views.ts';
-import { isTrue } from '../kube/kube-views.ts';
+import { isTrue, mountedSecret } from '../kube/kube-views.ts';
+import { lowMemoryLimit } from './memory-limit.ts';
 import { hasUnusableImage, missingImage } from './missing-image.ts';
 import { hasTlsPorts } from './query-nodes.ts';
 import type { ClusterView } from './view-cluster.ts';
@@ -156,11 +157,17 @@ function podState(
   };
 }
 
-function templateFacts({
-  metadata,
-  spec,
-}: PodObject): Pick<PodState, 'templateHash' | 'objectStoreUrl' | 'rebuildArguments'> {
+function templateFacts(
+  pod: PodObject,
+): Pick<
+  PodState,
+  'templateHash' | 'objectStoreUrl' | 'rebuildArguments' | 'tokenSecret' | 'tlsSecret' | 'lowMemoryLimit'
+> {
+  const { metadata, spec } = pod;
   return {
+    tokenSecret: mountedSecret(pod, 'tokens'),
+    tlsSecret: mountedSecret(pod, 'tls'),
+    lowMemoryLimit: lowMemoryLimit(pod),
     templateHash: metadata.annotations?.[podHashAnnotation] ?? '',
     objectStoreUrl: metadata.annotations?.[objectStoreAnnotation],
     rebuildArguments: spec?.initContainers?.find(({ name }) => name === rebuildContainer)?.args,

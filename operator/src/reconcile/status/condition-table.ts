@@ -34,7 +34,7 @@ export const conditionTable = {
       QuorumLost: off(...quorumLost),
       TokenRejected: unknown(
         'The nodes reject the admin token, so the operator cannot read their state. Redirects are not affected.',
-        'Wait up to two minutes for the kubelet to update the Secret in the pods.',
+        'Wait up to two minutes for the kubelet to update the Secret in the pods. If the Secret in the message was deleted, create it again with any token.',
       ),
       NoPodReady: off(
         'No pod is ready.',

@@ -17,9 +17,11 @@ import type { UploadReport } from '../../ports/cluster-api.ts';
 import type { BackupReport } from '../../ports/recovery-api.ts';
 import { isTrue } from '../kube/kube-views.ts';
 import { timeText } from '../kube/time-text.ts';
+import { memoryLimitText } from '../observe/memory-limit.ts';
 import { uploadSchedule } from '../uploads/upload-schedule.ts';
 import { isPending } from '../uploads/uploads.ts';
 import { backupVerdicts } from './backup-status.ts';
+import { withProgressCheck } from './blocked-rollout.ts';
 import { certificatesVerdict } from './certificates-verdict.ts';
 import type { ConditionType, ReasonOf } from './condition-table.ts';
 import { actionText } from './event-text.ts';
@@ -58,10 +60,15 @@ export interface Situation {
   readonly domains?: Verdict | undefined;
 }
 
-/** Returns all conditions. A condition keeps its transition time as long as its status stays the same. */
-export function conditionsOf(situation: Situation): readonly ConditionsItemStatus[] {
+/**
+ * Returns all conditions, and what a rollout is waiting for. A condition keeps its transition time as long as its status
+ * stays the same.
+ */
+export function conditionsOf(situation: Situation): Pick<ShortLinkClusterStatus, 'conditions' | 'rollout'> {
   const { cluster, observed } = situation;
-  return verdicts(situation).map((one) => conditionOf(cluster, withHealth(one, observed), observed.nowMs));
+  const own = verdicts(situation).map((one) => withHealth(one, observed));
+  const { verdicts: all, ...rollout } = withProgressCheck(situation, own);
+  return { ...rollout, conditions: all.map((one) => conditionOf(cluster, one, observed.nowMs)) };
 }
 
 /**
@@ -122,12 +129,21 @@ function verdicts(situation: Situation): Verdict[] {
 
 const pausedText = 'spec.paused is true: the operator only updates the status.';
 
-function progressing({ cluster, plan }: Situation): Verdict {
+function progressing({ cluster, observed, plan }: Situation): Verdict {
   if (cluster.spec.paused) return verdict('Progressing', 'Paused', pausedText);
   if (plan.progress === undefined) {
     const exception = plan.rejections.length === 0 ? '' : ', except for rejected changes: see Degraded';
     return verdict('Progressing', 'AsWanted', `The cluster matches its spec${exception}.`);
   }
+  // The first start includes waits that would otherwise count as recovering or scaling.
+  const before = cluster.status?.conditions?.find(({ type }) => type === 'Progressing');
+  const isFirstStart = before?.reason === 'Creating' && before.observedGeneration === cluster.metadata.generation;
+  if (
+    isFirstStart &&
+    observed.quorumLoss === undefined &&
+    ['Recovering', 'Scaling', 'Updating'].includes(plan.progress)
+  )
+    return verdict('Progressing', 'Creating', activityText(cluster, plan));
   // While the operator waits for the last pod of a rolling update, the plan's progress is `Recovering`. Report
   // `Upgrading` instead, because the wait is still part of the upgrade.
   const isLastOfUpdate = plan.progress === 'Recovering' && isTrue(cluster.status?.conditions, 'Upgrading');
@@ -158,8 +174,9 @@ function during<T extends 'Scaling' | 'Upgrading' | 'StorageResizing'>(
 const meshText =
   'The pods are in a service mesh: exclude ports 8082 and 8086 from mesh TLS so that the operator can connect (docs/operations/security.md, "In a service mesh").';
 
-const tokenText =
-  'The nodes do not accept the admin token yet, so the operator cannot read their state. A changed Secret can take two minutes to reach the pods. Redirects are not affected.';
+function tokenText({ tokenSecret = '' }: PodState): string {
+  return `The nodes do not accept the admin token of Secret ${tokenSecret} yet, so the operator cannot read their state. A changed Secret can take two minutes to reach the pods, and a deleted one must be created again. Redirects are not affected.`;
+}
 
 /** True when redirects and writes are served: a pod is ready, and every shard has a leader. */
 function ready({ cluster, observed }: Situation): Verdict {
@@ -177,7 +194,8 @@ function ready({ cluster, observed }: Situation): Verdict {
       : verdict('Ready', 'Isolated', 'The first region is unavailable, so the pods serve only stale redirects.');
   }
   const hasLeaders = clusterState?.shards.every(({ leaderNodeId }) => leaderNodeId !== undefined) === true;
-  if (!hasLeaders && pods.some((pod) => pod.rejectsToken === true)) return verdict('Ready', 'TokenRejected', tokenText);
+  const rejecting = pods.toSorted((a, b) => a.ordinal - b.ordinal).find(({ rejectsToken }) => rejectsToken === true);
+  if (!hasLeaders && rejecting !== undefined) return verdict('Ready', 'TokenRejected', tokenText(rejecting));
   // If Kubernetes reports a pod as ready but its node sends no report, the missing report is a more precise cause than
   // "no pod is ready".
   const isSilent = (pod: PodState): boolean => pod.isProbeReady === true && pod.waitsFor === undefined;
@@ -239,7 +257,9 @@ function degradedCause(
   const unhealthy = observed.pods.flatMap(({ name, isReady, problem }) =>
     isReady || problem === undefined ? [] : sentence(`Pod ${name}: ${problem}`),
   );
-  if (unhealthy.length > 0) return verdict('Degraded', 'PodNotReady', unhealthy.join(' '));
+  const limit = observed.pods.find(({ isReady, lowMemoryLimit }) => !isReady && lowMemoryLimit)?.lowMemoryLimit;
+  const advice = limit === undefined ? [] : [memoryLimitText(limit)];
+  if (unhealthy.length > 0) return verdict('Degraded', 'PodNotReady', [...advice, ...unhealthy].join(' '));
   if (regions?.reason === 'Left') return verdict('Degraded', 'Left', regions.message);
   if (regions?.status === 'False' && regions.reason !== 'RegionUnavailable')
     return verdict('Degraded', 'RegionProblem', regions.message);

@@ -34,7 +34,7 @@ export function quorumLossText(loss: QuorumLoss, { pods, rejectedPods }: Observe
 /** Describes a machine that runs several pods, and the impact if it failed. */
 export function sharedMachineText(machine: string, pods: readonly PodState[], { clusterState }: Observed): string {
   const names = pods.map(({ name }) => name).toSorted();
-  const shared = `${names.join(' and ')} run on machine ${machine}`;
+  const shared = `${new Intl.ListFormat('en-GB').format(names)} run on machine ${machine}`;
   if (clusterState === undefined) return `${shared}.`;
   const ids = new Set(clusterState.nodes.filter(({ name }) => names.includes(name)).map(({ id }) => id));
   const atRisk = clusterState.shards.filter(({ replicas }) => {

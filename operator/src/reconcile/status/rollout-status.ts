@@ -27,20 +27,25 @@ export function rolloutVerdicts(rollout: Rollout, activity: string): Verdict[] {
   const failure = rejectedChange(rollout) ?? failedPod(rollout);
   if (failure !== undefined) return [failure];
   if (wasRolledOut(cluster)) return [];
-  if (plan.progress !== undefined || plan.steps.length > 0) return [verdict('Reconciling', 'RollingOut', activity)];
   const store = uncheckedStore(rollout);
+  if (store?.type === 'Stalled') return [store];
+  if (plan.progress !== undefined || plan.steps.length > 0) return [verdict('Reconciling', 'RollingOut', activity)];
   if (store !== undefined) return [store];
   return domains?.reason === 'Pending' ? [verdict('Reconciling', 'RollingOut', domains.message)] : [];
 }
 
 /** A new object store is rolled out once it has passed the check of a node. */
-function uncheckedStore({ cluster: { spec }, observed, records }: Rollout): Verdict | undefined {
+function uncheckedStore({ cluster: { spec }, observed, plan, records, templateHash }: Rollout): Verdict | undefined {
   if (spec.objectStore === undefined || spec.suspend || records?.objectStore?.used !== false) return undefined;
   const { pods, clusterState, nowMs } = observed;
   const { url } = spec.objectStore;
   const problem = clusterState?.problems?.find(({ reason }) => reason === 'ObjectStoreFailing');
-  const hasRetried = pods.some(({ createdMs = nowMs }) => nowMs - createdMs > retryMs);
-  return problem !== undefined && hasRetried
+  const hasRetried = pods.some(
+    (pod) => pod.templateHash === templateHash && nowMs - (pod.createdMs ?? nowMs) > retryMs,
+  );
+  // Any other work may still fix the store, for example by giving the pods new credentials.
+  const isIdle = plan.steps.length === 0 && (plan.progress === undefined || plan.awaitsStoreCheck === true);
+  return problem !== undefined && hasRetried && isIdle
     ? verdict('Stalled', 'ObjectStoreFailed', `The nodes cannot use ${url}: ${problem.message}`)
     : verdict('Reconciling', 'RollingOut', `Waiting for ${url} to pass the nodes' check.`);
 }

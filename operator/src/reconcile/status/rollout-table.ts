@@ -40,6 +40,16 @@ export const rolloutConditions = {
       ),
     },
   },
+  Blocked: {
+    meaning:
+      'A rollout [makes no progress](../operations/upgrade.md#wait-for-a-rollout). The operator keeps trying. The condition is otherwise absent.',
+    reasons: {
+      NoProgress: on(
+        'The rollout has been waiting for the same thing for ten minutes, or for a shorter `spec.progressDeadline`.',
+        'Fix the cause in the message, or [roll back](../operations/upgrade.md#roll-back).',
+      ),
+    },
+  },
   Stalled: {
     meaning:
       'The spec cannot be applied, so Flux and `helm --wait` (from 4.1.1) fail early. The condition is otherwise absent.',
@@ -50,6 +60,7 @@ export const rolloutConditions = {
         'A new object store still fails the nodes’ check after two minutes.',
         'Fix the cause in the message, or [correct or remove the store](../operations/kubernetes.md#add-an-object-store).',
       ),
+      ProgressDeadlineExceeded: on('The rollout has made no progress for `spec.progressDeadline`.', 'See `Blocked`.'),
       PodFailed: on(
         'The image of a new pod is invalid or may not be pulled, or a pod in a rolling update still fails to start after two minutes.',
         'Fix the cause in the message, or [roll back](../operations/upgrade.md#roll-back).',

@@ -46,8 +46,8 @@ export function statusOf(input: StatusInput): ShortLinkClusterStatus {
   const readyReplicas = readyPodCount(observed);
   return {
     ...(metadata.generation === undefined ? {} : { observedGeneration: metadata.generation }),
-    conditions,
-    summary: summaryOf({ ...seen, ...problemsStatus(observed), conditions }),
+    ...conditions,
+    summary: summaryOf({ ...seen, ...problemsStatus(observed), ...conditions }),
     image,
     replicas: pods.length,
     readyReplicas,

@@ -2,7 +2,7 @@
 // Summarizes a status in a few words, for the STATUS column of `kubectl get`.
 import type { HealthReason } from '@shortlink/common/health-states.ts';
 import { counted } from '@shortlink/common/plural.ts';
-import type { ShortLinkClusterStatus } from '../../crd/shortlink-cluster.gen.ts';
+import type { ConditionsItemStatus, ShortLinkClusterStatus } from '../../crd/shortlink-cluster.gen.ts';
 import type { ReasonOf } from './condition-table.ts';
 
 const causes: Readonly<Record<string, string>> = {
@@ -20,6 +20,13 @@ const causes: Readonly<Record<string, string>> = {
   HistoryDiverged: 'history diverged',
 } satisfies Partial<Record<ReasonOf<'Degraded'> | HealthReason, string>>;
 
+/** The other reasons of `Stalled` are described by what the rollout is waiting for. */
+const stalledCauses: Readonly<Record<string, string>> = {
+  Refused: 'change rejected',
+  DomainRejected: 'domain rejected',
+  ObjectStoreFailed: 'object store failing',
+} satisfies Partial<Record<ReasonOf<'Stalled'>, string>>;
+
 /** The conditions that do not affect `Degraded`, but still keep a cluster from being healthy. */
 const warnings = [
   ['UploadsHealthy', 'uploads failing'],
@@ -36,14 +43,14 @@ const warnings = [
  * or `Healthy`.
  */
 export function summaryOf(status: ShortLinkClusterStatus): string {
-  const { conditions = [] } = status;
-  const find = (type: string) => conditions.find((one) => one.type === type);
+  const find = (type: string) => conditionIn(status, type);
   const [ready, degraded, progressing] = [find('Ready'), find('Degraded'), find('Progressing')];
-  if (ready?.reason === 'Suspended') return 'Suspended';
-  if (ready?.reason === 'QuorumLost') return 'Quorum lost';
-  if (degraded?.reason === 'Left') return 'Left the cluster';
+  const halt = haltSummary(status);
+  if (halt !== undefined) return halt;
   const isReady = ready?.status === 'True';
   const activity = progressing?.status === 'True' ? progressing.reason : undefined;
+  // The nodes of a new cluster miss heartbeats while they start.
+  if (activity === 'Creating' && degraded?.reason === 'NodeNotAlive') return activity;
   if (degraded?.status === 'True') {
     const state = activity === undefined || activity === 'Recovering' ? 'Degraded' : activity;
     return `${isReady ? state : 'Not ready'}: ${causeOf(status, degraded.reason)}`;
@@ -53,6 +60,20 @@ export function summaryOf(status: ShortLinkClusterStatus): string {
   if (activity !== undefined) return activity;
   const warning = warnings.find(([type]) => find(type)?.status === 'False' && find(type)?.reason !== 'Disabled');
   return warning === undefined ? healthSummary(status) : `Serving: ${warning[1]}`;
+}
+
+function conditionIn({ conditions = [] }: ShortLinkClusterStatus, type: string): ConditionsItemStatus | undefined {
+  return conditions.find((one) => one.type === type);
+}
+
+/** Summarizes the states in which the cluster or its rollout has stopped. */
+function haltSummary(status: ShortLinkClusterStatus): string | undefined {
+  const ready = conditionIn(status, 'Ready');
+  if (ready?.reason === 'Suspended') return 'Suspended';
+  if (ready?.reason === 'QuorumLost') return 'Quorum lost';
+  if (conditionIn(status, 'Degraded')?.reason === 'Left') return 'Left the cluster';
+  const stopped = conditionIn(status, 'Stalled') ?? conditionIn(status, 'Blocked');
+  return stopped && `${stopped.type}: ${stalledCauses[stopped.reason] ?? status.rollout?.cause ?? stopped.reason}`;
 }
 
 /** Summarizes the problems that no condition reports as a failure. */

@@ -7,7 +7,7 @@ import { Gateway } from '../../../testing/gateway/gateway.ts';
 import type { KubeDouble } from '../../../testing/kube-double.ts';
 import { SeededRandom } from '../../../testing/seeded-random.ts';
 import { sha256 } from '../../adapters/sha256.ts';
-import { adminToken } from '../../admin-token.ts';
+import { AdminTokens } from '../../admin-token.ts';
 import { appliedAnnotation, clusterLabel } from '../../desired/names.ts';
 import type { ClusterApi } from '../../ports/cluster-api.ts';
 import { clusterPermissions, machinePermissions } from '../../rbac/permissions.ts';
@@ -27,6 +27,8 @@ import { WarningReader } from '../observe/warnings.ts';
 import { PodRetries } from '../pod-retries.ts';
 import { Reconciler } from '../reconciler.ts';
 import type { ReconcilerOptions } from '../reconciler.ts';
+import type { ClusterEvent } from '../status/event-table.ts';
+import { eventOf } from '../status/event-text.ts';
 
 /** The options that an administrator sets for the operator. */
 export type Installation = Pick<ReconcilerOptions, 'defaultImage' | 'defaultPullPolicy'>;
@@ -37,6 +39,7 @@ const usual: Installation = { defaultImage: 'shortlink/node:dev', defaultPullPol
 export class OperatorProcess {
   readonly gateway: Gateway;
   readonly reported: string[] = [];
+  readonly events: ClusterEvent[] = [];
   /** All requests that were sent to the API server, formatted by `describeAccess`. */
   readonly requested = new Set<string>();
   readonly points: CrashPoints;
@@ -71,8 +74,10 @@ export class OperatorProcess {
     const applier = new Applier({ api, fieldManager, annotation: appliedAnnotation, digest: sha256, expectations });
     const cachedReads = new CachedReads(api, clock);
     const certificates = new CertificateWriter({ api, fieldManager, cachedReads, pki: nodePki });
+    const caches = new Caches(this.#informers);
+    const tokens = new AdminTokens(cachedReads);
     const reconciler = new Reconciler({
-      caches: new Caches(this.#informers),
+      caches,
       cachedReads,
       warnings: new WarningReader(api, clock),
       podRetries: new PodRetries(api, clock),
@@ -81,15 +86,19 @@ export class OperatorProcess {
       applier,
       expectations,
       epochs: new Epochs(),
-      clusterApiOf: (cluster) => ({
-        ...crashable(nodes, points),
-        report: async (address, signal) => {
-          await adminToken(cluster, cachedReads, signal);
-          return nodes.report(address);
-        },
-      }),
-      publishEvent: (_cluster, step, failure) => void this.reported.push(failure ?? step.reason),
-      publishClusterEvent: ({ reason }) => void this.reported.push(reason),
+      clusterApiOf: (cluster) =>
+        connection(nodes, points, async (address, signal) => {
+          const cached = caches.of({ namespace: cluster.metadata.namespace ?? '', name: cluster.metadata.name });
+          nodes.authenticate(address, await tokens.at(address, cluster, cached.pods, signal), cluster.status?.caBundle);
+        }),
+      publishEvent: (cluster, step, failure) => {
+        this.reported.push(failure ?? step.reason);
+        this.events.push(eventOf(cluster, step, failure));
+      },
+      publishClusterEvent: (event) => {
+        this.reported.push(event.reason);
+        this.events.push(event);
+      },
       ...installation,
       clock,
       random,
@@ -118,17 +127,27 @@ export class OperatorProcess {
   }
 }
 
-/** Wraps admin commands in crash points, so that the operator can crash before and after each command. */
-function crashable(nodes: ClusterDouble, points: CrashPoints): ClusterApi {
+/** Authenticates each call. Admin commands have crash points, so that the operator can crash before and after each. */
+function connection(
+  nodes: ClusterDouble,
+  points: CrashPoints,
+  authenticate: (address: string, signal: AbortSignal) => Promise<void>,
+): ClusterApi {
+  const call = async <T>(address: string, signal: AbortSignal, run: () => Promise<T>): Promise<T> => {
+    await authenticate(address, signal);
+    return run();
+  };
   return {
-    report: (address) => nodes.report(address),
-    uploads: (address) => nodes.uploads(address),
-    backups: (address) => nodes.backups(address),
-    shards: (address) => nodes.shards(address),
-    reshard: (address, request) => nodes.reshard(address, request),
-    cancelResharding: (address) => nodes.cancelResharding(address),
-    syncDomains: (address, domains) => nodes.syncDomains(address, domains),
-    takeEpoch: (address) => points.around('takeEpoch', () => nodes.takeEpoch(address)),
-    command: (address, command, epoch) => points.around(command.kind, () => nodes.command(address, command, epoch)),
+    report: (address, signal) => call(address, signal, () => nodes.report(address)),
+    uploads: (address, signal) => call(address, signal, () => nodes.uploads(address)),
+    backups: (address, signal) => call(address, signal, () => nodes.backups(address)),
+    shards: (address, signal) => call(address, signal, () => nodes.shards(address)),
+    reshard: (address, request, signal) => call(address, signal, () => nodes.reshard(address, request)),
+    cancelResharding: (address, signal) => call(address, signal, () => nodes.cancelResharding(address)),
+    syncDomains: (address, domains, signal) => call(address, signal, () => nodes.syncDomains(address, domains)),
+    takeEpoch: (address, signal) =>
+      call(address, signal, () => points.around('takeEpoch', () => nodes.takeEpoch(address))),
+    command: (address, command, epoch, signal) =>
+      call(address, signal, () => points.around(command.kind, () => nodes.command(address, command, epoch))),
   };
 }

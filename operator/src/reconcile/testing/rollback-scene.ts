@@ -3,10 +3,9 @@ import { join } from 'node:path';
 import { readCrd } from '../../../../tools/gen/crd-source.ts';
 import { pods } from '../../../testing/kinds/workloads.ts';
 import type { Pod } from '../../../testing/kinds/workloads.ts';
+import { configFileOf } from '../../../testing/node-files.ts';
 import type { Fields } from '../../crd/schema.ts';
 import { celValidator } from '../../crd/testing/cel-validator.ts';
-import type { ConfigMap } from '../../desired/configuration.ts';
-import { resources } from '../../desired/resources.ts';
 import { isTrue } from '../kube/kube-views.ts';
 import { Scene } from './scene.ts';
 
@@ -22,11 +21,16 @@ export class RollbackScene {
     this.scene = new Scene(seed);
   }
 
-  /** Changes the spec if the CRD allows it, and returns the messages of the violated rules. */
-  async apply(change: Fields): Promise<readonly string[]> {
+  /** Returns the messages of the CRD's rules that a change would violate. */
+  async violationsOf(change: Fields): Promise<readonly string[]> {
     const before = await this.scene.cluster();
     const after = JSON.parse(JSON.stringify({ ...before, spec: { ...before.spec, ...change } })) as Fields;
-    const violations = await validate({ ...before }, after);
+    return validate({ ...before }, after);
+  }
+
+  /** Changes the spec if the CRD allows it, and returns the messages of the violated rules. */
+  async apply(change: Fields): Promise<readonly string[]> {
+    const violations = await this.violationsOf(change);
     if (violations.length === 0) await this.scene.want(change);
     return violations;
   }
@@ -46,16 +50,8 @@ export class RollbackScene {
     this.scene.double.core.delete(pods, { namespace, name }, { propagation: 'Background' });
   }
 
-  /** Returns the node.yaml that the pod would read now. As in the kubelet, later sources override earlier ones. */
-  configOf({ spec }: Pod): string | undefined {
-    const volume = spec.volumes?.find(({ name }) => name === 'config');
-    const files = (volume?.projected?.sources ?? [volume]).flatMap((source) => {
-      if (source?.configMap === undefined) return [];
-      const { name, items } = source.configMap;
-      const key = items?.find(({ path }) => path === 'node.yaml')?.key ?? 'node.yaml';
-      return this.scene.double.core.get<ConfigMap>(resources.configMap, { namespace, name })?.data[key] ?? [];
-    });
-    return files.at(-1);
+  configOf(pod: Pod): string | undefined {
+    return configFileOf(this.scene.double.core, pod);
   }
 
   /** Makes all nodes report that their object store fails its check. */

@@ -58,9 +58,10 @@ export class Scene {
     await this.kubectl.apply(clusters, object, options, never);
   }
 
-  /** Creates a Secret, such as one that pods mount. */
+  /** Creates a Secret, such as one that pods mount. It has a token of its own. */
   async secret(secretName: string, ownerReferences: readonly OwnerReference[] = []): Promise<void> {
-    const object = { apiVersion: 'v1', kind: 'Secret', metadata: { name: secretName, namespace, ownerReferences } };
+    const metadata = { name: secretName, namespace, ownerReferences };
+    const object = { apiVersion: 'v1', kind: 'Secret', metadata, data: { token: btoa(`token-of-${secretName}`) } };
     await this.kubectl.create(resources.secret, object, never);
   }
 

@@ -105,12 +105,30 @@ test('creates a separate event if the note differs, or if the repeat comes more 
   expect(api.objects(events)).toHaveLength(3);
 });
 
-test('rate-limits the events of each object separately', async () => {
-  for (let i = 0; i < 100; i++) recorder.record(input({ note: `change ${i}` }));
-  recorder.record(input({ regarding: widget('other', { uid: 'uid-10' }) }));
+test('rate-limits each reason of each object separately', async () => {
+  for (let i = 0; i < 100; i++) recorder.record(input({ type: 'Warning', note: `failure ${i}` }));
+  recorder.record(input({ type: 'Warning', reason: 'Other' }));
+  recorder.record(input({ type: 'Warning', regarding: widget('other', { uid: 'uid-10' }) }));
   await clock.advance(60_000);
-  expect(api.objects(events)).toHaveLength(26);
+  expect(api.objects(events)).toHaveLength(27);
   expect(counted('limited')).toBe(75);
+});
+
+test('records every step of a long operation', async () => {
+  for (let i = 0; i < 200; i++) recorder.record(input({ note: `step ${i}` }));
+  await clock.advance(60_000);
+  expect(api.objects(events)).toHaveLength(200);
+});
+
+test('never drops a Warning because of earlier or later Normal events', async () => {
+  const flood = (name: string) => {
+    for (let i = 0; i < 1500; i++) recorder.record(input({ reason: `${name}${i % 3}`, note: `step ${i}` }));
+  };
+  flood('Earlier');
+  recorder.record(input({ type: 'Warning', reason: 'Earlier0' }));
+  flood('Later');
+  await clock.advance(60_000);
+  expect(api.objects(events)).toContainEqual(expect.objectContaining({ type: 'Warning' }));
 });
 
 test('events are listed in the order in which they happened', async () => {

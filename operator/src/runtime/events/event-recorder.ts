@@ -14,10 +14,17 @@ import type { EventInput, EventSeries, Reporter } from './event-object.ts';
 // As in client-go, a series ends when its event has not recurred for six minutes.
 const seriesEndMs = 360_000;
 const seriesUpdateMs = 30_000;
-// As in client-go's spam filter, each object gets a burst of 25 events and then one every five minutes.
-const perObject = { perSecond: 1 / 300, burst: 25 };
+/**
+ * The rate limits for each reason of one object. Warnings have that of client-go's spam filter. One rolling update can
+ * record hundreds of Normal events with the same reason, such as one for each leadership.
+ */
+const perReason = {
+  Normal: { perSecond: 1 / 5, burst: 500 },
+  Warning: { perSecond: 1 / 300, burst: 25 },
+} as const;
+/** The limit for each type, so that Normal events cannot evict a Warning that is yet to be written. */
 const maxSeries = 1000;
-const maxObjects = 1000;
+const maxBuckets = 10_000;
 const maxTries = 5;
 const writeTimeoutMs = 10_000;
 
@@ -37,12 +44,12 @@ interface OpenSeries extends EventSeries {
 }
 
 /**
- * Writes Kubernetes events in the background. Identical events are aggregated into a series, and each object's events
- * are rate-limited. Recording never blocks or fails; events that cannot be written are counted in a metric.
+ * Writes Kubernetes events in the background. Identical events are aggregated into a series, and each reason of an object
+ * is rate-limited. Recording never blocks or fails; events that cannot be written are counted in a metric.
  */
 export class EventRecorder {
   readonly #options: EventRecorderOptions;
-  readonly #series = new Map<string, OpenSeries>();
+  readonly #series = { Normal: new Map<string, OpenSeries>(), Warning: new Map<string, OpenSeries>() };
   readonly #buckets = new Map<string, TokenBucket>();
   readonly #queue: WorkQueue;
 
@@ -56,11 +63,12 @@ export class EventRecorder {
     const { clock, random } = this.#options;
     const nowMs = clock.monotonicMs();
     const key = keyOf(input);
-    const open = this.#series.get(key);
+    const all = this.#seriesOf(key);
+    const open = all.get(key);
     // Reinsert the entry to keep the map in LRU order.
-    this.#series.delete(key);
+    all.delete(key);
     if (open !== undefined && nowMs - open.lastMs < seriesEndMs) {
-      this.#series.set(key, { ...open, lastMs: nowMs, lastWallMs: clock.nowMs(), count: open.count + 1 });
+      all.set(key, { ...open, lastMs: nowMs, lastWallMs: clock.nowMs(), count: open.count + 1 });
       this.#queue.addAfter(key, seriesUpdateMs);
       this.#count('aggregated');
       return;
@@ -75,8 +83,8 @@ export class EventRecorder {
     const randomPart = [...random.bytes(4)].map((byte) => byte.toString(16).padStart(2, '0')).join('');
     const suffix = `${wallMs.toString(16).padStart(12, '0')}${randomPart}`;
     const times = { firstWallMs: wallMs, lastWallMs: wallMs, lastMs: nowMs };
-    this.#series.set(key, { input, suffix, ...times, count: 1, writtenCount: 0 });
-    forgetOldest(this.#series, maxSeries);
+    all.set(key, { input, suffix, ...times, count: 1, writtenCount: 0 });
+    forgetOldest(all, maxSeries);
     this.#queue.add(key);
   }
 
@@ -86,7 +94,7 @@ export class EventRecorder {
     if (signal.aborted) stop();
     signal.addEventListener('abort', stop, { once: true });
     for (let key = await this.#queue.take(); key !== undefined; key = await this.#queue.take()) {
-      const series = this.#series.get(key);
+      const series = this.#seriesOf(key).get(key);
       if (series !== undefined && series.writtenCount < series.count) await this.#write(key, series, signal);
       this.#queue.done(key);
     }
@@ -102,8 +110,8 @@ export class EventRecorder {
         await api.apply(events, event, { fieldManager, force: true }, own);
       });
       this.#queue.forget(key);
-      const now = this.#series.get(key);
-      if (now !== undefined) this.#series.set(key, { ...now, writtenCount: series.count });
+      const now = this.#seriesOf(key).get(key);
+      if (now !== undefined) this.#seriesOf(key).set(key, { ...now, writtenCount: series.count });
       this.#count('written');
     } catch (error) {
       if (!signal.aborted) this.#failed(key, error);
@@ -117,17 +125,21 @@ export class EventRecorder {
       return;
     }
     this.#queue.forget(key);
-    this.#series.delete(key);
+    this.#seriesOf(key).delete(key);
     this.#count('dropped');
     if (!isNamespaceTerminating(error)) this.#options.logger.warn('failed to record an event', { error });
   }
 
-  #bucketOf({ regarding }: EventInput): TokenBucket {
-    const id = regarding.metadata.uid ?? regarding.metadata.name;
-    const bucket = this.#buckets.get(id) ?? new TokenBucket(perObject);
+  #seriesOf(key: string): Map<string, OpenSeries> {
+    return key.startsWith('Warning') ? this.#series.Warning : this.#series.Normal;
+  }
+
+  #bucketOf({ regarding, type, reason }: EventInput): TokenBucket {
+    const id = `${regarding.metadata.uid ?? regarding.metadata.name} ${type} ${reason}`;
+    const bucket = this.#buckets.get(id) ?? new TokenBucket(perReason[type]);
     this.#buckets.delete(id);
     this.#buckets.set(id, bucket);
-    forgetOldest(this.#buckets, maxObjects);
+    forgetOldest(this.#buckets, maxBuckets);
     return bucket;
   }
 
@@ -138,7 +150,7 @@ export class EventRecorder {
 
 function keyOf({ regarding, type, reason, action, note }: EventInput): string {
   const { uid, namespace, name } = regarding.metadata;
-  return JSON.stringify([regarding.kind, namespace, name, uid, type, reason, action, note]);
+  return `${type} ${JSON.stringify([regarding.kind, namespace, name, uid, reason, action, note])}`;
 }
 
 function forgetOldest(map: Map<string, unknown>, max: number): void {
