@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { adminToken, useSite } from './testing/site.ts';
-import { capture, expectText, field, press, signIn } from './testing/steps.ts';
+import { capture, choose, expectText, field, press, signIn } from './testing/steps.ts';
 
 const site = useSite({ authentication: true, demo: true });
 const logo = `data:image/svg+xml;base64,${btoa('<svg xmlns="http://www.w3.org/2000/svg" width="40" height="40"><circle cx="20" cy="20" r="18" fill="#c2185b"/></svg>')}`;
@@ -28,8 +28,8 @@ test('two finished campaigns are compared in four steps, and a quarter with the 
   expect(await page.getByRole('slider').getAttribute('aria-valuetext')).toMatch(
     /^(?:Campaign spring-sale-\d+ [1-9]\d+ clicks,? ){2}· Day 1$/,
   );
-  const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Download CSV')]);
-  expect(readFileSync(await download.path(), 'utf8')).toMatch(/day from the first click.*\r\n1,[1-9]\d+,[1-9]\d+\r\n/);
+  const [download] = await Promise.all([page.waitForEvent('download'), choose(page, 'Export', 'CSV of chart')]);
+  expect(readFileSync(await download.path(), 'utf8')).toMatch(/day from the launch.*\r\n1,[1-9]\d+,[1-9]\d+\r\n/);
   await field(page, 'Alignment').selectOption('By date');
   await page.getByRole('slider', { name: 'Clicks per week' }).waitFor();
 
@@ -85,8 +85,7 @@ test('a chip opens its campaign, whose report has the chosen brand and a URL tha
   await page.goto('console/#/links/menu@cafe.example');
   await page.waitForURL(/days=all/);
   await page.getByRole('button', { name: 'QR code' }).first().click();
-  await press(page, 'Use the logo of Café Rosa');
-  await capture(page, 'qr-domain-logo', 'Only this browser');
+  await capture(page, 'qr-domain-logo', 'Use the domain’s logo');
 });
 
 test('the dialog suggests the name of a team as the title of its report', async () => {

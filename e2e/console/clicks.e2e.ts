@@ -83,7 +83,9 @@ test('dev --demo fills the overview with labelled sample data', async () => {
 
   await page.getByRole('link', { name: 'Open /demo-launch' }).click();
   await expectText(page, 'This is a sample link');
-  await field(page, 'Period').selectOption('Yesterday');
+  // The list omits this period, but bookmarks may have it.
+  await page.goto('console/#/links/demo-launch?days=yesterday');
+  await expect.poll(async () => field(page, 'Period').locator(':checked').innerText()).toBe('Yesterday');
   const chart = page.getByRole('slider', { name: 'Clicks per hour' });
   await chart.press('Home');
   await chart.press('ArrowRight');
@@ -127,15 +129,18 @@ test('filters analytics by tag and by local date range, and compares links', asy
   await expectText(page, '/demo-launch');
   await page.getByRole('link', { name: 'Compare the top links' }).click();
   await press(page, 'Remove /demo-docs from the comparison');
-  await field(page, 'Link to compare').fill('poster');
-  await press(page, 'Add link');
+  await press(page, 'Add');
+  await field(page, 'Search').fill('poster');
+  await press(page, '/poster');
   await press(page, 'Remove /demo-jobs from the comparison');
-  await field(page, 'Tag to compare').selectOption('product');
+  await press(page, 'Add');
+  await field(page, 'Search').fill('product');
+  await press(page, 'Tag product');
   await page.getByRole('link', { name: 'Tag product' }).waitFor();
   expect(await page.getByRole('slider').getAttribute('aria-valuetext')).toMatch(
     /Product launch \d+ clicks.*poster 0 clicks, Tag product \d+ clicks/,
   );
-  const { text } = await downloaded(page, async () => press(page, 'Download CSV'));
+  const { text } = await downloaded(page, async () => choose(page, 'Export', 'CSV of chart'));
   expect(text).toMatch(
     /^\uFEFFday \(UTC\),Sample: Product launch \(\/demo-launch\),.*,Tag product\r\n(?:[\d-]{10}(?:,\d+){5}\r\n){30}$/,
   );

@@ -6,6 +6,7 @@ import { api } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
 import { errorText } from '../text/error-text.ts';
 import { FilterPicker } from '../ui/filter-picker.tsx';
+import type { Choice } from '../ui/filter-picker.tsx';
 import { campaignChoices, reportedStatuses } from './campaigns.ts';
 import { periodOf } from './periods.ts';
 
@@ -17,12 +18,20 @@ interface CampaignPickerProps {
   readonly onChoose: (campaign: string) => void;
 }
 
+interface Campaigns {
+  readonly choices: readonly Choice[];
+  readonly isLoading: boolean;
+  readonly note: string | undefined;
+}
+
 const allTime = new URLSearchParams({ days: 'all', tz: 'UTC' });
 const searchedLinksMax = 100;
 
-/** Lists campaigns regardless of the period. That is a large query, so it runs only while the list is open. */
-export function CampaignPicker({ label, chosen, compared, onChoose }: CampaignPickerProps): VNode {
-  const [text, setText] = useState<string>();
+/**
+ * Lists campaigns regardless of the period. That is a large query, so it runs only while the list is open, which is
+ * while `text` is defined.
+ */
+export function useCampaigns(text: string | undefined): Campaigns {
   const isOpen = text !== undefined;
   const clicked = useQuery(String(isOpen), async (options) =>
     isOpen ? api.getClicks({ ...periodOf(allTime, Date.now()), currentLinks: true }, options) : undefined,
@@ -33,15 +42,24 @@ export function CampaignPicker({ label, chosen, compared, onChoose }: CampaignPi
       : undefined,
   );
   // Showing the faster response first would move the choices under the pointer.
-  const choices = clicked.isLoading ? [] : campaignChoices(clicked.data?.utmCampaigns ?? [], found.data?.links ?? []);
-  const problem = clicked.error === undefined ? undefined : errorText(clicked.error);
+  if (clicked.isLoading) return { choices: [], isLoading: true, note: 'Loading…' };
+  return {
+    choices: campaignChoices(clicked.data?.utmCampaigns ?? [], found.data?.links ?? []),
+    isLoading: false,
+    note: clicked.error === undefined ? undefined : errorText(clicked.error),
+  };
+}
+
+export function CampaignPicker({ label, chosen, compared, onChoose }: CampaignPickerProps): VNode {
+  const [text, setText] = useState<string>();
+  const { choices, note } = useCampaigns(text);
   return (
     <FilterPicker
       label={label}
       title={compared && 'Campaign to compare'}
       choices={choices.filter(({ value }) => !compared?.includes(value))}
       chosen={chosen === undefined ? [] : [chosen]}
-      note={clicked.isLoading ? 'Loading…' : problem}
+      note={note}
       onSearch={setText}
       onToggle={(value) => onChoose(campaignName(value))}
     />

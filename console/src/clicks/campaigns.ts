@@ -18,7 +18,7 @@ export function campaignChoices(clicked: readonly Api.ClickShare[], links: reado
     .map((name) => ({ value: name, text: name, count: counts.get(name) }));
 }
 
-/** Campaigns rarely run at the same time, so their comparison opens on all time, aligned at their first clicks. */
+/** Campaigns rarely run at the same time, so their comparison opens on all time, aligned at their launches. */
 export function comparisonHref(campaigns: readonly string[], timeZone: string | null): string {
   const params = new URLSearchParams({ days: 'all', align: 'first', ...(timeZone && { tz: timeZone }) });
   for (const name of campaigns) params.append('compareCampaign', name);

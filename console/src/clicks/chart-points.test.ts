@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import { expect, test } from 'vitest';
-import { alignedPoints, axisMax, chartPoints } from './chart-points.ts';
+import { alignedPoints, axisMax, chartPoints, commonSpan, launchIndex } from './chart-points.ts';
 
 const dayMs = 86_400_000;
 const days = (counts: readonly number[]) => ({
@@ -33,7 +33,7 @@ function aligned(...all: readonly (readonly number[])[]) {
   return alignedPoints(series, 'day', Infinity).map(({ points }) => points.map(({ clicks }) => clicks));
 }
 
-test('aligned series start at their first clicks, and one that is still running is shorter', () => {
+test('aligned series start at their launches, and one that is still running is shorter', () => {
   expect(aligned([0, 5, 0, 2, 0, 0], [0, 0, 0, 0, 7, 1], [0, 0, 0, 0, 0, 0])).toEqual([
     [5, 0, 2],
     [7, 1],
@@ -41,6 +41,28 @@ test('aligned series start at their first clicks, and one that is still running 
   ]);
 });
 
-test('long aligned series have whole weeks from the first click', () => {
+test('long aligned series have whole weeks from the launch', () => {
   expect(aligned([0, 0, ...Array<number>(140).fill(1)])).toEqual([Array<number>(20).fill(7)]);
+});
+
+const repeated = (length: number, clicks: number) => Array<number>(length).fill(clicks);
+
+test.each([
+  ['one proof scan 20 days early', [1, ...repeated(19, 0), 400, 300, 200], 20],
+  ['several rounds of proofs, and a small campaign', [2, 0, 1, 0, 45, 30], 4],
+  ['proofs before a campaign with a long tail', [3, 0, 0, 400, 200, ...repeated(300, 1)], 3],
+  ['a launch in the evening', [0, 60, 400, 200], 1],
+  ['steady clicks for years', [0, ...repeated(1000, 10)], 1],
+  ['rare clicks', [0, 1, ...repeated(30, 0), 2, 0, 1], 1],
+  ['a late spike, which does not hide the weeks before it', [...repeated(50, 20), 400], 3],
+  ['no clicks', [0, 0], -1],
+])('the launch is found with %s', (_, counts, index) => {
+  expect(launchIndex(days(counts).series)).toBe(index);
+});
+
+test('a running campaign is compared over the days that it has had, without proof scans or future days', () => {
+  const finished = [1, 0, 50, 40, 30, 20, 0, 0, 0, 0];
+  const running = [0, 0, 0, 0, 1, 0, 60, 45, 0, 0];
+  const all = [finished, running, repeated(10, 0)].map((counts) => days(counts).series);
+  expect(commonSpan(all, 7 * dayMs)).toEqual({ length: 2, clicks: [90, 105, 0] });
 });

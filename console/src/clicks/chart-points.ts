@@ -24,6 +24,8 @@ export interface ChartPoints {
 type Series = readonly Api.ClickPoint[];
 
 const dailyMaxDays = 120;
+const launchPeakShare = 0.1;
+const launchTotalShare = 0.05;
 
 /** Drops intervals that have not begun, and groups a long period into calendar weeks. */
 export function chartPoints(
@@ -41,14 +43,38 @@ export function chartPoints(
   return { unit, points: pointsOf(past), previous: pointsOf(previous?.series ?? []) };
 }
 
-/** Starts each series at its first click, and ends all of them after the latest click of any. */
+/**
+ * Returns the index of the interval in which a campaign was launched, or -1 without clicks. Proof scans precede it: they
+ * are few compared with both the busiest interval and the total. A link with steady clicks starts at its first one.
+ */
+export function launchIndex(series: Series): number {
+  const peak = Math.max(0, ...series.map(({ clicks }) => clicks));
+  const total = clicksIn(series);
+  let reached = 0;
+  return series.findIndex(({ clicks }) => {
+    reached += clicks;
+    return clicks > 0 && (clicks >= peak * launchPeakShare || reached >= total * launchTotalShare);
+  });
+}
+
+/** Starts each series at its launch, and ends all of them after the latest click of any. */
 export function alignedSeries(all: readonly Series[], nowMs: number): readonly Series[] {
-  const started = all.map((series) => begun(series, nowMs).slice(Math.max(0, series.findIndex(hasClicks))));
+  const started = all.map((series) => begun(series, nowMs).slice(Math.max(0, launchIndex(series))));
   const length = Math.max(1, ...started.map((series) => series.findLastIndex(hasClicks) + 1));
   return started.map((series) => series.slice(0, length));
 }
 
-/** Like `chartPoints`, for series that start together. Their weeks count from the first click. */
+/** Returns the number of intervals that every series has had since its launch, and the clicks of each in them. */
+export function commonSpan(
+  all: readonly Series[],
+  nowMs: number,
+): { readonly length: number; readonly clicks: readonly number[] } {
+  const aligned = alignedSeries(all, nowMs);
+  const length = Math.min(...aligned.map((series) => series.length));
+  return { length, clicks: aligned.map((series) => clicksIn(series.slice(0, length))) };
+}
+
+/** Like `chartPoints`, for series that start together. Their weeks count from the launch. */
 export function alignedPoints(all: readonly Series[], interval: 'hour' | 'day', nowMs: number): readonly ChartPoints[] {
   const aligned = alignedSeries(all, nowMs);
   const unit = aligned.some(({ length }) => length > dailyMaxDays) ? 'week' : interval;
@@ -57,6 +83,10 @@ export function alignedPoints(all: readonly Series[], interval: 'hour' | 'day', 
     const groups = Map.groupBy(series, (_, i) => Math.floor(i / size));
     return { unit, points: [...groups.values()].flatMap((group) => pointOf(group) ?? []), previous: [] };
   });
+}
+
+function clicksIn(series: Series): number {
+  return series.reduce((sum, { clicks }) => sum + clicks, 0);
 }
 
 function hasClicks({ clicks }: Api.ClickPoint): boolean {
@@ -72,7 +102,7 @@ function begun(series: Series, nowMs: number): Series {
 function pointOf(group: Series): Point | undefined {
   const first = group[0];
   const last = group.at(-1);
-  const clicks = group.reduce((sum, point) => sum + point.clicks, 0);
+  const clicks = clicksIn(group);
   return first && last && { firstMs: Date.parse(first.start), lastMs: Date.parse(last.start), clicks };
 }
 

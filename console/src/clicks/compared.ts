@@ -60,5 +60,5 @@ export function csvCells(
   const lines = series
     .slice(0, Math.max(...columns.map(({ length }) => length)))
     .map(({ start }, i) => [isAligned ? i + 1 : timeOf(Date.parse(start)), ...columns.map((one) => one[i]?.clicks)]);
-  return [[`${interval}${isAligned ? ' from the first click' : ''} (${timeZone})`, ...headings], ...lines];
+  return [[`${interval}${isAligned ? ' from the launch' : ''} (${timeZone})`, ...headings], ...lines];
 }

@@ -1,52 +1,41 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Api } from '@shortlink/client';
 import { csvLine } from '@shortlink/client/import-export/formats/csv.ts';
 import type { VNode } from 'preact';
-import { useState } from 'preact/hooks';
 import { api, hasStatus } from '../state/api.ts';
 import { route, setParam } from '../state/route.ts';
 import { saveCsvFile } from '../state/save-file.ts';
-import { useQuery } from '../state/use-query.ts';
 import { Button } from '../ui/button.tsx';
 import { Icon } from '../ui/icon.tsx';
-import { PageHeader, Table } from '../ui/layout.tsx';
+import { PageHeader } from '../ui/layout.tsx';
+import { Menu } from '../ui/menu.tsx';
 import { ToolbarSelect } from '../ui/select.tsx';
 import { Loaded, Notice } from '../ui/states.tsx';
-import { reportFailure } from '../ui/toasts.ts';
-import { CampaignPicker } from './campaign-picker.tsx';
 import { Footnotes, Warnings } from './caveats.tsx';
 import { ClickChart } from './click-chart.tsx';
 import { ComparedSources } from './compared-sources.tsx';
+import { ComparedTable, removeSubjects } from './compared-table.tsx';
 import { comparedMax, csvCells, subjectKinds } from './compared.ts';
 import type { Row, Subject } from './compared.ts';
-import { Change } from './figures.tsx';
-import { sourceLabel } from './filters.ts';
 import { PeriodPicker, withPeriod, ZonePicker } from './period-picker.tsx';
-import { beyondAllTime, firstClickText, spanText, withoutIdleDays } from './periods.ts';
-import { countText } from './ranking.tsx';
+import { beyondAllTime, spanText, withoutIdleDays } from './periods.ts';
+import { ShareComparison } from './share-comparison.tsx';
+import { SubjectPicker } from './subject-picker.tsx';
 import { useClicks } from './use-clicks.ts';
 
 const alignments = [
   ['', 'By date'],
-  ['first', 'From first click'],
+  ['first', 'From launch'],
 ] as const;
 
 function isAligned(): boolean {
   return route.value.params.has('align', 'first');
 }
 
-/** A shorter period could begin after a first click. */
+/** A shorter period could begin after a launch. */
 function align(value: string): void {
   if (value !== '') setParam('days', 'all');
   setParam('align', value);
-}
-
-function add(param: Subject['param'], value: string): void {
-  setParam(param, ...route.value.params.getAll(param), value);
-}
-
-function remove(subjects: readonly Subject[]): void {
-  for (const { param, value } of subjects)
-    setParam(param, ...route.value.params.getAll(param).filter((other) => other !== value));
 }
 
 /** The clicks of up to five campaigns, links or tags in one chart. */
@@ -80,13 +69,20 @@ export function Comparison({
         <Icon name="back" />
         Analytics
       </a>
-      <PageHeader title="Comparison" subtitle={`Clicks on up to ${comparedMax} campaigns, links or tags`} />
-      <Toolbar rows={query.data?.rows ?? []} tags={tags} hasRoom={compared.length < comparedMax} />
+      <PageHeader title="Comparison" subtitle={`Clicks on up to ${comparedMax} campaigns, links or tags`}>
+        <ShareComparison rows={query.data?.rows ?? []} />
+        <ExportMenu rows={query.data?.rows ?? []} />
+      </PageHeader>
+      <div class="click-toolbar">
+        <PeriodPicker />
+        <ToolbarSelect label="Alignment" value={isAligned() ? 'first' : ''} options={alignments} onChange={align} />
+        {compared.length < comparedMax && <SubjectPicker tags={tags} />}
+      </div>
       <Loaded query={query} subject="the statistics">
         {({ rows, missing }) => (
           <div class="statistics stack" aria-busy={query.isLoading}>
             {missing.length > 0 && (
-              <Notice tone="warn" action={<Button onClick={() => remove(missing)}>Remove</Button>}>
+              <Notice tone="warn" action={<Button onClick={() => removeSubjects(missing)}>Remove</Button>}>
                 Deleted or not found: {missing.map(({ id }) => id).join(', ')}
               </Notice>
             )}
@@ -98,47 +94,23 @@ export function Comparison({
   );
 }
 
-function Toolbar({
-  rows,
-  tags,
-  hasRoom,
-}: {
-  readonly rows: readonly Row[];
-  readonly tags: readonly string[];
-  readonly hasRoom: boolean;
-}): VNode {
-  const otherTags = tags.filter((tag) => !route.value.params.has('compareTag', tag));
+function ExportMenu({ rows }: { readonly rows: readonly Row[] }): VNode {
   const saveCsv = (): void =>
     saveCsvFile(
       'comparison.csv',
       csvCells(rows, isAligned()).map((cells) => csvLine(cells)),
     );
   return (
-    <div class="click-toolbar">
-      <PeriodPicker />
-      <ToolbarSelect label="Alignment" value={isAligned() ? 'first' : ''} options={alignments} onChange={align} />
-      {hasRoom && (
-        <CampaignPicker
-          label="Add campaign"
-          compared={route.value.params.getAll('compareCampaign')}
-          onChoose={(name) => add('compareCampaign', name)}
-        />
-      )}
-      {hasRoom && <AddLink />}
-      {hasRoom && otherTags.length > 0 && (
-        <ToolbarSelect
-          label="Tag to compare"
-          value=""
-          options={[['', 'Add tag'], ...otherTags.map((tag) => [tag, tag] as const)]}
-          onChange={(tag) => add('compareTag', tag)}
-        />
-      )}
-      <div class="actions">
-        <Button icon="download" label="Download CSV" disabled={rows.length === 0} onClick={saveCsv}>
-          CSV
-        </Button>
-      </div>
-    </div>
+    <Menu
+      label="Export"
+      items={[
+        rows.length > 0 && { label: 'CSV of chart', icon: 'chart', onSelect: saveCsv },
+        { label: 'Print or save as PDF', icon: 'print', onSelect: () => print() },
+      ]}
+    >
+      <Icon name="download" />
+      Export
+    </Menu>
   );
 }
 
@@ -160,8 +132,9 @@ function Compared({ rows }: { readonly rows: readonly Row[] }): VNode | null {
       <section class="card click-summary" aria-label="Clicks">
         <h2>{spanText(period, period.timeZone)}</h2>
         <ClickChart series={rows} isAligned={isAligned()} />
-        <ComparedTable rows={rows} />
+        <ComparedTable rows={rows} isAligned={isAligned()} />
         <footer>
+          {isAligned() && <small>{launchNote(period)}</small>}
           <Footnotes caveats={all.caveats} excluded={['bot visits', 'link previews', 'deleted links', ...older]} />
           <ZonePicker zone={period.timeZone} />
         </footer>
@@ -174,86 +147,12 @@ function Compared({ rows }: { readonly rows: readonly Row[] }): VNode | null {
   );
 }
 
-function ComparedTable({ rows }: { readonly rows: readonly Row[] }): VNode {
-  const hrefOf = ({ param, value }: Row): string =>
-    param === 'compare'
-      ? withPeriod(`/links/${value}`)
-      : withPeriod('/overview', [[subjectKinds[param].selector, value]]);
-  return (
-    <Table
-      rows={rows}
-      columns={{
-        Name: (row) => (
-          <a class={`legend series-${rows.indexOf(row)}`} href={hrefOf(row)}>
-            <bdi>{row.label}</bdi> {row.label !== row.id && <bdi class="muted">{row.id}</bdi>}
-          </a>
-        ),
-        Clicks: ({ stats }) => (
-          <span>
-            {countText(stats.period.clicks, stats.caveats?.includes('linksOmitted'))} <Change stats={stats} />
-          </span>
-        ),
-        ...(isAligned() && { 'First click': ({ stats }: Row) => firstClickText(stats) }),
-        'QR scans': ({ stats }) => (stats.period.scans ?? 0).toLocaleString('en'),
-        'Top source': ({ stats }) => sourceLabel((stats.sources ?? stats.referrers)[0]?.name ?? '–'),
-        // The links of a campaign may have served others, whose clicks their totals include.
-        'All time': ({ stats }) =>
-          stats.caveats?.includes('totalsUnfiltered')
-            ? '–'
-            : countText(stats.total, stats.caveats?.includes('linksOmitted')),
-        Actions: (row) => (
-          <Button
-            variant="quiet"
-            icon="close"
-            label={`Remove ${row.id} from the comparison`}
-            onClick={() => remove([row])}
-          />
-        ),
-      }}
-    />
-  );
+function launchNote({ interval, to }: Api.ClickPeriod): string {
+  const note = 'A few clicks before a launch, such as proof scans, count only towards the whole period.';
+  return Date.parse(to) > Date.now() ? `${note} The current ${interval} is not over yet.` : note;
 }
 
 function ignoreMissing(error: unknown): [] {
   if (hasStatus(error, 404) || hasStatus(error, 410)) return [];
   throw error;
-}
-
-function AddLink(): VNode {
-  const [text, setText] = useState('');
-  const codes = route.value.params.getAll('compare');
-  const search = async (options = {}) =>
-    (await api.searchLinks({ q: text, limit: 8 }, options)).links.filter(({ code }) => !codes.includes(code));
-  const { data: matches = [] } = useQuery(`${text} ${codes.length}`, search);
-  const submit = async (): Promise<void> => {
-    const links = await search();
-    const link = links.find(({ code }) => code === text.trim()) ?? links[0];
-    if (link === undefined) throw new Error(`no other link matches “${text}”`);
-    add('compare', link.code);
-    setText('');
-  };
-  return (
-    <form
-      onSubmit={(event) => {
-        event.preventDefault();
-        void submit().catch(reportFailure);
-      }}
-    >
-      <input
-        type="text"
-        list="comparable-links"
-        aria-label="Link to compare"
-        placeholder="Code or title"
-        required
-        value={text}
-        onInput={(event) => setText(event.currentTarget.value)}
-      />
-      <datalist id="comparable-links">
-        {matches.map(({ code, title }) => (
-          <option key={code} value={code} label={title} />
-        ))}
-      </datalist>
-      <Button>Add link</Button>
-    </form>
-  );
 }

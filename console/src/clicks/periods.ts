@@ -184,11 +184,6 @@ export function spanText({ from, to }: Record<'from' | 'to', string>, timeZone =
   return t('{dates}, until {time}', { dates: days, time });
 }
 
-export function firstClickText({ series, period: { timeZone = 'UTC' } }: Api.ClickStats): string {
-  const first = series.find(({ clicks }) => clicks > 0);
-  return first ? new Date(first.start).toLocaleDateString('en', { dateStyle: 'medium', timeZone }) : '–';
-}
-
 /** Returns the whole UTC days that overlap a period of the API. */
 export function utcDaysOf({ from, to }: Record<'from' | 'to', string>): Record<'from' | 'to', string> {
   return { from: dateIn('UTC', Date.parse(from)), to: addDays(dateIn('UTC', Date.parse(to) - 1), 1) };

@@ -14,6 +14,7 @@ test('--period selects a year, quarter or month, which can be compared with the 
     body: { code: 'a', visits: Object.entries(counts).map(([at, count]) => ({ at, count })) },
   });
   for (const [flags, clicks, previous] of [
+    ['2025-03 --previous', 300, 0],
     ['2025-q1 --previous-by year', 300, 1],
     ['2025-Q1 --previous-by quarter', 300, 20],
     ['2025 --previous-by year', 4300, 21],
@@ -21,6 +22,17 @@ test('--period selects a year, quarter or month, which can be compared with the 
   ] as const) {
     const { out } = await run(`link stats --utm-campaign sale --output json --period ${flags}`);
     expect(JSON.parse(out)).toMatchObject({ period: { clicks }, previous: { clicks: previous } });
+  }
+  for (const [flags, unit] of [
+    ['--period 2025 --previous', 'year'],
+    ['--period 2025-q1 --previous --output json', 'quarter'],
+    ['--period 2025-03 --previous', 'month'],
+    ['--period 2025-03 --previous --previous-by days', undefined],
+    ['--period 2025-03', undefined],
+    ['--previous', undefined],
+  ] as const) {
+    const { err } = await run(`link stats ${flags}`);
+    expect(/as many days before it; add --previous-by (\w+)/.exec(err)?.[1], flags).toBe(unit);
   }
   const { outBytes } = await run('link export-clicks --period 2025-Q1');
   expect(new TextDecoder().decode(outBytes)).toMatch(/300.*2025-01-01.*2025-03-31/);

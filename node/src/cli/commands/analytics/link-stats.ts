@@ -27,7 +27,11 @@ export const linkStats = command({
   args: [{ ...codeArgument, optional: true }],
   flags: {
     ...clickFlags,
-    previous: { kind: 'bool', default: false, help: 'Also show the clicks of the previous period.' },
+    previous: {
+      kind: 'bool',
+      default: false,
+      help: 'Also show the clicks of as many days before. With --period, prefer --previous-by.',
+    },
     'previous-by': {
       kind: 'enum',
       values: ['days', 'week', 'month', 'quarter', 'year'],
@@ -70,8 +74,15 @@ export const linkStats = command({
     else if (stats.partial) io.err('warning: the shard has no quorum, so recent clicks may be missing');
     for (const caveat of stats.caveats ?? []) io.err(`warning: ${caveatTexts[caveat] ?? caveat}`);
     for (const note of notesOf(stats, flags['include-imported'])) io.err(`note: ${note}`);
+    if (flags.period !== undefined && flags.previous && previousBy === undefined) io.err(byDaysNote(flags.period));
   },
 });
+
+/** The node has accepted the period, so it is a year, a quarter or a month. */
+function byDaysNote(period: string): string {
+  const unit = /q/i.test(period) ? 'quarter' : period.includes('-') ? 'month' : 'year';
+  return `note: ${period} is compared with as many days before it; add --previous-by ${unit} to compare it with the previous ${unit}`;
+}
 
 function notesOf(
   { period, coverage, omitted = [], assumedClicks, importedClicks }: ClickStats,
