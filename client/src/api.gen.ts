@@ -3062,6 +3062,8 @@ export interface NewQrDesign {
   readonly correction: "L" | "M" | "Q" | "H";
   /** A square PNG image in base64, or empty. */
   readonly logo: string;
+  /** If logo is empty, each code has the logo of its link’s domain. True needs feature level 11. */
+  readonly domainLogo?: boolean;
 }
 
 export interface NewSession {
@@ -3269,6 +3271,8 @@ export interface QrDesign {
   readonly correction: "L" | "M" | "Q" | "H";
   /** A square PNG image in base64, or empty. */
   readonly logo: string;
+  /** If logo is empty, each code has the logo of its link’s domain. True needs feature level 11. */
+  readonly domainLogo?: boolean;
 }
 
 export interface RaiseLevel {

@@ -33,6 +33,7 @@ import {
   machineLevel,
   managedLevel,
   presetLevel,
+  qrDomainLogoLevel,
   queryStatusLevel,
   recordIndexLevel,
   recordLevel,
@@ -155,6 +156,11 @@ export const features = {
   sharedReports: { level: sharedReportLevel, feature: 'shared reports', page: 'analytics.md' },
   abTests: { level: rulePercentLevel, feature: 'A/B tests', page: 'link-options.md' },
   presets: { level: presetLevel, feature: 'shared presets', page: 'console.md' },
+  qrDomainLogos: {
+    level: qrDomainLogoLevel,
+    feature: 'shared QR designs with the logo of each domain',
+    page: 'reference/console.md#qr-code-files',
+  },
   expiredLinks: { level: expiredLinkLevel, feature: 'editable expired links', page: 'links.md#expired-links' },
   bans: { level: banLevel, feature: 'bans', page: 'abuse.md#ban-a-host-or-an-owner' },
   domainRestrictions: {

@@ -165,6 +165,9 @@ export const banLevel = 6;
 /** From this level on, shards store UTM presets and QR code designs. */
 export const presetLevel = 6;
 
+/** From this level on, a shared QR code design can use the logo of each link's domain. */
+export const qrDomainLogoLevel = 11;
+
 /** From this level on, a read can tell whether the tombstone of a link is blocked. */
 export const blockReadLevel = 6;
 

@@ -96,6 +96,60 @@ test(
   },
 );
 
+/** Returns the color at the center of a PNG image, given by an expression for its blob. */
+async function centerOf(page: Page, blob: string): Promise<string> {
+  return page.evaluate(`(async () => {
+    const canvas = new OffscreenCanvas(101, 101).getContext('2d');
+    canvas.drawImage(await createImageBitmap(${blob}), 0, 0, 101, 101);
+    return canvas.getImageData(50, 50, 1, 1).data.slice(0, 3).join();
+  })()`);
+}
+
+test('each code has the logo of its own domain, in a ZIP file, in another browser and on the clipboard', async () => {
+  await site.api.setQrDesign({ body: design });
+  for (const color of ['red', 'blue', 'none']) {
+    const domain = `${color}.example`;
+    const svg = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 1 1"><path d="M0 0h1v1H0z" fill="${color}"/></svg>`;
+    await site.api.putDomain({ domain, body: {} });
+    if (color !== 'none')
+      await site.api.updateDomainSite({ domain, body: { logo: `data:image/svg+xml;base64,${btoa(svg)}` } });
+    await site.api.createLink({ body: { code: `flyer@${domain}`, url: 'https://example.com/' } });
+  }
+  const page = await site.open('/?q=flyer&sort=oldest');
+  await expectText(page, '1–3 of 3');
+  await field(page, 'Select all').check();
+  await press(page, 'Download QR codes');
+  // A design that was saved without the option keeps its look.
+  expect(await field(page, 'Use the logo of each link’s domain').isChecked()).toBe(false);
+  await field(page, 'Use the logo of each link’s domain').check();
+  await press(page, 'Share with everyone');
+  await capture(page, 'qr-domain-logos', 'This design is shared');
+  const { 'index.csv': _, ...files } = await download(page, 'PNG');
+  const images = Object.values(files);
+  expect(await scan(page, 'image/png', images)).toMatchObject(
+    ['red', 'blue', 'none'].map((color) => ({ text: `https://${color}.example/flyer?qr` })),
+  );
+  const centers = images.map(async (bytes) => centerOf(page, `new Blob([Uint8Array.from([${bytes.join()}])])`));
+  expect(await Promise.all(centers)).toEqual([
+    '255,0,0',
+    '0,0,255',
+    expect.stringMatching(/^(?:10,61,145|255,244,214)$/),
+  ]);
+
+  const other = await site.open('/links/flyer@blue.example');
+  await other.route('**/brand', async (route) => route.fulfill({ status: 403 }));
+  await press(other, 'QR code');
+  await other.getByRole('dialog').getByRole('alert').waitFor();
+  expect(await other.getByRole('button', { name: 'Download PNG' }).isDisabled()).toBe(true);
+  await press(other, 'Done');
+  await other.unrouteAll();
+  await press(other, 'QR code');
+  await press(other, 'Copy image');
+  await expectText(other, 'Copied');
+  expect(await centerOf(other, `await (await navigator.clipboard.read())[0].getType('image/png')`)).toBe('0,0,255');
+  await site.api.setQrDesign({ body: design });
+});
+
 test('a selection can be downloaded as SVG', async () => {
   for (const code of ['poster-a', 'poster-b'])
     await site.api.createLink({ body: { code, url: 'https://example.com/' } });

@@ -8,8 +8,9 @@ import { setJob } from '../jobs/jobs.ts';
 import { saveFile } from '../state/save-file.ts';
 import { errorText } from '../text/error-text.ts';
 import { formatBytes, plural } from '../text/format.ts';
+import type { DesignOf } from './domain-logos.ts';
 import { qrFileOf } from './qr-image.ts';
-import type { QrDesign, QrFormat } from './qr-image.ts';
+import type { QrFormat } from './qr-image.ts';
 
 type Links = readonly (Api.Link & { readonly status: string })[];
 
@@ -27,11 +28,11 @@ const pauseIntervalMs = 200;
 /** Info-ZIP's `unzip` garbles UTF-8 names if an entry has the default origin, MS-DOS. */
 const unixFile = { os: 3, attrs: 0o100644 << 16 };
 
-export async function downloadArchive(links: Links, design: QrDesign, format: QrFormat): Promise<void> {
+export async function downloadArchive(links: Links, designOf: DesignOf, format: QrFormat): Promise<void> {
   const id = Symbol('QR codes');
   const stop = new AbortController();
   let pausedAtMs = -Infinity;
-  const draw = async (url: string, done: number): Promise<Uint8Array> => {
+  const draw = async (link: Api.Link, done: number): Promise<Uint8Array> => {
     if (performance.now() - pausedAtMs > pauseIntervalMs) {
       const text = `Prepared ${done.toLocaleString('en')} of ${plural(links.length, 'QR code')}`;
       setJob(id, { text, progress: done / links.length, actions: [['Stop', () => stop.abort()]] });
@@ -40,7 +41,7 @@ export async function downloadArchive(links: Links, design: QrDesign, format: Qr
       pausedAtMs = performance.now();
     }
     stop.signal.throwIfAborted();
-    return qrFileOf(url, design, format);
+    return qrFileOf(scannedUrl(link.code), designOf(link), format);
   };
   try {
     saveFile('qr-codes.zip', await zipped(filesOf(links, format, draw)));
@@ -54,17 +55,17 @@ export async function downloadArchive(links: Links, design: QrDesign, format: Qr
 async function* filesOf(
   links: Links,
   format: QrFormat,
-  draw: (url: string, done: number) => Promise<Uint8Array>,
+  draw: (link: Api.Link, done: number) => Promise<Uint8Array>,
 ): AsyncGenerator<ArchivedFile> {
   const index = [csvLine(['File', 'Short URL', 'Encoded URL', 'Title', 'Destination', 'Status', 'Expires'])];
-  for (const [i, { code, title, url, status, expiresAt }] of links.entries()) {
+  for (const [i, link] of links.entries()) {
+    const { code, title, url, status, expiresAt } = link;
     // The number separates codes that a file system or a reader would confuse, and rules out names such as `con`.
     const number = String(i + 1).padStart(String(links.length).length, '0');
     const stem = Array.from(code.replaceAll('/', '-')).slice(0, stemMaxLength).join('');
     const name = `${number}-${stem}.${format}`;
-    const encoded = scannedUrl(code);
-    index.push(csvLine([name, shortUrl(code), encoded, title, url, status, expiresAt]));
-    yield { name, bytes: await draw(encoded, i) };
+    index.push(csvLine([name, shortUrl(code), scannedUrl(code), title, url, status, expiresAt]));
+    yield { name, bytes: await draw(link, i) };
   }
   // Without a byte order mark, Excel does not read the file as UTF-8.
   yield { name: 'index.csv', bytes: new TextEncoder().encode(`\uFEFF${index.join('')}`) };

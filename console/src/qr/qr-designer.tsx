@@ -1,19 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 // Edits and previews the design of QR codes, and offers their formats.
 import type { Api } from '@shortlink/client';
-import type { VNode } from 'preact';
+import type { ComponentChildren, VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { AddressWarning } from '../addresses/address-warning.tsx';
 import { scannedUrl } from '../addresses/short-url.ts';
 import { audienceOf, canShare, sharingTeam } from '../owners/sharing.ts';
 import { Button } from '../ui/button.tsx';
+import { Checkbox } from '../ui/checkbox.tsx';
 import { ColorField } from '../ui/color-field.tsx';
 import { Field } from '../ui/field.tsx';
 import { LogoField } from '../ui/logo-field.tsx';
 import { Select } from '../ui/select.tsx';
 import { ErrorNotice, Notice } from '../ui/states.tsx';
-import { DomainLogos } from './domain-logos.tsx';
-import { canvasOf, logoOf, pixelsOf, resolutionWarning, scanWarning } from './qr-image.ts';
+import { domainOf, useDomainLogos, usesDomainLogo, withDomainLogos } from './domain-logos.ts';
+import type { DesignOf } from './domain-logos.ts';
+import { canvasOf, copyQrImage, layoutOf, logoOf, pixelsOf, resolutionWarning, scanWarning } from './qr-image.ts';
 import type { QrDesign, QrFormat } from './qr-image.ts';
 import { useDesign } from './use-design.ts';
 import type { DesignState } from './use-design.ts';
@@ -30,38 +32,62 @@ const millimetersMax = 2000;
 
 interface DesignerProps {
   readonly links: readonly Api.Link[];
-  readonly onDownload: (design: QrDesign, format: QrFormat) => Promise<void>;
+  readonly onDownload: (designOf: DesignOf, format: QrFormat) => Promise<void>;
 }
 
 export function QrDesigner({ links, onDownload }: DesignerProps): VNode {
-  const state = useDesign();
-  const { design, isLoading, isUnknown } = state;
+  const { logos, error: logoError } = useDomainLogos(links);
+  const hasDomainLogos = logos === undefined || logos.size > 0;
+  const state = useDesign(hasDomainLogos);
+  const { design, isUnknown } = state;
   const [error, setError] = useState<unknown>(undefined);
-  // The longest URL has the smallest modules.
-  const url = links.map(({ code }) => scannedUrl(code)).reduce((a, b) => (b.length > a.length ? b : a));
+  const designOf = withDomainLogos(design, logos);
+  const lacksLogos = usesDomainLogo(design) && logos === undefined;
+  const isDisabled = state.isLoading || lacksLogos;
+  const densest = densestOf(links, designOf);
+  const url = scannedUrl(densest.code);
+  const shown = designOf(densest);
   const warnings = [
     isUnknown && 'The shared design could not be loaded, so this is the plain one.',
-    scanWarning(url, design),
+    design.logo !== '' && logos?.size && 'The chosen logo replaces the domain’s own logo.',
+    scanWarning(url, shown),
     resolutionWarning(design),
   ].filter(Boolean);
   const download = (format: QrFormat) => async () =>
-    onDownload(design, format).then(() => setError(undefined), setError);
+    onDownload(designOf, format).then(() => setError(undefined), setError);
   return (
     <>
-      <div class="qr-designer" aria-busy={isLoading}>
+      <div class="qr-designer" aria-busy={isDisabled && logoError === undefined}>
         <div class="qr-result">
-          <Preview url={url} design={design} />
-          <Button variant="primary" icon="download" label="Download PNG" disabled={isLoading} onClick={download('png')}>
+          <Preview url={url} design={shown} />
+          <Button
+            variant="primary"
+            icon="download"
+            label="Download PNG"
+            disabled={isDisabled}
+            onClick={download('png')}
+          >
             PNG
           </Button>
-          <Button icon="download" label="Download SVG" disabled={isLoading} onClick={download('svg')}>
+          <Button icon="download" label="Download SVG" disabled={isDisabled} onClick={download('svg')}>
             SVG
           </Button>
+          {links.length === 1 && <CopyImage url={url} design={shown} disabled={isDisabled} onResult={setError} />}
           <small>Scans are included in Clicks, and also shown as QR scans.</small>
         </div>
-        <Controls {...state} links={links} />
+        <Controls {...state} hasLogo={shown.logo !== ''}>
+          {(logoError !== undefined || Boolean(logos?.size)) && (
+            <Checkbox
+              label={
+                new Set(links.map(domainOf)).size > 1 ? 'Use the logo of each link’s domain' : 'Use the domain’s logo'
+              }
+              checked={usesDomainLogo(design)}
+              onChange={(domainLogo) => state.change({ domainLogo, logo: '' })}
+            />
+          )}
+        </Controls>
       </div>
-      <ErrorNotice error={error} />
+      <ErrorNotice error={error ?? (lacksLogos ? logoError : undefined)} />
       {warnings.length > 0 && <Notice tone="warn">{warnings.join(' ')}</Notice>}
       {links.some(({ domain }) => domain === undefined) && <AddressWarning code="" />}
       <Sharing {...state} />
@@ -69,8 +95,48 @@ export function QrDesigner({ links, onDownload }: DesignerProps): VNode {
   );
 }
 
-function Controls({ design, change, links }: DesignState & Pick<DesignerProps, 'links'>): VNode {
-  const hasLogo = design.logo !== '';
+/** Returns the link whose code has the smallest modules. They shrink with a longer URL, and with a logo. */
+function densestOf(links: readonly Api.Link[], designOf: DesignOf): Api.Link {
+  const lengthOf = ({ code }: Api.Link): number => scannedUrl(code).length;
+  const sizeOf = (link: Api.Link): number => layoutOf(scannedUrl(link.code), designOf(link)).size;
+  return [...Map.groupBy(links, (link) => designOf(link).logo === '').values()]
+    .map((group) => group.reduce((a, b) => (lengthOf(b) > lengthOf(a) ? b : a)))
+    .reduce((a, b) => (sizeOf(b) > sizeOf(a) ? b : a));
+}
+
+interface CopyProps {
+  readonly url: string;
+  readonly design: QrDesign;
+  readonly disabled: boolean;
+  /** Receives the error, or undefined. */
+  readonly onResult: (error: unknown) => void;
+}
+
+function CopyImage({ url, design, disabled, onResult }: CopyProps): VNode {
+  const [copied, setCopied] = useState<string>();
+  const current = JSON.stringify(design);
+  const copy = async (): Promise<void> => {
+    await copyQrImage(url, design);
+    setCopied(current);
+  };
+  return (
+    <Button
+      icon={copied === current ? 'check' : 'copy'}
+      disabled={disabled}
+      onClick={async () => copy().then(() => onResult(undefined), onResult)}
+    >
+      {copied === current ? 'Copied' : 'Copy image'}
+    </Button>
+  );
+}
+
+interface ControlsProps extends DesignState {
+  /** Whether the previewed code has a logo, which may be that of its domain. */
+  readonly hasLogo: boolean;
+  readonly children: ComponentChildren;
+}
+
+function Controls({ design, change, hasLogo, children }: ControlsProps): VNode {
   const size = pixelsOf(design);
   const setWidth = (text: string): void =>
     change({ millimeters: Math.min(millimetersMax, Math.max(0, Math.round(Number(text)))) });
@@ -115,8 +181,8 @@ function Controls({ design, change, links }: DesignState & Pick<DesignerProps, '
         readOnly={hasLogo}
         onChange={(correction) => change({ correction })}
       />
-      <LogoField read={logoOf} hasLogo={hasLogo} onChange={(logo) => change({ logo })} />
-      <DomainLogos links={links} onChoose={(logo) => change({ logo })} />
+      <LogoField read={logoOf} hasLogo={design.logo !== ''} onChange={(logo) => change({ logo })} />
+      {children}
     </div>
   );
 }

@@ -12,10 +12,11 @@ import { saveFile } from '../state/save-file.ts';
 import { formatTime, plural } from '../text/format.ts';
 import { Dialog } from '../ui/dialog.tsx';
 import { Notice } from '../ui/states.tsx';
+import type { DesignOf } from './domain-logos.ts';
 import { archivedLinksMax, downloadArchive } from './qr-archive.ts';
 import { QrDesigner } from './qr-designer.tsx';
 import { layoutOf, pathOf, plainDesign, qrFileOf } from './qr-image.ts';
-import type { QrDesign, QrFormat } from './qr-image.ts';
+import type { QrFormat } from './qr-image.ts';
 
 export function QrThumbnail({ code }: { readonly code: string }): VNode {
   const layout = useMemo(() => layoutOf(scannedUrl(code), plainDesign), [code]);
@@ -28,8 +29,8 @@ export function QrThumbnail({ code }: { readonly code: string }): VNode {
 
 export function QrDialog({ link, onClose }: { readonly link: Api.Link; readonly onClose: () => void }): VNode {
   const { code } = link;
-  const save = async (design: QrDesign, format: QrFormat): Promise<void> =>
-    saveFile(`${code.replaceAll('/', '-')}.${format}`, [await qrFileOf(scannedUrl(code), design, format)]);
+  const save = async (designOf: DesignOf, format: QrFormat): Promise<void> =>
+    saveFile(`${code.replaceAll('/', '-')}.${format}`, [await qrFileOf(scannedUrl(code), designOf(link), format)]);
   return (
     <Dialog title="QR code" hasPrimaryButton onClose={onClose}>
       <Subject link={link} />
@@ -59,9 +60,9 @@ export function QrSelectionDialog({ links, onClose }: SelectionProps): VNode {
       : (targetProblem(link)?.toLowerCase() ?? link.status.replace('usedUp', 'used up')),
   }));
   const limited = listed.filter(({ status, expiresAt }) => status !== 'active' || expiresAt).length;
-  const start = async (design: QrDesign, format: QrFormat): Promise<void> => {
+  const start = async (designOf: DesignOf, format: QrFormat): Promise<void> => {
     onClose();
-    await downloadArchive(listed, design, format);
+    await downloadArchive(listed, designOf, format);
   };
   return (
     <Dialog title={title} hasPrimaryButton onClose={onClose}>

@@ -110,6 +110,13 @@ export async function qrFileOf(url: string, design: QrDesign, format: QrFormat):
   return design.millimeters > 0 ? withResolution(bytes, 1000 * pixelsPerMillimeter(design.millimeters)) : bytes;
 }
 
+export async function copyQrImage(url: string, design: QrDesign): Promise<void> {
+  if (!isSecureContext) throw new Error('browsers copy images only on HTTPS pages; download the PNG image instead');
+  // Safari accepts only a write that starts during the click, so the item gets a promise.
+  const image = qrFileOf(url, design, 'png').then((bytes) => new Blob([bytes], { type: 'image/png' }));
+  await Promise.all([image, navigator.clipboard.write([new ClipboardItem({ 'image/png': image })])]);
+}
+
 /** Converts an image file for `QrDesign.logo`. Only its pixels are kept, so no markup of an SVG file is passed on. */
 export async function logoOf(file: File): Promise<string> {
   if (file.size > logoFileMaxBytes) throw new Error(`the file ${file.name} is larger than 20 MiB`);

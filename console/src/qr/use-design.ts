@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The design of QR codes: the shared one, unless the user has changed it in this browser.
+import { isUnknownField } from '@shortlink/client/errors.ts';
 import { useState } from 'preact/hooks';
 import { api, hasStatus } from '../state/api.ts';
 import { recall, remember } from '../state/storage.ts';
 import { Store, useStore } from '../state/store.ts';
 import { refreshQueries, useQuery } from '../state/use-query.ts';
+import { usesDomainLogo } from './domain-logos.ts';
 import { plainDesign, sharedLogoOf } from './qr-image.ts';
 import type { QrDesign } from './qr-image.ts';
 
@@ -26,13 +28,14 @@ export interface DesignState {
 const own = new Store(JSON.parse(recall('qr') || 'null') as Partial<QrDesign> | null);
 own.subscribe((design) => remember('qr', JSON.stringify(design)));
 
-export function useDesign(): DesignState {
+/** `hasDomainLogos` says whether the domain of a displayed link has a logo. */
+export function useDesign(hasDomainLogos: boolean): DesignState {
   const changed = useStore(own);
   const { data: polled, isLoading, error } = useQuery('qr', async (options) => api.getQrDesign({}, options));
   // Sharing returns before the next poll, and a download meanwhile must not get the previous design.
   const [saved, setSaved] = useState<{ before: typeof polled; after: typeof polled }>();
   const data = saved !== undefined && saved.before === polled ? saved.after : polled;
-  const design = { ...plainDesign, ...(changed ?? data?.design) };
+  const design = { ...plainDesign, ...(changed ?? data?.design ?? { domainLogo: true }) };
   return {
     design,
     isLoading: isLoading && changed === null,
@@ -43,7 +46,14 @@ export function useDesign(): DesignState {
     change: (changes) => own.set({ ...design, ...own.value, ...changes }),
     reset: () => own.set(null),
     share: async () => {
-      await api.setQrDesign({ body: { ...design, logo: await sharedLogoOf(design.logo) } });
+      const body = { ...design, logo: await sharedLogoOf(design.logo), domainLogo: undefined };
+      await api
+        .setQrDesign({ body: { ...body, domainLogo: usesDomainLogo(design) || undefined } })
+        .catch(async (failure: unknown) => {
+          // Below feature level 11, a design can be shared without the option, if it looks the same.
+          if (hasDomainLogos || !(hasStatus(failure, 412) || isUnknownField(failure, 'domainLogo'))) throw failure;
+          await api.setQrDesign({ body });
+        });
       setSaved({ before: polled, after: await api.getQrDesign() });
       if (own.value === changed) own.set(null);
       refreshQueries();

@@ -31,6 +31,7 @@ async function changePreset(turn: Turn): Promise<void> {
         millimeters: 0,
         correction: 'M',
         logo: '',
+        ...(turn.hasRelease('0.10') && { domainLogo: true }),
       },
     },
   });

@@ -23,6 +23,7 @@ interface QrDesign {
   readonly millimeters: number;
   readonly correction: 'L' | 'M' | 'Q' | 'H';
   readonly logo: string;
+  readonly domainLogo?: boolean | undefined;
 }
 
 const isValue = isOptional(isText);
@@ -42,6 +43,7 @@ const isDesign = hasFields<QrDesign>({
   millimeters: isCount,
   correction: isOneOf('L', 'M', 'Q', 'H'),
   logo: isText,
+  domainLogo: isOptional(isFlag),
 });
 
 const maxPresets = 100;
@@ -103,7 +105,13 @@ export class Presets {
 
   async putDesign(team: string | undefined, design: QrDesign, { deadlineMs, actor }: WriteOptions): Promise<void> {
     await this.#requireLevel(deadlineMs);
-    await this.#designs.put(idOf(team), design, { deadlineMs, actor });
+    if (design.domainLogo) await requireLevel(this.#dependencies, features.qrDomainLogos, { deadlineMs });
+    // Without the option, the record has the format that every level can store.
+    await this.#designs.put(
+      idOf(team),
+      { ...design, domainLogo: design.domainLogo || undefined },
+      { deadlineMs, actor },
+    );
   }
 
   /** Removes what a deleted team shared, so that a new team of the same name does not inherit it. */

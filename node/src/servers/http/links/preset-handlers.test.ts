@@ -101,6 +101,16 @@ test('below feature level 6, nothing is shared, and teams can still be deleted',
   await admin.deleteTeam({ name: 'ops' });
 });
 
+test('the logo of each domain is shared from feature level 11 on, and other designs keep their fields', async () => {
+  api.shards.level = 10;
+  await admin.setQrDesign({ body: { ...design, domainLogo: false } });
+  await expect(admin.setQrDesign({ body: { ...design, domainLogo: true } })).rejects.toThrow('feature level 11');
+  expect(await admin.getQrDesign()).toStrictEqual({ design });
+  api.shards.level = 11;
+  await admin.setQrDesign({ body: { ...design, domainLogo: true } });
+  expect(await admin.getQrDesign()).toEqual({ design: { ...design, domainLogo: true } });
+});
+
 test('the audit log records whose preset or design changed, and its values', async () => {
   const ann = await member('ann', 'ops');
   await ann.setUtmPreset({ name: 'Show', body });
