@@ -8,7 +8,7 @@ import { renderGuide } from './guide.ts';
 import { pictureModules, readPictures } from './pictures.ts';
 
 interface BundledConsole {
-  /** File contents by name. Fonts are in Base64. */
+  /** File contents by name. Fonts and PNG images are in Base64. */
   readonly files: Readonly<Record<string, string>>;
   /** The paths of the bundled modules. */
   readonly modules: readonly string[];
@@ -70,7 +70,8 @@ function chunkFileNames({ facadeModuleId }: PreRenderedChunk): string {
 function readFolder(name: string): Record<string, string> {
   const folder = join(import.meta.dirname, name);
   const files = readdirSync(folder).toSorted();
-  return Object.fromEntries(files.map((file) => [file, readFileSync(join(folder, file), 'utf8')]));
+  const read = (file: string): string => readFileSync(join(folder, file), file.endsWith('.png') ? 'base64' : 'utf8');
+  return Object.fromEntries(files.map((file) => [file, read(file)]));
 }
 
 /** Includes indirect dependencies, because their code is served too. */

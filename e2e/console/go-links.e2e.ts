@@ -70,8 +70,9 @@ test('changes and removes the template of a link', async () => {
 });
 
 test('the bookmarklet opens the form with the URL and title of a page', async () => {
-  const page = await site.open('/transfer');
+  const page = await site.open();
   await signIn(page, adminToken);
+  await press(page, 'Shorten from any page');
   const bookmarklet = await page.getByRole('link', { name: 'Shorten this page' }).getAttribute('href');
   const other = await page.context().newPage();
   const url = 'https://news.example/a?b=1&c=%2B#top';

@@ -4,7 +4,7 @@
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { chromium } from 'playwright-core';
-import type { Browser, LaunchOptions } from 'playwright-core';
+import type { Browser, BrowserContext, LaunchOptions } from 'playwright-core';
 import type { TestContext } from 'vitest';
 import { findOnPath, unpackPackage } from './debian-package.ts';
 
@@ -36,5 +36,15 @@ export async function startBrowser(skip: TestContext['skip'], proxyPort?: number
   return chromium.launch({
     ...found,
     args: ['--no-proxy-server', `--host-resolver-rules=${proxied}${onlyThisMachine}`],
+  });
+}
+
+/** Starts the full browser with a stored profile. Neither a private window nor the headless shell installs web apps. */
+export async function startProfile(skip: TestContext['skip'], folder: string): Promise<BrowserContext> {
+  if ('why' in found) return skip(found.why);
+  if (found.executablePath?.endsWith('headless-shell')) return skip('the headless shell cannot install web apps');
+  return chromium.launchPersistentContext(folder, {
+    ...found,
+    args: ['--no-proxy-server', `--host-resolver-rules=${onlyThisMachine}`],
   });
 }

@@ -2,7 +2,6 @@
 import type { ExportFormat } from '@shortlink/client/import-export/export-links.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { Bookmarklet } from '../new-link/bookmarklet.tsx';
 import { canEdit } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { formatBytes } from '../text/format.ts';
@@ -23,7 +22,6 @@ export function ImportExportPage(): VNode {
       />
       {canEdit() && <ImportCard />}
       <ExportCard />
-      {canEdit() && <Bookmarklet />}
     </>
   );
 }

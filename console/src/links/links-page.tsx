@@ -5,6 +5,7 @@ import type { VNode } from 'preact';
 import { AttentionCard } from '../attention/attention-card.tsx';
 import { SetupChecklist } from '../cluster/setup-checklist.tsx';
 import { downloadLinks } from '../import-export/download-links.ts';
+import { ShortenAnywhere } from '../new-link/bookmarklet.tsx';
 import { ShortenForm } from '../new-link/shorten-form.tsx';
 import { useDomains } from '../state/domains.ts';
 import { useListPlace } from '../state/list-place.ts';
@@ -54,12 +55,14 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
   // The rows of the previous filter stay visible while the next ones load, and so does their selection.
   const selection = useSelection(query.data?.key ?? key, query.data?.links ?? []);
   useListPlace(query.data !== undefined);
+  const hasNoLinks = query.data?.total === 0 && !query.data.isFiltered;
   return (
     <>
-      <PageHeader title="Links" />
+      <PageHeader title="Links">{canEdit() && <ShortenAnywhere />}</PageHeader>
+      {!canEdit() && params.has('url') && <Notice tone="warn">Your role cannot create links.</Notice>}
       {canEdit() && <ShortenForm domains={domains} />}
-      {user.role === 'admin' && query.data?.total === 0 && !query.data.isFiltered && <SetupChecklist startsOpen />}
-      <Filters user={user} domains={domains} />
+      {user.role === 'admin' && hasNoLinks && <SetupChecklist startsOpen />}
+      {!(hasNoLinks && query.data?.complete) && <Filters user={user} domains={domains} />}
       {canEdit() && !isSearch && <AttentionCard />}
       <Loaded query={query} subject="links">
         {({ links, total, complete, truncated, truncatedAt, unusedCaveat, warnings, isFiltered }) => (

@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-/** File contents by name. Fonts are in Base64. */
+/** File contents by name. Fonts and PNG images are in Base64. */
 export type ConsoleBundle = Readonly<Record<string, string>>;
 
 const directory = join(import.meta.dirname, '../../../../console');

@@ -34,7 +34,11 @@ const contentTypes: Readonly<Record<string, string>> = {
   '.js': 'text/javascript',
   '.css': 'text/css',
   '.svg': 'image/svg+xml',
+  '.webmanifest': 'application/manifest+json',
 };
+
+/** The bundle has these files in Base64. */
+const binaryTypes: Readonly<Record<string, string>> = { '.woff2': 'font/woff2', '.png': 'image/png' };
 
 const assetHeaders = {
   'content-security-policy': [
@@ -42,6 +46,7 @@ const assetHeaders = {
     "script-src 'self'",
     "style-src 'self'",
     "font-src 'self'",
+    "manifest-src 'self'",
     // An SVG logo for a QR code can be decoded only as an image, in which it runs no script and loads nothing.
     "img-src 'self' blob:",
     "connect-src 'self'",
@@ -59,10 +64,6 @@ const assetHeaders = {
   'cache-control': 'private, no-cache',
   vary: 'accept-encoding',
 };
-
-function isFont(name: string): boolean {
-  return extname(name) === '.woff2';
-}
 
 export function isConsolePath(path: string): boolean {
   return path === '/console' || path.startsWith('/console/');
@@ -110,7 +111,7 @@ export class ConsoleSite {
     const name = path.slice('/console/'.length) || 'index.html';
     const asset = (await this.#assets).get(name);
     if (asset === undefined) return undefined;
-    const type = isFont(name) ? 'font/woff2' : `${contentTypes[extname(name)] ?? 'text/plain'}; charset=utf-8`;
+    const type = binaryTypes[extname(name)] ?? `${contentTypes[extname(name)] ?? 'text/plain'}; charset=utf-8`;
     const headers = { ...assetHeaders, etag: `W/${asset.etag}`, 'content-type': type };
     if (request.headers['if-none-match']?.includes(asset.etag) === true) return { status: 304, headers };
     return /\bgzip\b(?!\s*;\s*q=0(?![.\d]*[1-9]))/i.test(request.headers['accept-encoding'] ?? '')
@@ -121,9 +122,10 @@ export class ConsoleSite {
   async #load(settings: string): Promise<ReadonlyMap<string, Asset>> {
     const assets = new Map<string, Asset>();
     for (const [name, text] of Object.entries(await this.#loadBundle())) {
-      const plain = isFont(name)
-        ? Buffer.from(text, 'base64')
-        : Buffer.from(text.replace('%SETTINGS%', encodeURIComponent(settings)));
+      const plain =
+        extname(name) in binaryTypes
+          ? Buffer.from(text, 'base64')
+          : Buffer.from(text.replace('%SETTINGS%', encodeURIComponent(settings)));
       assets.set(name, {
         plain,
         gzipped: await promisify(gzip)(plain),
