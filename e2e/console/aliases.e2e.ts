@@ -60,3 +60,21 @@ test('a duplicate becomes an alias, and shows that its target was deleted', asyn
   await choose(page, 'Actions for /pormo', 'QR code');
   await page.getByRole('dialog').getByText('Target deleted').waitFor();
 });
+
+test('an earlier expiry warns about aliases, and a later one does not', async () => {
+  await site.api.createLink({ body: { code: 'fair', url, expiresAt: '2090-06-01T00:00:00Z' } });
+  await site.api.createLink({ body: { code: 'fiar', url: 'alias-of:fair' } });
+  const page = await site.open('/links/fair?tab=settings');
+  await signIn(page, adminToken);
+  const save = async (date: string): Promise<string> => {
+    await field(page, 'Expires').fill(date);
+    await press(page, 'Save changes');
+    await page.getByRole('button', { name: 'Save changes' }).waitFor({ state: 'detached' });
+    return page
+      .getByText(/^Saved \/fair/)
+      .last()
+      .innerText();
+  };
+  expect(await save('2091-06-01')).toBe('Saved /fair');
+  expect(await save('2089-06-01')).toContain('the aliases of fair: fiar');
+});

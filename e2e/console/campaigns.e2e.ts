@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tests UTM parameters, channels, presets, duplicates and fetched titles in the forms.
+// Tests UTM values, channels, presets, duplicates and fetched titles in the forms.
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { userAgents } from '../harness/user-agents.ts';

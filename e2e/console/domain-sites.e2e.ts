@@ -20,7 +20,7 @@ test('a domain gets its own pages and app links, which survive a rename and a cr
   const logged: string[] = [];
   page.context().on('console', (message) => void logged.push(message.text()));
   await navigate(page, 'Domains');
-  await choose(page, 'Actions for default', 'Visitor pages');
+  await choose(page, 'Actions for default', 'Brand');
   const preview = page.locator('.page-preview');
   await preview.getByText('First').waitFor();
   await field(page, 'Organization').fill('Nour <b> & Co');
@@ -71,7 +71,7 @@ test('on a phone, a large logo is scaled down, and a language is chosen by its t
   await site.api.putDomain({ domain: 'shop.example', body: {} });
   const page = await site.open('/', { viewport: { width: 360, height: 1500 }, colorScheme: 'dark' });
   await navigate(page, 'Domains');
-  await choose(page, 'Actions for shop.example', 'Visitor pages');
+  await choose(page, 'Actions for shop.example', 'Brand');
   await page.locator('input[type=file]').setInputFiles(fileOf(logo.padEnd(200_000)));
   await field(page, 'Page').selectOption({ label: 'Expired' });
   await field(page, 'Language').selectOption({ label: 'Another language…' });

@@ -98,7 +98,7 @@ test.each([1280, 390])(
   },
 );
 
-test('edits the UTM parameters of a destination, and rejects a destination that contains two URLs', async () => {
+test('edits the UTM values of a destination, and rejects a destination that contains two URLs', async () => {
   await create('utm', { url: `${url}?a=%2c&utm_source=old&utm_term=x#top` });
   const page = await site.open('/links/utm?tab=settings');
   expect(await field(page, 'Source').inputValue()).toBe('old');

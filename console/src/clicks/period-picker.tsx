@@ -13,6 +13,9 @@ const baselines = [
   ['year', 'vs. year before'],
 ] as const;
 
+/** Bookmarks and shared reports may select the other presets. */
+const offered = new Set(['1', '7', '30', 'month', 'last-month', 'last-quarter', 'year', 'last-year', 'all', 'custom']);
+
 export function PeriodPicker(): VNode {
   const { params } = useStore(route);
   const preset = presetOf(params);
@@ -44,9 +47,8 @@ export function PeriodPicker(): VNode {
       onChange={({ currentTarget: { value, validity } }) => value !== '' && validity.valid && setDate(name, value)}
     />
   );
-  // Two days are no longer offered, but bookmarks may select them.
   const options = presets
-    .filter(([key]) => key !== '2' || key === preset)
+    .filter(([key]) => offered.has(key) || key === preset)
     .map(([key, label]) => [key, t(label)] as const);
   return (
     <div class="period-picker">

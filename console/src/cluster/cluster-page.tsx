@@ -156,9 +156,12 @@ function Nodes({ cluster }: ClusterProps): VNode {
         },
         ...(cluster.regions !== null && { Region: ({ region }) => regionName(region) }),
         Zone: ({ zone }) => zone || '–',
-        'Shards led': ({ id }) => cluster.shards.filter((shard) => shard.leaderNodeId === id).length,
-        Chunks: ({ usage }) => usage?.chunksHeld ?? '–',
-        'Chunk data': ({ usage }) => size(usage?.chunkBytes),
+        // These show how the work is divided among nodes.
+        ...(rows.length > 1 && {
+          'Shards led': ({ id }) => cluster.shards.filter((shard) => shard.leaderNodeId === id).length,
+          Chunks: ({ usage }) => usage?.chunksHeld ?? '–',
+          'Chunk data': ({ usage }) => size(usage?.chunkBytes),
+        }),
         'Free disk': ({ usage }) => size(usage?.diskFreeBytes),
       }}
     />

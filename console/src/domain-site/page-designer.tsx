@@ -100,7 +100,10 @@ export function PageDesigner({ site, change }: SiteDraft): VNode {
       <div class="page-designer-result">
         <PagePreview html={preview?.html ?? ''} />
         <ErrorNotice error={error} />
-        <small>Visitors get the language of their browser, with English for missing texts.</small>
+        <small>
+          The brand appears on these pages, on shared reports and in QR codes. Visitors get the language of their
+          browser, with English for missing texts.
+        </small>
       </div>
     </div>
   );

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Edits the visitor pages or the app links of a domain.
+// Edits the brand or the app links of a domain.
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
@@ -31,7 +31,7 @@ export function SiteDialog({ domain, stored, part, onClose }: SiteDialogProps): 
     const { warnings } = await api.updateDomainSite({ domain: domain.name, body: requestOf(changes) });
     if (warnings !== undefined) showToast({ text: `Saved, but ${warnings.join('; ')}`, isError: true });
   };
-  const title = `${part === 'pages' ? 'Visitor pages' : 'App links'} of ${shownHost(domain.name)}`;
+  const title = `${part === 'pages' ? 'Brand' : 'App links'} of ${shownHost(domain.name)}`;
   return (
     <Dialog
       title={title}

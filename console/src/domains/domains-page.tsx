@@ -105,7 +105,7 @@ function Actions({ domain, setDialog }: ActionsProps): VNode {
       <Menu
         label={`Actions for ${primaryHost}`}
         items={[
-          { label: 'Visitor pages', icon: 'theme', onSelect: async () => showSite('pages') },
+          { label: 'Brand', icon: 'theme', onSelect: async () => showSite('pages') },
           { label: 'App links', icon: 'device', onSelect: async () => showSite('apps') },
           { label: 'Rename', icon: 'edit', onSelect: () => setDialog(<RenameDialog {...props} />) },
           name !== defaultDomain && {

@@ -105,7 +105,7 @@ export async function setExpiry(links: readonly Api.Link[], expiresAt: string | 
           if (!hasStatus(error, 410) || (await lastRemoval(code))?.action !== 'expired') throw error;
           return withNewExpiry(await api.restoreLink({ body: { code, ifRevision: 0 } }), expiresAt);
         });
-      for (const warning of warningsOf(changed)) warn?.(warning);
+      for (const warning of warningsAfter(link, { expiresAt }, changed)) warn?.(warning);
       // Undo cannot make a link expire again.
       return hasExpired(link) ? undefined : revertStep(link, changed);
     },
@@ -120,7 +120,7 @@ export async function setExpiry(links: readonly Api.Link[], expiresAt: string | 
 /** Unlike `updateLinks`, throws on failure, so that the form can show the error. */
 export async function saveLink(link: Api.Link, body: Api.LinkChanges): Promise<Api.Link> {
   const saved = await api.updateLink({ code: link.code, ifRevision: link.revision, body });
-  const text = [`Saved ${linkName(link.code)}`, ...warningsOf(saved)].join(', but ');
+  const text = [`Saved ${linkName(link.code)}`, ...warningsAfter(link, body, saved)].join(', but ');
   showToast({ text, undo: await undoAction(hasExpired(link) ? [] : [revertStep(link, saved)]) });
   return saved;
 }
@@ -144,6 +144,13 @@ export async function restoreVersion(link: Api.Link, revision: number, expiresAt
     return next?.action === 'restored' ? revertStep(link, next.link) : undefined;
   };
   await runSteps('Restored', [{ code, run, findRevert }]);
+}
+
+/** A change that only extends the expiry stops no alias, and causes none of the other warnings. */
+function warningsAfter(before: Api.Link, changes: Api.LinkChanges, after: Api.Link): readonly string[] {
+  const isOnlyExpiry = Object.entries(changes).every(([name, value]) => name === 'expiresAt' || value === undefined);
+  const isLater = before.expiresAt !== null && after.expiresAt !== null && after.expiresAt > before.expiresAt;
+  return isOnlyExpiry && isLater ? [] : warningsOf(after);
 }
 
 async function withNewExpiry({ code, revision }: Api.Link, expiresAt: string | null): Promise<Api.Link> {

@@ -103,11 +103,11 @@ export function LinkForm({ link, isEditable }: { readonly link: Api.Link; readon
     <form class="stack link-form" ref={form} onSubmit={submit}>
       {isUntagged && (
         <Notice tone="warn" action={isEditable && <Button onClick={tagAll}>Add to all destinations</Button>}>
-          A rule, the fallback URL or the template lacks the UTM parameters of this link.
+          A rule, the fallback URL or the template lacks the UTM values of this link.
         </Notice>
       )}
       <BasicFields draft={draft} bind={bind} />
-      <Disclosure title="UTM parameters" hint="Attribute visits to a campaign" startsOpen={draft.utm !== ''}>
+      <Disclosure title="Campaign" hint="Attribute clicks with UTM values" startsOpen={draft.utm !== ''}>
         <UtmFields draft={draft} onChange={change} presets={presets} readOnly={readOnly} />
       </Disclosure>
       <OptionFields bind={bind} code={code} link={current} />

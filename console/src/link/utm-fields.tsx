@@ -32,7 +32,7 @@ export function UtmFields<Draft extends Destinations>(props: UtmProps<Draft>): V
   const own = splitUrls(url).map(utmValuesOf);
   return (
     <>
-      <div class="field-grid utm" role="group" aria-label="UTM parameters">
+      <div class="field-grid utm" role="group" aria-label="UTM values">
         {utmNames.map((name) => {
           const differs = own.some((one) => name in one && one[name] !== values[name]);
           const isFixed = byChannel.includes(name);

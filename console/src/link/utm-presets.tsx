@@ -63,7 +63,7 @@ function PresetDialog({ presets, campaign, onClose }: Omit<MenuProps, 'onApply'>
   };
   const action = { label: isTaken ? 'Replace preset' : 'Save preset', run };
   return (
-    <Dialog title="UTM presets" {...(campaign !== '' && { action })} onClose={onClose}>
+    <Dialog title="Presets" {...(campaign !== '' && { action })} onClose={onClose}>
       <p class="muted">
         Presets are shared with {audience}, and those with a source are offered as channels.
         {campaign === '' && ' To add one, fill in its UTM values first.'}

@@ -10,7 +10,7 @@ export const furtherAttributeLabels = further;
 /** The fields of a link's form. */
 export const fieldLabels = {
   url: 'Destination',
-  utm: 'UTM parameters',
+  utm: 'UTM values',
   title,
   tags,
   expiresAt: 'Expires',

@@ -127,7 +127,7 @@ async function addDomain(page: Page, site: Site): Promise<void> {
   await field(page, 'Host').fill('brand.example');
   await press(page, 'Add domain');
   await press(page, 'Done');
-  await choose(page, 'Actions for brand.example', 'Visitor pages');
+  await choose(page, 'Actions for brand.example', 'Brand');
   await field(page, 'Organization').fill('Nour & Co');
   // A browser treats the second Escape in a row differently.
   for (let i = 0; i < 2; i++) {
