@@ -96,7 +96,7 @@ test('the link list, analytics and link screens pass the accessibility checks', 
   await capture(page, 'share-statistics', 'No expiry');
   const shared = await page.getByRole('dialog').getByRole('status').getByRole('code').innerText();
   await press(page, 'Done');
-  await capture(await site.open(shared.split('#')[1]), 'shared-report', 'UTM campaign');
+  await capture(await site.open(shared.split('#')[1]), 'shared-report', 'UTM source');
   await navigate(page, 'Analytics');
   await page.getByRole('link', { name: 'Compare the top links' }).click();
   await field(page, 'Period').selectOption('Custom range');

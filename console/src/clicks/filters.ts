@@ -59,7 +59,7 @@ export const filters = {
   domain: { title: 'Domain', labelOf: primaryHostOf },
   utmSource: { title: 'UTM source', labelOf: utmLabel },
   utmMedium: { title: 'UTM medium', labelOf: utmLabel },
-  utmCampaign: { title: 'UTM campaign', labelOf: utmLabel },
+  utmCampaign: { title: 'Campaign', labelOf: utmLabel },
   source: { title: 'Source', labelOf: sourceLabel },
   referrer: { title: 'Referrer', labelOf: sourceLabel },
   country: { title: 'Country', labelOf: countryLabel },

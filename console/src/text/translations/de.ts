@@ -90,7 +90,7 @@ export const de = {
   System: 'System',
   'UTM source': 'UTM-Quelle',
   'UTM medium': 'UTM-Medium',
-  'UTM campaign': 'UTM-Kampagne',
+  Campaign: 'Kampagne',
   Direct: 'Direkt',
   Other: 'Sonstige',
   Unknown: 'Unbekannt',

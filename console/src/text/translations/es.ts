@@ -91,7 +91,7 @@ export const es: Translation = {
   System: 'Sistema',
   'UTM source': 'Fuente UTM',
   'UTM medium': 'Medio UTM',
-  'UTM campaign': 'Campaña UTM',
+  Campaign: 'Campaña',
   Direct: 'Directo',
   Other: 'Otros',
   Unknown: 'Desconocido',

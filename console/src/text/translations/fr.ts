@@ -91,7 +91,7 @@ export const fr: Translation = {
   System: 'Système',
   'UTM source': 'Source UTM',
   'UTM medium': 'Support UTM',
-  'UTM campaign': 'Campagne UTM',
+  Campaign: 'Campagne',
   Direct: 'Accès direct',
   Other: 'Autres',
   Unknown: 'Inconnu',

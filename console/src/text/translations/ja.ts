@@ -91,7 +91,7 @@ export const ja: Translation = {
   System: 'OS',
   'UTM source': 'UTM参照元',
   'UTM medium': 'UTMメディア',
-  'UTM campaign': 'UTMキャンペーン',
+  Campaign: 'キャンペーン',
   Direct: '直接アクセス',
   Other: 'その他',
   Unknown: '不明',

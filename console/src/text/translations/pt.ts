@@ -91,7 +91,7 @@ export const pt: Translation = {
   System: 'Sistema',
   'UTM source': 'Origem UTM',
   'UTM medium': 'Mídia UTM',
-  'UTM campaign': 'Campanha UTM',
+  Campaign: 'Campanha',
   Direct: 'Direto',
   Other: 'Outros',
   Unknown: 'Desconhecido',
