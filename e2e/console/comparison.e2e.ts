@@ -38,7 +38,7 @@ test('a running campaign is compared from its launch over the same days, and can
   const colleague = await site.open(url.hash.slice(1), { timezoneId: 'Pacific/Auckland' });
   await signIn(colleague, adminToken);
   await expectText(colleague, 'First 3 days');
-  expect(await field(colleague, 'Time zone').inputValue()).toBe('UTC');
+  expect(await field(colleague, 'Time zone').locator(':checked').innerText()).toBe('UTC');
 
   await page.getByRole('listitem').filter({ hasText: 'advent-old' }).getByRole('button', { name: 'Share' }).click();
   await expectText(page, 'Covers 1 link with 1,203 clicks');

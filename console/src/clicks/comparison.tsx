@@ -133,8 +133,8 @@ function Compared({ rows }: { readonly rows: readonly Row[] }): VNode | null {
         <h2>{spanText(period, period.timeZone)}</h2>
         <ClickChart series={rows} isAligned={isAligned()} />
         <ComparedTable rows={rows} isAligned={isAligned()} />
+        {isAligned() && <small>{launchNote(period)}</small>}
         <footer>
-          {isAligned() && <small>{launchNote(period)}</small>}
           <Footnotes caveats={all.caveats} excluded={['bot visits', 'link previews', 'deleted links', ...older]} />
           <ZonePicker zone={period.timeZone} />
         </footer>
@@ -148,7 +148,7 @@ function Compared({ rows }: { readonly rows: readonly Row[] }): VNode | null {
 }
 
 function launchNote({ interval, to }: Api.ClickPeriod): string {
-  const note = 'A few clicks before a launch, such as proof scans, count only towards the whole period.';
+  const note = 'QR scans and sources cover the whole period, which includes any proof scans before a launch.';
   return Date.parse(to) > Date.now() ? `${note} The current ${interval} is not over yet.` : note;
 }
 

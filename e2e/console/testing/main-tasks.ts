@@ -70,6 +70,8 @@ async function createAndFindLinks(page: Page, site: Site): Promise<void> {
       tags: ['docs', 'staff'],
     });
   }
+  // A list with only the first link would look like the result of the search.
+  await expectText(page, '1–2 of 2');
   await field(page, 'Search links').fill('handb');
   await expectCodes(page, ['handbook']);
   await expectAccessible(page);
