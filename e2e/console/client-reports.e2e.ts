@@ -11,9 +11,9 @@ const iPhone =
   'Mozilla/5.0 (iPhone; CPU iPhone OS 17_5 like Mac OS X) AppleWebKit/605.1.15 Version/17.5 Mobile/15E148 Safari/604.1';
 const firefox = 'Mozilla/5.0 (X11; Linux x86_64; rv:128.0) Gecko/20100101 Firefox/128.0';
 
-async function addLink(code: string, campaign: string, count: number): Promise<void> {
+async function addLink(code: string, campaign: string, count: number, title?: string): Promise<void> {
   await site.api.createLink({
-    body: { code, url: `https://example.com/?utm_campaign=${campaign}&utm_source=${count % 3}` },
+    body: { code, title, url: `https://example.com/?utm_campaign=${campaign}&utm_source=${count % 3}` },
   });
   const at = (days: number) => new Date(Date.now() - days * 86_400_000).toISOString();
   const visits = [
@@ -71,7 +71,8 @@ test('a report is limited to the domain of its links or of the screen, and an ol
 
 test('a report is in the language of its reader, who can switch it, also on paper', async () => {
   expect(languages.map(([code]) => code).toSorted()).toEqual(Object.keys(translations).toSorted());
-  for (let i = 1; i <= 15; i++) await addLink(`2027-${i}`, '2027', i * 100);
+  // The titles wrap, so the list does not fit on the first printed page.
+  for (let i = 1; i <= 15; i++) await addLink(`2027-${i}`, '2027', i * 100, '2027 '.repeat(10));
   const { token } = await site.api.createSharedReport({ body: { utmCampaign: '2027' } });
   const page = await site.open(`/shared/${token}?tz=UTC`, { locale: 'de-DE' });
   await capture(page, 'report-german', '24.000');
