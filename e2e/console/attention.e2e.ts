@@ -91,7 +91,7 @@ test('on a phone, the card is one line until it is opened, and a search hides it
 
 test('an editor reaches the problems of other owners, and the unknown codes of each domain', async () => {
   const page = await openAs('olivia');
-  await press(page, 'Show other owners (6)');
+  await press(page, 'Show 6 from other owners');
   await expectProblems(page, Object.keys(problems).toSorted());
   await page.screenshot({ path: '.reports/console/attention-others.png' });
 

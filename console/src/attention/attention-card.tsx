@@ -38,7 +38,7 @@ export function AttentionCard(): VNode | null {
         <small class="grow wide-only">{entries.length === 0 ? 'None of your links' : 'Last 30 days'}</small>
         {(hasOthers || otherOwners > 0) && (
           <button type="button" class="button quiet other-entries" onClick={toggleOthers}>
-            {hasOthers ? 'Show only mine' : `Show other owners (${otherOwners.toLocaleString('en')})`}
+            {hasOthers ? 'Show only mine' : `Show ${otherOwners.toLocaleString('en')} from other owners`}
           </button>
         )}
         <button

@@ -35,7 +35,7 @@ export function UnknownCodesPage({ domain }: { readonly domain: string }): VNode
     <>
       <PageHeader
         title={`Unknown codes on ${shownHost(domain)}`}
-        subtitle="Browsers requested these in the last 30 days, but many are scanners. A code that resembles a link goes to that link’s owner instead."
+        subtitle="Requested in the last 30 days, often by scanners that pose as browsers. A code that resembles a link goes to that link’s owner instead."
       >
         <a class="button" href="#/domains">
           All domains

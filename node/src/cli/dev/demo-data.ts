@@ -124,7 +124,7 @@ function springSales(nowMs: number, inDays: InDays): DemoLink[] {
     return sample(
       [`demo-spring-${year}-${medium}`, `Spring sale ${year}, ${medium}`, marketing, 'marketing'],
       { url: tagged('sale', source, medium, `spring-sale-${year}`), createdAt: inDays(-peakDaysAgo - 14) },
-      { perDay, peakDaysAgo, lastsDays: campaignDays },
+      { perDay, peakDaysAgo, lastsDays: campaignDays, proofDaysAgo: peakDaysAgo + 10 },
     );
   });
 }

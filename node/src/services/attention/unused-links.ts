@@ -27,7 +27,7 @@ export interface UnusedQuery extends SearchQuery {
   readonly omitNew?: boolean | undefined;
 }
 
-export interface UnusedLink extends FoundLink {
+interface UnusedLink extends FoundLink {
   /** Why the link may be needed, although it has had no visitor. */
   readonly unusedWarning?: UnusedWarning | undefined;
 }
