@@ -8,11 +8,17 @@ services:
     build: { context: ../.., target: node }
     # The default name on Docker Hub does not belong to this project, so a missing image is built instead.
     pull_policy: never
+    user: ${NODE_USER:-1000:1000}
     entrypoint:
       - sh
       - -ec
       - |
         if [ ! -s /data/admin-token ]; then
+          if [ ! -e /data/admin-token ] && [ ! -w /data ]; then
+            echo "shortlink: UID $$(busybox id -u) cannot write to /data; give that user access to the mounted directory," \
+              "or run as its owner with NODE_USER=$$(busybox stat -c %u:%g /data) in .env" >&2
+            exit 2
+          fi
           (umask 077 && head -c 32 /dev/urandom | sha256sum | cut -d ' ' -f 1 > /data/admin-token)
         fi
         exec shortlink node
@@ -64,12 +70,13 @@ services:
     cap_drop: [ALL]
     restart: unless-stopped
     stop_grace_period: 30s
-    logging: { driver: local }
+    # Podman lacks the driver `local`.
+    logging: &logging { driver: json-file, options: { max-size: 20m, max-file: '5' } }
 
-  # Docker creates the directory for root, but the node runs as UID 1000. A failure must not prevent a restart.
+  # Docker creates the directory for root, but the node runs as NODE_USER. A failure must not prevent a restart.
   backup-directory:
     image: ${CADDY_IMAGE:-caddy:2.11}
-    entrypoint: [sh, -c, 'chown -Rh 1000:1000 /backups || true']
+    entrypoint: [sh, -c, 'chown -Rh ${NODE_USER:-1000:1000} /backups || true']
     volumes: [*backups]
     network_mode: none
 
@@ -93,7 +100,7 @@ services:
     depends_on:
       node: { condition: service_healthy }
     restart: unless-stopped
-    logging: { driver: local }
+    logging: *logging
 
 networks:
   default:

@@ -16,7 +16,7 @@ services:
     image: ${NODE_IMAGE:-shortlink/node:dev}
     pull_policy: never
     user: root
-    entrypoint: [sh, -c, 'busybox chown -Rh 1000:1000 /backups || true']
+    entrypoint: [sh, -c, 'busybox chown -Rh ${NODE_USER:-1000:1000} /backups || true']
     # Prevents an anonymous volume.
     tmpfs: [/data]
 

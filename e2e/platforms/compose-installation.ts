@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { freePorts } from '../harness/ports.ts';
+import { root as projectRoot } from '../harness/program.ts';
 import { eventually } from '../harness/wait.ts';
 import { run, runWithOutput } from '../kubernetes/providers/kubectl/run.ts';
 import { composeCommand, proxyImage } from '../kubernetes/proxies/proxy-images.ts';
@@ -18,6 +19,10 @@ export interface ComposeInstallation extends AsyncDisposable {
   readonly port: number;
   readonly httpPort: number;
   readonly compose: (...args: readonly string[]) => Promise<string>;
+  /** Runs commands of the manual in `directory`, with `docker compose` standing for this installation. */
+  readonly shell: (script: string) => Promise<string>;
+  /** The value of BACKUP_DIR. */
+  readonly directory: string;
   readonly adminToken: () => Promise<string>;
   /** Runs the CLI in the node's container, with the admin token. */
   readonly shortlink: (...args: readonly string[]) => Promise<string>;
@@ -56,7 +61,7 @@ export async function composeInstallation(image: string, network?: string): Prom
     NODE_IMAGE: image,
     BACKUP_DIR: directory,
   };
-  const files = ['--file', 'deploy/compose/compose.yaml', '--file', override];
+  const files = ['--file', join(projectRoot, 'deploy/compose/compose.yaml'), '--file', override];
   const compose = async (...args: readonly string[]): Promise<string> =>
     (await run(program, [...programArgs, ...files, ...args], { env, limitMs: 600_000 })).trim();
   const adminToken = async (): Promise<string> => compose('exec', '-T', 'node', 'cat', '/data/admin-token');
@@ -66,6 +71,12 @@ export async function composeInstallation(image: string, network?: string): Prom
     port,
     httpPort,
     compose,
+    directory,
+    shell: async (script) => {
+      const command = [program, ...programArgs, ...files].map((word) => `'${word}'`).join(' ');
+      const prologue = `cd '${directory}'; docker() { shift; command ${command} "$@"; }`;
+      return run('sh', ['-ec', `${prologue}\n${script}`], { env, limitMs: 600_000 });
+    },
     adminToken,
     shortlink: async (...args) =>
       compose('exec', '-T', '-e', `SHORTLINK_TOKEN=${await adminToken()}`, 'node', 'shortlink', ...args),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Loses a Compose installation, and recovers it with the commands in the manual.
-import { readFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
@@ -17,9 +17,10 @@ beforeAll(async () => {
   image = await currentImage();
 }, buildLimitMs);
 
-function commandsOf(heading: string): string {
+function commandsOf(heading: string, block = 0): string {
   const page = readFileSync(join(root, 'docs/operations/compose.md'), 'utf8');
-  return defined(/```sh\n(.*?)```/s.exec(page.slice(page.indexOf(`### ${heading}`)))?.[1], 'commands of the manual');
+  const blocks = [...page.slice(page.indexOf(`## ${heading}`)).matchAll(/```sh\n(.*?)```/gs)];
+  return defined(blocks[block]?.[1], 'commands of the manual');
 }
 
 /** Runs the steps of "Restore a backup", with further flags. Returns their output. */
@@ -106,4 +107,49 @@ test('a rehearsal changes nothing, and the same restore recovers from a damaged 
   await compose('run', '--rm', '--entrypoint', 'sh', 'node', '-ec', damage);
   expect(await restore(installation)).toContain('It has 1 link, as of');
   expect(await shortlink('link', 'get', 'kept')).toContain(url);
+}, 900_000);
+
+test('an installation moves to another machine with its links, token and backups', async () => {
+  await using old = await composeInstallation(image);
+  await using moved = await composeInstallation(image);
+  await old.compose('up', '--detach', '--wait');
+  await old.shortlink('backup', 'create', 'before', '--wait');
+  await old.shortlink('link', 'create', url, '--code', 'kept');
+  const token = await old.adminToken();
+  await old.shell(commandsOf('Move to another machine'));
+  // The backups belong to the container's user, so a container copies them.
+  const mounts = [`--volume=${old.directory}:/old:ro`, `--volume=${moved.directory}:/new`];
+  const files = ['/old/shortlink-backups', '/old/shortlink-data.tgz'];
+  await docker('run', '--rm', '--user=root', ...mounts, '--entrypoint=busybox', image, 'cp', '-a', ...files, '/new');
+
+  const steps = commandsOf('Move to another machine', 1);
+  expect(await moved.shell(steps)).toMatch(/last backup\W+\S+, as of/);
+  expect(await moved.adminToken()).toBe(token);
+  expect(await moved.shortlink('link', 'get', 'kept')).toContain(url);
+  expect(await moved.shortlink('backup', 'verify', 'before')).toContain('is intact');
+  expect(await moved.shortlink('backup', 'create', '--wait')).toContain('is complete');
+  await expect(moved.shell(steps)).rejects.toThrow('File exists');
+}, 900_000);
+
+test('a directory of another user is reported with the user that needs access, and works with NODE_USER', async () => {
+  await using installation = await composeInstallation(image);
+  const { compose, directory, env } = installation;
+  const data = join(directory, 'shortlink-backups', 'nas');
+  const mount = `--volume=${data}:/data`;
+  mkdirSync(data, { recursive: true });
+  chmodSync(data, 0o755);
+  await docker('run', '--rm', '--user=root', mount, '--entrypoint=busybox', image, 'chown', '1026:100', '/data');
+  await expect(compose('run', '--rm', '--no-deps', mount, 'node')).rejects.toThrow(/UID 1000 .*NODE_USER=1026:100/);
+  const single = ['run', '--rm', mount, '--tmpfs=/var/backups', '--entrypoint=shortlink-single', image];
+  await expect(docker(...single)).rejects.toThrow(/UID 1000 cannot write to \/data.*--user 1026:100/);
+
+  env['NODE_USER'] = '1026:100';
+  const container = await compose('run', '--detach', '--rm', mount, 'node');
+  const backUp = 'SHORTLINK_TOKEN=$(cat /data/admin-token) shortlink backup create --wait';
+  try {
+    const attempt = async () => docker('exec', container, 'sh', '-c', backUp).catch(String);
+    await expect.poll(attempt, { timeout: 120_000, interval: 2000 }).toContain('is complete');
+  } finally {
+    await docker('rm', '--force', container);
+  }
 }, 900_000);

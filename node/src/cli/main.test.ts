@@ -71,5 +71,7 @@ test('an unusable data directory is reported in one line', { tags: ['slow'] }, a
     1,
   );
   expect(result.code).toBe(1);
-  expect(result.err).toMatch(/^shortlink: cannot use data directory .*ENOTDIR.*check the path and its ownership\n$/);
+  expect(result.err).toMatch(
+    /^shortlink: cannot use data directory .*ENOTDIR.*check the path and its ownership.* UID \d+\n$/,
+  );
 });

@@ -58,7 +58,8 @@ export function prepareDataDir(dataDir: string): DataDirPaths {
     accessSync(dataDir, constants.W_OK);
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new Error(`cannot use data directory ${dataDir}: ${reason}; check the path and its ownership`, { cause });
+    const advice = `check the path and its ownership, because this process runs as UID ${process.getuid?.()}`;
+    throw new Error(`cannot use data directory ${dataDir}: ${reason}; ${advice}`, { cause });
   }
   return dataDirPaths(dataDir);
 }
