@@ -160,6 +160,7 @@ export const routes = {
   getChunkJob: { method: 'GET', path: '/api/v1/admin/chunks/job', hasIdempotencyKey: false },
   getBackupStatus: { method: 'GET', path: '/api/v1/admin/backups:status', hasIdempotencyKey: false },
   listBackups: { method: 'GET', path: '/api/v1/admin/backups', hasIdempotencyKey: false },
+  listAbandonedBackups: { method: 'GET', path: '/api/v1/admin/backups:abandoned', hasIdempotencyKey: false },
   createBackup: { method: 'POST', path: '/api/v1/admin/backups', hasIdempotencyKey: false },
   verifyBackup: { method: 'POST', path: '/api/v1/admin/backups/{name}:verify', hasIdempotencyKey: false },
   deleteBackup: { method: 'DELETE', path: '/api/v1/admin/backups/{name}', hasIdempotencyKey: false },

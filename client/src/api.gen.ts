@@ -1114,6 +1114,11 @@ export interface Methods {
   readonly getBackupStatus: (input?: Record<string, never>, options?: CallOptions) => Promise<BackupStatus>;
   /** List backups. */
   readonly listBackups: (input?: Record<string, never>, options?: CallOptions) => Promise<BackupList>;
+  /** List the backups of other clusters that can be deleted. Returns the backups of the clusters that this one has replaced. Fails unless this cluster’s newest backup is intact. */
+  readonly listAbandonedBackups: (input?: {
+    /** Return the backups of this other cluster instead, even if it is in use. */
+    readonly cluster?: string | undefined;
+  }, options?: CallOptions) => Promise<AbandonedBackups>;
   /** Create a backup. Copies the objects that the backup store lacks. The backup has every write acknowledged before this call. */
   readonly createBackup: (input: {
     readonly body: Loose<NewBackup>;
@@ -1136,6 +1141,11 @@ export interface Methods {
   }, options?: CallOptions) => Promise<KeptHistory>;
   /** Get the OpenAPI document. */
   readonly getDescription: (input?: Record<string, never>, options?: CallOptions) => Promise<Document>;
+}
+
+export interface AbandonedBackups {
+  /** Oldest first, which is the order in which to delete them. */
+  readonly backups: ReadonlyArray<Backup>;
 }
 
 export interface Adoptable {

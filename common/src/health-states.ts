@@ -83,6 +83,14 @@ export const healthStates = {
     meaning: 'Two running nodes cannot reach each other, so stopping a third can cost a shard its quorum.',
     todo: 'Check the [network between them](../operations/runbooks/ShortLinkNodesCutOff.md).',
   },
+  DiskFull: {
+    severity: 'warning',
+    affects: [],
+    alert: 'ShortLinkWorkStopped',
+    meaning:
+      'A node’s free disk space is below data.minFreeBytes. Shards reject new data unless their other nodes form a quorum.',
+    todo: 'Delete data or [add disk space](../operations/runbooks/ShortLinkDiskAlmostFull.md).',
+  },
   ChunkUnreadable: {
     severity: 'warning',
     affects: ['uploads'],

@@ -78,6 +78,10 @@ const list = z
   })
   .meta({ id: 'BackupList' });
 
+const abandoned = z
+  .object({ backups: z.array(backup).describe('Oldest first, which is the order in which to delete them.') })
+  .meta({ id: 'AbandonedBackups' });
+
 const keptHistory = z
   .object({
     state: describedEnum({
@@ -123,6 +127,21 @@ export const backupOperations = {
     path: '/api/v1/admin/backups',
     summary: 'List backups',
     response: { status: 200, description: 'The backups in the backup store.', schema: list },
+  }),
+  listAbandonedBackups: operation({
+    ...query,
+    path: '/api/v1/admin/backups:abandoned',
+    summary: 'List the backups of other clusters that can be deleted',
+    description:
+      'Returns the backups of the clusters that this one has replaced. Fails unless this cluster’s newest backup is intact.',
+    parameters: {
+      cluster: z
+        .string()
+        .optional()
+        .describe('Return the backups of this other cluster instead, even if it is in use.'),
+    },
+    response: { status: 200, description: 'The backups.', schema: abandoned },
+    errors: ['notFound', 'preconditionFailed'],
   }),
   createBackup: operation({
     ...queue,

@@ -27,7 +27,7 @@ export interface RestoreResult {
 
 interface RestoreSetting {
   /** A store that `--from` names, and that is not one of the installation's. */
-  readonly source?: Store;
+  readonly source?: Store | undefined;
   /** Kills the command before it makes this many requests to its object store, or else before it installs the volume. */
   readonly killAtRequest?: number;
 }
@@ -90,6 +90,7 @@ function simulatedVolume(cluster: Installation, { source, killAtRequest }: Resto
     setAsideSalvaged: async () => {},
     holdsData: async () =>
       cluster.machines.some(({ platter }) => readIdentity(new FakeDisk(platter.fork())) !== undefined),
+    nodeId: () => readIdentity(new FakeDisk(defined(cluster.machines[0], 'the first machine').platter.fork()))?.nodeId,
     finishInterrupted: async () => undefined,
     preview: async (request) => previewRestore(contextOf(cluster, request, source), { ...request, nodes }),
     build: async (request) => {
@@ -123,6 +124,7 @@ function contextOf(cluster: Installation, request: VolumeRequest, source: Store 
     ...user,
     from: open(request.from.url),
     backups: request.backups && open(request.backups.url),
+    backupsUrl: request.backups?.url,
     chunkCopies: files,
     to: open(objects.url),
     toUrl: request.from.url === objects.url ? undefined : objects.url,

@@ -112,6 +112,7 @@ async function openContext(request: RebuildRequest, resources: AsyncDisposableSt
     to: isSame ? from : await openStore(target),
     toUrl: isSame || (target.url === request.from.url && request.backup === undefined) ? undefined : target.url,
     backups: request.backups && (await openStore(request.backups, true).catch(warnOfBackups)),
+    backupsUrl: request.backups?.url,
     chunkCopies: resources.adopt(new DiskChunkReader(dataDirPaths(data.dir).chunks), async (reader) => reader.close()),
     clock: systemClock,
     random: new SystemRandom(),

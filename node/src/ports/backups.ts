@@ -66,6 +66,8 @@ export type KeptHistory =
 export interface Backups {
   status(options: CallOptions): Promise<BackupStatus>;
   list(options: CallOptions): Promise<BackupList>;
+  /** Returns the backups of another cluster, or else of all replaced ones, in the order in which to delete them. */
+  listAbandoned(cluster: string | undefined, options: CallOptions): Promise<readonly BackupSummary[]>;
   /** Queues a job. If a job for the same named backup is already pending, returns that job instead. */
   submit(request: BackupRequest, options: CallOptions): Promise<BackupJob>;
   /** Resumes the uploads of a cluster that was superseded, or whose object store contains another history. */

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The steps of `cluster rebuild-volume` that use a node's data directory.
-import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
-import type { ClusterId } from '@shortlink/common/ids.ts';
+import type { ClusterId, NodeId } from '@shortlink/common/ids.ts';
 import type { Config } from '../../config/options.ts';
 import type { RebuildReport } from '../../engine/recovery/restore/rebuild-cluster.ts';
 import type { RestoreSummary } from '../../engine/recovery/restore/restore-summary.ts';
@@ -17,6 +17,8 @@ export type VolumeRequest = Omit<RebuildRequest, 'nodes'>;
 export interface NodeVolume {
   setAsideSalvaged(from: RebuildRequest['from']): Promise<void>;
   holdsData(mayReplace: boolean): Promise<boolean>;
+  /** Returns the node to which the volume belongs. This works even if its database is corrupt or in use. */
+  nodeId(): NodeId | undefined;
   /** Installs the complete volume that an interrupted run has left, if any, and returns its cluster. */
   finishInterrupted(): Promise<ClusterId | undefined>;
   preview(request: VolumeRequest): Promise<RestoreSummary>;
@@ -40,6 +42,7 @@ export function volumeOnDisk(config: Config, io: Io): NodeVolume {
   return {
     setAsideSalvaged: async (from) => setAsideSalvaged(dataDir, from, io),
     holdsData: async (mayReplace) => holdsData(dataDir, mayReplace),
+    nodeId: () => readNodeId(join(dataDir, 'node-id')),
     finishInterrupted: async () => {
       const { clusterOfVolume } = await import('../../offline/unused-volume.ts');
       const cluster = await clusterOfVolume(work);
@@ -62,6 +65,15 @@ export function volumeOnDisk(config: Config, io: Io): NodeVolume {
       return oldData;
     },
   };
+}
+
+function readNodeId(path: string): NodeId | undefined {
+  try {
+    return readFileSync(path, 'utf8').trim();
+  } catch {
+    // A failing disk may be the reason for the restore.
+    return undefined;
+  }
 }
 
 /** @throws CliError */

@@ -6,6 +6,8 @@ import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { linkRollbackWarning } from '@shortlink/common/salvage/rollback-warning.ts';
+import type { LinkCount } from '../../engine/recovery/restore/count-links.ts';
+import type { OtherCluster } from '../../engine/recovery/restore/other-clusters.ts';
 import type { RebuildReport } from '../../engine/recovery/restore/rebuild-cluster.ts';
 import { RebuildError } from '../../engine/recovery/restore/rebuild-context.ts';
 import type { RestoreSummary } from '../../engine/recovery/restore/restore-summary.ts';
@@ -35,11 +37,31 @@ export async function runRebuild<Result>(
 }
 
 /** Prints problems and omitted chunks to standard error. */
-export function printProblems({ problems, replaced, damaged }: RestoreSummary, io: Io): void {
+export function printProblems({ problems, replaced, damaged, otherClusters }: RestoreSummary, io: Io): void {
+  for (const other of otherClusters) io.err(`shortlink: warning: ${otherClusterText(other)}`);
   for (const problem of problems) io.err(`shortlink: ${problem}`);
   for (const { name, problem, source } of replaced)
     io.err(`shortlink: using the copy of ${name} from ${source}: ${problem}`);
   for (const { name, problem } of damaged) io.err(`shortlink: skipped ${name}: ${problem}`);
+}
+
+function otherClusterText({
+  clusterId,
+  backup,
+  backupAtMs,
+  links,
+  linksAreEstimated,
+  needsAgain,
+}: OtherCluster): string {
+  const contents = links === undefined ? 'is' : `has ${linksText({ links, linksAreEstimated })},`;
+  return (
+    `cluster ${clusterId} also has backups in backup.url. The newest ${contents} as of ` +
+    `${new Date(backupAtMs).toISOString()}. To restore it instead, pass --backup ${backup}${needsAgain ? ' --again' : ''}`
+  );
+}
+
+function linksText({ links, linksAreEstimated }: LinkCount): string {
+  return `${linksAreEstimated === true ? 'up to ' : ''}${counted(links, 'link')}`;
 }
 
 /**
@@ -48,7 +70,7 @@ export function printProblems({ problems, replaced, damaged }: RestoreSummary, i
  */
 export function warnOfRollback(
   { atMs, backup }: Pick<RebuildRequest, 'atMs' | 'backup'>,
-  { from, imported, shards, newerCheckpointAtMs, undone }: RestoreSummary,
+  { from, imported, shards, newerCheckpointAtMs, isSourceSuperseded, undone }: RestoreSummary,
   io: Io,
 ): readonly string[] {
   const warnings = [linkRollbackWarning, ...undoneParagraphs(undone)];
@@ -56,9 +78,10 @@ export function warnOfRollback(
     return imported === true && shards.every(({ asOfMs }) => asOfMs !== null) ? [] : warnings;
   for (const warning of warnings) io.err(warning);
   if (newerCheckpointAtMs !== undefined) {
+    const flags = isSourceSuperseded === true ? `replace --backup with --cluster ${from} --again` : 'omit --backup';
     io.err(
       `shortlink: warning: the object store has a checkpoint of ${new Date(newerCheckpointAtMs).toISOString()}, which is newer ` +
-        `than this backup. To keep the later writes, restore from objectStore.url instead: replace --backup with --cluster ${from} --again`,
+        `than this backup. To keep the later writes, restore from objectStore.url instead: ${flags}`,
     );
   }
   return [];
@@ -66,7 +89,7 @@ export function warnOfRollback(
 
 /** Describes the restored data, such as "It has 3 links, as of 2030-01-31T14:05:00.000Z." */
 export function contentsText({ links, linksAreEstimated, backupAtMs, shards }: RestoreSummary): string {
-  const count = `It has ${linksAreEstimated === true ? 'up to ' : ''}${counted(links, 'link')}`;
+  const count = `It has ${linksText({ links, linksAreEstimated })}`;
   const times = backupAtMs === undefined ? shards.flatMap(({ asOfMs }) => asOfMs ?? []) : [backupAtMs];
   if (times.length === 0) return `${count}.`;
   const bounds = new Set([Math.min(...times), Math.max(...times)]);
@@ -90,12 +113,17 @@ export function outcomeText(report: RebuildReport, isCopy: boolean): string {
   return `${sourceText(report)} was ${isCopy ? 'copied' : 'rebuilt'} as cluster ${report.clusterId}`;
 }
 
+export function supersededParagraphs({ superseded }: RestoreSummary): readonly string[] {
+  return superseded.map((id) => `The new cluster also supersedes cluster ${id}, whose objects and backups are kept.`);
+}
+
 /** Prints the warnings of a dry run, and returns its report. */
 export function reportDryRun(choice: Pick<RebuildRequest, 'atMs' | 'backup'>, summary: RestoreSummary, io: Io): string {
   printProblems(summary, io);
   return [
     `dry run: ${sourceText(summary)} would be restored from the ${summary.backup === undefined ? 'object' : 'backup'} store`,
     `${contentsText(summary)} Later changes would be lost.`,
+    ...supersededParagraphs(summary),
     ...warnOfRollback(choice, summary, io),
     'Nothing was changed.',
   ].join('\n\n');

@@ -9,6 +9,8 @@ export type Inspection =
       readonly result: 'present';
       /** Set if other clusters have backups here too, so that a restore of `latest` must name its cluster. */
       readonly warning?: string | undefined;
+      /** Set if one of them has the same data, so that `keep-history` can replace its backups. */
+      readonly hasCopy?: boolean;
     }
   | {
       /** `unreadable`: the store rejects a request permanently. `unavailable`: the inspection was inconclusive. */

@@ -51,6 +51,15 @@ export function headsOf<Entry extends BackupEntry>(backups: readonly Entry[]): r
   );
 }
 
+/** Returns the backups of the clusters that this one has replaced, itself or through its predecessors. */
+export function replacedBy<Entry extends BackupEntry>(cluster: ClusterId, backups: readonly Entry[]): readonly Entry[] {
+  const rivals = new Set(headsOf(backups).flatMap(({ clusterId }) => (clusterId === cluster ? [] : [clusterId])));
+  if (rivals.size === 0) return backups.filter(({ clusterId }) => clusterId !== cluster);
+  // Without the rivals, the clusters that only they have replaced become rivals in turn.
+  const rest = backups.filter(({ clusterId }) => !rivals.has(clusterId));
+  return replacedBy(cluster, rest);
+}
+
 /** A cluster has replaced another if it is a later restore of the same data, and the two did not run side by side. */
 function hasReplaced(cluster: readonly BackupEntry[], [newestOfOther]: readonly BackupEntry[]): boolean {
   const oldest = cluster.at(-1);

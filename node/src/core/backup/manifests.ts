@@ -112,13 +112,15 @@ export interface CheckpointManifest extends DocumentHeader, ShardPosition {
   readonly windowMs?: number | undefined;
 }
 
-/** Records that this cluster has been replaced by a cluster restored from it. */
+/** Records that this cluster has been replaced by a restored cluster. */
 export interface SupersededMarker extends DocumentHeader {
   readonly kind: 'superseded';
   readonly by: ClusterId;
   readonly atMs: number;
   /** The URL of the new cluster's object store, or empty if it uses the same store. Release 0.1 omits it. */
   readonly target?: string | undefined;
+  /** Set if `by` was restored from another source, so that a restore of this cluster is still its first. */
+  readonly wasNotRestored?: true | undefined;
 }
 
 /** A complete backup in the backup store. Its manifests and checkpoints refer to the copied objects in that store. */

@@ -10,4 +10,10 @@ async function reject(): Promise<never> {
 }
 
 /** The `Backups` implementation for a node without an object store. It rejects every call. */
-export const noBackups: Backups = { status: reject, list: reject, submit: reject, keepHistory: reject };
+export const noBackups: Backups = {
+  status: reject,
+  list: reject,
+  listAbandoned: reject,
+  submit: reject,
+  keepHistory: reject,
+};

@@ -28,6 +28,8 @@ export function connectBackups(port: MessagePort): Backups {
   return {
     status: async ({ deadlineMs }) => caller.callBefore({ deadlineMs }, 'status', { deadlineMs }),
     list: async ({ deadlineMs }) => caller.callBefore({ deadlineMs }, 'list', { deadlineMs }),
+    listAbandoned: async (cluster, { deadlineMs }) =>
+      caller.callBefore({ deadlineMs }, 'listAbandoned', cluster, { deadlineMs }),
     submit: async (request, { deadlineMs }) => caller.callBefore({ deadlineMs }, 'submit', request, { deadlineMs }),
     keepHistory: async (request, { deadlineMs }) =>
       caller.callBefore({ deadlineMs }, 'keepHistory', request, { deadlineMs }),

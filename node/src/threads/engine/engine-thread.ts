@@ -47,7 +47,7 @@ import type { EngineThreadCommand, EngineReport, EngineThreadData } from '../sha
 import { atOnce, callTime, portChannel, soon } from '../shared/port-channel.ts';
 import { ThreadRoot } from '../shared/thread-root.ts';
 import { watchTls } from '../shared/tls-files.ts';
-import { diskSpaceLog } from './disk-space-log.ts';
+import { diskProbe, diskSpaceLog } from './disk-space-log.ts';
 import { EngineGauges, meteredObserver } from './engine-metrics.ts';
 import { engineConfig } from './engine-settings.ts';
 import { formationGuard } from './formation-guard.ts';
@@ -171,10 +171,11 @@ function newTransport(nodeId: string, open: OpenParts, observer: PeersObserver, 
 /** Reports the engine's health to the main thread whenever it changes. */
 function reportHealth(engine: Engine): void {
   const partitions = new PartitionDetector(engine, { name: config.node.name, downAfterMs: config.ring.downAfterMs });
+  const diskProblems = diskProbe(() => diskSpace(config.data.dir), config);
   let reported = '';
   const poll = (): void => {
     const problems = certificateProbes.flatMap((probe) => probe());
-    engine.member.problems.report('engine', [...problems, ...partitions.sample()]);
+    engine.member.problems.report('engine', [...problems, ...partitions.sample(), ...diskProblems()]);
     const health = withCause(engine.health(), problems[0]?.message);
     const text = JSON.stringify(health);
     if (text !== reported) root.report({ type: 'health', health });

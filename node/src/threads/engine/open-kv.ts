@@ -3,10 +3,12 @@
 import { isLocked } from '../../adapters/rocksdb/rocks-errors.ts';
 import { RocksKvEngine } from '../../adapters/rocksdb/rocks-kv-engine.ts';
 import { hasNodeIdFile, ownerAdvice, prepareDataDir } from '../../adapters/system/data-dir.ts';
+import { diskSpace } from '../../adapters/system/disk-space.ts';
 import { SystemRandom } from '../../adapters/system/system-random.ts';
 import { lowerPriorityOf } from '../../adapters/system/thread-priority.ts';
 import type { Config } from '../../config/options.ts';
 import { StoreFailedError } from '../../ports/kv-engine.ts';
+import { shortageOf } from '../shared/disk-shortage.ts';
 import { rocksBudget } from './engine-settings.ts';
 
 /**
@@ -32,9 +34,11 @@ export async function openKv(config: Config, keeper?: bigint): Promise<RocksKvEn
     return store;
   } catch (error) {
     if (!(error instanceof StoreFailedError)) throw error;
-    const message = isLocked(error.cause)
-      ? ownerAdvice(paths)
-      : `${error.message}; check that the volume is writable and that its files are owned by this process’s user`;
+    const advice =
+      shortageOf(diskSpace(config.data.dir), config) === 'rows'
+        ? 'the volume is full or nearly full, so enlarge it or remove other files from it'
+        : 'check that the volume is writable and that its files are owned by this process’s user';
+    const message = isLocked(error.cause) ? ownerAdvice(paths) : `${error.message}; ${advice}`;
     throw new StoreFailedError(message, { cause: error });
   }
 }

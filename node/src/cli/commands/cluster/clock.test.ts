@@ -19,7 +19,7 @@ describe.each([
     const { err, exitCode } = await runCli(['clock', name, ...flags, '--api', api.url]);
     expect(exitCode).toBe(0);
     expect(err).toContain(consequence);
-    expect(api.seen.map(({ method }) => method)).toEqual(methods);
+    expect([...new Set(api.seen.map(({ method }) => method))]).toEqual(methods);
   });
 
   it.each(runs)('with $flags sends $methods to a node without the preview', async ({ flags, methods }) => {
@@ -42,4 +42,15 @@ describe.each([
     const { err } = await runCli(['clock', name, '--dry-run', '--api', api.url]);
     expect(err).toContain(`there is nothing to ${name}`);
   });
+});
+
+it.each([
+  { keepDays: 30, count: '0 of this cluster’s 3 backups' },
+  { keepDays: 1, count: '2 of this cluster’s 3 backups' },
+])('a dry run of clock confirm counts the backups that are older than $keepDays days', async ({ keepDays, count }) => {
+  const own = ['31', '30', '29'].map((day) => ({ name: day, clusterId: 'a', startedAt: `2029-12-${day}T00:00:00Z` }));
+  const backups = [...own, { name: 'other', clusterId: 'b', startedAt: '2020-01-01T00:00:00Z' }];
+  const backupStatus = { url: 'file:///backups', last: own[0], keepMs: keepDays * 86_400_000 };
+  const api = await apiWithBodies(status, backupStatus, { backups });
+  expect((await runCli(['clock', 'confirm', '--dry-run', '--api', api.url])).err).toContain(`- ${count}, and`);
 });

@@ -4,11 +4,15 @@ import type { ClockStatus } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { isRecord } from '@shortlink/common/cli/json.ts';
+import { counted } from '@shortlink/common/plural.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
 import { printResult } from '../../output/print-result.ts';
 
+type Client = ReturnType<typeof clientOf>;
+
 const dryRunFlag = { kind: 'bool', default: false, help: 'Only show the times and the consequences.' } as const;
+const anyBackups = 'any backups that are older than backup.keepMs, except the newest';
 const dryRunText = 'dry run: nothing was changed';
 
 export const clockConfirm = command({
@@ -20,7 +24,11 @@ export const clockConfirm = command({
     const client = clientOf(apiOf(flags));
     const isDryRun = flags['dry-run'];
     const status = await preview(client.getClock(), isDryRun);
-    if (status !== undefined) io.err([...timeLines(status), ...confirmationLines(status)].join('\n'));
+    if (status !== undefined) {
+      // Only a dry run waits for the backup store, which may be unavailable.
+      const backups = isDryRun && status.confirm.changes ? await expiringBackups(status.clock, client) : anyBackups;
+      io.err([...timeLines(status), ...confirmationLines(status, backups)].join('\n'));
+    }
     if (isDryRun) throwIfRejected(status?.confirm.rejection);
     else await client.confirmClock();
     const text = isDryRun ? dryRunText : 'the clock is confirmed, and retention is running';
@@ -69,14 +77,29 @@ function timeLines({ clock, clusterTime }: ClockStatus): readonly string[] {
   return [`Clock:               ${clock}`, `Last recorded time:  ${clusterTime}`];
 }
 
-function confirmationLines({ clock, heldAt, confirm }: ClockStatus): readonly string[] {
+function confirmationLines({ clock, heldAt, confirm }: ClockStatus, backups: string): readonly string[] {
   if (confirm.rejection !== undefined) return [];
   if (!confirm.changes) return ['Retention is not held, so there is nothing to confirm.'];
   return [
     `Confirming permanently deletes everything whose retention ended between ${heldAt} and ${clock}:`,
-    '- backups, except the newest, and the earlier times to which the cluster can be restored',
+    `- ${backups}, and the earlier times to which the cluster can be restored`,
     '- audit events, link history, the trash, click statistics, series and stream messages',
   ];
+}
+
+async function expiringBackups(clock: string, client: Client): Promise<string> {
+  try {
+    const { url, last, keepMs } = await client.getBackupStatus();
+    if (url === undefined) return 'no backups';
+    const own = (await client.listBackups()).backups.filter(({ clusterId }) => clusterId === last?.clusterId);
+    const expired = own.filter(
+      ({ name, startedAt }) => name !== last?.name && Date.parse(clock) - Date.parse(startedAt) >= keepMs,
+    );
+    return `${expired.length} of this cluster’s ${counted(own.length, 'backup')}`;
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error;
+    return anyBackups;
+  }
 }
 
 function correctionLines({ clock, clusterTime, correct }: ClockStatus): readonly string[] {

@@ -28,6 +28,8 @@ async function start() {
       return during(chunks, node.status({ ...options, ...unlimited }));
     },
     list: async (options) => during(chunks, node.list({ ...options, ...unlimited })),
+    listAbandoned: async (cluster, options) =>
+      during(chunks, node.listAbandoned(cluster, { ...options, ...unlimited })),
     keepHistory: async (request, options) => during(chunks, node.keepHistory(request, { ...options, ...unlimited })),
     submit: async (request, options) => during(chunks, node.submit(request, { ...options, ...unlimited })),
   };
@@ -94,4 +96,11 @@ it('backup status warns of a health problem that affects backups, and fails if b
   });
   api.shards.problems = [{ reason: 'Superseded', message: 'replaced' }];
   expect(await backup('status')).toMatchObject({ exitCode: 1, err: expect.stringContaining('replaced') });
+});
+
+it('backup delete needs exactly one selection, and spares other clusters until it has a backup', async () => {
+  const { backup } = await start();
+  for (const args of [[], ['a', '--replaced'], ['--replaced', '--cluster=a'], ['a', '--dry-run'], ['--cluster= ']])
+    expect(await backup('delete', ...args), args.join(' ')).toMatchObject({ exitCode: 2 });
+  expect((await backup('delete', '--replaced', '--dry-run')).err).toContain('this cluster has no backup yet');
 });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Creates, lists, verifies and deletes backups (`shortlink backup …`).
+// Creates, lists and verifies backups (`shortlink backup …`).
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Backup, BackupJob, BackupStatus } from '@shortlink/client/api.gen.ts';
 import { checkBackupName, latestBackup } from '@shortlink/common/backup-name.ts';
@@ -27,7 +27,7 @@ const jobFlags = {
   timeout: { ...clientFlags.timeout, default: dayMs, max: 30 * dayMs },
 } as const;
 
-const waitingJobFlags = {
+export const waitingJobFlags = {
   wait: { kind: 'bool', default: false, help: 'Has no effect, because the command always waits.' },
   ...jobFlags,
 } as const;
@@ -71,10 +71,7 @@ export const backupList = command({
   flags: clientFlags,
   run: async ({ flags, io }) => {
     const list = await clientOf(apiOf(flags)).listBackups();
-    const row = (one: Backup) => cells(one.name, one.startedAt, one.shards, one.bytes, one.copiedBytes, one.clusterId);
-    printResult(io, flags.output, list, () =>
-      renderTable(['name', 'as of', 'shards', 'bytes', 'copied', 'cluster'], list.backups.map(row)),
-    );
+    printResult(io, flags.output, list, () => backupTable(list.backups));
     for (const { name, problem } of list.unreadable) io.err(`shortlink: backup ${name} is damaged: ${problem}`);
   },
 });
@@ -146,21 +143,12 @@ export const backupVerify = command({
   },
 });
 
-export const backupDelete = command({
-  path: ['backup', 'delete'],
-  summary: 'Delete a backup, and the objects that no other backup needs',
-  details: ['The cluster’s newest backup cannot be deleted.'],
-  args: [{ name: 'name', help: 'name of the backup' }],
-  flags: waitingJobFlags,
-  run: async ({ flags, args, io }) => {
-    const queued = await clientOf(pollingApiOf(flags)).deleteBackup({ name: nameOf(args.name) });
-    const { job } = await waitForJob(queued, flags, io);
-    throwIfFailed(job);
-    printResult(io, flags.output, { job }, () => `backup ${job.backup} was deleted`);
-  },
-});
+export function backupTable(backups: readonly Backup[]): string {
+  const row = (one: Backup) => cells(one.name, one.startedAt, one.shards, one.bytes, one.copiedBytes, one.clusterId);
+  return renderTable(['name', 'as of', 'shards', 'bytes', 'copied', 'cluster'], backups.map(row));
+}
 
-function nameOf(text: string): string {
+export function nameOf(text: string): string {
   const name = text.trim();
   const problem = checkBackupName(name);
   if (problem !== undefined) throw new CliError('usage', `${JSON.stringify(text)} is ${problem}`);
@@ -168,7 +156,7 @@ function nameOf(text: string): string {
 }
 
 /** Polls any node, so that waiting continues even if the node that runs the job fails. */
-async function waitForJob(
+export async function waitForJob(
   queued: BackupJob,
   flags: RawValues<typeof jobFlags>,
   io: Io,
@@ -201,7 +189,7 @@ function formatDuration(ms: number): string {
   return formatOption(clientFlags.timeout, ms);
 }
 
-function throwIfFailed({ state, message = 'the job failed' }: BackupJob): void {
+export function throwIfFailed({ state, message = 'the job failed' }: BackupJob): void {
   if (state === 'failed') throw new CliError('failed', message);
 }
 

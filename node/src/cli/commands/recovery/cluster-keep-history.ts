@@ -5,6 +5,7 @@ import { keepHistoryFlags, keepHistoryHelp, keepOutcomeText, untilKept } from '@
 import { clientOf } from '../../client/api-client.ts';
 import { clientFlags, pollingApiOf } from '../../client/client-flags.ts';
 import { printResult } from '../../output/print-result.ts';
+import { throwIfFailed, waitForJob } from './backup.ts';
 
 const dayMs = 24 * 60 * 60_000;
 
@@ -12,7 +13,12 @@ export const clusterKeepHistoryCommand = command({
   path: ['cluster', 'keep-history'],
   ...keepHistoryHelp,
   args: [],
-  flags: { ...keepHistoryFlags, ...clientFlags, timeout: { ...clientFlags.timeout, default: dayMs, max: dayMs } },
+  flags: {
+    ...keepHistoryFlags,
+    wait: { kind: 'bool', default: false, help: 'Wait until the backup that the command queues is complete.' },
+    ...clientFlags,
+    timeout: { ...clientFlags.timeout, default: dayMs, max: dayMs },
+  },
   run: async ({ flags, io }) => {
     const client = clientOf(pollingApiOf(flags));
     const deadline = AbortSignal.timeout(flags.timeout);
@@ -21,5 +27,11 @@ export const clusterKeepHistoryCommand = command({
       return client.keepHistory({ body: { skipDamaged: flags['skip-damaged'] } });
     });
     printResult(io, flags.output, outcome, () => keepOutcomeText(outcome));
+    if (!flags.wait || outcome.state !== 'kept') return;
+    // The outcome has no name if the node finished between two requests, so the last backup job is awaited.
+    const queued = (await client.getBackupStatus()).jobs.findLast(({ kind }) => kind === 'create');
+    if (queued === undefined) return;
+    throwIfFailed((await waitForJob(queued, flags, io)).job);
+    io.err(`backup ${queued.backup} is complete`);
   },
 });

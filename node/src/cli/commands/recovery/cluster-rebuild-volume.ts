@@ -20,6 +20,7 @@ import {
   reportDryRun,
   runRebuild,
   shardTable,
+  supersededParagraphs,
   warnOfRollback,
 } from '../../object-store/run-rebuild.ts';
 
@@ -93,6 +94,7 @@ export async function rebuildVolume(
   const request = {
     ...choice,
     replaces,
+    replacedNode: replaces ? volume.nodeId() : undefined,
     choosesStore: flags.replace && flags.from === '' && flags.at === undefined,
     // Repeating an earlier restore is safe, because no other volume remains in use. Two clusters therefore cannot
     // adopt the same chunks.
@@ -120,6 +122,7 @@ export async function rebuildVolume(
     `${outcomeText(report, flags.copy)} on the volume of ${node.name}`,
     contentsText(report),
     shardTable(report),
+    ...supersededParagraphs(report),
     ...warnings,
     ...(oldData === undefined
       ? []

@@ -23,6 +23,7 @@ import {
   reportDryRun,
   runRebuild,
   shardTable,
+  supersededParagraphs,
   warnOfRollback,
 } from '../../object-store/run-rebuild.ts';
 import { outputFlags, printResult } from '../../output/print-result.ts';
@@ -171,6 +172,7 @@ function reportText(
     `${outcomeText(report, copy)} of ${nodes} nodes in ${data}`,
     contentsText(report),
     shardTable(report),
+    ...supersededParagraphs(report),
     ...(report.imported === true && hasAll ? [] : losses),
     `Start it: shortlink dev --data ${data}`,
   ].join('\n\n');

@@ -5,6 +5,7 @@ import { supersededName } from '../../../core/backup/backup-names.ts';
 import type { Sha256Of } from '../../../core/backup/checked-json.ts';
 import { decodeDocument } from '../../../core/backup/manifests.ts';
 import type { ObjectStore } from '../../../ports/object-store.ts';
+import type { BackupStore } from './documents.ts';
 
 /**
  * Another cluster was restored from this cluster's objects, so nothing more may be written under this cluster's prefix.
@@ -34,6 +35,20 @@ export async function supersededBy(
     // The cluster is superseded even if the marker is damaged.
     if (error instanceof DecodeError) return 'unknown';
     throw error;
+  }
+}
+
+/** Follows the `superseded-by` markers to their end. After an interrupted `keep-history`, they lead back to the start. */
+export async function lastSuccessor(
+  { objects, codec }: BackupStore,
+  clusterId: ClusterId,
+): Promise<ClusterId | undefined> {
+  const seen = new Set([clusterId]);
+  for (let last: ClusterId | undefined; ;) {
+    const by: ClusterId | undefined = await supersededBy(objects, last ?? clusterId, (bytes) => codec.sha256Of(bytes));
+    if (by === undefined || seen.has(by)) return last;
+    seen.add(by);
+    last = by;
   }
 }
 
@@ -82,8 +97,9 @@ export class Supersession {
       const by = await supersededBy(this.#objects, clusterId, this.#sha256Of);
       if (by === undefined) return;
       this.#message =
-        `cluster ${clusterId} was superseded by cluster ${by}, which was rebuilt from its backup; this cluster ` +
-        'still serves requests but no longer uploads: shut it down, or keep it with "shortlink cluster keep-history"';
+        `cluster ${clusterId} was superseded by cluster ${by}, which was restored in its place; this cluster ` +
+        'still serves requests but no longer uploads: keep the running data with "shortlink cluster keep-history", ' +
+        'or shut it down, which discards the writes that the restored cluster lacks';
       this.#onChange();
     }
     throw new SupersededError(this.#message);

@@ -17,7 +17,7 @@ import { copySource } from '../../cold/copies/nearest-source.ts';
 import { uploadObject } from '../../cold/object-store/copy-object.ts';
 import { putDocument } from '../../cold/object-store/documents.ts';
 import type { StoredHistory } from '../../cold/object-store/history-guard.ts';
-import { supersededBy } from '../../cold/object-store/supersession.ts';
+import { lastSuccessor } from '../../cold/object-store/supersession.ts';
 import { checkObjectBytes } from '../../cold/object-store/verify-object.ts';
 import { damageIn, readDocumentOrError } from '../backup/damage.ts';
 import { discardOtherHistory } from './discard-history.ts';
@@ -72,17 +72,6 @@ function lostChunksError(count: number): ServiceError {
     `${count} of this cluster’s chunks are neither in the object store nor on a reachable node, so nothing was ` +
       'deleted; start all nodes, restore the other history instead, or pass --skip-damaged to continue without them',
   );
-}
-
-/** Follows the `superseded-by` markers. After an interrupted run, they lead back to this cluster. */
-async function lastSuccessor({ objects, codec }: ChunkContext, clusterId: ClusterId): Promise<ClusterId | undefined> {
-  const seen = new Set([clusterId]);
-  for (let last: ClusterId | undefined; ;) {
-    const by: ClusterId | undefined = await supersededBy(objects, last ?? clusterId, (bytes) => codec.sha256Of(bytes));
-    if (by === undefined || seen.has(by)) return last;
-    seen.add(by);
-    last = by;
-  }
 }
 
 /** Returns undefined if there is no other history, and 0 if it is unknown where the histories diverged. */

@@ -12,7 +12,9 @@ import type { ObjectStore } from '../../../ports/object-store.ts';
 import { mintClusterId } from '../../cluster/cluster-ids.ts';
 import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { getDocument, listObjects, listSequence, putDocument } from '../../cold/object-store/documents.ts';
+import { ObjectMissingError } from '../../cold/object-store/object-source.ts';
 import { supersededBy } from '../../cold/object-store/supersession.ts';
+import { readDocumentOrError } from '../backup/damage.ts';
 import { clustersIn, defaultSources, hasManifest, hasUploads } from '../backup/find-clusters.ts';
 import { isRunning } from '../history/liveness.ts';
 import { claimingCluster } from '../load/load-target.ts';
@@ -42,12 +44,14 @@ export async function assertNoUnfinishedImport(store: BackupStore): Promise<void
 }
 
 /**
- * Returns the named cluster, or else the only one that has not been superseded.
+ * Returns the named cluster, or else the only one that has not been superseded. Among several of those, it returns
+ * `backedUp`, the cluster of the latest backup, if that has also stored the last checkpoint.
  * @throws RebuildError
  */
 export async function chooseCluster(
   { objects, codec }: BackupStore,
   wanted: ClusterId | undefined,
+  backedUp?: ClusterId,
 ): Promise<ChosenCluster> {
   if (wanted !== undefined) {
     if (await hasManifest(objects, wanted)) return { clusterId: wanted, others: [] };
@@ -58,16 +62,27 @@ export async function chooseCluster(
   const { matches, withUploads } = await defaultSources({ objects, codec });
   const [only] = matches;
   if (only === undefined) throw new RebuildError(`there is nothing to rebuild; ${await describeContents(objects)}`);
-  if (matches.length === 1) return { clusterId: only, others: withUploads.filter((id) => id !== only) };
-  const lines = [`the object store contains multiple clusters: ${matches.join(', ')}; choose one with --cluster`];
-  for (const id of matches) lines.push(await describeCluster({ objects, codec }, id));
-  throw new RebuildError(lines.join('\n'));
+  const chosen = (clusterId: ClusterId): ChosenCluster => ({
+    clusterId,
+    others: withUploads.filter((id) => id !== clusterId),
+  });
+  if (matches.length === 1) return chosen(only);
+  const timesMs = new Map<ClusterId, number>();
+  for (const id of matches) timesMs.set(id, await lastCheckpointMs({ objects, codec }, id));
+  const last = matches.find((id) => timesMs.get(id) === Math.max(...timesMs.values()));
+  if (last !== undefined && last === backedUp) return chosen(last);
+  const summary = `the object store contains multiple clusters: ${matches.join(', ')}; choose one with --cluster`;
+  throw new RebuildError([summary, ...Array.from(timesMs, ([id, ms]) => describeCluster(id, ms))].join('\n'));
 }
 
-async function describeCluster(store: BackupStore, clusterId: ClusterId): Promise<string> {
+async function lastCheckpointMs(store: BackupStore, clusterId: ClusterId): Promise<number> {
   let lastMs = -Infinity;
   for await (const { modifiedMs } of listObjects(store, allCheckpointsPrefix(clusterId)))
     lastMs = Math.max(lastMs, modifiedMs);
+  return lastMs;
+}
+
+function describeCluster(clusterId: ClusterId, lastMs: number): string {
   return lastMs === -Infinity
     ? `cluster ${clusterId} has no checkpoint`
     : `cluster ${clusterId} stored its last checkpoint at ${new Date(lastMs).toISOString()}`;
@@ -101,6 +116,9 @@ export async function supersedeCluster(
 ): Promise<ClusterId> {
   const { from, to, toUrl: target = '', random, clock } = context;
   if (options.takeOver !== true) await assertStopped(context, clusterId);
+  // The marker of a cluster that was only replaced gives way to one that records its first restore.
+  if (!options.again && (await isSuperseded(from, clusterId)) && !(await needsAgain(from, clusterId)))
+    await from.objects.delete(supersededName(clusterId), { timeoutMs: listTimeoutMs });
   const by = mintClusterId(random);
   const marker = { kind: 'superseded', version: documentVersion, clusterId, by, atMs: clock.nowMs() } as const;
   const outcome = await putDocument(from, supersededName(clusterId), { ...marker, target });
@@ -129,6 +147,16 @@ export async function supersedeCluster(
     `cluster ${clusterId} was already rebuilt as cluster ${earlier}; rebuild that cluster with --cluster ` +
       `${earlier}, or rebuild ${clusterId} again with --again`,
   );
+}
+
+export async function isSuperseded({ objects }: BackupStore, clusterId: ClusterId): Promise<boolean> {
+  return (await objects.head(supersededName(clusterId), { timeoutMs: listTimeoutMs })) !== undefined;
+}
+
+/** Returns whether the cluster has been restored before. A damaged marker may record such a restore. */
+export async function needsAgain(store: BackupStore, clusterId: ClusterId): Promise<boolean> {
+  const marker = await readDocumentOrError(store, { kind: 'superseded', clusterId, name: supersededName(clusterId) });
+  return marker instanceof Error ? !(marker instanceof ObjectMissingError) : marker.wasNotRestored !== true;
 }
 
 /** @throws RebuildError */

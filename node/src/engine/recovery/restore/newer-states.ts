@@ -93,10 +93,13 @@ async function* statesIn(context: RebuildContext, isWanted: (map: ClusterMap) =>
 }
 
 function stateOfBackup(store: BackupStore, backup: BackupManifest): NewerState {
-  const shards = backup.map.shards.flatMap((info) =>
-    backup.shards.filter(({ manifest }) => manifest.shard === info.id).map((shard) => ({ ...shard, info })),
+  return { store, backup: backup.name, map: backup.map, shards: shardsOfBackup(backup) };
+}
+
+export function shardsOfBackup({ map, shards }: BackupManifest): readonly StoredShard[] {
+  return map.shards.flatMap((info) =>
+    shards.filter(({ manifest }) => manifest.shard === info.id).map((shard) => ({ ...shard, info })),
   );
-  return { store, backup: backup.name, map: backup.map, shards };
 }
 
 function replaces(map: ClusterMap, earlier: ClusterMap): boolean {

@@ -17,7 +17,7 @@ async function oldCluster(): Promise<ChunkCluster> {
   return old;
 }
 
-// docs/operations/restore.md tells operators to delete the old cluster's checkpoints.
+// docs/reference/restore-rules.md tells operators to delete the old cluster's checkpoints.
 it('after a restore with `adopt`, the old checkpoints can be deleted once the new cluster has a checkpoint', async () => {
   const { bucket, cluster } = await oldCluster();
   const { platters, report } = await rebuildInMemory(rebuildContext(bucket, cluster.nowMs, 1), 1, { adopt: true });

@@ -23,9 +23,11 @@ import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts'
 /** `earlier` is the object store with 12 links. The other two stores have 13. */
 let stores: Readonly<Record<'earlier' | 'objects' | 'backups', MemoryBucket>>;
 let nowMs: number;
+let sourceId: string;
 
 beforeAll(async () => {
-  const { chunks, backups } = await backedUpCluster();
+  const source = await backedUpCluster();
+  const { chunks, backups } = source;
   const earlier = copyOf(chunks.bucket);
   await write(chunks, engineAt(chunks.cluster, 0), create('later', 'https://x/'));
   const requests = defined(chunks.nodes[0], 'node').backups;
@@ -33,6 +35,7 @@ beforeAll(async () => {
   await chunks.until('the backup', () => namesIn(backups, 'backups/').length === 2);
   stores = { earlier, objects: copyOf(chunks.bucket), backups: copyOf(backups) };
   nowMs = chunks.cluster.nowMs;
+  sourceId = source.clusterId;
 });
 
 function copyOf(bucket: MemoryBucket): MemoryBucket {
@@ -199,11 +202,32 @@ async function withOtherHistory(domains?: readonly Domain[]): Promise<MemoryBuck
   return bucket;
 }
 
-it('names the backup of another history, even if the object store has more writes', async () => {
-  const { problems } = await restore(contextOf(copyOf(stores.objects), await withOtherHistory()), {
-    choosesStore: true,
-  });
-  expect(problems.join()).toMatch(/2 histories.*--backup other --again/);
+it('does not choose between two histories, even if the object store has more writes', async () => {
+  const context = contextOf(copyOf(stores.objects), await withOtherHistory());
+  const advice = /pass objectStore.url to --from.*discards that data.*--backup other/s;
+  await expect(restore(context, { choosesStore: true })).rejects.toThrow(advice);
+  expect((await restore(context)).problems.join()).toMatch(/2 histories.*--backup other --again/);
+});
+
+it('begins with the backup store if neither store has anything to restore', async () => {
+  const context = { ...contextOf(new MemoryBucket(), new MemoryBucket()), backupsUrl: 'file:///backups' };
+  const options = { choosesStore: true };
+  await expect(restore(context, options)).rejects.toThrow(/^.* backup.url file:\/\/\/backups contains no backup/);
+  const denied = new ObjectStoreError('denied', 'wrong key');
+  vi.spyOn(defined(context.backups, 'store').objects, 'list').mockRejectedValue(denied);
+  await expect(restore(context, options)).rejects.toThrow(/^.*backups cannot be read: wrong key/);
+});
+
+it('among several current clusters, chooses that of the latest backup only if it has the last checkpoint', async () => {
+  const rivalId = 'eeeeeeee-eeee-4eee-8eee-eeeeeeeeeeee';
+  const withRival = (offsetMs: number): RebuildContext => {
+    const objects = copyOf(stores.objects);
+    for (const { name, modifiedMs } of objects.list({ prefix: sourceId, limit: Infinity }).objects)
+      objects.put(name.replace(sourceId, rivalId), defined(objects.get(name), name), modifiedMs + offsetMs);
+    return contextOf(objects);
+  };
+  expect(await restore(withRival(-1000))).toMatchObject({ from: sourceId, links: 13 });
+  await expect(restore(withRival(1000))).rejects.toThrow('multiple clusters');
 });
 
 it('asks for the name of a backup, not for a cluster, if one cluster has two histories', async () => {
@@ -242,5 +266,5 @@ it.each(['/manifests/0', '/chunks/'])('needs consent for deleted checkpoints whi
 it('reports the damage when it asks for a choice between the stores', async () => {
   const name = defined(namesIn(stores.objects, '/checkpoints/').at(-1), 'name');
   const context = contextOf(damaged(stores.objects, name), await withOtherHistory());
-  await expect(restore(context, { choosesStore: true })).rejects.toThrow(/choose a backup.*falling back/s);
+  await expect(restore(context, { choosesStore: true })).rejects.toThrow(/Compare them first.*falling back/s);
 });

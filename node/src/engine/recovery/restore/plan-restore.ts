@@ -6,7 +6,7 @@
 // other store or the old volume. If the user has not chosen a store, the latest backup takes the place of a lost or
 // damaged state, provided that this loses nothing more. Any other choice between two states is left to the user.
 import { latestBackup } from '@shortlink/common/backup-name.ts';
-import type { ClusterId } from '@shortlink/common/ids.ts';
+import type { ClusterId, NodeId } from '@shortlink/common/ids.ts';
 import { checkpointPrefix, checkpointRowsPrefix, shardManifestPrefix } from '../../../core/backup/backup-names.ts';
 import type { BackupManifest } from '../../../core/backup/manifests.ts';
 import type { ClusterMap, ShardInfo } from '../../../core/cluster/cluster-map.ts';
@@ -58,6 +58,8 @@ export interface SourceOptions {
   readonly skipDamaged: boolean;
   /** True if the restore replaces a volume that still exists, and must stay usable if the restore fails. */
   readonly replaces?: boolean | undefined;
+  /** The node to which that volume belongs, if that is known. Its cluster is superseded too. */
+  readonly replacedNode?: NodeId | undefined;
   /** Verifies every chunk, even if a restore would do that only while copying it. */
   readonly isDryRun?: boolean | undefined;
   readonly nodes: readonly NewNode[];
@@ -86,15 +88,16 @@ export async function planRestore(context: RebuildContext, options: SourceOption
   // The backups are read first, because a running cluster stores a checkpoint before the backup that contains it.
   const heads = context.backups === undefined ? [] : await readHeads(context.backups, options.cluster);
   const found = heads instanceof Error ? [] : heads;
-  if (options.choosesStore === true && found.length > 0 && !(await hasCluster(context, options.cluster)))
-    return planBackup(context, latestBackup, options, [
-      'the object store has no data to restore, so the latest backup is used',
-    ]);
+  if (options.choosesStore === true && !(await hasCluster(context, options.cluster))) {
+    const note = 'the object store has no data to restore, so the latest backup is used';
+    if (found.length > 0) return planBackup(context, latestBackup, options, [note]);
+    if (context.backupsUrl !== undefined && options.cluster === undefined) throw withoutBackup(context, heads);
+  }
   const notes =
     heads instanceof Error ? [`the backup store cannot be read, so it was not considered: ${heads.message}`] : [];
   const backups = heads instanceof Error ? undefined : context.backups;
   // An unmounted directory looks empty, which matters only if something is damaged.
-  const hints = backups !== undefined && found.length === 0 ? ['backup.url contains no backup that could be used'] : [];
+  const hints = backups !== undefined && found.length === 0 ? [noBackupText(context)] : [];
   try {
     const plan = await planObjectStore({ ...context, backups }, options, found);
     const { problems } = plan.stored;
@@ -106,13 +109,26 @@ export async function planRestore(context: RebuildContext, options: SourceOption
   }
 }
 
+function noBackupText({ backupsUrl }: RebuildContext): string {
+  return `backup.url${backupsUrl === undefined ? '' : ` ${backupsUrl}`} contains no backup that could be used`;
+}
+
+/** An empty object store is normal on a new machine, so the error begins with the backup store. */
+function withoutBackup(context: RebuildContext, heads: readonly BackupManifest[] | Error): RebuildError {
+  const cause =
+    heads instanceof Error || context.backups === undefined
+      ? `backup.url ${context.backupsUrl} cannot be read${heads instanceof Error ? `: ${heads.message}` : ''}`
+      : `${noBackupText(context)}; check the URL, and that the backups were copied or mounted there`;
+  return new RebuildError(`there is nothing to restore: ${cause}\nobjectStore.url contains no cluster either`);
+}
+
 async function planObjectStore(
   given: RebuildContext,
   options: SourceOptions,
   heads: readonly BackupManifest[],
 ): Promise<RestorePlan> {
   const { atMs, choosesStore = false } = options;
-  const { clusterId, others } = await chooseCluster(given.from, options.cluster);
+  const { clusterId, others } = await chooseCluster(given.from, options.cluster, onlyClusterOf(heads));
   const backupStore = given.backups && placeInStore('the backup store', given.backups, clusterId);
   const context = withSpares(given, backupStore, await backedUpManifests(given.from, heads));
   const stored = await (atMs === undefined
@@ -128,10 +144,12 @@ async function planObjectStore(
   }
   assertComplete(stored, clusterId, others);
   await assertConsent(context, stored, options, later);
+  // Revisions do not order the states of different histories, because an idle one overtakes the other.
+  const hasOtherHistory = related.filter((head) => head.clusterId === clusterId).length > 1;
+  if (choosesStore && !options.skipDamaged && (hasOtherHistory || later.length > 0)) throw undecided(stored);
   if (options.hasObjectStore === false && stored.shards.some(({ manifest }) => manifest?.chunks[0] !== undefined))
     throw new RebuildError(`cluster ${clusterId} has chunks, so the new cluster requires objectStore.url`);
   const damaged = await verifyIfNeeded(context, stored, options, atMs !== undefined || options.replaces === true);
-  // Revisions do not order the states of different histories, so each of those is named.
   const hasDiverged = related.length > 1;
   const finding = hasDiverged ? `${related.length} histories` : 'a newer state';
   const notes = (hasDiverged ? related : later).map(
@@ -152,6 +170,18 @@ async function planBackup(
   const stored = await readNamedBackup(context, named, options.skipDamaged);
   const damaged = await verifyIfNeeded(context, stored, options, await hasManifest(given.to.objects, named.clusterId));
   return { context, stored, named, damaged, notes };
+}
+
+function onlyClusterOf(heads: readonly BackupManifest[]): ClusterId | undefined {
+  return heads.length === 1 ? heads[0]?.clusterId : undefined;
+}
+
+function undecided({ problems }: StoredCluster): RebuildError {
+  const message =
+    'the backup store has writes that the object store lacks, as after a volume was damaged, cloned or reverted. To keep ' +
+    'the data that was last running here, pass objectStore.url to --from. Choosing another history with --backup ' +
+    'discards that data. Compare them first with --dry-run';
+  return new RebuildError([message, ...problems].join('\n'));
 }
 
 export async function readLatest(context: RebuildContext, clusterId: ClusterId): Promise<StoredCluster> {
@@ -208,7 +238,7 @@ function assertComplete({ shards }: StoredCluster, clusterId: ClusterId, others:
 export async function assertConsent(
   context: RebuildContext,
   { map, shards, lostManifests, problems }: StoredCluster,
-  { skipDamaged, choosesStore }: SourceOptions,
+  { skipDamaged }: SourceOptions,
   later: readonly BackupManifest[] = [],
 ): Promise<void> {
   if (skipDamaged) return;
@@ -225,11 +255,6 @@ export async function assertConsent(
         `loses all of its rows that were not yet in a chunk and allows their codes to be reused\n${problems.join('\n')}`,
     );
   }
-  if (choosesStore !== true || later.length === 0) return;
-  const message =
-    'the backup store has writes that the object store lacks, as after a volume was damaged, cloned or reverted; choose a ' +
-    'backup with --backup, or the object store by passing its URL to --from, and compare them first with --dry-run';
-  throw new RebuildError([message, ...problems].join('\n'));
 }
 
 /**

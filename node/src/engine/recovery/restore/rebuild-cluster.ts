@@ -6,7 +6,7 @@ import { clusterManifestName } from '../../../core/backup/backup-names.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
 import { withRestoredCaches } from '../../../core/cluster/apply-caches.ts';
 import { levelOf, mapVersionAt } from '../../../core/cluster/cluster-map.ts';
-import type { ClusterPolicy } from '../../../core/cluster/cluster-map.ts';
+import type { ClusterMap, ClusterPolicy } from '../../../core/cluster/cluster-map.ts';
 import { initializeWithRanges } from '../../../core/cluster/initialize.ts';
 import { emptyMetaState } from '../../../core/cluster/meta-state.ts';
 import type { MetaState } from '../../../core/cluster/meta-state.ts';
@@ -24,6 +24,7 @@ import type { SourceOptions } from './plan-restore.ts';
 import type { StoredCluster, StoredShard } from './read-backup.ts';
 import { RebuildError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';
+import { findReplaced, markReplaced, stoppedAmong } from './replaced-clusters.ts';
 import { restoreShard, timeOf } from './restore-shard.ts';
 import type { RestoredShard } from './restore-shard.ts';
 import { summarize } from './restore-summary.ts';
@@ -82,6 +83,8 @@ export async function rebuildCluster(given: RebuildContext, options: RebuildOpti
   const { context } = plan;
   const { backup, clusterId, usedRevision, rebuildsInBackups } = await openSource(plan, options);
   const from = backup.map.clusterId;
+  const replaced = await findReplaced(context, backup.map, options);
+  const stopped = options.takeOver === true ? replaced : await stoppedAmong(context, replaced);
   const copyTo = options.adopt ? undefined : clusterId;
   const damaged = await copyChunks(context, backup, { copyTo, skipDamaged: options.skipDamaged });
   const summary = await summarize({ ...plan, stored: backup, damaged }, options, copyTo);
@@ -115,21 +118,27 @@ export async function rebuildCluster(given: RebuildContext, options: RebuildOpti
     shards.push(reportOf(shard, damaged, ready ?? (await restoreShard(context, volumes, shard, { ...target, info }))));
   }
   volumes.bootstrapMeta(map.meta, state);
-  const manifest = {
-    kind: 'cluster',
-    version: documentVersion,
-    clusterId,
-    map,
-    writtenAtMs: context.clock.nowMs(),
-  } as const;
-  const outcome = await putDocument(context.to, clusterManifestName(clusterId, map.epoch), manifest);
-  if (outcome === 'exists') {
-    throw new RebuildError(
-      `another rebuild has created cluster ${clusterId} in the meantime; these volumes do not belong to it`,
-    );
-  }
+  await publishMap(context, map);
+  // These clusters are marked last, so that they stay usable if the restore fails.
+  const superseded = await markReplaced(context, stopped, clusterId);
   volumes.join(clusterId, map);
-  return { ...summary, clusterId, adopted: options.adopt, shards, problems: [...summary.problems, ...problems] };
+  const left = replaced.filter((id) => !superseded.includes(id)).map(notSupersededText);
+  const notes = [...summary.problems, ...problems, ...left];
+  return { ...summary, clusterId, adopted: options.adopt, superseded, shards, problems: notes };
+}
+
+/** @throws RebuildError, ObjectStoreError */
+async function publishMap({ to, clock }: RebuildContext, map: ClusterMap): Promise<void> {
+  const { clusterId, epoch } = map;
+  const manifest = { kind: 'cluster', version: documentVersion, clusterId, map, writtenAtMs: clock.nowMs() } as const;
+  if ((await putDocument(to, clusterManifestName(clusterId, epoch), manifest)) !== 'exists') return;
+  throw new RebuildError(
+    `another rebuild has created cluster ${clusterId} in the meantime; these volumes do not belong to it`,
+  );
+}
+
+function notSupersededText(clusterId: ClusterId): string {
+  return `cluster ${clusterId} was not superseded, because it may still be running or its objects are inaccessible; later restores may need --cluster`;
 }
 
 function newState(

@@ -11,6 +11,8 @@ export interface RebuildContext {
   readonly from: SourceStore;
   /** The configured backup store, if `from` is an object store. */
   readonly backups?: BackupStore | undefined;
+  /** The URL of that backup store, even if it could not be opened. */
+  readonly backupsUrl?: string | undefined;
   /** The chunk copies on the volume that is being replaced. */
   readonly chunkCopies?: ChunkCopies | undefined;
   /** The new cluster's object store, which may be the same one. */

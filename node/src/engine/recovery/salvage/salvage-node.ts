@@ -102,7 +102,7 @@ function assertOneHistory(
   if (!isMarked && forks.every((fork) => historySequence > fork + 1)) return;
   throw rejection(
     `the object store may contain another history of cluster ${clusterId}, whose volumes were rolled back or cloned; ` +
-      'restore that history without a salvage, or remove it as "Volume snapshots and Velero" in docs/operations/restore.md describes',
+      'restore that history without a salvage, or remove it as docs/operations/snapshots.md describes',
   );
 }
 

@@ -32,6 +32,9 @@ export function backupHandlers(backups: Backups): Handlers<typeof backupOperatio
       const list = await backups.list({ deadlineMs });
       return { backups: list.backups.map(backupJson), unreadable: list.unreadable };
     },
+    listAbandonedBackups: async ({ cluster }, { options: { deadlineMs } }) => ({
+      backups: (await backups.listAbandoned(cluster, { deadlineMs })).map(backupJson),
+    }),
     createBackup: async ({ body }, { options }) => submit('create', body.name, options),
     verifyBackup: async ({ name, checksums }, { options: { deadlineMs } }) =>
       jobJson(await backups.submit({ kind: 'verify', backup: name, checksums }, { deadlineMs })),

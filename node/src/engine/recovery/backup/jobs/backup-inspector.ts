@@ -15,10 +15,10 @@
 // minute 10. Two more limits only bound waiting: `stateReadTimeoutMs` within an inspection, and a request's `waitMs`.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { detectionMs, detectionMsFor, divergenceOf, warningOf } from '../../../../core/backup/backup-evidence.ts';
+import { detectionMs, detectionMsFor, divergenceOf } from '../../../../core/backup/backup-evidence.ts';
 import type { InspectedState, Inspection } from '../../../../core/backup/backup-evidence.ts';
 import { rebuiltOf } from '../../../../core/backup/backup-heads.ts';
-import { lastAttempt } from '../../../../core/backup/backup-state.ts';
+import { lastAttempt, pendingJobs } from '../../../../core/backup/backup-state.ts';
 import type { BackupState, BackupSummary } from '../../../../core/backup/backup-state.ts';
 import { readWithin } from '../../../../ports/deadline.ts';
 import type { ChunkContext } from '../../../cold/base/chunk-context.ts';
@@ -28,7 +28,7 @@ import { readCatalog } from '../catalog.ts';
 import type { Catalog } from '../catalog.ts';
 import type { BackupPorts } from './backup-ports.ts';
 import { failedInspection, inspectBackup } from './inspect-backup.ts';
-import { inspectLatest } from './inspect-latest.ts';
+import { inspectLatest, withSharingWarning } from './inspect-latest.ts';
 
 /** Much shorter than half of the detection time, so that several attempts fit before a lease expires. */
 const retryMs = 60_000;
@@ -94,11 +94,16 @@ export class BackupInspector {
     return { ...state, inspection: this.inspected(state).inspection ?? { result: 'unavailable', message } };
   }
 
+  /** Inspects the store now, and ignores earlier evidence. */
+  async inspectNow(state: BackupState): Promise<InspectedState> {
+    return { ...state, inspection: state.last && (await this.#inspectStore(state, state.last)) };
+  }
+
   /** Inspects the store now. If it is unavailable, the earlier evidence decides. */
   async hasDiverged(state: BackupState): Promise<boolean> {
-    const inspection = state.last && (await this.#inspectStore(state, state.last));
+    const { inspection } = await this.inspectNow(state);
     const evidence = inspection?.result === 'unavailable' ? this.#completed?.inspection : inspection;
-    return (divergenceOf(evidence) ?? warningOf(evidence)) !== undefined;
+    return evidence?.result === 'present' ? evidence.hasCopy === true : divergenceOf(evidence) !== undefined;
   }
 
   /** Returns the last inspection, unless a job has outdated it. */
@@ -121,14 +126,17 @@ export class BackupInspector {
   async #inspectLatest(store: BackupStore, state: BackupState): Promise<Inspection> {
     const { policy, record } = this.#ports;
     const { shards, clock } = this.#context;
-    this.#catalog = await readCatalog(store, this.#catalog);
-    // Unrelated clusters can share a store only on purpose, and a restore never chooses between them.
+    const catalog = await readCatalog(store, this.#catalog);
+    this.#catalog = catalog;
+    // A restore never chooses between unrelated clusters, so those cause only a warning.
     const { origin } = rebuiltOf(defined(shards.map(), 'the cluster map'));
-    const latest = await findLatest(store, this.#catalog, ({ rebuilt }) => rebuilt.origin === origin);
-    const inspection = inspectLatest(latest, state, policy);
+    const latest = await findLatest(store, catalog, ({ rebuilt }) => rebuilt.origin === origin);
+    const inspect = (current: BackupState): Inspection =>
+      withSharingWarning(inspectLatest(latest, current, policy), catalog.backups, current, policy);
+    const inspection = inspect(state);
     if (divergenceOf(inspection) === undefined) return inspection;
     // This history may have made that backup since the state was read.
-    return inspectLatest(latest, (await record.read(readWithin(clock, stateReadTimeoutMs))) ?? state, policy);
+    return inspect((await record.read(readWithin(clock, stateReadTimeoutMs))) ?? state);
   }
 
   async #inspectAndRecord(state: BackupState, backup: BackupSummary): Promise<void> {
@@ -146,8 +154,10 @@ export class BackupInspector {
   }
 }
 
-/** Returns a key that changes with each backup, verification and deletion. */
+/** Returns a key that changes with each backup, verification and deletion, and when a history is kept. */
 function subjectOf(state: BackupState): string {
   const { last, verification } = state;
-  return JSON.stringify([last?.name, last?.startedAtMs, verification?.atMs, lastAttempt(state, 'delete')?.id]);
+  const deleted = lastAttempt(state, 'delete');
+  const keeping = pendingJobs(state).find(({ keepsHistory }) => keepsHistory === true);
+  return JSON.stringify([last?.name, last?.startedAtMs, verification?.atMs, deleted?.id, keeping?.id]);
 }

@@ -7,7 +7,7 @@ import { reportedState, warningOf } from '../../../../core/backup/backup-evidenc
 import { backupManifestName } from '../../../../core/backup/backup-names.ts';
 import { backupProblem } from '../../../../core/backup/backup-policy.ts';
 import { pendingJobs, pendingJobsMax, withJob } from '../../../../core/backup/backup-state.ts';
-import type { BackupJob, BackupState } from '../../../../core/backup/backup-state.ts';
+import type { BackupJob, BackupState, BackupSummary } from '../../../../core/backup/backup-state.ts';
 import { windowMsAt } from '../../../../core/backup/retention-window.ts';
 import { levelOf } from '../../../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../../../core/cluster/cluster-map.ts';
@@ -26,8 +26,9 @@ import type { ChunkContext } from '../../../cold/base/chunk-context.ts';
 import type { BackupStore } from '../../../cold/object-store/documents.ts';
 import { isPauseError } from '../../../cold/object-store/history-guard.ts';
 import { keepHistory } from '../../history/keep-history.ts';
-import { listBackups } from '../catalog.ts';
+import { listBackups, readCatalog } from '../catalog.ts';
 import { WindowStart } from '../window-start.ts';
+import { abandonedBackups } from './abandoned-backups.ts';
 import type { BackupInspector } from './backup-inspector.ts';
 import type { BackupPorts } from './backup-ports.ts';
 import { SharedState } from './shared-state.ts';
@@ -83,6 +84,19 @@ export class BackupRequests implements Backups {
 
   async list(options: CallOptions): Promise<BackupList> {
     return this.#inStore(listBackups, options);
+  }
+
+  async listAbandoned(cluster: string | undefined, options: CallOptions): Promise<readonly BackupSummary[]> {
+    const { state: shared } = this.#configured();
+    const stored = await shared.read(this.#map().clusterId, { ...options, consistency: 'linearizable' });
+    const { state, backups } = await this.#inStore(
+      async (store) => ({
+        backups: (await readCatalog(store)).backups,
+        state: (await this.#inspector?.inspectNow(stored)) ?? stored,
+      }),
+      options,
+    );
+    return abandonedBackups(backups, state, cluster);
   }
 
   async submit(request: BackupRequest & Pick<BackupJob, 'keepsHistory'>, options: CallOptions): Promise<BackupJob> {

@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { headsOf, impliedVersion } from '../../../../core/backup/backup-heads.ts';
 import type { BackupEntry } from '../../../../core/backup/backup-heads.ts';
 import type { Lineage } from '../../../../core/backup/backup-lineage.ts';
-import { emptyBackupState } from '../../../../core/backup/backup-state.ts';
-import { inspectLatest } from './inspect-latest.ts';
+import { emptyBackupState, withJob } from '../../../../core/backup/backup-state.ts';
+import { inspectLatest, withSharingWarning } from './inspect-latest.ts';
 
 /** Any cluster other than `original` was restored from it. */
 function backup(sequence: number, lineage?: Lineage, clusterId = 'original'): BackupEntry {
@@ -15,9 +15,15 @@ function backup(sequence: number, lineage?: Lineage, clusterId = 'original'): Ba
   return { ...sizes, ...position, name: `backup${sequence}`, clusterId, rebuilt, version, lineage };
 }
 
+const schedule = { intervalMs: 0, verifyIntervalMs: 0, keepMs: 0 };
+
+function stateOf(last: BackupEntry) {
+  return { ...emptyBackupState(last.clusterId, 0), last, lineage: last.lineage };
+}
+
 function inspect(last: BackupEntry, others: readonly BackupEntry[], allowOtherClusters = false) {
-  const state = { ...emptyBackupState(last.clusterId, 0), last, lineage: last.lineage };
-  const policy = { intervalMs: 0, verifyIntervalMs: 0, keepMs: 0, allowOtherClusters };
+  const state = stateOf(last);
+  const policy = { ...schedule, allowOtherClusters };
   return inspectLatest({ heads: headsOf([last, ...others]) }, state, policy);
 }
 
@@ -47,7 +53,32 @@ it('tolerates another cluster only if that is allowed, and is not chosen silentl
 it('only warns of a --copy, on both the original and the copy', () => {
   const restored = backup(6, undefined, 'rehearsal');
   const copy = { ...restored, rebuilt: { ...restored.rebuilt, isCopy: true } };
-  expect(inspect(upgraded, [copy])).toEqual({ result: 'present', warning: expect.stringContaining('rehearsal') });
-  expect(inspect(copy, [upgraded])).toEqual({ result: 'present', warning: expect.stringContaining('original') });
+  expect(inspect(upgraded, [copy])).toMatchObject({ result: 'present', warning: expect.stringContaining('rehearsal') });
+  expect(inspect(copy, [upgraded])).toMatchObject({ result: 'present', warning: expect.stringContaining('original') });
   expect(resultOf(upgraded, [copy, backup(7)])).toBe('diverged');
+});
+
+it('advises keeping the running data first, and stops advising once it is kept', () => {
+  expect(inspect(upgraded, [backup(6)])).toMatchObject({
+    message: expect.stringMatching(/keep-history.*--backup backup6 discards the running data.*--dry-run/),
+  });
+  const state = withJob(stateOf(upgraded), { kind: 'create', backup: undefined, keepsHistory: true }, 0);
+  expect(inspectLatest({ heads: headsOf([upgraded, backup(6)]) }, state, schedule)).toMatchObject({
+    message: expect.stringMatching(/is in progress$/),
+  });
+});
+
+it('warns of an unrelated cluster, and suggests deleting its backups unless the store is shared on purpose', () => {
+  const unrelated = { ...backup(6, undefined, 'other'), rebuilt: { origin: 'other', count: 0 } };
+  const warn = (backups: readonly BackupEntry[], allowOtherClusters: boolean) =>
+    withSharingWarning({ result: 'present' }, backups, stateOf(upgraded), { ...schedule, allowOtherClusters });
+  expect(warn([upgraded], false)).toEqual({ result: 'present' });
+  expect(warn([upgraded, unrelated], false)).toEqual({
+    result: 'present',
+    warning: expect.stringMatching(/needs --cluster original.*backup delete --cluster other/),
+  });
+  expect(warn([upgraded, unrelated], true)).toEqual({
+    result: 'present',
+    warning: expect.stringMatching(/needs --cluster original$/),
+  });
 });

@@ -1,14 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores the manifest of a new backup, with the fields that relate it to the other backups in the store.
 import { toHex } from '@shortlink/common/bytes.ts';
+import type { ClusterId } from '@shortlink/common/ids.ts';
 import { backupLineageLevel, backupOrderLevel } from '@shortlink/common/levels.ts';
 import { impliedVersion, rebuiltOf } from '../../../../core/backup/backup-heads.ts';
+import type { BackupEntry } from '../../../../core/backup/backup-heads.ts';
 import { extended, merged } from '../../../../core/backup/backup-lineage.ts';
+import type { BackupVersion } from '../../../../core/backup/backup-lineage.ts';
 import { backupManifestName } from '../../../../core/backup/backup-names.ts';
 import { positionOf } from '../../../../core/backup/backup-order.ts';
 import type { BackupManifest } from '../../../../core/backup/manifests.ts';
 import { levelOf } from '../../../../core/cluster/cluster-map.ts';
 import { putDocument } from '../../../cold/object-store/documents.ts';
+import type { BackupStore } from '../../../cold/object-store/documents.ts';
+import { lastSuccessor } from '../../../cold/object-store/supersession.ts';
 import { readCatalog } from '../catalog.ts';
 import type { JobRun } from './backup-ports.ts';
 
@@ -40,8 +45,30 @@ async function relationsOf(
     .slice(-followsMax)
     .map(({ name, modifiedMs }) => ({ name, modifiedMs }));
   if (levelOf(manifest.map) < backupLineageLevel) return { sequence, follows };
-  const stored = related.map(({ version }) => version);
-  const { lineage: before = [impliedVersion(clusterId, sequence)] } = await save();
-  const lineage = extended(before, stored, toHex(context.random.bytes(idBytes)));
-  return { sequence, follows, lineage: job.keepsHistory === true ? merged(lineage, stored) : lineage };
+  const { lineage: before } = await save();
+  const id = toHex(context.random.bytes(idBytes));
+  const lineage = extended(before ?? [impliedVersion(clusterId, sequence)], versionsOf(backups), id);
+  // A restore of other data has no count that orders it after the cluster that it replaced, so its lineage does that.
+  const unrelated = before === undefined ? backups.filter((one) => !related.includes(one)) : [];
+  const replaced = [
+    ...(await supersededAmong(context, clusterId, unrelated)),
+    ...(job.keepsHistory === true ? related : []),
+  ];
+  return { sequence, follows, lineage: merged(lineage, versionsOf(replaced)) };
+}
+
+/** Returns the backups of the clusters that this one has superseded in its object store. */
+async function supersededAmong(
+  objectStore: BackupStore,
+  successor: ClusterId,
+  backups: readonly BackupEntry[],
+): Promise<readonly BackupEntry[]> {
+  const superseded: BackupEntry[] = [];
+  for (const [clusterId, ofCluster] of Map.groupBy(backups, (one) => one.clusterId))
+    if ((await lastSuccessor(objectStore, clusterId)) === successor) superseded.push(...ofCluster);
+  return superseded;
+}
+
+function versionsOf(backups: readonly BackupEntry[]): readonly BackupVersion[] {
+  return backups.map(({ version }) => version);
 }

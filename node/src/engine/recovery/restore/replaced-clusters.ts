@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// Supersedes the clusters that a restore replaces besides its source, so that the next restore finds one current cluster.
+// These are the cluster on the old volume, and earlier restores of the same data in the new cluster's object store.
+import type { ClusterId } from '@shortlink/common/ids.ts';
+import { rebuiltOf } from '../../../core/backup/backup-heads.ts';
+import { supersededName } from '../../../core/backup/backup-names.ts';
+import { documentVersion } from '../../../core/backup/manifests.ts';
+import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
+import { isClusterMap } from '../../../core/cluster/map-shapes.ts';
+import { putDocument } from '../../cold/object-store/documents.ts';
+import { clustersIn } from '../backup/find-clusters.ts';
+import { isRunning } from '../history/liveness.ts';
+import { isSuperseded } from './choose-source.ts';
+import { unlessUnreadable } from './newer-states.ts';
+import type { SourceOptions } from './plan-restore.ts';
+import { readMap } from './read-backup.ts';
+import type { RebuildContext } from './rebuild-context.ts';
+
+/** Returns the current clusters that a restore of `source` replaces, other than the source. Writes nothing. */
+export async function findReplaced(
+  given: RebuildContext,
+  source: ClusterMap,
+  { copy = false, replacedNode }: SourceOptions,
+): Promise<readonly ClusterId[]> {
+  const context = { ...given, from: given.to };
+  const replaced: ClusterId[] = [];
+  if (copy) return replaced;
+  const isReplaced = async (id: ClusterId): Promise<boolean> => {
+    if (id === source.clusterId || (await isSuperseded(context.to, id))) return false;
+    const map = await readMap(context, id);
+    if (!isClusterMap(map)) return false;
+    return rebuiltOf(map).origin === rebuiltOf(source).origin || map.nodes.some((node) => node.id === replacedNode);
+  };
+  await unlessUnreadable(async () => {
+    for await (const id of clustersIn(context.to.objects))
+      if ((await unlessUnreadable(async () => isReplaced(id))) === true) replaced.push(id);
+  });
+  return replaced;
+}
+
+/** Returns those of the clusters that are known to be stopped. The others keep uploading. */
+export async function stoppedAmong(
+  context: RebuildContext,
+  clusters: readonly ClusterId[],
+): Promise<readonly ClusterId[]> {
+  const prober = { ...context, from: context.to };
+  const running = await Promise.all(clusters.map(async (id) => unlessUnreadable(async () => isRunning(prober, id))));
+  return clusters.filter((_, i) => running[i] === false);
+}
+
+/** Returns the clusters that could be marked. The restore is complete by now, so a failure must not discard it. */
+export async function markReplaced(
+  { to, clock }: RebuildContext,
+  clusters: readonly ClusterId[],
+  by: ClusterId,
+): Promise<readonly ClusterId[]> {
+  const marked: ClusterId[] = [];
+  const marker = { kind: 'superseded', version: documentVersion, by, target: '', wasNotRestored: true } as const;
+  for (const clusterId of clusters) {
+    const put = async () => putDocument(to, supersededName(clusterId), { ...marker, clusterId, atMs: clock.nowMs() });
+    if ((await unlessUnreadable(put)) !== undefined) marked.push(clusterId);
+  }
+  return marked;
+}
