@@ -9,10 +9,12 @@ import type { Installation } from './installation.ts';
 import type { NodeProcess } from './node-process.ts';
 import { dayMs, hourMs, minuteMs, sleep } from './time.ts';
 
+/** The keys are patterns, which may be followed by an argument. */
 const commands: Readonly<Record<string, (node: NodeProcess, argument: string | undefined) => Promise<unknown>>> = {
   'shortlink clock correct': async ({ tools, call }) => newAdminService(tools).correctClock(call),
   'shortlink clock confirm': async ({ tools, call }) => newAdminService(tools).confirmClock(call),
-  'shortlink backup delete': async ({ chunks, call }, backup) =>
+  'shortlink backup delete --cluster': deleteAbandoned,
+  'shortlink backup delete(?! --)': async ({ chunks, call }, backup) =>
     chunks.backups.submit({ kind: 'delete', backup }, call),
   'shortlink chunk scrub --repair': async ({ chunks }) => chunks.maintenance.start({ kind: 'scrub', repair: true }),
   'shortlink backup create': async ({ chunks, call }) =>
@@ -23,6 +25,17 @@ const commands: Readonly<Record<string, (node: NodeProcess, argument: string | u
     chunks.backups.keepHistory({ skipDamaged: false }, call),
 };
 
+/** Deletes the backups of another cluster, or else of all replaced ones, one job after another as the CLI does. */
+export async function deleteAbandoned(node: NodeProcess, cluster: string | undefined): Promise<void> {
+  const { backups } = node.chunks;
+  for (const { name } of await backups.listAbandoned(cluster, node.call)) {
+    await backups.submit({ kind: 'delete', backup: name }, node.call);
+    await new Promise<void>((resolve) => void node.tools.timers.after(deletionMs, resolve));
+  }
+}
+
+/** The time for the job that deletes a backup. */
+const deletionMs = 3000;
 /** The default of `backup.windowMs`. */
 const retentionWindowMs = 7 * dayMs;
 /** The time for the job that a command starts. */
@@ -37,7 +50,7 @@ export async function awaitHealth(cluster: Installation, mode?: 'unattended'): P
     const earlier = problems;
     await cluster.pass(waitMs);
     problems = await cluster.problems();
-    if (problems.length === 0) return;
+    if (problems.length === 0) return mode === 'unattended' ? undefined : followWarning(cluster);
     cluster.options.world.note('log', `health: ${describe(problems)}`);
     if (mode === 'unattended') continue;
     await followAdvice(
@@ -56,7 +69,17 @@ export async function awaitHealth(cluster: Installation, mode?: 'unattended'): P
 }
 
 export async function followAdvice(cluster: Installation, problems: readonly HealthProblem[]): Promise<void> {
-  const advice = problems.map(({ reason, message }) => `${message} ${healthStates[reason].todo}`).join('\n');
+  await runNamed(cluster, problems.map(({ reason, message }) => `${message} ${healthStates[reason].todo}`).join('\n'));
+}
+
+/** `backup status` can warn although the cluster is healthy. */
+async function followWarning(cluster: Installation): Promise<void> {
+  const { chunks, call } = cluster.anyNode();
+  const { warning } = await chunks.backups.status(call);
+  if (warning !== undefined) await runNamed(cluster, warning);
+}
+
+async function runNamed(cluster: Installation, advice: string): Promise<void> {
   for (const command of Object.keys(commands)) {
     const match = new RegExp(String.raw`${command}(?: ([\w-]+))?`).exec(advice);
     if (match !== null) await runCommand(cluster, command, match[1]);

@@ -21,7 +21,7 @@ export async function rehearse(life: Life): Promise<void> {
   life.note(`a restore is rehearsed with the settings of production and ${flags.join(' ')}`);
   const rehearsal = newMachine(cluster);
   await restore(rehearsal, flags);
-  await runBeside(life, rehearsal);
+  await runBeside(life, rehearsal, flags.includes('--copy'));
 }
 
 export async function revertVolumes(life: Life): Promise<void> {
@@ -45,7 +45,8 @@ export async function revertVolumes(life: Life): Promise<void> {
   await life.checkRecovery();
 }
 
-async function runBeside(life: Life, other: Installation): Promise<void> {
+/** With `isCopy`, `latest` cannot select the wrong cluster, so a warning is enough. */
+export async function runBeside(life: Life, other: Installation, isCopy = false): Promise<void> {
   const { cluster, users, world } = life;
   cluster.neighbor = other;
   await users.write(cluster, 10);
@@ -53,9 +54,10 @@ async function runBeside(life: Life, other: Installation): Promise<void> {
   await life.awaitDetection();
   await life.checkBackups();
   await life.checking('current backups restore', async () => {
-    for (const { chunks, call } of [cluster.anyNode(), other.anyNode()])
-      if ((await chunks.backups.status(call)).problem === undefined)
-        throw new Error('a copy does not report the other');
+    for (const { chunks, call } of [cluster.anyNode(), other.anyNode()]) {
+      const { problem, warning } = await chunks.backups.status(call);
+      if ((isCopy ? warning : problem) === undefined) throw new Error('a copy does not report the other');
+    }
   });
   if (trueTimeMs(world) - (await lastBackup(cluster)).startedAtMs > 1.5 * dayMs)
     throw new Error('the original has stopped making backups');
@@ -76,8 +78,16 @@ async function leaveUndecided(life: Life, foreign: BackupSummary): Promise<void>
   if (cluster.stores.backups.bucket.head(backupManifestName(foreign.name)) === undefined)
     throw new Error(`the other history's backup ${foreign.name} has expired`);
   const { exitCode, output } = await runRestore(newMachine(cluster), ['--backup=latest']);
-  if (exitCode !== 1 || !output.includes((await lastBackup(cluster)).name))
+  const own = await lastBackup(cluster);
+  // A restored cluster replaces its source again once all of its backups are newer, and the restore then names the source's.
+  const isReplaced = foreign.clusterId !== own.clusterId && output.includes(`--backup ${foreign.name}`);
+  if ((exitCode !== 1 && !isReplaced) || !output.includes(own.name))
     throw new Error(`a restore of latest does not offer both histories: ${output}`);
+  if (foreign.clusterId !== own.clusterId) return;
+  await life.checking('current backups restore', async () => {
+    const chosen = await runRestore(cluster, ['--replace', '--dry-run']);
+    if (chosen.exitCode !== 1) throw new Error(`--replace chooses between two histories: ${chosen.output}`);
+  });
 }
 
 function newMachine({ options, stores }: Installation): Installation {
@@ -86,7 +96,7 @@ function newMachine({ options, stores }: Installation): Installation {
   return machine;
 }
 
-async function lastBackup(cluster: Installation): Promise<BackupSummary> {
+export async function lastBackup(cluster: Installation): Promise<BackupSummary> {
   const { chunks, call } = cluster.anyNode();
   return defined((await chunks.backups.status(call)).last, 'the last backup');
 }

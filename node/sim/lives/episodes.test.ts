@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { runLife } from './run-life.ts';
 
-it.each(['cloneVolumes', 'revertVolumes', 'rehearse', 'damageDisk'])(
+it.each(['cloneVolumes', 'revertVolumes', 'rehearse', 'damageDisk', 'installBeforeRestoring', 'restoreTwice'])(
   'a node survives %s',
   { timeout: 60_000 },
   async (episode) => {

@@ -7,6 +7,7 @@ import { damageDisk, loseDatabase, restoreBackup } from './disasters.ts';
 import { faults, namesOf, outages, setWrongClock, someMachines } from './faults.ts';
 import type { ActiveFault, Fault } from './faults.ts';
 import type { Life } from './life.ts';
+import { installBeforeRestoring, moveMachine, restoreTwice } from './moves.ts';
 import { purgeLink } from './purge.ts';
 import { dayMs, daysText, hourMs, sleep, trueTimeMs, yearMs } from './time.ts';
 
@@ -30,6 +31,9 @@ const episodes: readonly Episode[] = [
   cloneVolumes,
   revertVolumes,
   rehearse,
+  installBeforeRestoring,
+  restoreTwice,
+  moveMachine,
   followAdviceTooEarly,
   killDuringBackup,
   runAnHourADay,
@@ -45,6 +49,7 @@ export async function generatedLife(life: Life, only?: string): Promise<void> {
   for (let i = 0; i < (only === undefined ? episodesPerLife : 1); i++) {
     await users.write(cluster, random.int(10));
     await random.pick(episodes.filter(({ name }) => name === (only ?? name)))(life);
+    await life.checkDocumentedRestore();
   }
 }
 

@@ -90,7 +90,26 @@ export class Life {
     const asOfMs = await this.promisedRecoveryPointMs();
     this.note(asOfMs === undefined ? 'backups are not current' : 'backups are current, so a copy is restored');
     if (asOfMs === undefined) return false;
-    await this.#checkCopy(this.cluster.stores.backups, ['--backup=latest'], asOfMs);
+    const { chunks, call, engine } = this.cluster.anyNode();
+    const { warning } = await chunks.backups.status(call);
+    const choice = warning === undefined ? [] : [`--cluster=${engine.volume.clusterId}`];
+    await this.#checkCopy(this.cluster.stores.backups, ['--backup=latest', ...choice], asOfMs);
+    return true;
+  }
+
+  /**
+   * If backups are reported as current without a warning, runs the guide's restore command on a copy of both stores.
+   * @returns whether they are reported so.
+   */
+  async checkDocumentedRestore(): Promise<boolean> {
+    const { cluster } = this;
+    const asOfMs = await this.promisedRecoveryPointMs();
+    const { chunks, call } = cluster.anyNode();
+    if (asOfMs === undefined || (await chunks.backups.status(call)).warning !== undefined) return false;
+    this.note('backups are current without a warning, so the documented restore is run on a copy of the stores');
+    const copy = new Installation({ ...cluster.options, name: 'copy', nodes: 1 });
+    copy.stores = { objects: cluster.stores.objects.copy(), backups: cluster.stores.backups.copy() };
+    await this.#checkRestore(copy, ['--replace'], asOfMs);
     return true;
   }
 
@@ -124,11 +143,14 @@ export class Life {
   }
 
   async #checkCopy(from: Store, flags: readonly string[], asOfMs: number): Promise<void> {
+    const copy = new Installation({ ...this.cluster.options, name: 'copy', nodes: 1 });
+    const all = [`--from=${from.url}`, '--copy', ...flags, ...this.cluster.clusterFlag(from)];
+    await this.#checkRestore(copy, all, asOfMs, from);
+  }
+
+  async #checkRestore(copy: Installation, flags: readonly string[], asOfMs: number, source?: Store): Promise<void> {
     await this.checking('current backups restore', async () => {
-      const copy = new Installation({ ...this.cluster.options, name: 'copy', nodes: 1 });
-      await restore(copy, [`--from=${from.url}`, '--copy', ...flags, ...this.cluster.clusterFlag(from)], {
-        source: from,
-      });
+      await restore(copy, flags, { source });
       // A backup that was made with a fast clock restores that time too.
       await followAdvice(
         copy,

@@ -98,10 +98,31 @@ export const lifeMutants: readonly LifeMutant[] = [
     name: 'the health ignores what latest would restore',
     breaks: 'current backups restore',
     episode: 'rehearse',
-    likelySeed: 1,
+    likelySeed: 3,
     source: [
       { file: 'engine/recovery/backup/jobs/inspect-latest.ts', from: 'if (other !== undefined)', to: 'if (false)' },
     ],
+  },
+  {
+    name: 'the restore of an empty installation does not mention the backups with the links',
+    breaks: 'current backups restore',
+    episode: 'installBeforeRestoring',
+    likelySeed: 1,
+    source: [{ file: 'engine/recovery/restore/restore-summary.ts', from: 'await findOtherClusters(plan)', to: '[]' }],
+  },
+  {
+    name: 'a second restore leaves two current clusters',
+    breaks: 'current backups restore',
+    episode: 'restoreTwice',
+    likelySeed: 1,
+    source: [{ file: 'engine/recovery/restore/replaced-clusters.ts', from: 'if (copy) return', to: 'return' }],
+  },
+  {
+    name: '--replace chooses between two histories',
+    breaks: 'current backups restore',
+    episode: 'revertVolumes',
+    likelySeed: 2,
+    source: [{ file: 'engine/recovery/restore/plan-restore.ts', from: '(hasOtherHistory || ', to: '(false || ' }],
   },
   {
     name: 'damaged checkpoints are restored as an empty shard beside an intact backup',

@@ -50,9 +50,13 @@ export class Store implements ObjectFaults {
   copy(): Store {
     const copy = new Store(this.url, this.#clock);
     copy.hasLostMarker = this.hasLostMarker;
-    for (const { name, modifiedMs } of this.bucket.list({ prefix: '', limit: Infinity }).objects)
-      copy.bucket.put(name, defined(this.bucket.get(name), name), modifiedMs);
+    this.copyTo(copy);
     return copy;
+  }
+
+  copyTo({ bucket }: Store): void {
+    for (const { name, modifiedMs } of this.bucket.list({ prefix: '', limit: Infinity }).objects)
+      bucket.put(name, defined(this.bucket.get(name), name), modifiedMs);
   }
 
   connect(user: ObjectsUser): ObjectStore {
