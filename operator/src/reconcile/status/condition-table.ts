@@ -71,11 +71,11 @@ export const conditionTable = {
       ),
       Refused: on(
         'The operator rejected a spec change that would reduce redundancy or cannot succeed, or did not delete a volume that may belong to another cluster. Unrelated work continues.',
-        'Follow the message, or revert the change. See [scaling down](../operations/scaling.md#scale-down-is-rejected-or-stuck), [volume expansion](../operations/scaling.md#expand-volumes), [storage classes](../operations/scaling.md#change-the-storage-class) and [volumes from another cluster](../operations/restore.md#volumes-from-another-cluster).',
+        'Follow the message, or revert the change. See [scaling down](../operations/scaling.md#scale-down-is-rejected-or-stuck), [volume expansion](../operations/scaling.md#expand-volumes), [storage classes](../operations/scaling.md#change-the-storage-class) and [volumes from another cluster](../operations/restore-kubernetes.md#volumes-from-another-cluster).',
       ),
       OtherCluster: on(
         'The pods belong to different clusters, for example after a restore that left old volumes in place. The status describes the cluster in which most pods reach a leader.',
-        'Decide which cluster to keep. See [volumes from another cluster](../operations/restore.md#volumes-from-another-cluster).',
+        'Decide which cluster to keep. See [volumes from another cluster](../operations/restore-kubernetes.md#volumes-from-another-cluster).',
       ),
       NodesFenced: on(
         'The nodes listed in `spec.fencedNodes` are stopped.',
