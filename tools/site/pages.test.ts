@@ -53,5 +53,5 @@ test.each(['/', '/shortlink/'])('search ranks guides, then the reference, then t
   ];
   expect(weightsOf(/^docs\/(?:operations\/|[a-z-]+\.md)/)).toEqual([1]);
   expect(weightsOf(/^docs\/reference\//)).toEqual([0.2]);
-  expect(weightsOf(/^(?:docs\/(?:spec\/|adr\/|ARCHITECTURE)|CHANGELOG)/)).toEqual([0.05]);
+  expect(weightsOf(/^(?:docs\/(?:spec\/|adr\/|ARCHITECTURE|behaviours)|CHANGELOG)/)).toEqual([0.05]);
 });

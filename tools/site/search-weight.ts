@@ -5,6 +5,6 @@
  * to the browser, so it must not use anything outside its body.
  */
 export function searchWeightOf(url: string): number {
-  if (/\/(?:spec\/|adr\/|project\/|ARCHITECTURE)/.test(url)) return 0.05;
+  if (/\/(?:spec\/|adr\/|project\/|ARCHITECTURE|behaviours)/.test(url)) return 0.05;
   return url.includes('/reference/') ? 0.2 : 1;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { newestLevel } from '@shortlink/common/levels.ts';
 import { describe, expect, test } from 'vitest';
 import { anchorsOf } from '../site/anchors.ts';
 import { readSource, root, sourceFiles } from './tree.ts';
@@ -110,6 +111,12 @@ describe('invariants', () => {
       .flatMap((path) => (readSource(path).match(/\b[A-Z]+-I\d+\b/g) ?? []).map((id) => ({ id, path })));
     expect(cited.filter(({ id }) => !known.has(id))).toEqual([]);
   });
+});
+
+test('examples raise the feature level to the newest one', () => {
+  const manual = pages.filter((path) => path.startsWith('docs/'));
+  const levels = manual.flatMap((path) => readSource(path).match(/(?<=level --raise[ =])\d+/g) ?? []);
+  expect([...new Set(levels)]).toEqual([String(newestLevel)]);
 });
 
 /** Returns whether the name is a test or simulator file, a compiler or linter configuration, or an npm script. */

@@ -10,7 +10,7 @@ const quorumLost = [
 
 const paused = unknown(
   '`spec.paused` is true: reconciliation is paused.',
-  'Set it to false when you are done: [pause](../operations/upgrade.md#pause-reconciliation).',
+  'Set it to false when you are done: [pause](../operations/manual-changes.md#pause-reconciliation).',
 );
 
 /**
@@ -346,7 +346,7 @@ export const conditionTable = {
     reasons: {
       SpecPaused: on(
         '`spec.paused` is true.',
-        'Set it to false when you are done: [pause](../operations/upgrade.md#pause-reconciliation).',
+        'Set it to false when you are done: [pause](../operations/manual-changes.md#pause-reconciliation).',
       ),
       NotPaused: off('Reconciliation is active.', ''),
     },
@@ -356,7 +356,7 @@ export const conditionTable = {
     reasons: {
       SpecSuspend: on(
         '`spec.suspend` is true.',
-        'Set it to false to [resume the cluster](../operations/upgrade.md#suspend-a-cluster).',
+        'Set it to false to [resume the cluster](../operations/manual-changes.md#suspend-a-cluster).',
       ),
       NotSuspended: off('The cluster is not suspended.', ''),
     },
