@@ -51,7 +51,7 @@ test.each(['/', '/shortlink/'])('search ranks guides, then the reference, then t
   const weightsOf = (sources: RegExp) => [
     ...new Set(pages.filter(({ source }) => sources.test(source)).map(({ path }) => inBrowser(base + path))),
   ];
-  expect(weightsOf(/^docs\/(?:operations\/|[a-z-]+\.md)/)).toEqual([1]);
+  expect(weightsOf(/^docs\/(?:operations\/|(?!behaviours)[a-z-]+\.md)/)).toEqual([1]);
   expect(weightsOf(/^docs\/reference\//)).toEqual([0.2]);
   expect(weightsOf(/^(?:docs\/(?:spec\/|adr\/|ARCHITECTURE|behaviours)|CHANGELOG)/)).toEqual([0.05]);
 });
