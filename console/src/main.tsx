@@ -2,11 +2,9 @@
 // Entry point of the console.
 import { render } from 'preact';
 import { advertiseOpenSearch } from './link/go-link-domains.ts';
-import { receiveSharedUrl } from './new-link/prefill.ts';
 import { App } from './shell/app.tsx';
 import { restoreTheme } from './shell/theme.ts';
 
 restoreTheme();
 advertiseOpenSearch();
-receiveSharedUrl();
 render(<App />, document.querySelector('#app') ?? document.body);

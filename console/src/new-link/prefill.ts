@@ -6,17 +6,8 @@ import { withTypedCampaign } from '../link/campaign.ts';
 import { route, setParam } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
 import { newLinkDraft } from './create-links.ts';
-import { sharedRoute } from './shared-url.ts';
 
 const fields = ['url', 'title', 'code'] as const;
-
-/** Moves a shared URL from the query to the route, which is kept during a sign-in. */
-export function receiveSharedUrl(): void {
-  const shared = sharedRoute(new URLSearchParams(location.search));
-  if (shared === undefined || location.hash !== '') return;
-  history.replaceState(null, '', location.pathname + shared);
-  dispatchEvent(new HashChangeEvent('hashchange'));
-}
 
 /** Moves the parameters into the form, so that a reload does not repeat them. `domain` alone filters the list. */
 export function usePrefill(): void {

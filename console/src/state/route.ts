@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Routes are URL fragments, so the console works under any path prefix.
 import { percentDecoded } from '@shortlink/client/codes.ts';
+import { sharedRoute } from './shared-url.ts';
 import { Store } from './store.ts';
 
 interface Route {
@@ -12,6 +13,10 @@ function currentRoute(): Route {
   const [path = '', ...query] = location.hash.slice(1).split('?');
   return { path: percentDecoded(path) || '/', params: new URLSearchParams(query.join('?')) };
 }
+
+// A shared URL moves from the query to the route, which is kept during a sign-in.
+const shared = location.hash === '' ? sharedRoute(new URLSearchParams(location.search)) : undefined;
+if (shared !== undefined) history.replaceState(null, '', location.pathname + shared);
 
 export const route = new Store(currentRoute());
 addEventListener('hashchange', () => route.set(currentRoute()));
