@@ -178,6 +178,15 @@ test.each([
   expect((await get('b')).body).toMatchObject({ [flag]: true });
 });
 
+test('an update changes the title of an alias of a blocked link, but not its destination', async () => {
+  const { run, report, get } = await startWith('a');
+  await run('link create alias-of:a --code b');
+  await run('link block a');
+  expect(await report('code,url,title\nb,alias-of:a,Reported\n', update)).toMatchObject({ updated: 1 });
+  expect(await report(`code,url,title\nb,${url},Reported\n`, update)).toMatchObject({ invalid: 1 });
+  expect((await get('b')).body).toMatchObject({ url: 'alias-of:a', title: 'Reported' });
+});
+
 test('the preview of an update names the links that an unknown word disables', async () => {
   const { importText } = await startWith('a', 'b');
   const { out } = await importText(

@@ -37,6 +37,18 @@ test('without search, no write diverts an alias until its target is unblocked', 
   expect(await links.restore('payroll', member)).toMatchObject({ url });
 });
 
+test('an update or a restore that keeps the destinations, state and limits of the alias is accepted', async () => {
+  const { links } = await start();
+  const repeated = { url: 'alias-of:scam', disabled: false, title: 'Reported' };
+  expect(await links.update('payroll', repeated, member)).toMatchObject(repeated);
+  expect(await links.restore('payroll', member)).not.toHaveProperty('title');
+  const rules = [{ devices: ['ios'], url }];
+  for (const changes of [{ rules }, { maxVisits: 1 }, { validFromMs: 4e12 }, { expiresAtMs: 4e12 }])
+    await expect(links.update('payroll', changes as never, member)).rejects.toMatchObject({ kind: 'linkBlocked' });
+  await links.delete('payroll', member);
+  await expect(links.restore('payroll', member)).rejects.toMatchObject({ kind: 'linkBlocked' });
+});
+
 test('the code of a deleted alias is not reused, even after its blocked target is purged', async () => {
   const { links, shards } = await start();
   await links.delete('payroll', member);

@@ -6,6 +6,7 @@ import { joinCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
 import { aliasedPath, isAliasUrl } from '@shortlink/common/link-aliases.ts';
+import { changedFields } from '../../../core/statemachine/rows/changed-fields.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { readHolders } from '../../shared/code-holders.ts';
@@ -28,6 +29,25 @@ export interface Alias {
   /** Whether the target may be missing, because an import has not written it yet. */
   readonly mayPrecedeTarget?: boolean | undefined;
 }
+
+interface AliasChange {
+  readonly before: Link;
+  readonly after: Link;
+  readonly endsRemoval: boolean;
+  /** Set if the writer is an administrator. */
+  readonly isExempt: boolean;
+}
+
+const divertingFields: ReadonlySet<string> = new Set([
+  'url',
+  'urlTemplate',
+  'rules',
+  'expiredUrl',
+  'disabled',
+  'validFrom',
+  'expiresAt',
+  'maxVisits',
+]);
 
 /** Returns, for each alias, the error that rejects its target. @throws ServiceError */
 export async function aliasErrors(
@@ -81,9 +101,18 @@ export async function reuseErrors(
   }
 }
 
-export function blockedAliasError(code: string): ServiceError {
-  const message = `"${code}" is an alias of a blocked link, and cannot be changed until an administrator unblocks that link`;
-  return new ServiceError('linkBlocked', message);
+/** While its target is blocked, an alias keeps its destinations, state and limits. @throws ServiceError */
+export async function checkBlockedAlias(
+  dependencies: ServiceDependencies,
+  { before, after, endsRemoval, isExempt }: AliasChange,
+  options: CallOptions,
+): Promise<void> {
+  // The visitors of a disabled link can reach a similar code, so only an administrator may disable such an alias.
+  if (isExempt && after.disabled && after.url === before.url) return;
+  if (!endsRemoval && !changedFields(after, before).some((field) => divertingFields.has(field))) return;
+  if ((await blockedAliases(dependencies, [{ link: before }], options)).size === 0) return;
+  const message = `"${before.code}" is an alias of a blocked link, and cannot be changed until an administrator unblocks that link`;
+  throw new ServiceError('linkBlocked', message);
 }
 
 function targetOf({ url, domain }: Alias): string {

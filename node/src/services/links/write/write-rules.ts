@@ -41,7 +41,7 @@ import { blockedAliases } from '../aliases/alias-targets.ts';
 import { checkDestinations } from '../fields/check-attributes.ts';
 import { anonymousCreatorId } from '../fields/link-fields.ts';
 import { pastedCode } from '../visit/pasted-code.ts';
-import { aliasErrors, blockedAliasError, checkAliasChange, reuseErrors } from './alias-rules.ts';
+import { aliasErrors, checkAliasChange, checkBlockedAlias, reuseErrors } from './alias-rules.ts';
 import type { Alias } from './alias-rules.ts';
 import { checkNotBanned, checkPlacement } from './brand-rules.ts';
 import type { CreateContext } from './new-links.ts';
@@ -316,9 +316,7 @@ async function checkChange(context: CreateContext, change: Change, options: Writ
   const { code, creatorId } = after;
   const { domain } = splitCode(code);
   const { owns } = writer;
-  // The visitors of a disabled link can reach a similar code, so only an administrator may disable such an alias.
-  const staysStopped = writer.isExempt && after.disabled && after.url === before.link.url;
-  if (!staysStopped && (await blockedAliases(context, [before], options)).has(code)) throw blockedAliasError(code);
+  await checkBlockedAlias(context, { before: before.link, after, endsRemoval, isExempt: writer.isExempt }, options);
   if (isAliasUrl(after.url) && (after.url !== before.link.url || endsRemoval))
     await checkAliasChange(context, before.link, { url: after.url, domain, owns }, options);
   if (owns !== undefined && acceptsRemainder(after) && !acceptsRemainder(before.link))
