@@ -153,6 +153,19 @@ test.each([{ maxVisits: 1 }, { confirmVisit: true }, { password: 'secret' }])(
   },
 );
 
+test('a protected link that was not opened keeps its tag and its entry, until it is exempted', async () => {
+  const { origin } = await startLoopback(() => 404);
+  await api.links.create({ code: 'page', url: origin, confirmVisit: true }, options);
+  const stateAfter = async (flag: string): Promise<unknown> => {
+    await check(`${local} --tag-broken broken ${flag}`);
+    return [(await api.links.get('page', options)).tags, (await api.attention.list(10, options)).entries.length];
+  };
+  expect(await stateAfter('--open-protected')).toEqual([['broken'], 1]);
+  expect(await stateAfter('--scheduled')).toEqual([['broken'], 1]);
+  await api.links.update('page', { tags: ['broken', 'no-check'] }, options);
+  expect(await stateAfter('--scheduled')).toEqual([['no-check'], 0]);
+});
+
 test('a scheduled check stores dead links and succeeds, and omits those that are exempt or have not started', async () => {
   const { origin, requests } = await startLoopback(() => 404);
   const validFromMs = Math.max(Date.now(), api.shards.nowMs) + 86_400_000;

@@ -29,6 +29,8 @@ interface Candidate {
   readonly destinations: readonly Destination[];
   /** The destinations that are requested. The others are only compared with the host lists. */
   readonly opened: readonly Destination[];
+  /** Set if a destination is not opened only because it is protected, so an earlier finding still stands. */
+  readonly isUnverified: boolean;
   /** Undefined for an expired link whose fields were discarded. */
   readonly tags: readonly string[] | undefined;
 }
@@ -133,8 +135,9 @@ export const linkCheck = command({
       io.err(
         `note: the destinations of ${counted(notOpened, 'protected or exempt link')} were only compared with the host lists`,
       );
-    const isStored = !flags['no-report'] && (await report(client, io, checked, flags.scheduled));
-    if (tag !== undefined) await updateTags(client, io, checked, tag);
+    const decided = checked.filter(({ status, isUnverified }) => status !== 'ok' || !isUnverified);
+    const isStored = !flags['no-report'] && (await report(client, io, decided, flags.scheduled));
+    if (tag !== undefined) await updateTags(client, io, decided, tag);
     const counts = Object.entries(totals).map(([status, total]) => `${total} ${status}`);
     const summary = `checked ${links.length} ${links.length === 1 ? 'link' : 'links'}: ${counts.join(', ')}`;
     if ([...verdicts.values()].includes(resolverFailure))
@@ -169,8 +172,10 @@ async function readCandidates(
       if (!redirects || (creatorId !== undefined && creatorId !== link.creatorId)) continue;
       const state = link.url === undefined ? link.history?.[0] : link;
       const tags = state && (state.tags ?? []);
-      const opened = destinations.filter(({ field }) => mayOpen({ ...link, ...(tags && { tags }) }, field, selection));
-      candidates.push({ code: link.code, destinations, opened, tags });
+      const isExempt = selection.scheduled && (!hasStarted(link) || tags?.includes(exemptTag) === true);
+      const opened = isExempt ? [] : destinations.filter(({ field }) => mayOpen(link, field, selection));
+      const isUnverified = !isExempt && isWithheld({ destinations, opened });
+      candidates.push({ code: link.code, destinations, opened, isUnverified, tags });
     }
     onCount(candidates.length);
     cursor = page.nextCursor;
@@ -179,14 +184,17 @@ async function readCandidates(
 }
 
 /** A template is never opened, so it is not worth a note. */
-function isWithheld({ destinations, opened }: Candidate): boolean {
+function isWithheld({ destinations, opened }: Pick<Candidate, 'destinations' | 'opened'>): boolean {
   return opened.length < destinations.filter(({ field }) => field !== 'urlTemplate').length;
 }
 
+function hasStarted({ validFrom }: ExportedLink): boolean {
+  return validFrom === undefined || Date.parse(validFrom) <= Date.now();
+}
+
 function mayOpen(link: ExportedLink, field: string, selection: Selection): boolean {
-  const { tags = [], validFrom, maxVisits, confirmVisit, hasPassword, passwordHash } = link;
-  const hasStarted = validFrom === undefined || Date.parse(validFrom) <= Date.now();
-  if (field === 'urlTemplate' || (selection.scheduled && (!hasStarted || tags.includes(exemptTag)))) return false;
+  const { maxVisits, confirmVisit, hasPassword, passwordHash } = link;
+  if (field === 'urlTemplate') return false;
   const isProtected = confirmVisit === true || hasPassword === true || (maxVisits ?? passwordHash) !== undefined;
   // Any client is redirected to the fallback URL.
   return !isProtected || field === 'expiredUrl' || selection['open-protected'];
