@@ -6,6 +6,7 @@ import type { runCli } from '../../node/src/cli/testing/fake-io.ts';
 import { releasedVersions } from '../tools/releases.ts';
 import type { ReleasedVersion } from '../tools/releases.ts';
 import { importFiles } from './import-files.ts';
+import type { ImportFile } from './import-files.ts';
 import { Script } from './script.ts';
 
 interface Case {
@@ -39,6 +40,14 @@ function post(
 ): Case {
   const init = { method: 'POST', body: JSON.stringify(body), headers: { 'content-type': 'application/json', accept } };
   return { name: `POST ${path} ${body.code}`, since, run: async (script) => script.http(path, init) };
+}
+
+function imports(name: string, file: ImportFile): Case {
+  return { name: `import ${name}`, since: file.since, run: async (script) => script.import(name, file) };
+}
+
+function visit(since: ReleasedVersion, code: string, userAgent: string): Case {
+  return { name: `visit ${code} as ${userAgent}`, since, run: async (script) => script.visit(code, userAgent) };
 }
 
 /** Waits until the search index has the link. */
@@ -113,22 +122,40 @@ export const cases: readonly Case[] = [
     'ban remove host bad.example',
   ),
   ...commands('0.4.0', 'team set sales --member ann', 'team set marketing --member ann'),
-  ...Object.entries(importFiles).map(([name, file]): Case => ({
-    name: `import ${name}`,
-    since: file.since,
-    run: async (script) => script.import(name, file),
-  })),
+  ...Object.entries(importFiles).map(([name, file]) => imports(name, file)),
   post('0.6.0', 'links', { code: 'growing', url, expiresAt: '2999-01-01T00:00:00Z' }),
-  {
-    name: 'import growing.csv',
+  imports('growing.csv', {
     since: '0.6.0',
-    run: async (script) =>
-      script.import('growing.csv', {
-        since: '0.6.0',
-        content: `code,url\ngrowing,${url}\nadded,${url}\n`,
-        flags: ['--on-conflict=fail'],
-      }),
-  },
+    content: `code,url\ngrowing,${url}\nadded,${url}\n`,
+    flags: ['--on-conflict=fail'],
+  }),
+  post('0.8.0', 'links', { code: 'offer', url }),
+  imports('unknown-word.csv', {
+    since: '0.8.0',
+    content: `code,url,disabled\noffer,${url},phishing\n`,
+    flags: ['--on-conflict=update'],
+  }),
+  visit('0.8.0', 'offer', 'curl/8'),
+  imports('visits.json', {
+    since: '0.8.0',
+    content: JSON.stringify({
+      links: [{ code: 'jobs', url }],
+      visits: [1, 2].map(() => ({ path: '/jobs', referrer: url })),
+    }),
+  }),
+  post('0.8.0', 'links', {
+    code: 'app',
+    url,
+    rules: ['android', 'ios'].map((device) => ({ devices: [device], url: `${url}${device}` })),
+  }),
+  ...[
+    'Dalvik/2.1.0 (Linux; U; Android 14; Pixel 8 Build/AP2A.240805.005)',
+    'App/1.0 (iPhone; iOS 17.4; Scale/3.00)',
+    'App/1.0 (com.example.app; build:1; iOS 18.3.0) Alamofire/5.9.1',
+    'App/42 CFNetwork/1498.700.2 Darwin/23.6.0',
+    'Dart/3.4 (dart:io)',
+    'Ktor client',
+  ].map((userAgent) => visit('0.8.0', 'app', userAgent)),
 ];
 
 export type Results = Readonly<Record<string, unknown>>;

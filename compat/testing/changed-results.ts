@@ -150,6 +150,32 @@ export const changedResults: readonly ChangedResult[] = [
     changelog: "An import reports `exists` if the link has the row's destination",
     cases: ['import growing.csv'],
   },
+  {
+    conflict: { kept: '0.8.0', difference: 'An unknown word in a flag column also changes an existing link.' },
+    releases: ['0.9.0'],
+    changelog:
+      'An unknown word in a flag column, such as `phishing` under `disabled`, counts as true for existing links too',
+    cases: ['import unknown-word.csv', 'visit offer as curl/8'],
+  },
+  {
+    conflict: { kept: '0.8.0', difference: 'A larger list beside one named links is reported, and stops no import.' },
+    releases: ['0.9.0'],
+    changelog: 'A JSON or YAML file is imported although it has a larger list beside its links',
+    cases: ['import visits.json'],
+  },
+  {
+    conflict: {
+      kept: '0.8.0',
+      difference: 'An app whose header names its system matches device rules.',
+      option: 'User-Agent: ShortlinkApp',
+    },
+    releases: ['0.9.0'],
+    changelog: 'Apps whose user agent names Android or iOS match device rules',
+    cases: [
+      'visit app as Dalvik/2.1.0 (Linux; U; Android 14; Pixel 8 Build/AP2A.240805.005)',
+      'visit app as App/1.0 (iPhone; iOS 17.4; Scale/3.00)',
+    ],
+  },
 ];
 
 type ChangedOutcome = Change & {

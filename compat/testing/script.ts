@@ -66,6 +66,15 @@ export class Script {
     return { first, repeated, links: await Promise.all(links) };
   }
 
+  async visit(code: string, userAgent = 'curl/8'): Promise<object> {
+    const response = await fetch(`${this.node.redirect}/${code}`, {
+      redirect: 'manual',
+      headers: { 'user-agent': userAgent },
+    });
+    await response.body?.cancel();
+    return { status: response.status, location: response.headers.get('location') };
+  }
+
   async #links(): Promise<readonly { readonly code: string }[]> {
     const { body } = await this.http('links:export');
     return (body as { readonly links: readonly { readonly code: string }[] }).links;

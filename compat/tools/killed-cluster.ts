@@ -13,6 +13,7 @@ import { authEnv, openVolumes } from './open-volumes.ts';
 import { send } from './questions.ts';
 import type { Query } from './questions.ts';
 import { streamsReady } from './streams-ready.ts';
+import { writeAttention, writeBrandedReport, writeRenamedAccount } from './write-attention.ts';
 import {
   writeBlockCauses,
   writeFormerDestination,
@@ -92,6 +93,7 @@ export async function formWithBackup(location: ClusterLocation): Promise<readonl
       queries.push(...(await write(node)));
     for (const write of [writeInvitations, writeImportUpdates, writeFormerPeople, writeHosts, writeAliasAndReset])
       queries.push(...(await write(node)));
+    for (const write of [writeAttention, writeBrandedReport, writeRenamedAccount]) queries.push(...(await write(node)));
     await writeScimUsers(node);
     await writeScimGroup(node);
     queries.push(...(await writeFormerDestination(node, 'v1-edited')));

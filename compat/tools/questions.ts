@@ -160,7 +160,11 @@ function shorten(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   const isProblem = 'detail' in value && 'title' in value;
   // The cursor of the audit log names every shard, and advances with unrelated events.
-  const omitted = isProblem ? ['detail', 'title'] : [...volatileFields, ...('events' in value ? ['cursor'] : [])];
+  const cursor = 'events' in value ? ['cursor'] : [];
+  // The list of what needs attention is incomplete while a restarted node builds its search index, and the recorded
+  // visits to missing links add entries at its end.
+  const listState = 'entries' in value && 'hasMore' in value ? ['complete', 'hasMore'] : [];
+  const omitted = isProblem ? ['detail', 'title'] : [...volatileFields, ...cursor, ...listState];
   const fields = Object.entries(value).filter(([name, one]) => !omitted.includes(name) && !isIndexWarning(name, one));
   return Object.fromEntries(fields.map(([name, one]) => [name, shorten(one)]));
 }
