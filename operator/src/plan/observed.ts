@@ -72,6 +72,8 @@ export interface PodState extends ObjectVersion {
   readonly isFenced: boolean;
   /** Whether the node container fails to start or has exited, which suggests a faulty pod template. */
   readonly isStopped: boolean;
+  /** Whether the init container that restores the volume is running. */
+  readonly isRestoring?: boolean | undefined;
   /** Whether the init container that restores the volume has exited with an error, and has not succeeded since. */
   readonly hasFailedRestore?: boolean | undefined;
   /** Whether an image name is invalid, or an image is missing and may not be pulled. */

@@ -125,6 +125,45 @@ it('does not count a long drain', async () => {
   expect(await seen()).toEqual(['Scaling', 'Reconciling/RollingOut']);
 });
 
+it('does not count a long restore, unless another pod cannot start', async () => {
+  world = new StoreScene();
+  const { nodes } = world.scene;
+  world.waitReason = 'PodInitializing';
+  const restore = { objectStore: { url: 's3://right/links' }, bootstrap: { fromObjectStore: {} } };
+  await world.scene.want({ ...restore, progressDeadline: '10m' });
+  await world.scene.rounds(25);
+  await pass(30);
+  expect((await seen()).slice(1)).toEqual(['Reconciling/RollingOut']);
+  expect(warnings()).toEqual([]);
+
+  nodes.scripted.waitReason = ({ metadata }) =>
+    metadata.name === 'links-1' ? 'CreateContainerConfigError' : 'PodInitializing';
+  await pass(1);
+  await pass(11);
+  expect(await seen()).toContain('Stalled/ProgressDeadlineExceeded');
+});
+
+it.each([
+  ['is slow', 'links-2', 'unknown: the safety check could not finish: PUT a: timed out after 1 ms (attempt 2)'],
+  ['is slow to delete', 'links-2', 'the safety check cannot remove its test objects: DELETE a: timed out after 9 ms'],
+  ['fails only on an outdated pod', 'links-0', 'the safety check could not run: AccessDenied'],
+])('keeps Helm waiting for a new object store that %s', async (_, node, message) => {
+  const { nodes } = world.scene;
+  const { problemsOf } = nodes;
+  nodes.problemsOf = () => [
+    { reason: 'ObjectStoreFailing', message, nodes: [node] },
+    { reason: 'ObjectStoreUnchecked', message: 'the check has not passed yet', nodes: ['links-2'] },
+  ];
+  await change({ objectStore: { url: 's3://right/links' } });
+  await pass(3);
+  expect(await seen()).toContain('Reconciling/RollingOut');
+  await pass(8);
+  expect(await seen()).toContain('Blocked/NoProgress');
+  nodes.problemsOf = problemsOf;
+  await world.scene.settle();
+  expect(await seen()).toEqual(['Healthy']);
+});
+
 it('stops a mistyped object store at the first pod, and restarts the others once for the correction', async () => {
   await change({ objectStore: { url: mistypedUrl } });
   await pass(2);

@@ -63,6 +63,7 @@ export function podStatus(pod: Pod, seen: Observed, nowMs: number): PodStatus {
     conditions,
     startTime: pod.status?.startTime ?? timestamp(nowMs),
     ...(seen.podIp === undefined ? {} : { podIP: seen.podIp }),
+    ...initStatus(pod, seen),
     containerStatuses: pod.spec.containers.map((one) => ({
       name: one.name,
       image: one.image,
@@ -72,4 +73,12 @@ export function podStatus(pod: Pod, seen: Observed, nowMs: number): PodStatus {
       state: seen.state,
     })),
   };
+}
+
+/** Init containers run while the others wait with the reason `PodInitializing`. */
+function initStatus({ spec }: Pod, { state }: Observed): Pick<PodStatus, 'initContainerStatuses'> {
+  if (spec.initContainers === undefined) return {};
+  const isRunning = (state['waiting'] as JsonMap | undefined)?.['reason'] === 'PodInitializing';
+  const names = isRunning ? spec.initContainers.map(({ name }) => name) : [];
+  return { initContainerStatuses: names.map((name) => ({ name, state: { running: {} } })) };
 }

@@ -90,6 +90,7 @@ export interface PodStatus {
   readonly conditions?: readonly Condition[];
   readonly podIP?: string;
   readonly startTime?: string;
+  readonly initContainerStatuses?: readonly Pick<ContainerStatus, 'name' | 'state'>[];
   readonly containerStatuses?: readonly ContainerStatus[];
   readonly reason?: string;
 }

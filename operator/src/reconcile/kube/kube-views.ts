@@ -53,6 +53,7 @@ export interface ContainerStatusView {
   readonly restartCount?: number;
   readonly state?: {
     readonly waiting?: { readonly reason?: string; readonly message?: string };
+    readonly running?: object;
     readonly terminated?: TerminationView;
   };
   readonly lastState?: { readonly terminated?: TerminationView };

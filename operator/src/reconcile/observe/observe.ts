@@ -144,7 +144,7 @@ function podState(
     zone: annotations?.[zoneAnnotation],
     isFenced,
     isStopped: isStopped(pod),
-    hasFailedRestore: hasFailedRestore(pod),
+    ...restoreFacts(pod),
     hasUnusableImage: containersOf(pod).some(hasUnusableImage),
     isWaiting: isWaiting(pod),
     problem: isFenced ? 'it is fenced' : problems.filter((one) => one !== undefined).join('; ') || undefined,
@@ -230,10 +230,10 @@ function isStopped({ status }: PodObject): boolean {
   return (node !== undefined && containerProblem(node) !== undefined) || initContainerStatuses.some(hasFailed);
 }
 
-function hasFailedRestore({ status }: PodObject): boolean {
+function restoreFacts({ status }: PodObject): Pick<PodState, 'isRestoring' | 'hasFailedRestore'> {
   const { state, lastState } = status?.initContainerStatuses?.find(({ name }) => name === rebuildContainer) ?? {};
   const { exitCode = 0 } = state?.terminated ?? lastState?.terminated ?? {};
-  return exitCode !== 0;
+  return { isRestoring: state?.running !== undefined, hasFailedRestore: exitCode !== 0 };
 }
 
 function hasFailed(container: ContainerStatusView): boolean {

@@ -33,7 +33,8 @@ export function withProgressCheck(situation: Rollout, verdicts: readonly Verdict
   const { cluster, observed } = situation;
   const ongoing = verdicts.find(({ type }) => type === 'Reconciling' || type === 'Stalled');
   const degraded = verdicts.find((one) => one.type === 'Degraded' && one.status === 'True');
-  if (ongoing === undefined || (degraded === undefined && isMovingData(observed))) return { verdicts };
+  if (ongoing === undefined || isRestoring(observed) || (degraded === undefined && isMovingData(observed)))
+    return { verdicts };
 
   const cause = causeOf(situation, ongoing).slice(0, maxCauseLength);
   const { metadata, spec, status } = cluster;
@@ -51,6 +52,13 @@ export function withProgressCheck(situation: Rollout, verdicts: readonly Verdict
   const current = isOverdue ? verdict('Stalled', 'ProgressDeadlineExceeded', message) : ongoing;
   const others = verdicts.map((one) => (one === ongoing ? current : one));
   return { verdicts: [...others, verdict('Blocked', 'NoProgress', message)], rollout };
+}
+
+/** A restore can take hours, and no pod is ready before it ends. A pod that fails meanwhile still counts. */
+function isRestoring({ pods, rejectedPods }: Observed): boolean {
+  const isFailing = (pod: PodState): boolean =>
+    pod.hasFailedRestore === true || (pod.isRestoring !== true && pod.problem !== undefined);
+  return pods.some((pod) => pod.isRestoring === true) && !pods.some(isFailing) && (rejectedPods?.size ?? 0) === 0;
 }
 
 /** A drain can take hours, and the nodes do not report progress within one shard. */

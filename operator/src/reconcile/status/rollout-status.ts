@@ -34,15 +34,20 @@ export function rolloutVerdicts(rollout: Rollout, activity: string): Verdict[] {
   return domains?.reason === 'Pending' ? [verdict('Reconciling', 'RollingOut', domains.message)] : [];
 }
 
+/** Matches the report of a check that timed out after the store had accepted its first request. */
+const slowStore = /safety check (could not finish|cannot remove its test objects): .*timed out/;
+
 /** A new object store is rolled out once it has passed the check of a node. */
 function uncheckedStore({ cluster: { spec }, observed, plan, records, templateHash }: Rollout): Verdict | undefined {
   if (spec.objectStore === undefined || spec.suspend || records?.objectStore?.used !== false) return undefined;
   const { pods, clusterState, nowMs } = observed;
   const { url } = spec.objectStore;
-  const problem = clusterState?.problems?.find(({ reason }) => reason === 'ObjectStoreFailing');
-  const hasRetried = pods.some(
-    (pod) => pod.templateHash === templateHash && nowMs - (pod.createdMs ?? nowMs) > retryMs,
+  const problem = clusterState?.problems?.find(
+    ({ reason, message }) => reason === 'ObjectStoreFailing' && !slowStore.test(message),
   );
+  const hasRetried = pods
+    .filter(({ name }) => problem?.nodes.includes(name) === true)
+    .some((pod) => pod.templateHash === templateHash && nowMs - (pod.createdMs ?? nowMs) > retryMs);
   // Any other work may still fix the store, for example by giving the pods new credentials.
   const isIdle = plan.steps.length === 0 && (plan.progress === undefined || plan.awaitsStoreCheck === true);
   return problem !== undefined && hasRetried && isIdle

@@ -57,7 +57,7 @@ export const rolloutConditions = {
       Refused: on('The operator rejected a change, and has no other work to do.', 'See `Degraded`.'),
       DomainRejected: on('The nodes rejected an entry of `spec.domains`.', 'See `DomainsSynced`.'),
       ObjectStoreFailed: on(
-        'A new object store still fails the nodes’ check after two minutes.',
+        'A new object store still fails the nodes’ check after two minutes. A store that is only slow does not count.',
         'Fix the cause in the message, or [correct or remove the store](../operations/kubernetes.md#add-an-object-store).',
       ),
       ProgressDeadlineExceeded: on('The rollout has made no progress for `spec.progressDeadline`.', 'See `Blocked`.'),
