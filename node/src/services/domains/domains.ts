@@ -212,6 +212,11 @@ export class DomainService {
     return domain;
   }
 
+  /** Like `find`, but also accepts a retired host of a removed domain, because its links are kept. */
+  async nameOf(given: string, options: CallOptions): Promise<string> {
+    return ownerOf(checkHost(given, 'domain'), await this.list(options)) ?? (await this.find(given, options)).name;
+  }
+
   #check(given: Domain): Domain {
     const domain = checkDomain(given, this.#destinations);
     return { ...domain, primaryHost: domain.primaryHost && this.#storedHost(domain.name, domain.primaryHost) };

@@ -76,6 +76,38 @@ test('the limit follows a rename, and not a host that passes to another domain',
   expect((await admin.listReportDomains({ tag: 'advent' })).domains).toContainEqual({ name: cafe, links: 2 });
 });
 
+test('a report can be limited to a removed domain, whose links and clicks are kept', async () => {
+  const { admin, share, update, totalOf } = await start();
+  const existing = await share({ tag: 'advent' });
+  await admin.deleteDomain({ domain: cafe });
+  await update(existing, { domain: cafe });
+  for (const report of [existing, await share({ tag: 'advent', domain: `www.${cafe}` })])
+    expect(await totalOf(report)).toBe(1);
+});
+
+test('no filter of the reader widens a limited report', async () => {
+  const { browser, share } = await start();
+  const { token } = await share({ allLinks: true, domain: cafe });
+  const filters = [{ utmCampaign: 'advent' }, { utmSource: 'none' }, { country: ['unknown'] }, { scan: false }];
+  for (const filter of filters) {
+    const stats = await browser().readSharedReport({ ...filter, top: 10, includePrevious: true, body: { token } });
+    expect(stats).toMatchObject({ total: 1, period: { clicks: 1 }, utmCampaigns: [{ name: 'advent', clicks: 1 }] });
+    expect(JSON.stringify(stats)).not.toContain('bank');
+  }
+});
+
+test('an alias does not lead a limited report to another domain', async () => {
+  const { admin, share, open, totalOf } = await start();
+  const addAlias = async (code: string, target: string) =>
+    admin.createLink({ body: { code, url: `alias-of:${target}`, tags: ['advent'] } });
+  for (const domain of [cafe, bank]) await addAlias(`old@${domain}`, 'menu');
+  expect(await statusOf(addAlias(`other@${cafe}`, `menu@${bank}`))).toBe(422);
+  const report = await share({ tag: 'advent', domain: cafe });
+  expect(await totalOf(report)).toBe(1);
+  expect(JSON.stringify(await open(report, [`old@${cafe}`]))).not.toContain('bank');
+  expect(await statusOf(open(report, [`old@${bank}`]))).toBe(404);
+});
+
 test('an existing report keeps its coverage until it is limited, and then keeps its URL and loses another brand', async () => {
   const { admin, share, update, open, totalOf } = await start();
   const report = await share({ tag: 'advent', brandDomain: bank });

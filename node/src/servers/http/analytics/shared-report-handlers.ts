@@ -124,7 +124,7 @@ async function createReport(
     issuerId: issuerIdOf(authenticator, context),
     identity: context.principal && identityOf(context.principal),
     title: title || undefined,
-    domain: domain && (await domains.find(domain, context.options)).name,
+    domain: domain && (await domains.nameOf(domain, context.options)),
     brandDomain: brandDomain && (await domains.find(brandDomain, context.options)).name,
     expiresAtMs: expiresAt ?? undefined,
   };
@@ -168,7 +168,7 @@ async function updateReport(
   const previous = await reports.get(id, context.options);
   if (creatorId !== undefined && (await issuerState(services, { issuerId, creatorId })).status !== 'active')
     throw new ServiceError('forbidden', `you cannot share the links of ${creatorId}`, { field: 'creatorId' });
-  const domain = host && (await domains.find(host, context.options)).name;
+  const domain = host && (await domains.nameOf(host, context.options));
   const report = await reports.update(
     previous,
     { tag, creatorId, domain, issuerId: takeOver ? issuerId : undefined },
