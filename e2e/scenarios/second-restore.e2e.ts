@@ -61,7 +61,8 @@ it('an administrator who installs first and restores twice needs no cluster ID, 
   // The first restored cluster was only replaced, so restoring it needs no --again.
   await restoreAndStart('--backup first');
   await succeed(cluster, 'backup create third --wait');
-  expect(await succeed(cluster, 'backup status')).toMatchObject({ err: '' });
+  // The health reaches the status a moment after the inspection.
+  await expect.poll(async () => (await succeed(cluster, 'backup status')).err, { timeout: 60_000 }).toBe('');
   expect((await succeed(cluster, `${restore} --backup latest --dry-run`)).out).toContain('backup third');
 
   expect((await succeed(cluster, 'backup delete --replaced --dry-run')).out).toContain('4 backups would be deleted');
