@@ -17,7 +17,7 @@ const templates = {
     changePreset via=setQrDesign; createWebhook via=*; changeWebhook via=*; changeWebhook action=pause via=*
     changeWebhook action=resume via=*; changeWebhook action=rotate via=*; changeWebhook action=test via=*
     changeWebhook action=delete via=*; createWebhook; addClicks; changePreset; banHost host=moved.example
-    reportDeadLink; reportDeadLink link=sale; dismiss via=*`,
+    reportDeadLink; reportDeadLink link=sale; dismiss via=*; dismissMisprint via=*`,
   people: `
     invite via=*; importForPerson; addClicks; changeRole role=editor via=*; joinTeam via=*; leaveTeam via=*
     deleteTeam via=*; setTeam via=*; personalKey; keySession; signedToken; revokeToken

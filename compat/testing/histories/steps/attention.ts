@@ -29,8 +29,19 @@ async function dismiss(turn: Turn): Promise<void> {
   checkPermission(turn.world, turn.intent, link);
 }
 
+/** The code is a misprint of a link, whose owner may dismiss it. */
+async function dismissMisprint(turn: Turn): Promise<void> {
+  const code = `x${turn.link().code}`;
+  turn.actAsAnyone('create');
+  await turn.send({
+    dismissAttention: { body: { kind: 'unknownCode', code, permanent: true } },
+    'shortlink attention dismiss': ['unknownCode', code, '--permanent'],
+  });
+}
+
 export const attentionSteps = {
   checkDestinations: { weight: 1, run: checkDestinations },
   reportDeadLink: { weight: 1, since: '0.9', run: reportDeadLink },
   dismiss: { weight: 1, since: '0.9', run: dismiss },
+  dismissMisprint: { weight: 1, since: '0.10', run: dismissMisprint },
 } satisfies Steps;
