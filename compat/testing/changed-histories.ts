@@ -55,4 +55,13 @@ export const changedHistories: readonly ChangedHistory[] = [
     pattern: /^singleSignOn: getSession\(.*\) (?:userId|creatorId|userCreatorId):/,
     diverges: true,
   },
+  {
+    conflict: { kept: '0.8.0', difference: 'A change that no visitor notices is accepted for an alias of a blocked link.' },
+    releases: ['0.9.0'],
+    changelog: 'The title, tags and notes of an alias of a blocked link can be changed',
+    example: 'createLink; addAlias; setOption link=sale option=confirmVisit; blockLink; restoreLink link=sale',
+    after: /addAlias.*(?:blockLink|banHost|banPerson).*; (?:restoreLink|resumeLink)[^;]*$/,
+    pattern: /^(?:restoreLink|resumeLink): .* status: (?:403 → 200|1 → 0)$/,
+    diverges: true,
+  },
 ];

@@ -170,7 +170,7 @@ export const changedResults: readonly ChangedResult[] = [
       option: 'User-Agent: ShortlinkApp',
     },
     releases: ['0.9.0'],
-    changelog: 'Apps whose user agent names Android or iOS match device rules',
+    changelog: 'Apps that matched device rules in 0.8',
     cases: [
       'visit app as Dalvik/2.1.0 (Linux; U; Android 14; Pixel 8 Build/AP2A.240805.005)',
       'visit app as App/1.0 (iPhone; iOS 17.4; Scale/3.00)',

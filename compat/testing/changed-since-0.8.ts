@@ -113,8 +113,8 @@ export const changedSince08: readonly ChangedHistory[] = [
     wrong: 'An address that someone else had taken over still selected its former holder as an owner.',
     releases: ['0.8.0'],
     changelog: 'the old one no longer selects them in `person:ADDRESS` or `user invite`',
-    example: 'singleSignOn; changeAddress; passAddressOn',
-    after: /changeAddress.*passAddressOn/,
+    example: 'singleSignOn; changeAddress; passAddressOn; singleSignOn who=newann verified=unknown',
+    after: /changeAddress.*passAddressOn.* who=new/,
     pattern:
       /^reads: resolveOwners\(.*\) owners\[\]\.(?:creatorId: "user:\w+" → "\S+@\S+"|label: .* → undefined|candidates\[\]\.label: .*, unverified\)")$/,
   },
