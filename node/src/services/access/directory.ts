@@ -117,7 +117,8 @@ class Directory {
     const held = this.#keysHeldBy(idsOf(user));
     const creatorIds = union(
       ownerIdsOf(user),
-      held.map(({ creatorId }) => creatorId),
+      // The holder of an unmatched key is a guess, which may revoke the key, but must not make it act as them.
+      held.filter((key) => unmatchedAddressOf(key) === undefined).map(({ creatorId }) => creatorId),
     ).filter((id) => id === creatorIdOf(user) || !this.#usersOf(id).some(isOther));
     const near = this.at(addressesOf(user));
     const account = accountOf(this.#stores.users, user);

@@ -32,6 +32,13 @@ test.for([
   { start: 'eve@a provisionBoth; eve@a leave', length: 3 },
 ])('the invariants hold for any $length further events after [$start]', { timeout, tags: ['slow'] }, explore);
 
+test('a key that followed a corrected account is still named for the person at its address', async () => {
+  const { violations } = await new Explorer().run(
+    'eve@a createKey; fin@b provisionMistaken; fin@b correctAccount; fin@b signInVerified; eve@a invite; eve@a disableUser',
+  );
+  expect(violations).toEqual([]);
+});
+
 const sharedAddress = 'eve@a createKey; eve@a invite; eve@a createKey; eve@a provisionBoth; fin@b provisionMistaken';
 
 test.for(['deactivate', 'leave', 'deleteAccount', 'disableUser', 'deleteUser'])(

@@ -52,6 +52,17 @@ describe('a key that matched nobody', () => {
     await update({ active: false });
     expect(await rolesOf(...keys.map(using))).toEqual([401, 'admin', 'admin']);
   });
+
+  test('does not act as a colleague whose account had the address by mistake, even after their merge', async () => {
+    const { admin, using, singleSignOn, createKey, createAccount } = await start();
+    const key = await createKey();
+    const update = await createAccount();
+    await update({ userName: lee });
+    const { userId: id } = await admin.inviteUser({ body: { email: lee, role: 'member' } });
+    const { userId: from = '' } = await (await singleSignOn({ ...unverified, email: lee })).getSession();
+    await admin.mergeUser({ id, body: { from } });
+    expect((await using(key).getSession()).creatorId).toBe(`person:${email}`);
+  });
 });
 
 describe('the key of a person with single sign-on', () => {
