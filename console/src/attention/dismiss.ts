@@ -11,10 +11,12 @@ export async function dismiss({ kind, code }: Api.AttentionEntry, changesAll: bo
     await api.dismissAttention({ body }).finally(refreshQueries);
     return body;
   };
-  const sent = await send({ kind, code, permanent: kind === 'unknownCode' }).catch(async (error: unknown) => {
-    if (!hasStatus(error, 412) || !changesAll) throw error;
-    return send({ kind, code });
-  });
+  const sent = await send({ kind, code, ...(kind === 'unknownCode' && { permanent: true }) }).catch(
+    async (error: unknown) => {
+      if (!hasStatus(error, 412) || !changesAll) throw error;
+      return send({ kind, code });
+    },
+  );
   showToast({
     text: `Dismissed ${linkName(code)} ${sent.permanent === true ? 'permanently' : 'for 30 days'}`,
     undo: async () => void (await send({ ...sent, dismissed: false })),

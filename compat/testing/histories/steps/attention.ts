@@ -29,7 +29,7 @@ async function dismiss(turn: Turn): Promise<void> {
   checkPermission(turn.world, turn.intent, link);
 }
 
-/** The code is a misprint of a link, whose owner may dismiss it. */
+/** The code is a misprint that nobody has requested, so dismissing it needs permission to change all links. */
 async function dismissMisprint(turn: Turn): Promise<void> {
   const code = `x${turn.link().code}`;
   turn.actAsAnyone('create');

@@ -32,7 +32,7 @@ import type { DismissalChoice } from './dismissals.ts';
 import { linkEntries } from './link-entries.ts';
 import { SimilarCodeCache } from './similar-code-cache.ts';
 import { deadUrlIds, entryId, listedDays, utcDayOf } from './storage/attention-records.ts';
-import { fixableTasks, isOwnedBy, unownedCodes } from './tasks.ts';
+import { fixableTasks, isOwnTask, unownedCodes } from './tasks.ts';
 import type { Responsibility, TaskContext } from './tasks.ts';
 import { readTurnedAway } from './turned-away.ts';
 import type { TurnedAway } from './turned-away.ts';
@@ -92,7 +92,7 @@ export class AttentionService {
   ): Promise<EntryPage & { readonly otherOwners: number | undefined }> {
     const days = await this.#listedDays({ deadlineMs });
     const all = await fixableTasks(this.#context, days, responsibility, { deadlineMs });
-    const entries = all.entries.filter((entry) => !onlyOwn || isOwnedBy(responsibility.owners, entry));
+    const entries = all.entries.filter((entry) => !onlyOwn || isOwnTask(responsibility, entry));
     const otherOwners = responsibility.changesAll ? all.entries.length - entries.length : undefined;
     return { ...pageOf({ ...all, entries }, limit), otherOwners };
   }
@@ -111,14 +111,8 @@ export class AttentionService {
       throw new ServiceError('invalid', 'only an unknown code can be dismissed permanently', { field: 'permanent' });
     await this.#beginChange(options);
     if (isPermanent) await requireLevel(this.#context, features.permanentDismissals, options);
-    if (kind === 'unknownCode' && ifCreator !== undefined) {
-      const suggestion = isPermanent ? await suggestionFor(this.#context, knownCode(code), options) : undefined;
-      if (suggestion?.creatorId !== ifCreator)
-        throw new ServiceError(
-          'forbidden',
-          'dismissing an unknown code requires permission to change all links; the owner of a link can only dismiss its misprints, permanently',
-        );
-    }
+    if (kind === 'unknownCode' && ifCreator !== undefined)
+      await this.#checkOwnMisprint(knownCode(code), choice, ifCreator, options);
     const link = kind === 'unknownCode' ? undefined : await this.#link(code, { ...options, ifCreator: actor?.owner });
     if (link !== undefined && (ifCreator ?? link.creatorId) !== link.creatorId) throw foreignLink();
     await setDismissed(this.#context, { kind, code: knownCode(code), link }, choice, options);
@@ -179,6 +173,20 @@ export class AttentionService {
     if (sinceMs > this.#context.clock.nowMs())
       throw new ServiceError('invalid', 'unusedSince must not be in the future', { field: 'unusedSince' });
     return unusedLinks(this.#context, query, sinceMs, options);
+  }
+
+  /** The code must have been requested. Otherwise, an owner could hide any number of future misprints from everyone. */
+  async #checkOwnMisprint(code: string, choice: DismissalChoice, owner: string, options: CallOptions): Promise<void> {
+    const isRequested = async (): Promise<boolean> => {
+      const requested = await requestedCodes(this.#context, { days: await this.#listedDays(options) }, options);
+      return requested.some((entry) => entry.code === code);
+    };
+    const isAllowed = !choice.dismissed || (choice.permanent === true && (await isRequested()));
+    if (!isAllowed || (await suggestionFor(this.#context, code, options))?.creatorId !== owner)
+      throw new ServiceError(
+        'forbidden',
+        'dismissing an unknown code requires permission to change all links; the owner of a link can only dismiss its listed misprints, permanently',
+      );
   }
 
   async #listedDays(options: CallOptions): Promise<Days> {

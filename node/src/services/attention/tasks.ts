@@ -3,9 +3,11 @@
 // resemble no link have no owner, and are listed separately.
 import { defined } from '@shortlink/common/assert.ts';
 import { originalCreationMs } from '@shortlink/common/link-origin.ts';
+import { unownedCreatorId } from '@shortlink/common/link-status.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { dayMs } from '../click-storage/click-series.ts';
 import type { Days } from '../click-storage/click-series.ts';
+import { anonymousCreatorId } from '../links/fields/link-fields.ts';
 import type { LinkState } from '../search/read-links.ts';
 import type { AttentionContext, Entries, Entry } from './context.ts';
 import { expiryNoticeMs, linkEntries } from './link-entries.ts';
@@ -64,8 +66,13 @@ export async function unownedCodes(
   return { entries: await stillUnknown(context, unowned, limit, options), complete };
 }
 
+/** The task of a link without an owner belongs to everyone who can fix it. */
+export function isOwnTask({ owners, changesAll }: Responsibility, entry: Entry): boolean {
+  return isOwnedBy(owners, entry) || (changesAll && isOwnedBy([anonymousCreatorId, unownedCreatorId], entry));
+}
+
 /** A misprint belongs to the owner of its suggestion. */
-export function isOwnedBy(owners: readonly string[] | undefined, { link, suggestion }: Entry): boolean {
+function isOwnedBy(owners: readonly string[] | undefined, { link, suggestion }: Entry): boolean {
   return owners?.includes(defined(link ?? suggestion, 'the link of a task').creatorId) ?? true;
 }
 

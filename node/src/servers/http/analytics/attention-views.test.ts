@@ -48,6 +48,15 @@ test('a task reaches the owner of its link or suggestion, and their team, whiche
   expect(await listed(ann, 'mine')).toEqual([]);
 });
 
+test('a task of a link without an owner reaches everyone who may change all links', async () => {
+  const { api, visit, listed, clientOf } = await startAttention();
+  await api.createLink({ body: { code: 'poster', url } });
+  await visit('psoter', 3);
+  const editor = await clientOf('eve', 'editor');
+  expect(await editor.listAttention({ view: 'mine' })).toMatchObject({ entries: [{ code: 'psoter' }], otherOwners: 0 });
+  expect(await listed(await clientOf('cat', 'contributor'), 'mine')).toEqual([]);
+});
+
 test('links that end as intended, and those with few visits, are no tasks', async () => {
   const { node, api, visit, listed, expiryIn } = await startAttention();
   const day = { expiresAt: expiryIn(dayMs) };
@@ -145,7 +154,8 @@ test('a permanent dismissal needs feature level 11, and lasts until it is undone
 test('a member can dismiss the misprints of their own links, and no other unknown code', async () => {
   const { listed, clientOf } = await withOwners();
   const ann = await clientOf('ann', 'member');
-  for (const code of ['admin', 'mneu'])
+  // Nobody has requested promo11, which may later be the misprint of someone else's link.
+  for (const code of ['admin', 'mneu', 'promo11'])
     await expect(ann.dismissAttention(permanently(code))).rejects.toMatchObject({ status: 403 });
   const forMonth = { body: { kind: 'unknownCode', code: 'promo1O' } } as const;
   await expect(ann.dismissAttention(forMonth)).rejects.toMatchObject({ status: 403 });
@@ -154,4 +164,14 @@ test('a member can dismiss the misprints of their own links, and no other unknow
   expect(await listed(ann, 'mine')).toEqual([]);
   await ann.dismissAttention(permanently('promo1O', false));
   expect(await listed(ann, 'mine')).toEqual(['5 promo1O addAlias']);
+});
+
+test('a member can undo the dismissal of their own misprint without repeating that it was permanent', async () => {
+  const { api, listed, clientOf } = await withOwners();
+  const ann = await clientOf('ann', 'member');
+  const undo = async (code: string) => ann.dismissAttention({ body: { kind: 'unknownCode', code, dismissed: false } });
+  for (const code of ['promo1O', 'admin']) await api.dismissAttention(permanently(code));
+  await undo('promo1O');
+  await expect(undo('admin')).rejects.toMatchObject({ status: 403 });
+  expect(await listed(ann, 'mine')).toContain('5 promo1O addAlias');
 });
