@@ -17,7 +17,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { detectionMs, detectionMsFor, divergenceOf } from '../../../../core/backup/backup-evidence.ts';
 import type { InspectedState, Inspection } from '../../../../core/backup/backup-evidence.ts';
-import { rebuiltOf } from '../../../../core/backup/backup-heads.ts';
+import { headsOf, rebuiltOf } from '../../../../core/backup/backup-heads.ts';
 import { lastAttempt, pendingJobs } from '../../../../core/backup/backup-state.ts';
 import type { BackupState, BackupSummary } from '../../../../core/backup/backup-state.ts';
 import { readWithin } from '../../../../ports/deadline.ts';
@@ -130,9 +130,11 @@ export class BackupInspector {
     this.#catalog = catalog;
     // A restore never chooses between unrelated clusters, so those cause only a warning.
     const { origin } = rebuiltOf(defined(shards.map(), 'the cluster map'));
-    const latest = await findLatest(store, catalog, ({ rebuilt }) => rebuilt.origin === origin);
+    const heads = headsOf(catalog.backups.filter(({ rebuilt }) => rebuilt.origin === origin));
+    // A damaged manifest also stops a restore that names this cluster.
+    const { damaged } = await findLatest(store, catalog, ({ clusterId }) => clusterId === state.clusterId);
     const inspect = (current: BackupState): Inspection =>
-      withSharingWarning(inspectLatest(latest, current, policy), catalog.backups, current, policy);
+      withSharingWarning(inspectLatest({ heads, damaged }, current, policy), catalog.backups, current, policy);
     const inspection = inspect(state);
     if (divergenceOf(inspection) === undefined) return inspection;
     // This history may have made that backup since the state was read.

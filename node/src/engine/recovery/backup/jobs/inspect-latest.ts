@@ -21,11 +21,13 @@ export function inspectLatest({ heads, damaged }: Latest, state: BackupState, po
     const result = own === undefined && state.lineage !== undefined ? 'overtaken' : 'diverged';
     return { result, message: divergenceText(other, state) };
   }
+  if (damaged !== undefined) {
+    const message = `the manifest of backup ${damaged.name} is damaged or archived, which stops pruning and a restore of the latest backup; run "shortlink backup delete ${damaged.name}"`;
+    return { result: 'obscured', message };
+  }
   const copy = policy.allowOtherClusters === true ? undefined : heads.find((head) => head !== own);
-  if (copy !== undefined) return { result: 'present', warning: divergenceText(copy, state), hasCopy: true };
-  if (damaged === undefined) return { result: 'present' };
-  const message = `the manifest of backup ${damaged.name} is damaged or archived, which stops pruning and a restore of the latest backup; run "shortlink backup delete ${damaged.name}"`;
-  return { result: 'obscured', message };
+  if (copy === undefined) return { result: 'present' };
+  return { result: 'present', warning: divergenceText(copy, state), hasCopy: true };
 }
 
 function isOwn(head: BackupEntry, state: BackupState): boolean {
@@ -48,7 +50,7 @@ export function withSharingWarning(
   const more = others.length > 1 ? ` and ${others.length - 1} more` : '';
   const finding = `the backup store also has backups of cluster ${newest.clusterId}${more}, so a restore of the latest backup needs --cluster ${state.clusterId}`;
   if (policy.allowOtherClusters === true) return { ...inspection, warning: finding };
-  const remedy = `if you need only the running data, run "shortlink backup delete --cluster ${newest.clusterId}"`;
+  const remedy = `if that cluster is no longer in use and you need only the running data, run "shortlink backup delete --cluster ${newest.clusterId}"`;
   return { ...inspection, warning: `${finding}; ${remedy}. ${restoreText(newest)}` };
 }
 

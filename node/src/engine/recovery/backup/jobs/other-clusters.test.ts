@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
+import { defined } from '@shortlink/common/assert.ts';
+import { expect, it } from 'vitest';
+import type { MemoryBucket } from '../../../../../sim/object-store/memory-bucket.ts';
+import { detectionMs } from '../../../../core/backup/backup-evidence.ts';
+import { backupManifestName, supersededName } from '../../../../core/backup/backup-names.ts';
+import { documentVersion } from '../../../../core/backup/manifests.ts';
+import { putDocument } from '../../../cold/object-store/documents.ts';
+import { during } from '../../../testing/large-messages.ts';
+import { latestBackupName } from '../../restore/latest-backup.ts';
+import { rebuildContext } from '../../restore/testing/rebuild-in-memory.ts';
+import { readBackupManifest } from '../catalog.ts';
+import { startBackupCluster } from '../testing/backup-cluster.ts';
+import { namesIn } from '../testing/keys.ts';
+
+function storeOf(bucket: MemoryBucket) {
+  return rebuildContext(bucket, 0).to;
+}
+
+function copyObjects(from: MemoryBucket, to: MemoryBucket): void {
+  for (const name of namesIn(from)) to.put(name, defined(from.get(name), name), 0);
+}
+
+async function start(seed: number) {
+  const started = await startBackupCluster({}, { seed });
+  const node = defined(started.chunks.nodes[0], 'node');
+  return { ...started, node, clusterId: defined(node.context.shards.map(), 'the map').clusterId };
+}
+
+it.each([
+  ['had its object store here', 'current', ['early', 'late']],
+  ['runs elsewhere, and was only restored here by mistake', 'none', []],
+  ['has moved elsewhere, and left outdated objects here', 'outdated', []],
+])('replaces the backups of a superseded cluster only if it has stopped: one that %s', async (_, objects, replaced) => {
+  const [own, other] = [await start(1), await start(2)];
+  await other.run('create', 'early');
+  if (objects === 'outdated') copyObjects(other.chunks.bucket, own.chunks.bucket);
+  await other.run('create', 'late');
+  if (objects === 'current') copyObjects(other.chunks.bucket, own.chunks.bucket);
+  copyObjects(other.bucket, own.bucket);
+  const marker = { kind: 'superseded', version: documentVersion, by: own.clusterId, atMs: 0 } as const;
+  const { clusterId } = other;
+  await putDocument(storeOf(own.chunks.bucket), supersededName(clusterId), { ...marker, clusterId });
+
+  await own.run('create', 'own');
+  const abandoned = await during(own.chunks, own.node.backups.listAbandoned(undefined, { deadlineMs: Infinity }));
+  expect(abandoned.map(({ name }) => name)).toEqual(replaced);
+  const latest = await latestBackupName(storeOf(own.bucket), undefined).catch(String);
+  expect(latest).toMatch(replaced.length > 0 ? /^own$/ : /2 clusters have backups here/);
+});
+
+it('beside a --copy, reports a damaged manifest that stops a restore of its own latest backup', async () => {
+  const { bucket, chunks, clusterId, run, status } = await start(1);
+  const copy = await start(2);
+  await run('create', 'own');
+  await copy.run('create', 'copy');
+  const manifest = await readBackupManifest(storeOf(copy.bucket), 'copy');
+  if (manifest instanceof Error) throw manifest;
+  const policy = { ...manifest.map.policy, rebuilt: { origin: clusterId, count: 1, isCopy: true } };
+  await putDocument(storeOf(bucket), backupManifestName('copy'), { ...manifest, map: { ...manifest.map, policy } });
+  const statusLater = async () => {
+    chunks.cluster.nowMs += detectionMs;
+    for (let round = 0; round < 10; round++) await chunks.round();
+    return status();
+  };
+  expect(await statusLater()).toMatchObject({ problem: undefined, warning: expect.stringContaining('a copy of') });
+
+  bucket.put(backupManifestName('unknown'), Uint8Array.of(1), chunks.cluster.nowMs);
+  await expect(latestBackupName(storeOf(bucket), clusterId)).rejects.toThrow('may be the newest');
+  expect((await statusLater()).problem?.message).toContain('shortlink backup delete unknown');
+});
