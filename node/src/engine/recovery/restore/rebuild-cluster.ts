@@ -84,7 +84,7 @@ export async function rebuildCluster(given: RebuildContext, options: RebuildOpti
   const { backup, clusterId, usedRevision, rebuildsInBackups } = await openSource(plan, options);
   const from = backup.map.clusterId;
   const replaced = await findReplaced(context, backup.map, options);
-  const stopped = options.takeOver === true ? replaced : await stoppedAmong(context, replaced);
+  const stopped = await stoppedAmong(context, replaced);
   const copyTo = options.adopt ? undefined : clusterId;
   const damaged = await copyChunks(context, backup, { copyTo, skipDamaged: options.skipDamaged });
   const summary = await summarize({ ...plan, stored: backup, damaged }, options, copyTo);

@@ -44,7 +44,7 @@ it('a second restore supersedes the first, which its dry run only names', async 
   expect(await lastSuccessor(contextOf().to, source.clusterId)).toBe(second.clusterId);
 });
 
-it('leaves a running cluster alone, unless it may take over', async () => {
+it('leaves a running cluster alone, even if it may take over from its source', async () => {
   const { objects, contextOf, restore, first } = await restoredOnce();
   await announceLiveness(contextOf().to, first, 1000);
   const responds = { sleep: async () => objects.delete(livenessProbeName(first)) };
@@ -54,7 +54,7 @@ it('leaves a running cluster alone, unless it may take over', async () => {
     problems: [expect.stringContaining(`${first} was not superseded`)],
   });
   expect(objects.head(supersededName(first))).toBeUndefined();
-  expect((await restore({ takeOver: true }, responds)).superseded).toContain(first);
+  expect((await restore({ takeOver: true }, responds)).superseded).not.toContain(first);
 });
 
 it('a failed restore supersedes nothing', async () => {
