@@ -139,8 +139,9 @@ export interface Services extends WebhookServices {
   readonly largeMessages: LargeMessages;
   /** Creates and starts the background cleanup of streams. One per process is enough. */
   readonly newStreamJanitor: (listener: JobListener) => StreamJanitor;
-  /** Creates and starts the background retention of expired links. One per process is enough. */
+  /** Creates and starts the background scan for aliases. One per process is enough. */
   readonly newAliasScan: (listener: JobListener) => AliasScan;
+  /** Creates and starts the background retention of expired links. One per process is enough. */
   readonly newExpiryJanitor: (listener: JobListener) => ExpiryJanitor;
   readonly streamTails: StreamTails;
   readonly admin: AdminService;

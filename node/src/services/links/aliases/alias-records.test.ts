@@ -4,10 +4,11 @@ import { expect, test, vi } from 'vitest';
 import { newChangeService } from '../../changes/changes.ts';
 import { newImportLinks } from '../../import-export/import-links.ts';
 import { listRecords } from '../../records/records.ts';
+import { currentMap } from '../../shared/find-shard.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
 import { newLinksService } from '../links.ts';
 import { recordAliases } from './alias-records.ts';
-import { AliasScan } from './alias-scan.ts';
+import { AliasScan, areAliasesRecorded } from './alias-scan.ts';
 
 const url = 'https://example.com/';
 const alias = 'alias-of:menu';
@@ -106,6 +107,20 @@ test('a retry returns the same generated alias', async () => {
   expect(await warnings()).toEqual(named(code));
 });
 
+test('if no code is free, a generated alias is rejected, and does not take the code of a deleted link', async () => {
+  const { shards, dependencies, links } = await start();
+  const map = currentMap(shards);
+  vi.spyOn(shards, 'map').mockReturnValue({ ...map, policy: { ...map.policy, reuseDeadCodes: true } });
+  // Each draw returns the first code of its shard.
+  const bytes = dependencies.random.bytes.bind(dependencies.random);
+  vi.spyOn(dependencies.random, 'bytes').mockImplementation((n) => (n === 7 ? new Uint8Array(n) : bytes(n)));
+  for (const code of ['00000000', 'k0000000', 'p0000000']) {
+    await links.create({ code, url }, call);
+    await links.delete(code, call);
+  }
+  await expect(links.create({ url: alias }, call)).rejects.toMatchObject({ kind: 'invalid' });
+});
+
 test('a dry run, and a member who may not give the link an alias, record nothing', async () => {
   const { links, importLinks, records } = await start();
   const member = { ...call, ifCreator: 'ann', actor: { name: 'ann', owner: 'ann', writeOwner: 'ann' } };
@@ -181,6 +196,27 @@ test('another leader continues the scan', { tags: ['integration'] }, async () =>
   expect(await warnings()).toEqual([expect.stringContaining('still looking')]);
   await newScan().round();
   expect(await warnings()).toEqual(named('zzzzzzzzz'));
+});
+
+test('a former leader does not undo the end of the scan', { tags: ['integration'] }, async () => {
+  const { shards, links, dependencies, newScan } = await start({ level: 10, aliasRecordRebuilds: undefined });
+  const thousand = Array.from({ length: 1000 }, () => ({ url }));
+  for (let i = 0; i < 56; i++) await links.createBatch(thousand, call);
+  shards.level = 11;
+  const [reached, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const write = shards.write.bind(shards);
+  vi.spyOn(shards, 'write').mockImplementationOnce(async (...args) => {
+    reached.resolve();
+    await resumed.promise;
+    return write(...args);
+  });
+  const late = newScan().round();
+  await reached.promise;
+  const leader = newScan();
+  for (let i = 0; i < 2; i++) await leader.round();
+  resumed.resolve();
+  await late;
+  expect(await areAliasesRecorded(dependencies, call)).toBe(true);
 });
 
 test('a new cluster does not scan, but a restored one does, because its shards may differ in age', async () => {

@@ -9,7 +9,7 @@ import { hasFields, isCount, isFlag, isOptional, isText } from '@shortlink/commo
 import { readWithin } from '../../../ports/deadline.ts';
 import type { CallOptions, Shards } from '../../../ports/shards.ts';
 import { jsonRecords } from '../../records/json-records.ts';
-import { newRecordStore } from '../../records/records.ts';
+import { newRecordStore, unlessChanged } from '../../records/records.ts';
 import { readStates } from '../../shared/code-holders.ts';
 import { linearizable } from '../../shared/dependencies.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
@@ -91,7 +91,8 @@ export class AliasScan {
       return;
     }
     const store = newRecordStore(this.#tools, progressRecords);
-    const stored = (await store.get(progressId, readWithin(clock, timeoutMs)))?.value;
+    const { value: stored, revision: ifRevision = 0 } =
+      (await store.get(progressId, readWithin(clock, timeoutMs))) ?? {};
     const nowMs = Math.floor(clock.nowMs());
     const hasOldAliases = policy.aliasRecordRebuilds !== undefined || stored?.hasOldAliases === true;
     let progress: Progress =
@@ -106,7 +107,8 @@ export class AliasScan {
     }
     const after = await this.#scan(progress.after);
     const advanced = { ...progress, after, hasOldAliases: hasOldAliases || after === undefined };
-    await store.put(progressId, advanced, readWithin(clock, timeoutMs));
+    // A former leader must not move the position back, because its successor stops for good at the end.
+    await unlessChanged(store.put(progressId, advanced, { ...readWithin(clock, timeoutMs), ifRevision }));
   }
 
   #finish(): void {

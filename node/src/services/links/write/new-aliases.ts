@@ -4,6 +4,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { joinCode } from '@shortlink/common/domains.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
 import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { shardOf } from '../../../core/cluster/cluster-map.ts';
 import { codeSpace, drawCode, inRange, lacksUnambiguousCodes } from '../../../core/statemachine/codes/code-space.ts';
@@ -38,31 +39,30 @@ export async function withRecordedAliases(
         : command,
     ),
   );
-  const aliases = drawn.filter(createsAlias).flatMap(({ code, url }) => (code === undefined ? [] : { code, url }));
+  const aliases = drawn.filter(createsAlias).map(({ code, url }) => ({ code: defined(code, 'code of an alias'), url }));
   await recordAliases(context, aliases, options);
   return drawn;
 }
 
-/**
- * Generates a code in the shard that the command's idempotency key selects. If every attempt collides, returns a taken
- * code, because that shard may still have the result of an earlier request.
- */
+/** Generates a code in the shard that the command's idempotency key selects. @throws ServiceError */
 async function freeCode(
   context: CreateContext,
   { dedup, codeLength, domain }: CreateLink,
   options: CallOptions,
-): Promise<string | undefined> {
+): Promise<string> {
   const { shards, policy, random } = context;
   const shard = defined(shardOf(currentMap(shards), routingPoint(dedup.key, codeLength)), 'shard of a create');
   const alphabet = lacksUnambiguousCodes(shard, codeLength) ? 'full' : alphabetsOf(shards, policy)[0];
   const space = codeSpace(shard, codeLength, alphabet);
-  let taken: string | undefined;
   for (let draw = 0; draw < drawsMax; draw++) {
     const code = joinCode(drawCode(space, random), domain);
     // Appending the domain can move a shard's last code into the next shard's range.
     if (!inRange(shard, utf8(code))) continue;
     if ((await readHolders(context, [code], options)).size === 0) return code;
-    taken = code;
   }
-  return taken;
+  throw codesExhausted();
+}
+
+export function codesExhausted(): ServiceError {
+  return new ServiceError('invalid', 'all codes of this length are taken in this shard; request longer codes');
 }

@@ -7,7 +7,6 @@
 // skips, such as retries, then need their own commands (ADR 0017).
 import { assert, defined, InvariantError } from '@shortlink/common/assert.ts';
 import { fromUtf8 } from '@shortlink/common/bytes.ts';
-import { ServiceError } from '@shortlink/common/errors.ts';
 import { keyedBatchLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
@@ -44,7 +43,7 @@ import type {
 } from './create-request.ts';
 import { rerouted, routedByKey, routedFreely } from './create-routing.ts';
 import { withWarnings } from './link-warnings.ts';
-import { createsAlias, withRecordedAliases } from './new-aliases.ts';
+import { codesExhausted, createsAlias, withRecordedAliases } from './new-aliases.ts';
 import { checkNewLink, createLinkCommand, createLinksCommand } from './new-links.ts';
 import type { CheckedLink, CreateContext } from './new-links.ts';
 import { spellingWarnings, withSpellingWarning } from './other-spellings.ts';
@@ -390,8 +389,4 @@ function createdLink(
   const code = codeAt(codes, codeLength, position);
   if (code === undefined) throw new InvariantError(`link ${position} was created without a code`);
   return freshLink({ code: fromUtf8(code), url, creatorId, createdAtMs, expiresAtMs, revision });
-}
-
-function codesExhausted(): ServiceError {
-  return new ServiceError('invalid', 'all codes of this length are taken in this shard; request longer codes');
 }
