@@ -23,6 +23,11 @@ interface Transfer {
   readonly warnings: readonly string[];
 }
 
+interface AliasTransferOptions extends TransferOptions {
+  /** A code can be a secret, so the result only counts aliases if the caller may not list them. */
+  readonly mayList: boolean;
+}
+
 const aliasesMax = 100;
 
 /** @throws ServiceError if the link itself was not transferred */
@@ -30,7 +35,7 @@ export async function transferWithAliases(
   services: Services,
   code: string,
   to: string,
-  options: TransferOptions,
+  { mayList, ...options }: AliasTransferOptions,
 ): Promise<Transfer> {
   const { deadlineMs, actor, ifCreator } = options;
   const before = ifCreator === undefined ? await currentLink(services, code, options) : undefined;
@@ -56,8 +61,10 @@ export async function transferWithAliases(
       return [`${warning}: ${asServiceError(error).message}`];
     }
   };
-  const remaining = await Promise.all(aliases.filter(({ creatorId }) => creatorId !== to).map(move));
-  return { link, aliasCodes: aliasCodes.toSorted(), warnings: [...remaining.flat(), ...warnings] };
+  const remaining = (await Promise.all(aliases.filter(({ creatorId }) => creatorId !== to).map(move))).flat();
+  if (mayList) return { link, aliasCodes: aliasCodes.toSorted(), warnings: [...remaining, ...warnings] };
+  const counted = `some aliases of ${link.code} keep their owner: ${remaining.length} that you cannot list`;
+  return { link, aliasCodes: [], warnings: remaining.length === 0 ? warnings : [counted, ...warnings] };
 }
 
 /** A selection may contain both an alias and its target, so it is not an error if the alias has already moved. */

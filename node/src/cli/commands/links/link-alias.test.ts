@@ -81,6 +81,18 @@ test('a transfer moves the aliases of the same owner, and names the others', asy
   expect((await get('foreign')).body).toMatchObject({ creatorId: 'kim' });
 });
 
+test('a transfer names no alias to a key that cannot list links', async () => {
+  const { cli, get, origin } = await startWithAliases('mneu', 'foreign');
+  await cli('link', 'transfer', 'foreign', '--to=kim');
+  const admin = clientOf(origin, { authorization: `Bearer ${adminToken}` });
+  const created = await admin.createApiKey({ body: { name: 'writer', grants: ['write links=all'] } });
+  const writer = clientOf(origin, { authorization: `Bearer ${created.token}` });
+  const body = await writer.transferLink({ body: { code: 'menu', creatorId: 'bob' } });
+  expect(JSON.stringify(body)).not.toMatch(/mneu|foreign|kim/);
+  expect(body.warnings).toEqual(['some aliases of menu keep their owner: 1 that you cannot list']);
+  expect((await get('mneu')).body).toMatchObject({ creatorId: 'bob' });
+});
+
 test('a selection can transfer an alias that has already moved with its target', async () => {
   const { request } = await startWithAliases('mneu');
   const transfer = async (code: string, creatorId: string) => {

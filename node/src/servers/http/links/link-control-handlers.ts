@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements transfers and blocks of links.
+import { read } from '@shortlink/api/permissions.ts';
 import type { linkControlOperations } from '@shortlink/api/resources/link-control.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { teamNameOf } from '@shortlink/common/team-names.ts';
@@ -26,11 +27,16 @@ export function linkControlHandlers(
 ): Handlers<typeof linkControlOperations> {
   return {
     transferLink: async ({ body: { code, creatorId, ifCreatorId, withAliases } }, { options, principal }) => {
+      // For a caller with an owner, the aliases of other owners are not looked up.
+      const mayList = principal === undefined || principal.owner !== undefined || principal.may(read('links', 'all'));
       const transferFrom = async (ifCreator: string | undefined) => {
         const guarded = { ...options, ifCreator };
         if (withAliases === false || !links.supportsAliases())
           return linkJson(await links.transfer(code, creatorId, guarded), shortUrls);
-        const { link, aliasCodes, warnings } = await transferWithAliases({ links, search }, code, creatorId, guarded);
+        const { link, aliasCodes, warnings } = await transferWithAliases({ links, search }, code, creatorId, {
+          ...guarded,
+          mayList,
+        });
         return {
           ...linkJson(link, shortUrls),
           transferredAliases: aliasCodes.length === 0 ? undefined : aliasCodes,
