@@ -194,13 +194,13 @@ window.draw = async (input) => {
   while (!panels.every(isDrawn));
   return panels.map((panel) => {
     const heading = elementOf(panel).querySelector('h2');
-    const text = document.createRange();
-    text.selectNodeContents(heading);
+    const range = document.createRange();
+    range.selectNodeContents(heading);
     return {
       title: panel.title,
       type: panel.type,
       isEmpty: panel.frames.length === 0,
-      isTitleCut: text.getBoundingClientRect().width > heading.getBoundingClientRect().width + 0.01,
+      isTitleCut: range.getBoundingClientRect().width > heading.getBoundingClientRect().width + 0.01,
       text: elementOf(panel).innerText,
       ticks: [...panel.ticks].toSorted(([a], [b]) => a - b).map(([, text]) => text),
     };

@@ -23,4 +23,4 @@ for (const [call, send] of Object.entries(calls)) {
     (error) => error.name,
   );
 }
-console.log(JSON.stringify(outcomes));
+process.stdout.write(`${JSON.stringify(outcomes)}\n`);
