@@ -8,6 +8,7 @@ import type { RawValues } from '@shortlink/common/options.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { pollingApiOf } from '../../client/client-flags.ts';
+import { confirm, showPreview } from '../../output/preview.ts';
 import { printResult } from '../../output/print-result.ts';
 import { backupTable, nameOf, throwIfFailed, waitForJob, waitingJobFlags } from './backup.ts';
 
@@ -23,6 +24,7 @@ const deleteFlags = {
     help: 'Delete all backups of this other cluster, even if it is still in use.',
   },
   'dry-run': { kind: 'bool', default: false, help: 'Only list what --replaced or --cluster would delete.' },
+  yes: { kind: 'bool', default: false, help: 'In a terminal, skip the confirmation of --replaced or --cluster.' },
   ...waitingJobFlags,
 } as const;
 
@@ -53,6 +55,12 @@ async function deleteAbandoned(flags: Flags, io: Io): Promise<void> {
   if (cluster === '') throw new CliError('usage', '--cluster requires the ID of a cluster; see shortlink backup list');
   const isDryRun = flags['dry-run'];
   const { backups } = await clientOf(pollingApiOf(flags)).listAbandonedBackups({ cluster });
+  if (!isDryRun && !flags.yes && backups.length > 0) {
+    // A rehearsal without --copy cannot be told from a real restore until production makes its next backup.
+    const caution = 'If this cluster is a rehearsal, or these clusters still run elsewhere, they lose these backups.';
+    await showPreview(io, async () => [backupTable(backups), caution]);
+    await confirm(io);
+  }
   if (!isDryRun) for (const { name } of backups) await deleteOne(name, flags, io).catch(unlessGone);
   const count = counted(backups.length, 'backup');
   const outcome = isDryRun ? `dry run: ${count} would be deleted` : `deleted ${count}`;

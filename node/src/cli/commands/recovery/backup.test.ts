@@ -3,7 +3,7 @@ import { create } from '@bufbuild/protobuf';
 import { defined } from '@shortlink/common/assert.ts';
 import { AdminService, GetBackupStatusRequestSchema, ListBackupsRequestSchema } from '@shortlink/proto/admin.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts';
 import { clusterWithBackups, firstNameIn, putKey } from '../../../engine/recovery/backup/testing/keys.ts';
 import { during } from '../../../engine/testing/large-messages.ts';
@@ -103,4 +103,15 @@ it('backup delete needs exactly one selection, and spares other clusters until i
   for (const args of [[], ['a', '--replaced'], ['--replaced', '--cluster=a'], ['a', '--dry-run'], ['--cluster= ']])
     expect(await backup('delete', ...args), args.join(' ')).toMatchObject({ exitCode: 2 });
   expect((await backup('delete', '--replaced', '--dry-run')).err).toContain('this cluster has no backup yet');
+});
+
+it('in a terminal, deleting the backups of other clusters needs a confirmation', async () => {
+  const { api, backups } = await start();
+  const sizes = { shards: 1, objects: 1, bytes: 1, copiedBytes: 1 };
+  vi.spyOn(backups, 'listAbandoned').mockResolvedValue([{ name: 'old', clusterId: 'a', startedAtMs: 1, ...sizes }]);
+  const submit = vi.spyOn(backups, 'submit');
+  const env = { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken };
+  const declined = await runCli(['backup', 'delete', '--replaced'], env, async () => 'n');
+  expect(declined).toMatchObject({ exitCode: 1, err: expect.stringMatching(/old .*rehearsal.*cancelled/s) });
+  expect(submit).not.toHaveBeenCalled();
 });
