@@ -26,7 +26,7 @@ const lockFile = 'package-lock.json';
  */
 const rendered = 'e2e/charts/testdata/*.yaml';
 const renderedVersionPattern =
-  /(?<=app\.kubernetes\.io\/version: |helm\.sh\/chart: shortlink-(?:cluster|operator)-|shortlink\/(?:node|operator):)\d\S+/g;
+  /(?<=app\.kubernetes\.io\/version: |helm\.sh\/chart: shortlink-(?:cluster|operator)-|shortlink\/(?:node|operator):|name: VERSION\s+value: )\d\S+/g;
 
 /**
  * Sets the version of the packages, the lock file, the charts, the images and the OpenAPI document under `root`.

@@ -273,7 +273,7 @@ spec:
         - name: OPERATOR
           value: http://shortlink-operator.shortlink-system.svc:8080
         - name: VERSION
-          value: 0.9.0-dev
+          value: 0.10.0-dev
         - name: NAMESPACES
           value: ""
         - name: RIGHTS
