@@ -7,6 +7,7 @@ import { isGenerated, isTest, readSource, sourceFiles } from './tree.ts';
 const exceptions: Readonly<Record<string, string>> = {
   'client/src/errors.ts': 'Deno, whose connection errors have no code',
   'common/src/older-nodes.ts': 'nodes before release 0.7',
+  'common/src/store-check-messages.ts': 'the messages that this file defines',
   'node/src/adapters/object-store/call-failure.ts': 'OpenSSL and the storage SDKs',
   'node/src/adapters/object-store/gcs-errors.ts': 'Google Cloud Storage and its SDK',
   'node/src/adapters/object-store/s3-errors.ts': 'S3 servers',

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists the guarantees that an object store must provide, and tests whether a store is safe to use.
+import { unfinishedCheck } from '@shortlink/common/store-check-messages.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import type { ObjectStore } from '../../ports/object-store.ts';
 import type { Random } from '../../ports/random.ts';
@@ -164,7 +165,7 @@ export function verdictLine({ verdict, promises: reports }: StoreReport): string
     case 'unknown':
       // Omit the titles of unfinished checks. Each title states a guarantee, so it could be mistaken for a confirmed
       // result.
-      return `unknown: the safety check could not finish: ${withVerdict('unknown')[0]?.detail}`;
+      return `unknown: ${unfinishedCheck}: ${withVerdict('unknown')[0]?.detail}`;
   }
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Holds back writes to the object store until it has passed a safety check and proved to be the cluster's store.
+import { leftoverTestObjects } from '@shortlink/common/store-check-messages.ts';
 import type { Logger } from 'pino';
 import type { ChunkContext } from '../../engine/cold/base/chunk-context.ts';
 import { storeContents } from '../../engine/cold/maintenance/store-contents.ts';
@@ -88,10 +89,7 @@ export async function objectStoreIsSafe(
       return false;
     } else {
       const { leftBehind } = report;
-      const reason =
-        leftBehind === undefined
-          ? verdictLine(report)
-          : `the safety check cannot remove its test objects: ${leftBehind}`;
+      const reason = leftBehind === undefined ? verdictLine(report) : `${leftoverTestObjects}: ${leftBehind}`;
       onProblem(reason);
       logger.warn({ reason }, 'the object store is failing; uploads are paused');
       await sleep(backoffMs);

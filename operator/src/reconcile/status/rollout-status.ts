@@ -4,6 +4,7 @@
 // Once `observedGeneration` is current, kstatus takes the first true condition of the types Reconciling (in progress) and
 // Stalled (failed), and otherwise follows Ready (`checkGenericProperties` in github.com/fluxcd/cli-utils). At most one of
 // the two is therefore present. Helm never resumes waiting after Stalled, so a transient failure must not set it.
+import { isSlowStore } from '@shortlink/common/store-check-messages.ts';
 import type { ShortLinkCluster, ShortLinkClusterStatus } from '../../crd/shortlink-cluster.gen.ts';
 import type { Observed, PodState } from '../../plan/observed.ts';
 import { retryMs } from '../../plan/previous-template.ts';
@@ -34,16 +35,13 @@ export function rolloutVerdicts(rollout: Rollout, activity: string): Verdict[] {
   return domains?.reason === 'Pending' ? [verdict('Reconciling', 'RollingOut', domains.message)] : [];
 }
 
-/** Matches the report of a check that timed out after the store had accepted its first request. */
-const slowStore = /safety check (could not finish|cannot remove its test objects): .*timed out/;
-
 /** A new object store is rolled out once it has passed the check of a node. */
 function uncheckedStore({ cluster: { spec }, observed, plan, records, templateHash }: Rollout): Verdict | undefined {
   if (spec.objectStore === undefined || spec.suspend || records?.objectStore?.used !== false) return undefined;
   const { pods, clusterState, nowMs } = observed;
   const { url } = spec.objectStore;
   const problem = clusterState?.problems?.find(
-    ({ reason, message }) => reason === 'ObjectStoreFailing' && !slowStore.test(message),
+    ({ reason, message }) => reason === 'ObjectStoreFailing' && !isSlowStore(message),
   );
   const hasRetried = pods
     .filter(({ name }) => problem?.nodes.includes(name) === true)
