@@ -128,6 +128,7 @@ async function start(owner: string) {
 
 /** The parameters that name no links. */
 const unrelated = [
+  'cluster',
   'key',
   'prefix',
   'start',
