@@ -130,11 +130,16 @@ export const cases: readonly Case[] = [
     flags: ['--on-conflict=fail'],
   }),
   post('0.8.0', 'links', { code: 'offer', url }),
-  imports('unknown-word.csv', {
+  {
+    name: 'import unknown-word.csv',
     since: '0.8.0',
-    content: `code,url,disabled\noffer,${url},phishing\n`,
-    flags: ['--on-conflict=update'],
-  }),
+    // The report of the repeated import would differ from that of 0.8 by its warning.
+    run: async (script) => {
+      const content = `code,url,disabled\noffer,${url},phishing\n`;
+      return (await script.import('unknown-word.csv', { since: '0.8.0', content, flags: ['--on-conflict=update'] }))
+        .first;
+    },
+  },
   visit('0.8.0', 'offer', 'curl/8'),
   imports('visits.json', {
     since: '0.8.0',

@@ -52,7 +52,10 @@ export class Script {
   }
 
   /** Imports a file twice, and returns both reports, the new links and the response to a visit of each. */
-  async import(name: string, { content, flags = [] }: ImportFile): Promise<object> {
+  async import(
+    name: string,
+    { content, flags = [] }: ImportFile,
+  ): Promise<Record<'first' | 'repeated' | 'links', object>> {
     const path = join(this.#directory, name);
     writeFileSync(path, content);
     const before = new Set((await this.#links()).map(({ code }) => code));

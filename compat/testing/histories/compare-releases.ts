@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Takes each step on two nodes, and compares the results of the step and of the checks after it. The older node
 // generates the history, so it contains only what a script for that release could do.
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
+import type { Operation } from '../../../api/src/operation.ts';
 import type { Change } from '../changed-results.ts';
 import type { Result } from './connection.ts';
 import { differencesOf } from './differences.ts';
@@ -85,8 +85,10 @@ export async function compareReleases(
     if (!hasDiverged()) undeclared.push(...inChecks);
     if (hasDiverged() || undeclared.length > 0) return comparison(false);
   }
-  const olderRoutes = readFileSync(join(olderBuild.tree, 'client/src/api-routes.gen.ts'), 'utf8');
-  const read = async ({ world }: History) => readEverything(world, (id) => olderRoutes.includes(` ${id}: `));
+  const { operations } = (await import(join(olderBuild.tree, 'api/src/resources/all.ts'))) as {
+    readonly operations: Readonly<Record<string, Operation>>;
+  };
+  const read = async ({ world }: History) => readEverything(world, operations);
   undeclared.push(...findUndeclared('reads', await read(older), await read(newer)));
   return comparison(true);
 }

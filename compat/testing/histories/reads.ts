@@ -70,16 +70,16 @@ function withStableEvents(result: Result): Result {
   return { ...result, body: { ...body, events } };
 }
 
-/** `isOffered` selects the operations that the cluster's release has. */
+/** `offered` has the operations and parameters of the cluster's release. */
 export async function readEverything(
   world: World,
-  isOffered: (id: string) => boolean = () => true,
+  offered: Readonly<Record<string, Operation>> = operations,
 ): Promise<readonly Result[]> {
   const { connection, people, links } = world;
   const callers = people.credentials.filter(({ token, cookie }) => token ?? cookie);
   const results: Result[] = [];
-  for (const [id, operation] of Object.entries<Operation>(operations)) {
-    if (operation.method !== 'GET' || !(id in routes) || !isAboutHistory(id, operation) || !isOffered(id)) continue;
+  for (const [id, operation] of Object.entries(offered)) {
+    if (operation.method !== 'GET' || !(id in routes) || !isAboutHistory(id, operation)) continue;
     for (const caller of personal.has(id) ? [root, ...callers] : [root]) {
       for (const input of inputsOf(world, operation)) {
         const result = await connection.call(caller, id as OperationId, input);
