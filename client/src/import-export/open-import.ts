@@ -219,7 +219,7 @@ async function parseDocument(
   if (format === 'bookmarks') return asTable(format, bookmarkEntries(text, notices), context);
   if (format === 'json' || format === 'yaml') {
     const document = format === 'json' ? parseJson(text) : parseYaml(text, await options.loadYaml());
-    const lists = listsOf(document, notices, options.sheet);
+    const lists = listsOf(document, notices, options.sheet, options.asksForList);
     const filled = lists.filter(({ entries }) => entries.length > 0);
     if (filled.every(({ name, entries }) => /^(?:redirects|routes)$/.test(name) && isVercelList(entries)))
       return inBatches(

@@ -25,8 +25,13 @@ interface EntryList {
 export const yamlMaxBytes = 4 * 1024 * 1024;
 
 /** @throws ImportError */
-export function listsOf({ value, locate }: Document, notices: Notices, wanted?: string): readonly EntryList[] {
-  const lists = linkListsOf(value, notices, wanted);
+export function listsOf(
+  { value, locate }: Document,
+  notices: Notices,
+  wanted?: string,
+  asksForList = false,
+): readonly EntryList[] {
+  const lists = linkListsOf(value, notices, wanted, asksForList);
   if (lists.length === 0) {
     if (!isSingleLink(value)) throw new ImportError('the document has no list of links or redirects');
     const key = possibleCodeIn(value);

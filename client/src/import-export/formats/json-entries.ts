@@ -36,7 +36,7 @@ export interface LinkList {
   readonly hasUnknownLinks?: boolean;
 }
 
-/** A list with unknown keys has more links than those that would be read, which have no known name either. */
+/** A list that would not be read has more links than those that would, and the user must choose. */
 export class UnreadListError extends ImportError {
   /** The values of the option `sheet` that select the lists. */
   readonly names: readonly string[];
@@ -210,19 +210,22 @@ function unreadLists(all: readonly LinkList[], read: ReadonlySet<LinkList>): Rea
 }
 
 /** Returns the lists with the wanted label, or else the best ones, and reports the others. @throws UnreadListError */
-function chooseLists(all: readonly LinkList[], notices: Notices, wanted: string | undefined): readonly LinkList[] {
+function chooseLists(
+  all: readonly LinkList[],
+  notices: Notices,
+  wanted: string | undefined,
+  asksForList: boolean,
+): readonly LinkList[] {
   const chosen = all.filter((list) => labelOf(list) === wanted);
   const lists = chosen.length > 0 ? chosen : bestOf(all);
   const size = sizeOf(lists);
   const unread = unreadLists(all, new Set(lists));
-  const isDoubtful = chosen.length === 0 && !lists.some(({ name }) => isNamed(name));
+  const hasKnownName = lists.some(({ name }) => isNamed(name));
+  // Deleted or private links are left out on purpose, however many they are.
+  const isRival = (list: LinkList): boolean =>
+    rankOf(list) >= 0 && (asksForList || (!hasKnownName && list.hasUnknownLinks === true));
   for (const [label, group] of unread) {
-    // Deleted or private links are left out on purpose, however many they are.
-    if (
-      isDoubtful &&
-      sizeOf(group) > size &&
-      group.some((list) => list.hasUnknownLinks === true && rankOf(list) >= 0)
-    ) {
+    if (chosen.length === 0 && sizeOf(group) > size && group.some(isRival)) {
       const labels = [...new Set(lists.map(labelOf))];
       throw new UnreadListError(
         `the list ${excerpt(label)} has more links (${sizeOf(group)}) than ${excerpt(labels.join(', '))} (${size}), but would not be read`,
@@ -237,8 +240,13 @@ function chooseLists(all: readonly LinkList[], notices: Notices, wanted: string 
 }
 
 /** Returns no list if the value is itself a link, or has none. Reports what is around the lists. @throws ImportError */
-export function linkListsOf(value: unknown, notices: Notices, wanted?: string): readonly LinkList[] {
-  const lists = chooseLists(listsIn(value, [], ''), notices, wanted);
+export function linkListsOf(
+  value: unknown,
+  notices: Notices,
+  wanted?: string,
+  asksForList = false,
+): readonly LinkList[] {
+  const lists = chooseLists(listsIn(value, [], ''), notices, wanted, asksForList);
   // A flag beside the only list may be a setting of the application, as `private` is in package.json.
   const isGrouped = lists.length > 1 || lists.some(({ path }) => path.slice(0, -1).some((step) => /^\d+$/.test(step)));
   for (const [path, other] of surroundingsOf(value, lists)) {

@@ -56,6 +56,8 @@ export interface ReadOptions {
   readonly timeZone?: string | undefined;
   /** The name of a worksheet or of a document's list, or a worksheet's number from 1. The default is detected. */
   readonly sheet?: string | undefined;
+  /** Stops the import of a document whenever a larger list would not be read, so that the user can choose one. */
+  readonly asksForList?: boolean | undefined;
   /** The address of the site that served relative destinations. */
   readonly baseUrl?: string | undefined;
   /** Overrides whether links forward the query. By default, they do if their source did. */
