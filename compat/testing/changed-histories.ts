@@ -56,7 +56,10 @@ export const changedHistories: readonly ChangedHistory[] = [
     diverges: true,
   },
   {
-    conflict: { kept: '0.8.0', difference: 'A change that no visitor notices is accepted for an alias of a blocked link.' },
+    conflict: {
+      kept: '0.8.0',
+      difference: 'A change that no visitor notices is accepted for an alias of a blocked link.',
+    },
     releases: ['0.9.0'],
     changelog: 'The title, tags and notes of an alias of a blocked link can be changed',
     example: 'createLink; addAlias; setOption link=sale option=confirmVisit; blockLink; restoreLink link=sale',

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // An unmatched key was created for a `person:ADDRESS` that selected nobody, so that text is its creator ID. It starts
-// without a holder or an index entry, but whoever has the address probably knows it, so offboarding must not overlook it.
+// without a holder or an index entry, but the person at the address probably knows it, so offboarding must not overlook it.
 import { isUnrevoked } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
 import { personIn } from './person-names.ts';

@@ -41,7 +41,7 @@ interface ScimAccount {
 interface FormerAccount extends Required<ScimAccount> {
   /** The lost addresses that are the name of another account. */
   readonly takenAddresses: readonly string[];
-  /** The lost addresses that an older, active account has. Whoever is at them does not follow this one. */
+  /** The lost addresses that an older, active account has. The people at them do not follow this one. */
   readonly sharedAddresses: readonly string[];
 }
 

@@ -107,7 +107,7 @@ export class AliasScan {
     }
     const after = await this.#scan(progress.after);
     const advanced = { ...progress, after, hasOldAliases: hasOldAliases || after === undefined };
-    // A former leader must not move the position back, because its successor stops for good at the end.
+    // A former leader must not move the position back, because its successor stops permanently at the end.
     await unlessChanged(store.put(progressId, advanced, { ...readWithin(clock, timeoutMs), ifRevision }));
   }
 
