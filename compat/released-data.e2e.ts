@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { connect } from '@shortlink/client';
 import { backupLevel, clickLevel, recordLevel, scimGroupLevel, scimLevel } from '@shortlink/common/levels.ts';
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { startOidcProvider } from '../e2e/harness/oidc-provider.ts';
 import { freeBasePort } from '../e2e/harness/ports.ts';
 import { shortlink } from '../e2e/harness/program.ts';
@@ -70,26 +70,31 @@ async function expectScimAccounts(cluster: TestCluster, data: string): Promise<v
     }
 }
 
-it.each(releasedVersions)(
-  'nodes serve the data of release %s unchanged, both before and after the feature level is raised',
-  options,
-  async (version) => {
-    const { data, nodes, env, clockMs, answers } = unpackVolumes(version);
-    const basePort = await freeBasePort(nodes);
-    const startedAtMs = Date.now();
-    const start = async (more: Readonly<Record<string, string>> = {}): Promise<TestCluster> =>
-      openVolumes({ data, nodes, basePort, env: { ...env, ...more } }, clockMs + Date.now() - startedAtMs);
-    await using upgraded = await start();
-    await expectResponses(upgraded, answers);
-    await raiseLevel(upgraded.nodes);
-    await upgraded.kill();
-    await using restarted = await start(defaultChunkRate);
-    await expectResponses(restarted, answers);
-    await waitForNewestLevel(restarted.nodes);
-    const hasDailySums = levelOf(version) >= recordLevel && levelOf(version) < clickLevel;
-    if (hasDailySums) await expectMixedClicks(restarted, clockMs);
-  },
-);
+/** Each release takes half a minute, so CI opens only the first and the last. It restores the backups of all. */
+const openedInCi = new Set([releasedVersions[0], releasedVersions.at(-1)]);
+
+describe.each(releasedVersions)('release %s', (version) => {
+  it(
+    'nodes serve its data unchanged, both before and after the feature level is raised',
+    { ...options, tags: openedInCi.has(version) ? [] : ['slow'] },
+    async () => {
+      const { data, nodes, env, clockMs, answers } = unpackVolumes(version);
+      const basePort = await freeBasePort(nodes);
+      const startedAtMs = Date.now();
+      const start = async (more: Readonly<Record<string, string>> = {}): Promise<TestCluster> =>
+        openVolumes({ data, nodes, basePort, env: { ...env, ...more } }, clockMs + Date.now() - startedAtMs);
+      await using upgraded = await start();
+      await expectResponses(upgraded, answers);
+      await raiseLevel(upgraded.nodes);
+      await upgraded.kill();
+      await using restarted = await start(defaultChunkRate);
+      await expectResponses(restarted, answers);
+      await waitForNewestLevel(restarted.nodes);
+      const hasDailySums = levelOf(version) >= recordLevel && levelOf(version) < clickLevel;
+      if (hasDailySums) await expectMixedClicks(restarted, clockMs);
+    },
+  );
+});
 
 it.each(releasedVersions.filter((version) => levelOf(version) >= backupLevel))(
   'after a backup of release %s is restored, the cluster returns the recorded responses',
