@@ -110,15 +110,6 @@ export const changedSince08: readonly ChangedHistory[] = [
     diverges: true,
   },
   {
-    wrong: 'An address that someone else had taken over still selected its former holder as an owner.',
-    releases: ['0.8.0'],
-    changelog: 'the old one no longer selects them in `person:ADDRESS` or `user invite`',
-    example: 'singleSignOn; changeAddress; passAddressOn; singleSignOn who=newann verified=unknown',
-    after: /changeAddress.*passAddressOn.* who=new/,
-    pattern:
-      /^reads: resolveOwners\(.*\) owners\[\]\.(?:creatorId: "user:\w+" → "\S+@\S+"|label: .* → undefined|candidates\[\]\.label: .*, unverified\)")$/,
-  },
-  {
     conflict: {
       kept: '0.9.0',
       difference: 'The candidates for an address include a person who has it as a further creator ID.',

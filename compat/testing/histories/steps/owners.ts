@@ -175,7 +175,7 @@ async function nameSeveralPeople(turn: Turn): Promise<void> {
     setTeam: { name: turn.name, body: { members: [name] } },
     putBan: { kind: 'owner', value: name },
   });
-  const isWarned = route === 'setTeam' && turn.intent.names('several people');
+  const isWarned = route === 'setTeam' && turn.intent.notices.includes('several people');
   turn.world.require(isWarned, `${name} was accepted, although it names several people`);
 }
 
