@@ -14,8 +14,7 @@ import { SignInClient } from '../e2e/harness/sign-in-client.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../e2e/harness/test-node.ts';
 import { eventually } from '../e2e/harness/wait.ts';
-import { releasedTree } from './tools/released-tree.ts';
-import { commitOf } from './tools/releases.ts';
+import { releasedBuild } from './testing/histories/drivers/real-node.ts';
 
 const adminToken = 'admin-token-of-the-mixed-cluster';
 const email = 'ann@example.com';
@@ -44,12 +43,10 @@ it(
   'the people whom release 0.6 added keep their keys, links and reports through an upgrade, until they are offboarded',
   { timeout: 20 * 60_000, tags: ['slow'] },
   async ({ skip }) => {
-    const tree = await releasedTree(commitOf('0.6.0'));
-    if ('missing' in tree) return skip(tree.missing);
+    const { program } = await releasedBuild('0.6.0', skip);
     const data = mkdtempSync(join(tmpdir(), 'shortlink-mixed-'));
     writeFileSync(join(data, 'token'), adminToken);
     writeFileSync(join(data, 'secret'), testClient.secret);
-    const program = join(tree.path, 'node', 'bin', 'shortlink');
     await using cluster = await TestCluster.start({
       nodes: 3,
       shards: 1,

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { join } from 'node:path';
 import { connect } from '@shortlink/client';
 import { isUnknownField } from '@shortlink/client/errors.ts';
 import { defined } from '@shortlink/common/assert.ts';
@@ -8,8 +7,7 @@ import { expectText, field, press } from '../e2e/console/testing/steps.ts';
 import { startBrowser } from '../e2e/harness/browser.ts';
 import { shortlink } from '../e2e/harness/program.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
-import { releasedTree } from './tools/released-tree.ts';
-import { commitOf } from './tools/releases.ts';
+import { releasedBuild } from './testing/histories/drivers/real-node.ts';
 
 const svg = '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 1 1"><path d="M0 0h1v1H0z"/></svg>';
 
@@ -17,10 +15,8 @@ it(
   'QR designs are shared between the consoles of release 0.9 and the current one',
   { timeout: 20 * 60_000, tags: ['slow'] },
   async ({ skip }) => {
-    const tree = await releasedTree(commitOf('0.9.0'));
-    if ('missing' in tree) return skip(tree.missing);
+    const { program } = await releasedBuild('0.9.0', skip);
     await using browser = await startBrowser(skip);
-    const program = join(tree.path, 'node', 'bin', 'shortlink');
     await using cluster = await TestCluster.start({ nodes: 3, shards: 1, program });
     const released = connect({ nodes: [cluster.node(0).api] }).api;
     const domain = 'cafe.example';

@@ -9,8 +9,7 @@ import { shortlink } from '../e2e/harness/program.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../e2e/harness/test-node.ts';
 import { eventually } from '../e2e/harness/wait.ts';
-import { releasedTree } from './tools/released-tree.ts';
-import { commitOf } from './tools/releases.ts';
+import { releasedBuild } from './testing/histories/drivers/real-node.ts';
 
 const adminToken = 'admin-token-of-the-mixed-cluster';
 const domain = 'cafe.example';
@@ -27,11 +26,9 @@ it(
   'no node of release 0.9 serves a report without its limit',
   { timeout: 600_000, tags: ['slow'] },
   async ({ skip }) => {
-    const tree = await releasedTree(commitOf('0.9.0'));
-    if ('missing' in tree) return skip(tree.missing);
+    const { program } = await releasedBuild('0.9.0', skip);
     const data = mkdtempSync(join(tmpdir(), 'shortlink-mixed-'));
     writeFileSync(join(data, 'token'), adminToken);
-    const program = join(tree.path, 'node', 'bin', 'shortlink');
     const set = [`auth.adminTokenFile=${data}/token`];
     await using cluster = await TestCluster.start({ nodes: 3, shards: 1, data, program, set });
     const run = async (line: string) => cli(cluster, ...line.split(' '), '--token', adminToken, '--timeout', '60s');

@@ -11,8 +11,7 @@ import { SignInClient } from '../e2e/harness/sign-in-client.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../e2e/harness/test-node.ts';
 import { eventually } from '../e2e/harness/wait.ts';
-import { releasedTree } from './tools/released-tree.ts';
-import { commitOf } from './tools/releases.ts';
+import { releasedBuild } from './testing/histories/drivers/real-node.ts';
 
 const token = 'admin-token-of-the-mixed-cluster';
 const problem = 'users require feature level 5';
@@ -21,12 +20,10 @@ it(
   'a release 0.3 node is never sent user records, but it accepts sessions that the current version creates',
   { timeout: 20 * 60_000, tags: ['slow'] },
   async ({ skip }) => {
-    const tree = await releasedTree(commitOf('0.3.0'));
-    if ('missing' in tree) return skip(tree.missing);
+    const { program } = await releasedBuild('0.3.0', skip);
     const data = mkdtempSync(join(tmpdir(), 'shortlink-mixed-'));
     writeFileSync(join(data, 'token'), token);
     writeFileSync(join(data, 'secret'), testClient.secret);
-    const program = join(tree.path, 'node', 'bin', 'shortlink');
     await using cluster = await TestCluster.start({
       nodes: 3,
       shards: 1,

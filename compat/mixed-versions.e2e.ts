@@ -13,13 +13,13 @@ import { TestCluster } from '../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../e2e/harness/test-node.ts';
 import { eventually } from '../e2e/harness/wait.ts';
 import { Workload } from '../e2e/harness/workload.ts';
+import { releasedBuild } from './testing/histories/drivers/real-node.ts';
 import { CountedVisits } from './tools/counted-visits.ts';
 import { clusterOf, makeLeader } from './tools/leaders.ts';
 import { waitForNewestLevel, raiseLevel } from './tools/levels.ts';
 import type { QueryResult } from './tools/questions.ts';
 import { Records } from './tools/records.ts';
-import { releasedTree } from './tools/released-tree.ts';
-import { commitOf, levelOf } from './tools/releases.ts';
+import { levelOf } from './tools/releases.ts';
 import type { ReleasedVersion } from './tools/releases.ts';
 import { streamsReady } from './tools/streams-ready.ts';
 
@@ -252,13 +252,12 @@ async function startReleased(
   shards: number,
   more: readonly string[] = [],
 ): Promise<TestCluster> {
-  const tree = await releasedTree(commitOf(version));
-  if ('missing' in tree) return context.skip(tree.missing);
+  const { program } = await releasedBuild(version, context.skip);
   return TestCluster.start({
     nodes: 3,
     shards,
     set: [...set, ...(levelOf(version) < eventLevel ? [] : ['events.keepDays=30']), ...more],
-    program: join(tree.path, 'node', 'bin', 'shortlink'),
+    program,
     lacksAuditLog: levelOf(version) < eventLevel,
   });
 }

@@ -11,13 +11,13 @@ import { metric } from '../e2e/harness/metric.ts';
 import { shortlink } from '../e2e/harness/program.ts';
 import type { TestCluster } from '../e2e/harness/test-cluster.ts';
 import { eventually } from '../e2e/harness/wait.ts';
+import { releasedBuild } from './testing/histories/drivers/real-node.ts';
 import { adminToken } from './tools/admin-token.ts';
 import { backupEnv, backupName, backupSource, restore } from './tools/backup.ts';
 import { raiseLevel } from './tools/levels.ts';
 import { openVolumes } from './tools/open-volumes.ts';
 import { unpackVolumes } from './tools/recorded-volumes.ts';
-import { releasedTree } from './tools/released-tree.ts';
-import { commitOf, levelOf, releasedVersions } from './tools/releases.ts';
+import { levelOf, releasedVersions } from './tools/releases.ts';
 
 const options = { timeout: 10 * 60_000 };
 const centuryMs = 36_525 * 86_400_000;
@@ -81,10 +81,9 @@ it(
   'a cluster that release 0.7 restored after a century folds clicks once it is upgraded',
   options,
   async ({ skip }) => {
-    const tree = await releasedTree(commitOf('0.7.0'));
-    if ('missing' in tree) return skip(tree.missing);
+    const { program } = await releasedBuild('0.7.0', skip);
     const { data, clockMs } = unpackVolumes('0.7.0');
     onTestFinished(() => rmSync(data, { recursive: true }));
-    await expectRepeatedRestores(backupSource(data), clockMs, join(tree.path, 'node', 'bin', 'shortlink'));
+    await expectRepeatedRestores(backupSource(data), clockMs, program);
   },
 );

@@ -8,8 +8,8 @@ import { connect } from '../client/src/index.ts';
 import { defined } from '../common/src/assert.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
 import { changedOutcomes } from './testing/changed-results.ts';
-import { releasedTree } from './tools/released-tree.ts';
-import { commitOf, levelOf } from './tools/releases.ts';
+import { releasedBuild } from './testing/histories/drivers/real-node.ts';
+import { levelOf } from './tools/releases.ts';
 import type { ReleasedVersion } from './tools/releases.ts';
 import { streamsReady } from './tools/streams-ready.ts';
 
@@ -19,13 +19,9 @@ const url = 'https://example.com/';
 /** Release 0.1 has no client. */
 const versions = ['0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0', '0.9.0'] as const;
 
-async function release(version: ReleasedVersion, { skip }: Pick<TestContext, 'skip'>): Promise<string> {
-  const tree = await releasedTree(commitOf(version));
-  return 'missing' in tree ? skip(tree.missing) : tree.path;
-}
-
 async function releasedConnect(version: ReleasedVersion, context: TestContext): Promise<typeof connect> {
-  const client = (await import(join(await release(version, context), 'client/src/index.ts'))) as {
+  const { tree } = await releasedBuild(version, context.skip);
+  const client = (await import(join(tree, 'client/src/index.ts'))) as {
     connect: typeof connect;
   };
   expect(client.connect).not.toBe(connect);
@@ -207,7 +203,7 @@ it.for(versions)(
   async (version, context) => {
     await using old = await TestCluster.start({
       nodes: 1,
-      program: join(await release(version, context), 'node/bin/shortlink'),
+      program: (await releasedBuild(version, context.skip)).program,
       lacksAuditLog: levelOf(version) < 5,
     });
     await using current = await TestCluster.start({ nodes: 1 });

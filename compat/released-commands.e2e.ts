@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from 'vitest';
 import { shortlink } from '../e2e/harness/program.ts';
+import { releasedBuild } from './testing/histories/drivers/real-node.ts';
 import { runReleasedScenarios } from './tools/released-scenarios.ts';
 import type { Scenarios } from './tools/released-scenarios.ts';
-import { releasedTree } from './tools/released-tree.ts';
-import { commitOf } from './tools/releases.ts';
 import type { ReleasedVersion } from './tools/releases.ts';
 
 interface Release {
@@ -64,9 +63,8 @@ it.for(releases)(
   'the CLI of release $version works with current nodes',
   { timeout: testTimeoutMs },
   async ({ version, scenarios }, context) => {
-    const tree = await releasedTree(commitOf(version));
-    if ('missing' in tree) return context.skip(tree.missing);
-    const place = { tree: tree.path, program: shortlink, timeoutMs: scenariosTimeoutMs };
+    const { tree } = await releasedBuild(version, context.skip);
+    const place = { tree, program: shortlink, timeoutMs: scenariosTimeoutMs };
     const results = await runReleasedScenarios({ ...place, scenarios });
     const wanted = Object.values(scenarios).flat();
     const byTitle = new Map(results.map(({ title, ...result }) => [title, result]));

@@ -7,8 +7,7 @@ import { directoryStore } from '../e2e/harness/object-stores.ts';
 import { freeBasePort } from '../e2e/harness/ports.ts';
 import { shortlink } from '../e2e/harness/program.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
-import { releasedTree } from './tools/released-tree.ts';
-import { commitOf } from './tools/releases.ts';
+import { releasedBuild } from './testing/histories/drivers/real-node.ts';
 
 /** The exit codes of the releases. They conflict, and that of 0.8 is kept. */
 const recorded = { '0.8.0': 0, '0.9.0': 1 };
@@ -50,9 +49,8 @@ async function statusAfterRehearsal(program: string, upgraded = program) {
 }
 
 it('backup status has the exit code of 0.8 after a rehearsal on 0.8, and warns', { timeout }, async ({ skip }) => {
-  const tree = await releasedTree(commitOf('0.8.0'));
-  if ('missing' in tree) return skip(tree.missing);
-  const { status, stderr } = await statusAfterRehearsal(join(tree.path, 'node/bin/shortlink'), shortlink);
+  const { program } = await releasedBuild('0.8.0', skip);
+  const { status, stderr } = await statusAfterRehearsal(program, shortlink);
   expect(status).toBe(recorded['0.8.0']);
   expect(stderr).toMatch(/^warning: backup rehearsal was made by cluster .*, a copy of the same data/m);
 });
@@ -61,9 +59,8 @@ it.for(['0.8.0', '0.9.0'] as const)(
   'release %s has its recorded exit code',
   { timeout, tags: ['slow'] },
   async (version, { skip }) => {
-    const tree = await releasedTree(commitOf(version));
-    if ('missing' in tree) return skip(tree.missing);
-    const { status, stderr } = await statusAfterRehearsal(join(tree.path, 'node/bin/shortlink'));
+    const { program } = await releasedBuild(version, skip);
+    const { status, stderr } = await statusAfterRehearsal(program);
     expect(status, stderr).toBe(recorded[version]);
   },
 );

@@ -9,9 +9,8 @@ import { expect, it } from 'vitest';
 import { cli } from '../e2e/harness/command-line.ts';
 import { shortlink } from '../e2e/harness/program.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
+import { releasedBuild } from './testing/histories/drivers/real-node.ts';
 import { waitForNewestLevel } from './tools/levels.ts';
-import { releasedTree } from './tools/released-tree.ts';
-import { commitOf } from './tools/releases.ts';
 
 const sheet = `url,owner,max_visits,guest
 https://example.com/menu,sales,,
@@ -37,9 +36,7 @@ it.for([
   'a repeated import finds the links of release %s, and gives each guest a one-time link',
   { timeout: 20 * 60_000, tags: ['slow'] },
   async ([version, summaries], { skip }) => {
-    const tree = await releasedTree(commitOf(version));
-    if ('missing' in tree) return skip(tree.missing);
-    const program = join(tree.path, 'node', 'bin', 'shortlink');
+    const { program } = await releasedBuild(version, skip);
     await using cluster = await TestCluster.start({ nodes: 1, shards: 1, program });
     const node = cluster.node(0);
     await connect({ nodes: [node.api], timeoutMs: 60_000 }).api.setTeam({ name: 'sales', body: {} });

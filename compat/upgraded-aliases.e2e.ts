@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { join } from 'node:path';
 import { connect } from '@shortlink/client';
 import { expect, it } from 'vitest';
 import { cli } from '../e2e/harness/command-line.ts';
@@ -7,9 +6,8 @@ import { directoryStore } from '../e2e/harness/object-stores.ts';
 import { shortlink } from '../e2e/harness/program.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
 import { eventually } from '../e2e/harness/wait.ts';
+import { releasedBuild } from './testing/histories/drivers/real-node.ts';
 import { raiseLevel } from './tools/levels.ts';
-import { releasedTree } from './tools/released-tree.ts';
-import { commitOf } from './tools/releases.ts';
 
 const url = 'https://example.com/';
 
@@ -17,9 +15,7 @@ it(
   'without search, a link names the aliases from before an upgrade, and those that were created during a crash',
   { timeout: 20 * 60_000, tags: ['slow'] },
   async ({ skip }) => {
-    const tree = await releasedTree(commitOf('0.9.0'));
-    if ('missing' in tree) return skip(tree.missing);
-    const program = join(tree.path, 'node', 'bin', 'shortlink');
+    const { program } = await releasedBuild('0.9.0', skip);
     await using store = directoryStore();
     const set = [...store.set, `objectStore.url=${store.url}`, 'search.enabled=false'];
     await using cluster = await TestCluster.start({ nodes: 1, shards: 4, program, set });
