@@ -21,7 +21,7 @@ async function succeed(cluster: TestCluster, line: string) {
   return result;
 }
 
-it('an administrator who installs first and restores twice needs no cluster ID, and cleans up at once', async () => {
+it('an administrator who installs first and restores twice needs no cluster ID, and then cleans up', async () => {
   await using lostBackups = directoryStore();
   await using backups = directoryStore();
   {
@@ -65,8 +65,13 @@ it('an administrator who installs first and restores twice needs no cluster ID, 
   await expect.poll(async () => (await succeed(cluster, 'backup status')).err, { timeout: 60_000 }).toBe('');
   expect((await succeed(cluster, `${restore} --backup latest --dry-run`)).out).toContain('backup third');
 
-  expect((await succeed(cluster, 'backup delete --replaced --dry-run')).out).toContain('4 backups would be deleted');
-  expect((await succeed(cluster, 'backup delete --replaced')).out).toContain('deleted 4 backups');
+  // The lost cluster had its own object store, so it could be a production cluster that is still running.
+  const { exitCode, err } = await cli(cluster, 'backup', 'delete', '--replaced');
+  expect(exitCode).toBe(4);
+  const advice = defined(/"shortlink (backup delete --cluster \S+)" first/.exec(err)?.[1], 'the advice');
+  expect((await succeed(cluster, advice)).out).toContain('deleted 1 backup');
+  expect((await succeed(cluster, 'backup delete --replaced --dry-run')).out).toContain('3 backups would be deleted');
+  expect((await succeed(cluster, 'backup delete --replaced')).out).toContain('deleted 3 backups');
   expect((await api.listBackups()).backups.map(({ name }) => name)).toEqual(['third']);
   await succeed(cluster, 'backup verify');
   await restoreAndStart('');

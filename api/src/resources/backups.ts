@@ -133,7 +133,7 @@ export const backupOperations = {
     path: '/api/v1/admin/backups:abandoned',
     summary: 'List the backups of other clusters that can be deleted',
     description:
-      'Returns the backups of the clusters that this one has replaced. Fails unless this cluster’s newest backup is intact.',
+      'Returns the backups of the clusters that this one has replaced. Fails unless this cluster’s newest backup is intact, and its object store shows that they have stopped.',
     parameters: {
       cluster: z
         .string()

@@ -36,6 +36,8 @@ export const backupDelete = command({
   details: [
     'The cluster’s newest backup cannot be deleted. --replaced and --cluster require it to be intact, and never delete ' +
       'a backup of the running cluster. If you interrupt them, repeat the command.',
+    '--replaced fails if one of those clusters used another object store, because it may still be running. The ' +
+      'error names the --cluster command that deletes its backups.',
   ],
   args: [{ name: 'name', optional: true, help: 'name of the backup' }],
   flags: deleteFlags,
@@ -56,8 +58,7 @@ async function deleteAbandoned(flags: Flags, io: Io): Promise<void> {
   const isDryRun = flags['dry-run'];
   const { backups } = await clientOf(pollingApiOf(flags)).listAbandonedBackups({ cluster });
   if (!isDryRun && !flags.yes && backups.length > 0) {
-    // A rehearsal without --copy cannot be told from a real restore until production makes its next backup.
-    const caution = 'If this cluster is a rehearsal, or these clusters still run elsewhere, they lose these backups.';
+    const caution = 'If these clusters still run elsewhere, they lose these backups.';
     await showPreview(io, async () => [backupTable(backups), caution]);
     await confirm(io);
   }

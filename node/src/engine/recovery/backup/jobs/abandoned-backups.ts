@@ -18,7 +18,7 @@ export function abandonedBackups(
   backups: readonly BackupEntry[],
   state: InspectedState,
   cluster: string | undefined,
-): readonly BackupSummary[] {
+): readonly BackupEntry[] {
   if (cluster === state.clusterId) {
     const message = `${cluster} is the running cluster, whose backups expire automatically; delete them by name`;
     throw new ServiceError('invalid', message, { field: 'cluster' });
@@ -30,7 +30,22 @@ export function abandonedBackups(
     cluster === undefined ? replacedBy(state.clusterId, backups) : backups.filter((one) => one.clusterId === cluster);
   if (cluster !== undefined && selected.length === 0)
     throw new ServiceError('notFound', `cluster ${cluster} has no backups here; see "shortlink backup list"`);
-  return selected.toSorted(comparePositions).map(summaryOfEntry);
+  return selected.toSorted(comparePositions);
+}
+
+/**
+ * In the backup store, a rehearsal without `--copy` looks like a real restore until production makes its next backup.
+ * A cluster that may still be running must therefore be selected by its ID.
+ * @throws ServiceError
+ */
+export function requireStopped(replaced: readonly BackupEntry[], stopped: readonly BackupEntry[]): void {
+  const others = new Set(replaced.filter((one) => !stopped.includes(one)).map(({ clusterId }) => clusterId));
+  if (others.size === 0) return;
+  const commands = Array.from(others, (id) => `"shortlink backup delete --cluster ${id}"`);
+  const message =
+    'a replaced cluster may still be running, because this object store does not show that it has stopped; ' +
+    `if this cluster is not a rehearsal, run ${commands.join(' and ')} first`;
+  throw new ServiceError('preconditionFailed', message);
 }
 
 function doubtOf(state: InspectedState): string | undefined {
@@ -40,7 +55,7 @@ function doubtOf(state: InspectedState): string | undefined {
   return isDoubtful(state) ? 'this cluster’s newest backup failed its verification' : undefined;
 }
 
-function summaryOfEntry({
+export function summaryOfEntry({
   name,
   clusterId,
   startedAtMs,

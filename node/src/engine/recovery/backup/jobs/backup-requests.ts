@@ -28,10 +28,11 @@ import { isPauseError } from '../../../cold/object-store/history-guard.ts';
 import { keepHistory } from '../../history/keep-history.ts';
 import { listBackups, readCatalog } from '../catalog.ts';
 import { WindowStart } from '../window-start.ts';
-import { abandonedBackups } from './abandoned-backups.ts';
+import { abandonedBackups, requireStopped, summaryOfEntry } from './abandoned-backups.ts';
 import type { BackupInspector } from './backup-inspector.ts';
 import type { BackupPorts } from './backup-ports.ts';
 import { SharedState } from './shared-state.ts';
+import { stoppedAmong } from './stopped-clusters.ts';
 
 /** The store may use this share of a request's time. The rest lets an error that names it reach the client. */
 const storeShare = 0.8;
@@ -88,15 +89,15 @@ export class BackupRequests implements Backups {
 
   async listAbandoned(cluster: string | undefined, options: CallOptions): Promise<readonly BackupSummary[]> {
     const { state: shared } = this.#configured();
-    const stored = await shared.read(this.#map().clusterId, { ...options, consistency: 'linearizable' });
-    const { state, backups } = await this.#inStore(
-      async (store) => ({
-        backups: (await readCatalog(store)).backups,
-        state: (await this.#inspector?.inspectNow(stored)) ?? stored,
-      }),
-      options,
-    );
-    return abandonedBackups(backups, state, cluster);
+    const { clusterId } = this.#map();
+    const stored = await shared.read(clusterId, { ...options, consistency: 'linearizable' });
+    return this.#inStore(async (target) => {
+      const { backups } = await readCatalog(target);
+      const selected = abandonedBackups(backups, (await this.#inspector?.inspectNow(stored)) ?? stored, cluster);
+      if (cluster === undefined)
+        requireStopped(selected, await stoppedAmong({ clusterId, context: this.#context, target }, selected));
+      return selected.map(summaryOfEntry);
+    }, options);
   }
 
   async submit(request: BackupRequest & Pick<BackupJob, 'keepsHistory'>, options: CallOptions): Promise<BackupJob> {

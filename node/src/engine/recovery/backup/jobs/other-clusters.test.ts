@@ -50,6 +50,26 @@ it.each([
   expect(latest).toMatch(replaced.length > 0 ? /^own$/ : /2 clusters have backups here/);
 });
 
+it('a rehearsal without --copy selects production’s backups only by the cluster’s ID (M-I20)', async () => {
+  const [production, rehearsal] = [await start(1), await start(2)];
+  await production.run('create', 'production');
+  copyObjects(production.bucket, rehearsal.bucket);
+  await rehearsal.run('create', 'rehearsal');
+  const manifest = await readBackupManifest(storeOf(rehearsal.bucket), 'rehearsal');
+  if (manifest instanceof Error) throw manifest;
+  const { clusterId } = production;
+  const map = { ...manifest.map, policy: { ...manifest.map.policy, rebuilt: { origin: clusterId, count: 1 } } };
+  rehearsal.bucket.delete(backupManifestName('rehearsal'));
+  await putDocument(storeOf(rehearsal.bucket), backupManifestName('rehearsal'), { ...manifest, map });
+  const marker = { kind: 'superseded', version: documentVersion, by: rehearsal.clusterId, atMs: 0 } as const;
+  await putDocument(storeOf(rehearsal.chunks.bucket), supersededName(clusterId), { ...marker, clusterId });
+
+  const select = async (cluster?: string) =>
+    during(rehearsal.chunks, rehearsal.node.backups.listAbandoned(cluster, { deadlineMs: Infinity }));
+  await expect(select()).rejects.toThrow(new RegExp(`may still be running.*backup delete --cluster ${clusterId}`));
+  expect(await select(clusterId)).toMatchObject([{ name: 'production' }]);
+});
+
 it('beside a --copy, reports a damaged manifest that stops a restore of its own latest backup', async () => {
   const { bucket, chunks, clusterId, run, status } = await start(1);
   const copy = await start(2);

@@ -2,18 +2,18 @@
 // Stores the manifest of a new backup, with the fields that relate it to the other backups in the store.
 import { toHex } from '@shortlink/common/bytes.ts';
 import { backupLineageLevel, backupOrderLevel } from '@shortlink/common/levels.ts';
-import { headsOf, impliedVersion, rebuiltOf } from '../../../../core/backup/backup-heads.ts';
+import { impliedVersion, rebuiltOf } from '../../../../core/backup/backup-heads.ts';
 import type { BackupEntry } from '../../../../core/backup/backup-heads.ts';
 import { extended, merged } from '../../../../core/backup/backup-lineage.ts';
 import type { BackupVersion } from '../../../../core/backup/backup-lineage.ts';
-import { backupManifestName, checkpointPrefix } from '../../../../core/backup/backup-names.ts';
+import { backupManifestName } from '../../../../core/backup/backup-names.ts';
 import { positionOf } from '../../../../core/backup/backup-order.ts';
 import type { BackupManifest } from '../../../../core/backup/manifests.ts';
 import { levelOf } from '../../../../core/cluster/cluster-map.ts';
-import { listSequence, putDocument } from '../../../cold/object-store/documents.ts';
-import { lastSuccessor } from '../../../cold/object-store/supersession.ts';
-import { readBackupManifest, readCatalog } from '../catalog.ts';
+import { putDocument } from '../../../cold/object-store/documents.ts';
+import { readCatalog } from '../catalog.ts';
 import type { JobRun } from './backup-ports.ts';
+import { stoppedAmong } from './stopped-clusters.ts';
 
 /** Limits the size of a manifest. */
 const followsMax = 1000;
@@ -49,34 +49,8 @@ async function relationsOf(
   const lineage = extended(before ?? [impliedVersion(clusterId, sequence)], versionsOf(backups), id);
   // A restore of other data has no count that orders it after the cluster that it replaced, so its lineage does that.
   const unrelated = before === undefined ? backups.filter((one) => !related.includes(one)) : [];
-  const replaced = [...(await supersededAmong(run, unrelated)), ...(job.keepsHistory === true ? related : [])];
+  const replaced = [...(await stoppedAmong(run, unrelated)), ...(job.keepsHistory === true ? related : [])];
   return { sequence, follows, lineage: merged(lineage, versionsOf(replaced)) };
-}
-
-/** Returns the backups of the clusters that this one has superseded in its object store, and has thereby stopped. */
-async function supersededAmong(run: JobRun, backups: readonly BackupEntry[]): Promise<readonly BackupEntry[]> {
-  const superseded: BackupEntry[] = [];
-  for (const [clusterId, ofCluster] of Map.groupBy(backups, (one) => one.clusterId)) {
-    const isSuperseded = (await lastSuccessor(run.context, clusterId)) === run.clusterId;
-    if (isSuperseded && (await wereMadeHere(run, ofCluster))) superseded.push(...ofCluster);
-  }
-  return superseded;
-}
-
-/**
- * Returns whether the object store has the checkpoints of a cluster's newest backups, or later ones. Otherwise, that
- * cluster uses another object store, where it sees no marker and may still be running.
- */
-async function wereMadeHere({ context, target }: JobRun, backups: readonly BackupEntry[]): Promise<boolean> {
-  for (const { name, clusterId } of headsOf(backups)) {
-    const manifest = await readBackupManifest(target, name);
-    if (manifest instanceof Error) return false;
-    for (const { checkpoint } of manifest.shards) {
-      const [newest] = await listSequence(context, checkpointPrefix(clusterId, checkpoint.shard));
-      if (newest === undefined || newest.sequence < checkpoint.index) return false;
-    }
-  }
-  return true;
 }
 
 function versionsOf(backups: readonly BackupEntry[]): readonly BackupVersion[] {
