@@ -81,7 +81,8 @@ async function findInRecords(
   const links = aliases
     .filter(({ link, removal }) => removal === undefined || (removal === 'expired' && link.expiredUrl !== undefined))
     .map(({ link }) => link);
-  return { links, gap: isScanned ? gap : 'the cluster is still looking for the aliases from before its upgrade' };
+  const scanning = 'the cluster is still looking for the aliases from before its upgrade or restore';
+  return { links, gap: isScanned ? gap : scanning };
 }
 
 async function findInSearch(

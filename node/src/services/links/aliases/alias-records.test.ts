@@ -226,7 +226,10 @@ test('a new cluster does not scan, but a restored one does, because its shards m
   shards.calls.length = 0;
   await newScan().round();
   expect(shards.calls).toEqual([]);
-  shards.rebuilt = { origin: 'first', count: 1 };
-  await newScan().round();
-  expect(await warnings()).toEqual(named('a'));
+  for (const count of [1, 2]) {
+    shards.rebuilt = { origin: 'first', count };
+    expect((await warnings()).at(-1)).toContain('still looking for the aliases');
+    await newScan().round();
+    expect(await warnings()).toEqual(named('a'));
+  }
 });

@@ -25,8 +25,8 @@ interface Progress {
   readonly after?: string | undefined;
   /** Set until the links of the first `settleMs` are scanned again. */
   readonly startedAtMs?: number | undefined;
-  /** Whether the aliases from below `aliasRecordLevel` have been recorded. A restore does not reset it. */
-  readonly hasOldAliases: boolean;
+  /** Whether the scan has reached the end once. */
+  readonly isComplete: boolean;
 }
 
 const progressRecords = jsonRecords(
@@ -35,7 +35,7 @@ const progressRecords = jsonRecords(
     rebuilds: isCount,
     after: isOptional(isText),
     startedAtMs: isOptional(isCount),
-    hasOldAliases: isFlag,
+    isComplete: isFlag,
   }),
 );
 const progressId = 'scan';
@@ -50,17 +50,19 @@ const linksPerPage = 1000;
 const pagesPerRound = 50;
 const timeoutMs = 30_000;
 
-/** `hasOldAliases` never becomes false again, so each client of the shards reads it only until it is true. */
-const knownComplete = new WeakSet<Shards>();
+/** For each client of the shards, the restore count whose scan is complete. It then need not be read again. */
+const completeRebuilds = new WeakMap<Shards, number>();
 
-/** Returns false while the scan after an upgrade has not finished. @throws ServiceError */
+/** Returns false while the scan after an upgrade or a restore has not finished. @throws ServiceError */
 export async function areAliasesRecorded(dependencies: ServiceDependencies, options: CallOptions): Promise<boolean> {
   const { shards } = dependencies;
   if (!recordsAliases(shards)) return false;
-  if (currentMap(shards).policy.aliasRecordRebuilds !== undefined || knownComplete.has(shards)) return true;
+  const { policy } = currentMap(shards);
+  const rebuilds = policy.rebuilt?.count ?? 0;
+  if (rebuilds === policy.aliasRecordRebuilds || rebuilds === completeRebuilds.get(shards)) return true;
   const stored = await newRecordStore(dependencies, progressRecords).get(progressId, linearizable(options));
-  if (stored?.value.hasOldAliases === true) knownComplete.add(shards);
-  return knownComplete.has(shards);
+  if (stored?.value.isComplete === true) completeRebuilds.set(shards, stored.value.rebuilds);
+  return rebuilds === completeRebuilds.get(shards);
 }
 
 export class AliasScan {
@@ -94,19 +96,16 @@ export class AliasScan {
     const { value: stored, revision: ifRevision = 0 } =
       (await store.get(progressId, readWithin(clock, timeoutMs))) ?? {};
     const nowMs = Math.floor(clock.nowMs());
-    const hasOldAliases = policy.aliasRecordRebuilds !== undefined || stored?.hasOldAliases === true;
     let progress: Progress =
-      stored?.rebuilds === rebuilds
-        ? stored
-        : { rebuilds, after: '', startedAtMs: hasOldAliases ? undefined : nowMs, hasOldAliases };
+      stored?.rebuilds === rebuilds ? stored : { rebuilds, after: '', startedAtMs: nowMs, isComplete: false };
     if (progress.startedAtMs !== undefined && Math.abs(nowMs - progress.startedAtMs) >= settleMs)
-      progress = { rebuilds, after: '', hasOldAliases };
+      progress = { rebuilds, after: '', isComplete: progress.isComplete };
     if (progress.after === undefined) {
       if (progress.startedAtMs === undefined) this.#finish();
       return;
     }
     const after = await this.#scan(progress.after);
-    const advanced = { ...progress, after, hasOldAliases: hasOldAliases || after === undefined };
+    const advanced = { ...progress, after, isComplete: progress.isComplete || after === undefined };
     // A former leader must not move the position back, because its successor stops permanently at the end.
     await unlessChanged(store.put(progressId, advanced, { ...readWithin(clock, timeoutMs), ifRevision }));
   }
