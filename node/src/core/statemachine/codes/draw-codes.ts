@@ -30,7 +30,7 @@ export interface Draw {
  * The maximum number of attempts to generate a code. If three quarters of all codes are taken, one create in a million
  * finds no free code within this limit.
  */
-const maxRounds = 48;
+export const codeDrawsMax = 48;
 /**
  * If less than 1/`sparseFactor` of the codes are in use, retrying the rare collision is cheaper than looking up every
  * code.
@@ -45,7 +45,7 @@ const sparseFactor = 1024;
 export function drawCodes(draws: readonly Draw[], used: Set<string>, context: DrawContext): void {
   const spaces = new Map<number, CodeSpace>();
   let open = draws;
-  for (let round = 0; open.length > 0 && round < maxRounds; round++) {
+  for (let round = 0; open.length > 0 && round < codeDrawsMax; round++) {
     const doubtful: Draw[] = [];
     const again: Draw[] = [];
     for (const draw of open) {

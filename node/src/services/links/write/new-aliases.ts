@@ -8,6 +8,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { shardOf } from '../../../core/cluster/cluster-map.ts';
 import { codeSpace, drawCode, inRange, lacksUnambiguousCodes } from '../../../core/statemachine/codes/code-space.ts';
+import { codeDrawsMax } from '../../../core/statemachine/codes/draw-codes.ts';
 import { routingPoint } from '../../../core/statemachine/codes/routing-point.ts';
 import type { CreateLink } from '../../../core/statemachine/commands/links/create-link.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
@@ -17,9 +18,6 @@ import { currentMap } from '../../shared/find-shard.ts';
 import { recordAliases, recordsAliases } from '../aliases/alias-records.ts';
 import { alphabetsOf } from '../fields/code-alphabets.ts';
 import type { CreateContext } from './new-links.ts';
-
-/** As many as a leader makes. */
-const drawsMax = 48;
 
 export function createsAlias(command: Command): command is CreateLink {
   return command.type === 'createLink' && isAliasUrl(command.url) && command.declined !== true;
@@ -54,7 +52,7 @@ async function freeCode(
   const shard = defined(shardOf(currentMap(shards), routingPoint(dedup.key, codeLength)), 'shard of a create');
   const alphabet = lacksUnambiguousCodes(shard, codeLength) ? 'full' : alphabetsOf(shards, policy)[0];
   const space = codeSpace(shard, codeLength, alphabet);
-  for (let draw = 0; draw < drawsMax; draw++) {
+  for (let draw = 0; draw < codeDrawsMax; draw++) {
     const code = joinCode(drawCode(space, random), domain);
     // Appending the domain can move a shard's last code into the next shard's range.
     if (!inRange(shard, utf8(code))) continue;
