@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks destinations from the machine that runs the CLI.
+import { confirmedLookup } from '../adapters/outbound/confirmed-lookup.ts';
 import { GuardedHttpSender } from '../adapters/outbound/guarded-http-sender.ts';
 import { systemTimers } from '../adapters/system/system-timers.ts';
 import { checkDestinations } from '../services/link-check/check-destinations.ts';
@@ -10,7 +11,7 @@ export async function checkFromHere(
   allowedNetworks: readonly string[],
   settings: Omit<CheckSettings, 'sender' | 'timers'>,
 ): Promise<ReadonlyMap<string, Verdict>> {
-  const sender = new GuardedHttpSender({ allowedNetworks, setting: '--allow-network' });
+  const sender = new GuardedHttpSender({ allowedNetworks, setting: '--allow-network', resolve: confirmedLookup });
   try {
     return await checkDestinations(urls, { ...settings, sender, timers: systemTimers });
   } finally {

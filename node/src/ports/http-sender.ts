@@ -15,7 +15,7 @@ export interface OutboundRequest {
 }
 
 export interface SendFailure {
-  readonly kind: 'forbiddenAddress' | 'unknownHost' | 'timeout' | 'connectionFailed';
+  readonly kind: 'forbiddenAddress' | 'unknownHost' | 'resolverFailed' | 'timeout' | 'connectionFailed';
   readonly message: string;
 }
 

@@ -3,7 +3,7 @@
 // the checked addresses are the ones that it connects to, and a name cannot change its address in between (DNS
 // rebinding). `fetch` has no such hook, which is why this adapter uses `node:http` and `node:https`.
 import type { LookupAddress } from 'node:dns';
-import { lookup } from 'node:dns/promises';
+import dns from 'node:dns/promises';
 import http from 'node:http';
 import https from 'node:https';
 import { isIP } from 'node:net';
@@ -27,6 +27,7 @@ const idleTimeoutMs = 4000;
 const parsing = { maxHeaderSize: 256 * 1024, insecureHTTPParser: true };
 
 class ForbiddenAddress extends Error {}
+class ResolverFailure extends Error {}
 
 export class GuardedHttpSender implements HttpSender {
   readonly #options: SenderOptions;
@@ -106,13 +107,14 @@ export class GuardedHttpSender implements HttpSender {
 
   /** With `autoSelectFamily`, sockets always ask for all addresses. */
   readonly #lookup: LookupFunction = (hostname, _options, done) => {
-    const { resolve = async (name) => lookup(name, { all: true }) } = this.#options;
+    const { resolve = async (name) => dns.lookup(name, { all: true }) } = this.#options;
     resolve(hostname).then(
       (addresses) => {
         const allowed = addresses.filter(({ address }) => this.#isAllowed(address));
         done(allowed.length > 0 ? null : this.#forbidden(`${addresses[0]?.address} (${hostname})`), allowed);
       },
-      (error: NodeJS.ErrnoException) => done(error, []),
+      (error: NodeJS.ErrnoException) =>
+        done(error.code === 'ENOTFOUND' ? error : new ResolverFailure(error.message), []),
     );
   };
 
@@ -149,5 +151,5 @@ function failureOf(thrown: unknown): SendFailure {
   if (error instanceof ForbiddenAddress) return { kind: 'forbiddenAddress', message: error.message };
   if (error.code === 'ENOTFOUND') return { kind: 'unknownHost', message: 'the host name does not exist' };
   const message = error.code === 'EPROTO' ? 'the TLS handshake failed' : error.message.slice(0, 200);
-  return { kind: 'connectionFailed', message };
+  return { kind: error instanceof ResolverFailure ? 'resolverFailed' : 'connectionFailed', message };
 }

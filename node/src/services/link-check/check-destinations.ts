@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds dead and blocked destinations for `shortlink link check`. Each URL is requested and its redirects are followed
 // one hop at a time, so that the host lists and the sender's address policy apply to every hop. URLs that look dead are
-// requested again after all others, and only a repeated failure counts. If none of several host names resolves, the
-// fault is more likely with this machine's resolver, so no URL is dead for that reason.
+// requested again after all others, and only a repeated failure counts.
 import type { Timers } from '../../ports/clock.ts';
 import type { HttpSender } from '../../ports/http-sender.ts';
 import type { HostLists } from '../links/fields/host-lists.ts';
@@ -28,17 +27,7 @@ export interface CheckSettings {
   readonly onProgress: (phase: 'checking' | 'confirming', done: number, total: number) => void;
 }
 
-/** What the requests have shown about name resolution. */
-interface Resolution {
-  hasResolved: boolean;
-  /** The host name that did not exist, for each URL that failed for that reason. */
-  readonly unknownHosts: Map<string, string>;
-}
-
-export const resolverFailure: Verdict = { status: 'unknown', detail: 'no host name could be resolved' };
-
-/** These hosts need no name server. */
-const localHost = /^(?:[\d.]+|\[.*\]|(?:.*\.)?localhost)$/;
+const unresolved = 'cannot resolve the host name: ';
 
 /** The limit of browsers (Fetch Standard, "HTTP-redirect fetch"). */
 const maxRedirects = 20;
@@ -50,7 +39,6 @@ export async function checkDestinations(
 ): Promise<ReadonlyMap<string, Verdict>> {
   const sender = new PoliteSender(settings.sender, settings.timers, settings.hostDelayMs);
   const verdicts = new Map<string, Verdict>();
-  const resolution: Resolution = { hasResolved: false, unknownHosts: new Map() };
   const pass = async (phase: 'checking' | 'confirming', list: readonly string[]): Promise<void> => {
     // The workers share this iterator, so each host goes to one of them.
     const groups = Map.groupBy(list, (url) => URL.parse(url)?.hostname).values();
@@ -58,7 +46,7 @@ export async function checkDestinations(
     const work = async (): Promise<void> => {
       for (const group of groups)
         for (const url of group) {
-          verdicts.set(url, await follow(url, sender, settings, resolution));
+          verdicts.set(url, await follow(url, sender, settings));
           settings.onProgress(phase, ++done, list.length);
         }
     };
@@ -69,9 +57,13 @@ export async function checkDestinations(
     'confirming',
     [...urls].filter((url) => verdicts.get(url)?.status === 'dead'),
   );
-  if (!resolution.hasResolved && new Set(resolution.unknownHosts.values()).size > 1)
-    for (const url of resolution.unknownHosts.keys()) verdicts.set(url, resolverFailure);
   return verdicts;
+}
+
+/** Returns whether nothing could be checked, because the resolver failed for every URL that was requested. */
+export function isResolverDown(verdicts: readonly Verdict[]): boolean {
+  const requested = verdicts.filter(({ status }) => status !== 'skipped' && status !== 'blocked');
+  return requested.length > 0 && requested.every(({ detail }) => detail.startsWith(unresolved));
 }
 
 /** Returns a verdict if the host lists reject the URL. */
@@ -80,12 +72,7 @@ export function blockedVerdict(url: string, hosts: HostLists, verb = 'points'): 
   return rejection === undefined ? undefined : { status: 'blocked', detail: `${verb} to ${rejection}` };
 }
 
-async function follow(
-  first: string,
-  sender: PoliteSender,
-  settings: CheckSettings,
-  resolution: Resolution,
-): Promise<Verdict> {
+async function follow(first: string, sender: PoliteSender, settings: CheckSettings): Promise<Verdict> {
   const jar = new CookieJar();
   let url = URL.parse(first);
   for (let hop = 0; hop <= maxRedirects; hop++) {
@@ -96,9 +83,8 @@ async function follow(
     if (protocol !== 'http:' && protocol !== 'https:') return { status: 'skipped', detail: 'not an HTTP URL' };
     const headers = { 'user-agent': settings.userAgent, accept: 'text/html, */*', ...jar.headersFor(hostname) };
     const result = await sender.send(hostname, { method: 'GET', url: href, headers, timeoutMs: settings.timeoutMs });
-    if (result.kind === 'unknownHost') resolution.unknownHosts.set(first, hostname);
-    resolution.hasResolved ||= ['response', 'forbiddenAddress'].includes(result.kind) && !localHost.test(hostname);
     const where = hop === 0 ? '' : `redirects to ${href}: `;
+    if (result.kind === 'resolverFailed') return { status: 'unknown', detail: where + unresolved + result.message };
     if (result.kind !== 'response')
       return { status: result.kind === 'unknownHost' ? 'dead' : 'unknown', detail: where + result.message };
     const { status, setCookies = [] } = result;

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Every destination here is a loopback server that the test starts.
+import dns from 'node:dns/promises';
 import { connect } from '@shortlink/client';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { GuardedHttpSender } from '../../../adapters/outbound/guarded-http-sender.ts';
 import { startLoopback } from '../../../adapters/outbound/testing/loopback.ts';
+import { startNameServer } from '../../../adapters/outbound/testing/name-server.ts';
+import type { NameServerMode } from '../../../adapters/outbound/testing/name-server.ts';
 import { adminToken, startApi } from '../../../servers/testing/api-fixture.ts';
 import type { ApiFixture } from '../../../servers/testing/api-fixture.ts';
 import { HostLists } from '../../../services/links/fields/host-lists.ts';
@@ -200,22 +202,51 @@ test('a scheduled check of no links succeeds', async () => {
   expect((await check('--scheduled')).exitCode).toBe(0);
 });
 
-test('no link is dead while none of several host names resolves', async () => {
-  const existing = new Set(['127.0.0.1']);
-  const send = vi
-    .spyOn(GuardedHttpSender.prototype, 'send')
-    .mockImplementation(async ({ url }) =>
-      existing.has(new URL(url).hostname)
-        ? ({ kind: 'response', status: 200 } as never)
-        : { kind: 'unknownHost', message: 'no such host' },
-    );
-  onTestFinished(() => send.mockRestore());
-  for (const host of ['a.test', 'b.test', 'c.test', '127.0.0.1'])
-    await api.links.create({ url: `http://${host}/` }, options);
-  const { exitCode, out, err } = await check('--host-delay 0 --scheduled --output json');
-  expect([exitCode, JSON.parse(out)]).toMatchObject([1, { ok: 1, dead: 0, unknown: 3 }]);
-  expect(err).toContain('no host name could be resolved');
+/** Makes the system's resolver fail with `code`, and sends all DNS queries to the test's own name server. */
+async function failLookups(code: string, mode: NameServerMode): Promise<void> {
+  const server = await startNameServer(mode);
+  const resolver = new dns.Resolver({ timeout: 200, tries: 1 });
+  resolver.setServers([server]);
+  const spies = [
+    vi.spyOn(dns, 'lookup').mockRejectedValue(Object.assign(new Error(`getaddrinfo ${code}`), { code })),
+    vi.spyOn(dns, 'Resolver').mockImplementation(function () {
+      return resolver;
+    }),
+  ];
+  onTestFinished(() => {
+    for (const spy of spies) spy.mockRestore();
+  });
+}
+
+test.each([
+  ['ENOTFOUND', 'serverFailure', 'ESERVFAIL'],
+  ['ENOTFOUND', 'refused', 'EREFUSED'],
+  ['ENOTFOUND', 'silent', 'ETIMEOUT'],
+  ['ENOTFOUND', 'stopped', 'ECONNREFUSED'],
+  ['ENOTFOUND', 'address', 'although the name has an address'],
+  ['EAI_AGAIN', 'nameError', 'EAI_AGAIN'],
+] as const)('no link is dead if lookups fail with %s and the name server is in mode %s', async (code, mode, cause) => {
+  await failLookups(code, mode);
+  for (const path of ['a', 'b']) await api.links.create({ url: `http://shop.test/${path}` }, options);
+  const { exitCode, out } = await check('--host-delay 0 --output json');
+  expect([exitCode, JSON.parse(out)]).toMatchObject([0, { dead: 0, unknown: 2 }]);
+  expect(out).toContain(cause);
+  const scheduled = await check('--host-delay 0 --scheduled');
+  expect(scheduled).toMatchObject({ exitCode: 1, err: expect.stringContaining('no host name could be resolved') });
   expect((await api.attention.list(10, options)).entries).toEqual([]);
-  existing.add('c.test');
-  expect(JSON.parse((await check('--host-delay 0 --output json')).out)).toMatchObject({ ok: 2, dead: 2 });
+});
+
+test.each(['nameError', 'noData'] as const)('all links are dead if the name server returns %s', async (mode) => {
+  await failLookups('ENOTFOUND', mode);
+  for (const host of ['a.test', 'b.test', `${'c'.repeat(64)}.test`])
+    await api.links.create({ url: `http://${host}/` }, options);
+  const { exitCode, out } = await check('--host-delay 0 --output json');
+  expect([exitCode, JSON.parse(out)]).toMatchObject([1, { dead: 3, unknown: 0 }]);
+});
+
+test('a scheduled check succeeds if only some destinations cannot be resolved', async () => {
+  await failLookups('ENOTFOUND', 'serverFailure');
+  for (const url of ['http://shop.test/', (await startLoopback()).origin]) await api.links.create({ url }, options);
+  const { exitCode, out } = await check(`${local} --scheduled --output json`);
+  expect([exitCode, JSON.parse(out)]).toMatchObject([0, { ok: 1, dead: 0, unknown: 1 }]);
 });

@@ -14,7 +14,7 @@ import type { Destination } from '@shortlink/common/link-destinations.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { checkAddressRange } from '../../../config/addresses.ts';
 import { checkFromHere } from '../../../offline/check-from-here.ts';
-import { blockedVerdict, resolverFailure } from '../../../services/link-check/check-destinations.ts';
+import { blockedVerdict, isResolverDown } from '../../../services/link-check/check-destinations.ts';
 import type { Verdict } from '../../../services/link-check/check-destinations.ts';
 import { HostLists } from '../../../services/links/fields/host-lists.ts';
 import { version } from '../../../telemetry/version.ts';
@@ -55,7 +55,7 @@ export const linkCheck = command({
     'Requests every destination from this machine, one request at a time for each host. Disabled, blocked and deleted links are skipped.',
     'The destinations of a link with a visit limit, a confirmation or a password are only compared with the host lists, because they may work only once.',
     'A destination is dead if it returns 404 or 410, or its host name does not exist, twice. Other failures are reported as unknown.',
-    'Exits with 1 if a destination is dead or blocked, unless you pass --scheduled, or if none of several host names resolves.',
+    'Exits with 1 if a destination is dead or blocked, unless you pass --scheduled. A scheduled check exits with 1 if the resolver fails for every destination.',
   ],
   args: [],
   flags: {
@@ -140,8 +140,11 @@ export const linkCheck = command({
     if (tag !== undefined) await updateTags(client, io, decided, tag);
     const counts = Object.entries(totals).map(([status, total]) => `${total} ${status}`);
     const summary = `checked ${links.length} ${links.length === 1 ? 'link' : 'links'}: ${counts.join(', ')}`;
-    if ([...verdicts.values()].includes(resolverFailure))
-      throw new CliError('failed', `${summary}; ${resolverFailure.detail}, so check the DNS settings of this machine`);
+    if (flags.scheduled && isResolverDown([...verdicts.values()]))
+      throw new CliError(
+        'failed',
+        `${summary}; no host name could be resolved, so check the DNS settings of this machine`,
+      );
     if (flags.scheduled && !isStored) throw new CliError('failed', `${summary}; not all results were stored`);
     if (!flags.scheduled && totals.dead + totals.blocked > 0) throw new CliError('failed', summary);
     io.err(summary);
