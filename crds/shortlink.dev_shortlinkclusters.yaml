@@ -255,7 +255,7 @@ spec:
                     url:
                       type: string
                       description: >-
-                        Bucket and prefix, as `s3://BUCKET/PREFIX` or, with nodes of release 0.7 or later,
+                        Bucket and prefix, as `s3://BUCKET/PREFIX`,
                         `gs://BUCKET/PREFIX` or `azure://ACCOUNT/CONTAINER/PREFIX`. The prefix must be unique to this cluster.
                       maxLength: 264
                       pattern: ^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$|^(gs://[a-z0-9][a-z0-9._-]{1,220}|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61})[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$
@@ -909,7 +909,7 @@ spec:
                     keepExpiredDays:
                       type: integer
                       format: int32
-                      description: Number of days for which an expired link without expiredUrl keeps its fields, tags and clicks. 0 keeps it indefinitely. If unset, new clusters use 0, and clusters created before release 0.5 use the period of historyDays. Requires release 0.5 or later.
+                      description: Number of days for which an expired link without expiredUrl keeps its fields, tags and clicks. 0 keeps it indefinitely. If unset, it is 0, except in some upgraded clusters. Requires release 0.5 or later.
                       minimum: 0
                       maximum: 36500
                     rejectOwnPath:
@@ -1210,7 +1210,7 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      description: Whether nodes count clicks. If unset, counting is on in clusters created by release 0.3 or later, and off in upgraded clusters.
+                      description: Whether nodes count clicks. If unset, counting is on, except in some upgraded clusters.
                     foldInterval:
                       type: string
                       description: Longest interval between folds, which move committed clicks into the rows of their links. A longer one saves writes, but slows down statistics. Requires release 0.5.
@@ -1308,7 +1308,7 @@ spec:
                   properties:
                     trustedProxies:
                       type: array
-                      description: Proxies, such as the pods of an ingress controller, whose X-Forwarded-For header identifies the visitor. Requires release 0.3 on the nodes, or 0.8 for more than 64 entries.
+                      description: Proxies, such as the pods of an ingress controller, whose X-Forwarded-For header identifies the visitor. Requires release 0.3 on the nodes.
                       default: []
                       maxItems: 1000
                       x-kubernetes-list-type: set
@@ -2861,7 +2861,7 @@ spec:
                   maxLength: 1048576
                 level:
                   type: object
-                  description: The feature level of the cluster. Absent while the leader of the meta group runs release 0.1.
+                  description: The feature level of the cluster. Absent while the leader of the meta group does not report one.
                   properties:
                     current:
                       type: integer

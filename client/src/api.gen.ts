@@ -98,7 +98,7 @@ export interface Methods {
     readonly ack?: HeaderOptions['ack'];
     readonly body: Loose<LinkTransfer>;
   }, options?: CallOptions) => Promise<Link>;
-  /** Block a link. Stops all redirects of a live, deleted or expired link and its aliases, and rejects changes to them until it is unblocked. From feature level 7, lifting a ban leaves this block, even if the ban blocked the link first. */
+  /** Block a link. Stops all redirects of a live, deleted or expired link and its aliases, and rejects changes to them until it is unblocked. Lifting a ban leaves this block, even if the ban blocked the link first. */
   readonly blockLink: (input: {
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
     readonly ack?: HeaderOptions['ack'];
@@ -332,7 +332,7 @@ export interface Methods {
     readonly previousBy?: "days" | "week" | "month" | "quarter" | "year" | undefined;
     /** Also return this many of the most clicked links of the period. */
     readonly top?: number | undefined;
-    /** With code, only visits since the link’s A/B test started at this time. Visits are stored by quarter hour, so in a partial one, those count that arrived while the link had rules. Below feature level 8, none of them count. */
+    /** With code, only visits since the link’s A/B test started at this time. Visits are stored by quarter hour, so in a partial one, those count that arrived while the link had rules. */
     readonly testStart?: string | undefined;
     /** Add imported click totals to the total of a creator or of all links. Other selections always include them. */
     readonly includeImported?: boolean | undefined;
@@ -441,7 +441,7 @@ export interface Methods {
     readonly tag?: string | undefined;
     /** Only reports of this campaign. */
     readonly utmCampaign?: string | undefined;
-    /** Also return the tokens of the reports that the caller created at feature level 10 or later, and may still share. */
+    /** Also return the tokens of the reports that the caller created and may still share. Requires feature level 10. */
     readonly includeTokens?: boolean | undefined;
     /** Maximum page size. */
     readonly limit?: number | undefined;
@@ -882,7 +882,7 @@ export interface Methods {
     /** The user ID. */
     readonly id: string;
   }, options?: CallOptions) => Promise<User>;
-  /** List the webhooks, service keys and shared reports that a user set up. Webhooks and service keys keep working after the user is disabled or deleted, and can still be listed then. Includes those that were created under the name of one of the user’s admin keys and, from feature level 7, webhooks whose current URL or secret the user set. */
+  /** List the webhooks, service keys and shared reports that a user set up. Webhooks and service keys keep working after the user is disabled or deleted, and can still be listed then. Includes those that were created under the name of one of the user’s admin keys, and webhooks whose current URL or secret the user set. */
   readonly getUserIntegrations: (input: {
     /** The user ID. */
     readonly id: string;
@@ -1227,7 +1227,7 @@ export type AttentionKind = "unknownCode" | "turnedAway" | "deadDestination" | "
 
 export interface AttentionList {
   readonly entries: ReadonlyArray<AttentionEntry>;
-  /** Confirms that parameter. Nodes before release 0.10 ignore it. */
+  /** Confirms that parameter. Omitted by release 0.9 and earlier. */
   readonly view?: string;
   /** How many more entries view=fixable has. Only for callers who may change all links. */
   readonly otherOwners?: number;
@@ -1269,7 +1269,7 @@ export interface AuditEvent {
 }
 
 export interface AuditStatus {
-  /** on: all responding nodes record events. off: no responding node has events.keepDays. belowLevel: changes are not audited until the cluster reaches feature level 5. inconsistent: nodes disagree about events.keepDays. unknown: the settings of the other nodes are unknown. */
+  /** on: all responding nodes record events. off: no responding node has events.keepDays. belowLevel: changes are not audited until the feature level is raised. inconsistent: nodes disagree about events.keepDays. unknown: the settings of the other nodes are unknown. */
   readonly state: "on" | "off" | "belowLevel" | "inconsistent" | "unknown";
   /** The setting of the responding node. */
   readonly keepDays: number;
@@ -1408,7 +1408,7 @@ export interface BlockedLinks {
   readonly codes: ReadonlyArray<string>;
   /** The first five links of `codes`. */
   readonly examples?: ReadonlyArray<MatchingLink>;
-  /** When unblocking, the links whose block predates feature level 7, was imported, or was caused by another ban that has been lifted. */
+  /** When unblocking, the links whose block has no recorded cause, was imported, or was caused by another ban that has been lifted. */
   readonly unconfirmed?: ReadonlyArray<MatchingLink>;
   /** Names the aliases of the links that are blocked. */
   readonly warnings?: ReadonlyArray<string>;
@@ -1636,7 +1636,7 @@ export interface ClickCombination {
   /** The link was deleted, or has expired and is no longer kept. */
   readonly deleted: boolean;
   readonly start: string;
-  /** The length of the interval: 15, or before feature level 6, 60 for clicks and 1440 for other visits. */
+  /** The length of the interval: 15. In an upgraded cluster, older clicks can have 60, and other visits 1440. */
   readonly minutes: number;
   readonly kind: "click" | "bot" | "preview" | "fallback";
   readonly country?: string;
@@ -1651,7 +1651,7 @@ export interface ClickCombination {
   readonly utmSource?: string;
   readonly utmMedium?: string;
   readonly utmCampaign?: string;
-  /** The details that were not stored. Visits from before feature level 6 have none. */
+  /** The details that were not stored. */
   readonly omitted: ReadonlyArray<string>;
   readonly count: number;
 }
@@ -1674,7 +1674,7 @@ export interface ClickCoverage {
 export interface ClickExportPage {
   readonly links?: ReadonlyArray<LinkClicks>;
   readonly combinations?: ReadonlyArray<ClickCombination>;
-  /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: clicks from before feature level 7 did not record their destination, nor those before level 8 the UTM values that a rule inherits, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
+  /** Why the statistics are not exact. utcBreakdowns: in an upgraded cluster, older bots, previews, QR scans and breakdowns are stored per UTC day, so they include some hours outside the period. roundedOffset: in an upgraded cluster, older clicks are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: some clicks did not record their destination, or the UTM values that a rule inherits, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
   readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "topLinksIncomplete">;
   /** True if links may be missing because of search.maxLinks, so that a retry does not help. */
   readonly truncated?: boolean;
@@ -1756,7 +1756,7 @@ export interface ClickStats {
   readonly rules?: ReadonlyArray<RuleShare>;
   /** Clicks in the period by the destination that the link had for each visit, or other. If coverage.basis is history, it needs top, and covers the current links. */
   readonly destinations?: ReadonlyArray<DestinationShare>;
-  /** Clicks in the period on edited links that did not record their destination (before feature level 7) or the UTM values that it inherits (before level 8), so they count towards the current URL and its UTM values. */
+  /** Clicks in the period on edited links that did not record their destination or the UTM values that it inherits, so they count towards the current URL and its UTM values. */
   readonly assumedClicks?: number;
   /** Clicks in the period by the utm_source that their destination had, none, or (unknown) if its URL is no longer kept. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmSources?: ReadonlyArray<ClickShare>;
@@ -1764,7 +1764,7 @@ export interface ClickStats {
   readonly utmMediums?: ReadonlyArray<ClickShare>;
   /** Clicks in the period by the utm_campaign that their destination had, none, or (unknown) if its URL is no longer kept. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmCampaigns?: ReadonlyArray<ClickShare>;
-  /** Clicks in the period whose referrer, browser, os or rule was not stored, because they precede feature level 6 or their quarter hour had too many combinations. Breakdowns count them as other or unknown. */
+  /** Clicks in the period whose referrer, browser, os or rule was not stored, normally because their quarter hour had too many combinations. Breakdowns count them as other or unknown. */
   readonly omitted?: ReadonlyArray<ClickShare>;
   /** The most clicked links of the period, if requested. */
   readonly topLinks?: ReadonlyArray<TopLink>;
@@ -1772,7 +1772,7 @@ export interface ClickStats {
   readonly topTags?: ReadonlyArray<ClickShare>;
   /** Which clicks the statistics describe. */
   readonly coverage?: ClickCoverage;
-  /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: clicks from before feature level 7 did not record their destination, nor those before level 8 the UTM values that a rule inherits, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
+  /** Why the statistics are not exact. utcBreakdowns: in an upgraded cluster, older bots, previews, QR scans and breakdowns are stored per UTC day, so they include some hours outside the period. roundedOffset: in an upgraded cluster, older clicks are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: some clicks did not record their destination, or the UTM values that a rule inherits, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
   readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "topLinksIncomplete">;
   /** Why a filter value can match nothing. */
   readonly warnings?: ReadonlyArray<string>;
@@ -2906,7 +2906,7 @@ export interface MatchingLinks {
   readonly dryRun?: boolean;
   /** With `dryRun`, reports what unblocking would do once this ban is lifted. */
   readonly asIfLifted?: boolean;
-  /** Also unblock the links in `unconfirmed`. The default is false, or true below feature level 7, where no block has a cause. */
+  /** Also unblock the links in `unconfirmed`. The default is false, unless the feature level is too low to record the causes of blocks. */
   readonly includeUnconfirmed?: boolean;
   /** The cursor returned with the previous page. */
   readonly cursor?: string;
@@ -3072,7 +3072,7 @@ export interface NewQrDesign {
   readonly correction: "L" | "M" | "Q" | "H";
   /** A square PNG image in base64, or empty. */
   readonly logo: string;
-  /** If logo is empty, each code has the logo of its link’s domain. True needs feature level 11. */
+  /** If logo is empty, each code has the logo of its link’s domain. Requires feature level 11. */
   readonly domainLogo?: boolean;
 }
 
@@ -3096,7 +3096,7 @@ export interface NewSharedReport {
   readonly title?: string;
   /** The page has the name, logo and color of this domain, which must be default or have one of the links. Otherwise it has those of the domain that has all of the links, or else of the default domain. Needs feature level 10. */
   readonly brandDomain?: string;
-  /** The period and filters that the page opens with, such as `days=90`. From feature level 10, they are returned with the token. They restrict nothing. */
+  /** The period and filters that the page opens with, such as `days=90`. They are returned with the token, and restrict nothing. */
   readonly view?: string;
   /** Only links of this owner. Members and contributors can share only their own. */
   readonly creatorId?: string;
@@ -3281,7 +3281,7 @@ export interface QrDesign {
   readonly correction: "L" | "M" | "Q" | "H";
   /** A square PNG image in base64, or empty. */
   readonly logo: string;
-  /** If logo is empty, each code has the logo of its link’s domain. True needs feature level 11. */
+  /** If logo is empty, each code has the logo of its link’s domain. Requires feature level 11. */
   readonly domainLogo?: boolean;
 }
 
@@ -3440,7 +3440,7 @@ export interface Ring {
     readonly movedShare: number;
     readonly bound: number;
   } | null;
-  /** The feature level; null if the meta group leader runs release 0.1. */
+  /** The feature level; null if the meta group leader does not report one. */
   readonly level: Level | null;
   readonly events: ReadonlyArray<RingEvent>;
 }
@@ -3526,9 +3526,9 @@ export interface SearchPage {
   readonly truncated?: boolean;
   /** With truncated, the live links that may be missing were created at or before this time. */
   readonly truncatedAt?: string;
-  /** Confirms that the filter was applied. Nodes before release 0.9 ignore it. */
+  /** Confirms that the filter was applied. Omitted by release 0.8 and earlier. */
   readonly unusedSince?: string;
-  /** Confirms that parameter. Nodes before release 0.10 ignore it. */
+  /** Confirms that parameter. Omitted by release 0.9 and earlier. */
   readonly omitNew?: boolean;
   /** With unusedSince, why links that may be unused were omitted. complete is then false. */
   readonly unusedCaveat?: string;
@@ -3597,7 +3597,7 @@ export interface SessionList {
     readonly current: boolean;
     readonly browser?: string;
     readonly os?: string;
-    /** Like `browser` and `os`, recorded from feature level 8. */
+    /** When the session began. Recorded from feature level 8. */
     readonly createdAt?: string;
     readonly expiresAt: string;
   }>;
@@ -3783,13 +3783,13 @@ export interface SharedStats {
   readonly utmMediums?: ReadonlyArray<ClickShare>;
   /** Clicks in the period by the utm_campaign that their destination had, none, or (unknown) if its URL is no longer kept. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmCampaigns?: ReadonlyArray<ClickShare>;
-  /** Clicks in the period on edited links that did not record their destination (before feature level 7) or the UTM values that it inherits (before level 8), so they count towards the current URL and its UTM values. */
+  /** Clicks in the period on edited links that did not record their destination or the UTM values that it inherits, so they count towards the current URL and its UTM values. */
   readonly assumedClicks?: number;
-  /** Clicks in the period whose referrer, browser, os or rule was not stored, because they precede feature level 6 or their quarter hour had too many combinations. Breakdowns count them as other or unknown. */
+  /** Clicks in the period whose referrer, browser, os or rule was not stored, normally because their quarter hour had too many combinations. Breakdowns count them as other or unknown. */
   readonly omitted?: ReadonlyArray<ClickShare>;
   /** The most clicked links of the period, if requested. */
   readonly topLinks?: ReadonlyArray<TopLink>;
-  /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: clicks from before feature level 7 did not record their destination, nor those before level 8 the UTM values that a rule inherits, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
+  /** Why the statistics are not exact. utcBreakdowns: in an upgraded cluster, older bots, previews, QR scans and breakdowns are stored per UTC day, so they include some hours outside the period. roundedOffset: in an upgraded cluster, older clicks are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: some clicks did not record their destination, or the UTM values that a rule inherits, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
   readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "topLinksIncomplete">;
   /** Why a filter value can match nothing. */
   readonly warnings?: ReadonlyArray<string>;
@@ -4104,7 +4104,7 @@ export interface User {
   readonly id: string;
   /** Replaces `user:ID` as the owner of links and as a team member, for someone who began with their address. */
   readonly creatorId?: string;
-  /** Further IDs of this user: those of merged users, and the one that release 0.7 derived from the address. */
+  /** Further IDs of this user: those of merged users, and any that was derived from the address. */
   readonly formerIds?: ReadonlyArray<string>;
   /** The creator IDs that merges have replaced. */
   readonly formerCreatorIds?: ReadonlyArray<string>;

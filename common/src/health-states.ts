@@ -246,7 +246,7 @@ export const healthStates = {
     severity: 'unknown',
     affects: allWork,
     alert: 'ShortLinkHealthUnknown',
-    meaning: 'A node is unreachable, has a stalled thread, or runs release 0.6 or earlier.',
+    meaning: 'A node is unreachable, has a stalled thread, or is too old to report its health.',
     todo: '[Recover the node](../operations/node-failure.md), or finish the upgrade.',
   },
   ObjectStoreUnchecked: {

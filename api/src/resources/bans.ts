@@ -85,7 +85,7 @@ export const banOperations = {
           .boolean()
           .optional()
           .describe(
-            'Also unblock the links in `unconfirmed`. The default is false, or true below feature level 7, where no block has a cause.',
+            'Also unblock the links in `unconfirmed`. The default is false, unless the feature level is too low to record the causes of blocks.',
           ),
         cursor,
       })
@@ -99,7 +99,7 @@ export const banOperations = {
           codes: z.array(linkCode),
           examples: matchingLinks.describe('The first five links of `codes`.'),
           unconfirmed: matchingLinks.describe(
-            'When unblocking, the links whose block predates feature level 7, was imported, or was caused by another ban that has been lifted.',
+            'When unblocking, the links whose block has no recorded cause, was imported, or was caused by another ban that has been lifted.',
           ),
           warnings: warnings.describe('Names the aliases of the links that are blocked.'),
           kept: natural

@@ -6,7 +6,18 @@ import { z } from 'zod';
 import { filterWarnings, natural, positive, timestamp } from '../schemas.ts';
 
 const caveat = z.enum(Object.keys(caveatTexts) as [Caveat, ...Caveat[]]);
-const caveatList = Object.entries(caveatTexts).map(([name, text]) => `${name}: ${text}.`);
+/** A warning names the feature level that caused it. The reference describes a new cluster, so it names none. */
+const caveatDescriptions: Record<Caveat, string> = {
+  ...caveatTexts,
+  utcBreakdowns:
+    'in an upgraded cluster, older bots, previews, QR scans and breakdowns are stored per UTC day, so they include some hours outside the period',
+  roundedOffset:
+    'in an upgraded cluster, older clicks are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone',
+  filterIncomplete: 'visits are not included if they lack a detail that a filter needs',
+  destinationAssumed:
+    'some clicks did not record their destination, or the UTM values that a rule inherits, so they are selected by the current URL of their link',
+};
+const caveatList = Object.entries(caveatDescriptions).map(([name, text]) => `${name}: ${text}.`);
 export const interval = z.enum(['hour', 'day']);
 const shares = z.array(z.object({ name: z.string(), clicks: positive }).meta({ id: 'ClickShare' }));
 
@@ -136,7 +147,7 @@ export const clickStats = z
     assumedClicks: positive
       .optional()
       .describe(
-        'Clicks in the period on edited links that did not record their destination (before feature level 7) or the UTM values that it inherits (before level 8), so they count towards the current URL and its UTM values.',
+        'Clicks in the period on edited links that did not record their destination or the UTM values that it inherits, so they count towards the current URL and its UTM values.',
       ),
     utmSources: utmShares('utm_source'),
     utmMediums: utmShares('utm_medium'),
@@ -144,7 +155,7 @@ export const clickStats = z
     omitted: shares
       .optional()
       .describe(
-        'Clicks in the period whose referrer, browser, os or rule was not stored, because they precede feature level 6 or their quarter hour had too many combinations. Breakdowns count them as other or unknown.',
+        'Clicks in the period whose referrer, browser, os or rule was not stored, normally because their quarter hour had too many combinations. Breakdowns count them as other or unknown.',
       ),
     topLinks: z
       .array(z.object({ code: z.string(), title: z.string().optional(), clicks: positive }).meta({ id: 'TopLink' }))

@@ -165,7 +165,7 @@ const clickCombination = z
     deleted,
     start: timestamp,
     minutes: positive.describe(
-      'The length of the interval: 15, or before feature level 6, 60 for clicks and 1440 for other visits.',
+      'The length of the interval: 15. In an upgraded cluster, older clicks can have 60, and other visits 1440.',
     ),
     kind: z.enum(['click', 'bot', 'preview', 'fallback']),
     country: detail,
@@ -180,9 +180,7 @@ const clickCombination = z
     utmSource: detail,
     utmMedium: detail,
     utmCampaign: detail,
-    omitted: z
-      .array(z.string())
-      .describe('The details that were not stored. Visits from before feature level 6 have none.'),
+    omitted: z.array(z.string()).describe('The details that were not stored.'),
     count: positive,
   })
   .meta({ id: 'ClickCombination' });
@@ -201,7 +199,7 @@ export const clickOperations = {
       testStart: timestampMs
         .optional()
         .describe(
-          'With code, only visits since the link’s A/B test started at this time. Visits are stored by quarter hour, so in a partial one, those count that arrived while the link had rules. Below feature level 8, none of them count.',
+          'With code, only visits since the link’s A/B test started at this time. Visits are stored by quarter hour, so in a partial one, those count that arrived while the link had rules.',
         ),
       includeImported: z
         .boolean()

@@ -140,7 +140,7 @@ const ring = z
       .object({ movedShare: z.number(), bound: z.number() })
       .nullable()
       .describe('The sampled share of chunk copies that the last ring change moves, and its upper bound.'),
-    level: level.nullable().describe('The feature level; null if the meta group leader runs release 0.1.'),
+    level: level.nullable().describe('The feature level; null if the meta group leader does not report one.'),
     events: z.array(ringEvent),
   })
   .meta({ id: 'Ring' });
@@ -192,7 +192,7 @@ const audit = z
     state: describedEnum({
       on: 'all responding nodes record events',
       off: 'no responding node has events.keepDays',
-      belowLevel: 'changes are not audited until the cluster reaches feature level 5',
+      belowLevel: 'changes are not audited until the feature level is raised',
       inconsistent: 'nodes disagree about events.keepDays',
       unknown: 'the settings of the other nodes are unknown',
     }),

@@ -60,7 +60,7 @@ export const linkControlOperations = {
     path: '/api/v1/links:block',
     summary: 'Block a link',
     description:
-      'Stops all redirects of a live, deleted or expired link and its aliases, and rejects changes to them until it is unblocked. From feature level 7, lifting a ban leaves this block, even if the ban blocked the link first.',
+      'Stops all redirects of a live, deleted or expired link and its aliases, and rejects changes to them until it is unblocked. Lifting a ban leaves this block, even if the ban blocked the link first.',
   }),
   unblockLink: operation({
     ...blocking,

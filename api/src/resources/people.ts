@@ -73,9 +73,7 @@ export const user = z
     formerIds: z
       .array(id)
       .optional()
-      .describe(
-        'Further IDs of this user: those of merged users, and the one that release 0.7 derived from the address.',
-      ),
+      .describe('Further IDs of this user: those of merged users, and any that was derived from the address.'),
     formerCreatorIds: z.array(z.string()).optional().describe('The creator IDs that merges have replaced.'),
     duplicateIds: z
       .array(id)
@@ -292,7 +290,7 @@ export const userOperations = {
     path: '/api/v1/users/{id}/integrations',
     summary: 'List the webhooks, service keys and shared reports that a user set up',
     description:
-      'Webhooks and service keys keep working after the user is disabled or deleted, and can still be listed then. Includes those that were created under the name of one of the user’s admin keys and, from feature level 7, webhooks whose current URL or secret the user set.',
+      'Webhooks and service keys keep working after the user is disabled or deleted, and can still be listed then. Includes those that were created under the name of one of the user’s admin keys, and webhooks whose current URL or secret the user set.',
     response: {
       status: 200,
       description: 'The webhooks, active service keys and shared reports.',

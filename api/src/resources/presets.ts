@@ -36,7 +36,7 @@ const design = {
   domainLogo: z
     .boolean()
     .optional()
-    .describe('If logo is empty, each code has the logo of its link’s domain. True needs feature level 11.'),
+    .describe('If logo is empty, each code has the logo of its link’s domain. Requires feature level 11.'),
 };
 const qrDesign = z.object(design).meta({ id: 'QrDesign' });
 

@@ -116,8 +116,8 @@ export const searchOperations = {
             .describe('With truncated, the live links that may be missing were created at or before this time.'),
           unusedSince: timestamp
             .optional()
-            .describe('Confirms that the filter was applied. Nodes before release 0.9 ignore it.'),
-          omitNew: z.boolean().optional().describe('Confirms that parameter. Nodes before release 0.10 ignore it.'),
+            .describe('Confirms that the filter was applied. Omitted by release 0.8 and earlier.'),
+          omitNew: z.boolean().optional().describe('Confirms that parameter. Omitted by release 0.9 and earlier.'),
           unusedCaveat: z
             .string()
             .optional()

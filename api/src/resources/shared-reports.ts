@@ -148,7 +148,7 @@ export const sharedReportOperations = {
           .regex(/^[\w%&=+.*~/-]*$/, 'must be URL-encoded parameters, such as days=90&country=DE')
           .optional()
           .describe(
-            'The period and filters that the page opens with, such as `days=90`. From feature level 10, they are returned with the token. They restrict nothing.',
+            'The period and filters that the page opens with, such as `days=90`. They are returned with the token, and restrict nothing.',
           ),
         creatorId: z
           .string()
@@ -187,7 +187,7 @@ export const sharedReportOperations = {
         .boolean()
         .optional()
         .describe(
-          'Also return the tokens of the reports that the caller created at feature level 10 or later, and may still share.',
+          'Also return the tokens of the reports that the caller created and may still share. Requires feature level 10.',
         ),
       limit: positive.max(100).default(100).describe('Maximum page size.'),
       cursor,

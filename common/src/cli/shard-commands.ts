@@ -11,8 +11,8 @@ import { renderTable } from './table.ts';
 import { visibleText } from './visible-text.ts';
 
 const effects =
-  'Clients are served throughout. At the end, watches of the affected keys reset, and a link list cursor that was ' +
-  'issued before feature level 4 is rejected. The operation continues if the command is interrupted or times out.';
+  'Clients are served throughout. At the end, watches of the affected keys reset. ' +
+  'The operation continues if the command is interrupted or times out.';
 
 export const shardHelp = {
   list: {

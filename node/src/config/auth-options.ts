@@ -87,6 +87,6 @@ export const authOptions = {
     field: undefined,
     kind: 'bool',
     default: false,
-    help: 'Apply auth.allowedHosts to every HTTP API and live route. By default, the routes of release 0.2 are exempt.',
+    help: 'Apply auth.allowedHosts to every HTTP API and live route. By default, watches, streams, tokens and the basic operations on links, keys and the cluster are exempt.',
   },
 } as const satisfies NodeOptionTable;

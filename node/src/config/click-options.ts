@@ -11,7 +11,7 @@ export const clickOptions = {
     kind: 'enum',
     values: ['auto', 'true', 'false'],
     default: 'auto',
-    help: 'Count the redirects that this node serves. With auto, counting is on in clusters created by release 0.3 or later, and off in upgraded clusters. Requires feature level 4.',
+    help: 'Count the redirects that this node serves. With auto, counting is on, except in some upgraded clusters. Requires feature level 4.',
   },
   'clicks.foldMs': {
     since: '0.5',

@@ -84,8 +84,7 @@ export const linkOptions = {
     unit: 'days',
     help:
       'How long an expired link without expiredUrl keeps its fields, tags and clicks. 0 keeps it indefinitely. The ' +
-      'default is 0 in clusters created by release 0.5 or later, and the period of links.historyDays in upgraded ' +
-      'clusters. Requires feature level 6.',
+      'default is 0, except in some upgraded clusters. Requires feature level 6.',
   },
   'links.schemes': {
     since: '0.1',

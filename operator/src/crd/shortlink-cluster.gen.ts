@@ -221,8 +221,8 @@ export interface InheritedMetadataSpec {
  */
 export interface ObjectStoreSpec {
   /**
-   * Bucket and prefix, as `s3://BUCKET/PREFIX` or, with nodes of release 0.7 or later, `gs://BUCKET/PREFIX` or
-   * `azure://ACCOUNT/CONTAINER/PREFIX`. The prefix must be unique to this cluster.
+   * Bucket and prefix, as `s3://BUCKET/PREFIX`, `gs://BUCKET/PREFIX` or `azure://ACCOUNT/CONTAINER/PREFIX`. The prefix
+   * must be unique to this cluster.
    */
   readonly url: string;
   /** Address of an S3-compatible server or a private endpoint, as `https://HOST:PORT`. */
@@ -537,8 +537,7 @@ export interface LinksSpec {
   readonly historyDays: number;
   /**
    * Number of days for which an expired link without expiredUrl keeps its fields, tags and clicks. 0 keeps it
-   * indefinitely. If unset, new clusters use 0, and clusters created before release 0.5 use the period of historyDays.
-   * Requires release 0.5 or later.
+   * indefinitely. If unset, it is 0, except in some upgraded clusters. Requires release 0.5 or later.
    */
   readonly keepExpiredDays?: number;
   /**
@@ -680,10 +679,7 @@ export interface EventsSpec {
 
 /** Click analytics. Requires release 0.3 on the nodes. */
 export interface ClicksSpec {
-  /**
-   * Whether nodes count clicks. If unset, counting is on in clusters created by release 0.3 or later, and off in
-   * upgraded clusters.
-   */
+  /** Whether nodes count clicks. If unset, counting is on, except in some upgraded clusters. */
   readonly enabled?: boolean;
   /**
    * Longest interval between folds, which move committed clicks into the rows of their links. A longer one saves
@@ -728,7 +724,7 @@ export interface CachesItemSpec {
 export interface RedirectSpec {
   /**
    * Proxies, such as the pods of an ingress controller, whose X-Forwarded-For header identifies the visitor. Requires
-   * release 0.3 on the nodes, or 0.8 for more than 64 entries.
+   * release 0.3 on the nodes.
    */
   readonly trustedProxies: readonly string[];
   /**
@@ -1413,7 +1409,7 @@ export interface ShortLinkClusterStatus {
   readonly operatorEpoch?: number;
   /** PEM-encoded CA certificates that API clients use to verify the nodes' TLS certificates. */
   readonly caBundle?: string;
-  /** The feature level of the cluster. Absent while the leader of the meta group runs release 0.1. */
+  /** The feature level of the cluster. Absent while the leader of the meta group does not report one. */
   readonly level?: LevelStatus;
 }
 
@@ -1586,7 +1582,7 @@ export interface PlanStatus {
   readonly remaining?: number;
 }
 
-/** The feature level of the cluster. Absent while the leader of the meta group runs release 0.1. */
+/** The feature level of the cluster. Absent while the leader of the meta group does not report one. */
 export interface LevelStatus {
   /** The active feature level. */
   readonly current?: number;

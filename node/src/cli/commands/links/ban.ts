@@ -126,7 +126,7 @@ export const banRemove = command({
     'include-unconfirmed': {
       kind: 'bool',
       default: false,
-      help: 'With --unblock, also unblock matching links whose block has an unknown cause, or remains from an earlier ban. Implied below feature level 7.',
+      help: 'With --unblock, also unblock matching links whose block has an unknown cause, or remains from an earlier ban. Implied if the feature level is too low to record causes.',
     },
     'fail-unconfirmed': {
       kind: 'bool',
