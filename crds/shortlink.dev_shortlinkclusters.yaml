@@ -2815,7 +2815,7 @@ spec:
                       description: Time of the next scheduled upload.
                 rollout:
                   type: object
-                  description: What the rollout of a spec change is waiting for. Absent while data is being moved or restored.
+                  description: What the rollout of a spec change is waiting for. Absent while data is being restored.
                   required: [cause, since]
                   properties:
                     cause:

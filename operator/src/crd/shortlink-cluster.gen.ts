@@ -1401,7 +1401,7 @@ export interface ShortLinkClusterStatus {
   readonly backup?: BackupStatus;
   /** The last upload that the operator requested, and the next scheduled upload. */
   readonly upload?: UploadStatus;
-  /** What the rollout of a spec change is waiting for. Absent while data is being moved or restored. */
+  /** What the rollout of a spec change is waiting for. Absent while data is being restored. */
   readonly rollout?: RolloutStatus;
   /** Progress of the operator's current plan. */
   readonly plan?: PlanStatus;
@@ -1560,7 +1560,7 @@ export interface UploadStatus {
   readonly nextScheduleTime?: string;
 }
 
-/** What the rollout of a spec change is waiting for. Absent while data is being moved or restored. */
+/** What the rollout of a spec change is waiting for. Absent while data is being restored. */
 export interface RolloutStatus {
   /** The cause in a few words, such as `pod links-2 not scheduled`. The wording can change. */
   readonly cause: string;

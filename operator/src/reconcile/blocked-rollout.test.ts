@@ -3,7 +3,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import { PluginRig } from '../cli/testing/plugin-rig.ts';
 import { resources } from '../desired/resources.ts';
-import { pods } from './kube/watched.ts';
+import { pods, storageClasses } from './kube/watched.ts';
 import { secretOf, shareAuthorities } from './testing/given-certificates.ts';
 import { mistypedUrl, storeOf, StoreScene } from './testing/store-scene.ts';
 
@@ -117,12 +117,103 @@ it('does not count a slow rollout whose pods keep becoming ready', async () => {
   expect(warnings()).toEqual([]);
 });
 
-it('does not count a long drain', async () => {
+interface HeldDrain {
+  /** Moves one replica, or removes the empty node. */
+  readonly step: () => boolean;
+  movingChunks: number;
+  hasLearner: boolean;
+}
+
+/** Starts a drain of `links-3` that advances only when the test says so. The node has a replica of eight shards. */
+async function holdDrain(spec: Readonly<Record<string, unknown>>): Promise<HeldDrain> {
   await change({ replicas: 4 });
-  world.scene.nodes.model.drain = () => false;
-  await change({ replicas: 3, progressDeadline: '1m' });
-  await pass(30);
-  expect(await seen()).toEqual(['Scaling', 'Reconciling/RollingOut']);
+  const { nodes } = world.scene;
+  const { model } = nodes;
+  const replicas = model.nodes.slice(1).map(({ id }) => id);
+  for (let id = 4; id < 12; id++) model.shards.unshift({ id, replicas, leader: replicas[0] });
+  const held: HeldDrain = { step: model.drain.bind(model), movingChunks: 0, hasLearner: false };
+  model.drain = () => false;
+  const report = nodes.report.bind(nodes);
+  nodes.report = async (address) => {
+    const { map, ring, ...rest } = await report(address);
+    const learners = held.hasLearner ? [{ nodeId: String(model.nodes[0]?.id), isLearner: true }] : [];
+    const shards = map?.shards.map((one) =>
+      one.id === 11 ? { ...one, replicas: [...one.replicas, ...learners] } : one,
+    );
+    return {
+      ...rest,
+      map: map && shards && { ...map, shards },
+      ring: ring && { ...ring, chunks: { ...ring.chunks, moving: held.movingChunks } },
+    };
+  };
+  await change(spec);
+  // A draining node fails its readiness probe.
+  nodes.scripted.unready.add('links-3');
+  await world.scene.rounds(2);
+  return held;
+}
+
+async function addStorageClass(name: string): Promise<void> {
+  const [standard = expect.unreachable()] = world.scene.double.core.list(storageClasses);
+  await world.scene.kubectl.create(storageClasses, { ...standard, metadata: { name } }, never);
+}
+
+const drains = [
+  ['a scale-down', { replicas: 3 }],
+  ['spec.drainedNodes', { drainedNodes: ['links-3'] }],
+  ['a new storage class', { storage: { size: '1Gi', storageClassName: 'fast' } }],
+] as const;
+
+it.each(drains)('names a stuck drain for %s, until it advances', async (_, spec) => {
+  await addStorageClass('fast');
+  const drain = await holdDrain(spec);
+  await pass(9);
+  expect(await seen()).not.toContain('Blocked/NoProgress');
+  await pass(2);
+  expect(await seen()).toContain('Blocked/NoProgress');
+  expect(await messageOf('Blocked')).toMatch(/waiting for node links-3 to hand over .*left to move: 8 replicas/);
+  expect(warnings()).toEqual(['RolloutBlocked']);
+  drain.step();
+  await world.scene.rounds(2);
+  expect(await seen()).not.toContain('Blocked/NoProgress');
+});
+
+it.each(drains)('does not count a slow drain for %s while replicas or chunks move', async (_, spec) => {
+  await addStorageClass('fast');
+  const drain = await holdDrain({ ...spec, progressDeadline: '10m' });
+  for (const chunks of [30, 20, 10]) {
+    drain.movingChunks = chunks;
+    await world.scene.rounds(2);
+    await pass(8);
+  }
+  for (let replica = 0; replica < 3; replica++) {
+    drain.step();
+    await world.scene.rounds(2);
+    await pass(8);
+  }
+  expect([await seen(), warnings()]).toEqual([expect.arrayContaining(['Reconciling/RollingOut']), []]);
+});
+
+it('allows an additional hour for the copy of one replica', async () => {
+  const drain = await holdDrain({ replicas: 3, progressDeadline: '5m' });
+  for (const hasLearner of [true, false, true]) {
+    drain.hasLearner = hasLearner;
+    await world.scene.rounds(2);
+    await pass(hasLearner ? 60 : 1);
+  }
+  expect(warnings()).toEqual([]);
+  await pass(7);
+  expect(await seen()).toContain('Stalled/ProgressDeadlineExceeded');
+});
+
+it('allows additional time for the uploads that precede a drain', async () => {
+  await change({ objectStore: { url: 's3://right/links' }, chunks: { drainUploadTimeout: '30m' } });
+  await world.scene.settle();
+  await holdDrain({ replicas: 3 });
+  await pass(38);
+  expect(warnings()).toEqual([]);
+  await pass(3);
+  expect(await seen()).toContain('Blocked/NoProgress');
 });
 
 it('does not count a long restore, unless another pod cannot start', async () => {

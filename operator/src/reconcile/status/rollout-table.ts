@@ -45,7 +45,7 @@ export const rolloutConditions = {
       'A rollout [makes no progress](../operations/upgrade.md#wait-for-a-rollout). The operator keeps trying. The condition is otherwise absent.',
     reasons: {
       NoProgress: on(
-        'The rollout has been waiting for the same thing for ten minutes, or for a shorter `spec.progressDeadline`.',
+        'The rollout has been waiting for the same thing for ten minutes, or for a shorter `spec.progressDeadline`. Copying one replica gets an additional hour, and a drain with an object store an additional `spec.chunks.drainUploadTimeout`.',
         'Fix the cause in the message, or [roll back](../operations/upgrade.md#roll-back).',
       ),
     },
