@@ -98,7 +98,7 @@ function Name(person: Api.User): VNode {
   );
 }
 
-/** Names the keys and webhooks that have more access than their people. */
+/** Names the keys and webhooks that have more access than their people, and the people whom SCIM may miss. */
 function AccessNotices({ people }: Pick<TableProps, 'people'>): VNode {
   const holders = people
     .filter(({ disabled, addressKeys = [] }) => disabled && addressKeys.some(({ status }) => status === 'active'))
@@ -108,6 +108,9 @@ function AccessNotices({ people }: Pick<TableProps, 'people'>): VNode {
   );
   const known = people.flatMap(({ name, remainingKeys = [] }) => remainingKeys.map((key) => `${key.name} (${name})`));
   const authors = people.filter(({ remainingWebhookIds }) => remainingWebhookIds).map(({ name }) => name);
+  const outdated = people
+    .filter(({ invited, emailOutdated, disabled }) => invited && emailOutdated && !disabled)
+    .map(({ name, email }) => email ?? name);
   const keys = <a href="#/api-keys">API keys</a>;
   return (
     <>
@@ -133,6 +136,13 @@ function AccessNotices({ people }: Pick<TableProps, 'people'>): VNode {
         <Notice tone="warn">
           These people cannot sign in, but their webhooks still receive events: {authors.join(', ')}. To review those,
           select Webhooks and keys in their menu.
+        </Notice>
+      )}
+      {outdated.length > 0 && (
+        <Notice tone="warn">
+          These people follow a SCIM account that no longer has their address, so deactivating another account with that
+          address leaves their access: {outdated.join(', ')}. Disable those who have left, and merge those who were
+          renamed with their new entry.
         </Notice>
       )}
     </>

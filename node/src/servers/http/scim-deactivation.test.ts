@@ -55,6 +55,51 @@ test('a deactivation that fails after it took effect is audited once when it is 
   expect((await events('user.changed')).map(({ details }) => details?.['role'])).toEqual(['member', 'none']);
 });
 
+/** Invites Ann, and creates Bob's account with her address. Returns her ID, and a function that corrects that account. */
+async function inviteWithMistakenAccount() {
+  const email = 'ann@example.com';
+  const options = { deadlineMs: Infinity, actor: { name: 'root' } };
+  const terms = { issuerId: 'root', expiresAtMs: undefined };
+  const { userId } = await api.invitations.invite({ email, role: 'admin' }, terms, options);
+  const { id } = await api.scimUsers.create(
+    { userName: 'bob', externalId: 'bob', emails: [{ value: email }] },
+    options,
+  );
+  api.shards.nowMs += 1_000;
+  return { userId, correct: async () => api.scimUsers.update(id, (old) => ({ ...old, emails: [] }), options) };
+}
+
+test('the audit event of a deactivation names the person and the key that followed another account', async () => {
+  const body = { name: 'laptop', role: 'admin', creatorId: 'person:ann@example.com' };
+  const key = (await api.request('POST', '/api/v1/api-keys', { ...admin, body })).body as { id: string };
+  const { userId, correct } = await inviteWithMistakenAccount();
+  await correct();
+  const patch = await provision('ann@example.com');
+  expect(await patch({ active: false })).toMatchObject({ status: 200, body: { active: false } });
+  expect((await events('admin.request')).at(-1)?.details).toMatchObject({
+    matchedUsers: 0,
+    remainingUsers: [userId],
+    remainingAddressKeys: [key.id],
+  });
+});
+
+test('the audit event of a rename names the person who stays with an older account', async () => {
+  const { userId } = await inviteWithMistakenAccount();
+  const patch = await provision('ann@example.com');
+  await patch({ userName: 'lee@example.com' });
+  expect((await events('admin.request')).at(-1)?.details).toMatchObject({ remainingUsers: [userId] });
+});
+
+test('a rename and a deactivation that cover an invited person name nobody', async () => {
+  await api.request('POST', '/api/v1/users', { ...admin, body: { email: 'ann@example.com', role: 'member' } });
+  const patch = await provision('ann@example.com');
+  await patch({ userName: 'lee@example.com' });
+  await patch({ active: false });
+  const all = await events('admin.request');
+  expect(all.at(-1)?.details).toMatchObject({ matchedUsers: 1 });
+  expect(JSON.stringify(all)).not.toMatch(/remainingUsers|remainingAddressKeys/);
+});
+
 test('below feature level 7, a deactivation has the format of release 0.5', async () => {
   api.shards.level = 6;
   const options = { deadlineMs: Infinity };

@@ -3,9 +3,13 @@
 // result can matter. All methods throw ServiceError.
 import { normalAddress } from '@shortlink/common/user-ids.ts';
 import type { CallOptions } from '../../ports/shards.ts';
+import { isUnrevoked } from './api-keys.ts';
+import type { ApiKey } from './api-keys.ts';
 import { directoryAt } from './directory.ts';
 import type { PeopleStores } from './directory.ts';
-import { unmatchedKeysAt } from './unmatched-keys.ts';
+import { namedAddressOf, unmatchedAddressOf, unmatchedKeysAt } from './unmatched-keys.ts';
+import { addressesOf } from './user-record.ts';
+import type { StoredUser } from './user-record.ts';
 
 /** Further attributes are stored only to be returned to the provider. */
 export interface ScimAttributes {
@@ -21,9 +25,15 @@ export interface Identity {
   readonly addresses: readonly string[];
 }
 
+export type KeyIdsOf = (user: StoredUser) => readonly string[];
+
 interface AccountRecord {
   readonly id: string;
-  readonly value: { readonly attributes: ScimAttributes; readonly createdAtMs: number };
+  readonly value: {
+    readonly attributes: ScimAttributes;
+    readonly createdAtMs: number;
+    readonly keyIds?: readonly string[] | undefined;
+  };
 }
 
 interface Accounts {
@@ -72,6 +82,39 @@ export class AccountAddresses {
   async passedOn(account: Identity, options: CallOptions): Promise<readonly string[]> {
     const deactivation = await this.#stores.users.deactivations.get(account.externalId, options);
     return deactivation === undefined || deactivation.isUnaudited === true ? [] : this.shared(account, options);
+  }
+
+  /** Omits the keys that another account took along when it lost their address. */
+  async notFollowingOthers(
+    account: Identity,
+    keys: readonly ApiKey[],
+    options: CallOptions,
+  ): Promise<readonly ApiKey[]> {
+    if (keys.length === 0) return keys;
+    const others = (await this.#accounts.all(options)).filter(({ id }) => id !== account.id);
+    const followingIds = new Set(others.flatMap(({ value }) => value.keyIds ?? []));
+    return keys.filter(({ id }) => !followingIds.has(id));
+  }
+
+  /**
+   * Returns a function that finds the `keyIds` of the accounts that have a person's `externalId` or one of their addresses.
+   * Nothing else connects those keys to someone who was invited after the rename. `keys` are all service keys.
+   */
+  async formerKeyIds(keys: readonly ApiKey[], options: CallOptions): Promise<KeyIdsOf> {
+    // Any other key at an address has a person, who follows the account instead.
+    const mayFollowAccount = (key: ApiKey): boolean =>
+      namedAddressOf(key) !== undefined && (key.role === 'custom' || unmatchedAddressOf(key) !== undefined);
+    const records = keys.filter(isUnrevoked).some(mayFollowAccount) ? await this.#accounts.all(options) : [];
+    const accounts = records.flatMap(({ id, value: { attributes, keyIds } }) =>
+      keyIds === undefined ? [] : { ...identityOf(id, attributes), keyIds },
+    );
+    return (user) => {
+      const ownId = this.#stores.users.externalIdOf(user);
+      const own = addressesOf(user);
+      return accounts
+        .filter(({ externalId, addresses }) => externalId === ownId || addresses.some((one) => own.includes(one)))
+        .flatMap(({ keyIds }) => keyIds);
+    };
   }
 
   async #coversAnything(account: Identity, options: CallOptions): Promise<boolean> {

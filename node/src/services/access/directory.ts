@@ -85,6 +85,7 @@ class Directory {
   readonly unclaimedKeysAt: Lookup<ApiKey>;
   readonly #stores: PeopleStores;
   readonly #peopleAt: Lookup<User>;
+  readonly #keysWithIds: Lookup<ApiKey>;
   readonly #keysAt: Lookup<ApiKey>;
   readonly #keysHeldBy: Lookup<ApiKey>;
   readonly #keysWritingAs: Lookup<ApiKey>;
@@ -102,6 +103,7 @@ class Directory {
     this.people = [...stored, ...holders].toSorted((a, b) => (a.id < b.id ? -1 : 1));
     this.keys = keys;
     this.#stores = stores;
+    this.#keysWithIds = indexBy(keys, ({ id }) => [id]);
     this.#keysAt = indexBy(keys, (key) => (key.isApplication ? [] : [addressIn(key.creatorId)]));
     this.unclaimedKeysAt = (addresses) => this.#keysAt(addresses).filter((key) => !takenIds.has(holderIdOf(key)));
     this.#keysHeldBy = indexBy(keys, (key) => [holderIdOf(key)]);
@@ -111,8 +113,8 @@ class Directory {
     this.#peopleAt = indexBy(this.people, (user) => [...addressesOf(user), ...this.#idsInUse(user).map(addressIn)]);
   }
 
-  /** `authors` and `serviceKeys` are complete only if the directory has all service keys. */
-  belongingsOf(user: StoredUser): Belongings {
+  /** `authors` and `serviceKeys` are complete only with all service keys, and the result of `ScimUsers.formerKeyIds`. */
+  belongingsOf(user: StoredUser, formerKeyIds: readonly string[] = []): Belongings {
     const isOther = ({ id }: User): boolean => !idsOf(user).includes(id);
     const held = this.#keysHeldBy(idsOf(user));
     const creatorIds = union(
@@ -130,6 +132,7 @@ class Directory {
     const writers = [
       ...this.#keysWritingAs([...names, ...creatorIds, ...others.map(creatorIdOf)]),
       ...this.#unmatchedKeysAt(addressesOf(user)),
+      ...this.#keysWithIds(formerKeyIds),
     ];
     const authors = new Set([...names, ...keysEver.map(({ name }) => name), ...adminNames(writers)]);
     // The loop also visits the names that it adds.
@@ -283,7 +286,17 @@ export async function belongingsOf(
   options: WriteOptions,
   serviceKeys: readonly ApiKey[] = [],
 ): Promise<Belongings> {
+  return (await directoryOf(stores, user, options, serviceKeys)).belongingsOf(user);
+}
+
+/** Reads only the people and keys that a person's belongings depend on, and adds `serviceKeys`. */
+export async function directoryOf(
+  stores: PeopleStores,
+  user: StoredUser,
+  options: WriteOptions,
+  serviceKeys: readonly ApiKey[] = [],
+): Promise<Directory> {
   const held = await stores.apiKeys.listHeld(idsOf(user), options);
   const texts = [...addressesOf(user), ...held.map(({ creatorId }) => creatorId)];
-  return (await directoryAt(stores, texts, options, [...serviceKeys, ...held])).belongingsOf(user);
+  return directoryAt(stores, texts, options, [...serviceKeys, ...held]);
 }

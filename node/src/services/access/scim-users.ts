@@ -9,6 +9,7 @@
 //
 // Invited users, those of a former provider and address keys have no `externalId`, so a deactivation finds them by the
 // account's addresses. If an account loses an address, the people at that address are first linked to the account.
+// That link is a guess, so the result names those at the account's addresses who keep their access.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
@@ -21,11 +22,13 @@ import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { AccountAddresses, identityOf } from './account-addresses.ts';
-import type { Identity, ScimAttributes } from './account-addresses.ts';
+import type { Identity, KeyIdsOf, ScimAttributes } from './account-addresses.ts';
 import { isUnrevoked } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
 import { belongingsOf, directoryAt, isEnabled } from './directory.ts';
 import { hashOf } from './secrets.ts';
+import { sparedKeyIds, sparedUserIds } from './spared-access.ts';
+import type { Spared } from './spared-access.ts';
 import { unmatchedKeysAt } from './unmatched-keys.ts';
 import { rememberAccount, restoreAddresses, setDeactivated } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
@@ -53,7 +56,11 @@ export interface ScimUser extends Account {
   readonly active: boolean;
 }
 
-export interface ScimResult extends ScimUser {
+interface Effect extends Spared {
+  readonly matched: readonly StoredUser[];
+}
+
+export interface ScimResult extends ScimUser, Spared {
   /** Set by a deactivation: how many users it covered. */
   readonly matchedUsers?: number | undefined;
   /** The IDs of their service keys, which keep working. */
@@ -114,6 +121,11 @@ export class ScimUsers {
     return (await this.#addresses.at([address], options)).map(({ externalId }) => externalId);
   }
 
+  /** See `AccountAddresses.formerKeyIds`. */
+  async formerKeyIds(keys: readonly ApiKey[], options: CallOptions): Promise<KeyIdsOf> {
+    return this.#addresses.formerKeyIds(keys, options);
+  }
+
   async get(id: string, options: CallOptions): Promise<ScimUser> {
     return this.#withState((await this.#store.get(id, linearizable(options))) ?? notFound(id), options);
   }
@@ -125,21 +137,22 @@ export class ScimUsers {
     await this.#checkUnique(attributes, undefined, options);
     const nowMs = this.#nowMs();
     const account = { attributes, createdAtMs: nowMs, modifiedAtMs: nowMs };
-    let matched: readonly StoredUser[] = [];
+    let effect: Effect = { matched: [] };
     const createRecord = async (record: StoredRecord<Account> | undefined): Promise<Account> => {
       if (record !== undefined) throw taken('userName', attributes.userName, id);
       const identity = identityOf(id, attributes);
-      matched = await this.#setActive(identity, active, options);
+      effect = await this.#setActive(identity, active, options);
       await restoreAddresses(this.#stores, identity, options);
       return account;
     };
     await this.#store.update(id, createRecord, options);
-    return this.#resultOf({ ...account, id, active }, matched, options);
+    return this.#resultOf({ ...account, id, active }, effect, options);
   }
 
   async update(id: string, change: (old: ScimAttributes) => ScimChange, options: WriteOptions): Promise<ScimResult> {
     let active: boolean | undefined;
-    let matched: readonly StoredUser[] = [];
+    let effect: Effect = { matched: [] };
+    let leftBehind: Spared['remainingUsers'];
     const changeRecord = async (record: StoredRecord<Account> | undefined): Promise<Account> => {
       const old = record?.value ?? notFound(id);
       const { active: requested, ...attributes } = change(old.attributes);
@@ -155,8 +168,8 @@ export class ScimUsers {
             ? await setDeactivated(this.#stores, { externalId: old.attributes.externalId }, true, options)
             : [];
         // Entra ID renames an account when it deactivates it, so the old addresses count too.
-        const newUsers = await this.#setActive(identityOf(id, attributes, old.attributes), requested, options, old);
-        matched = [...oldUsers, ...newUsers];
+        effect = await this.#setActive(identityOf(id, attributes, old.attributes), requested, options, old);
+        effect = { ...effect, matched: [...oldUsers, ...effect.matched] };
       } else if (isMoved)
         await setDeactivated(
           this.#stores,
@@ -165,19 +178,24 @@ export class ScimUsers {
           options,
         );
       await restoreAddresses(this.#stores, identity, options);
+      // A later deactivation cannot name these people, because the account no longer has their address.
+      const lost = identityOf(id, old.attributes).addresses.filter((one) => !identity.addresses.includes(one));
+      if (requested !== false && lost.length > 0)
+        leftBehind = sparedUserIds(identity, await this.#stores.users.knownAs(lost, options));
       return { ...old, attributes, keyIds, modifiedAtMs: this.#nowMs() };
     };
     const { value } = await this.#store.update(id, changeRecord, options);
-    return active === undefined
+    const result: ScimResult = await (active === undefined
       ? this.#withState({ id, value }, options)
-      : this.#resultOf({ ...value, id, active }, matched, options);
+      : this.#resultOf({ ...value, id, active }, effect, options));
+    return leftBehind === undefined ? result : { ...result, remainingUsers: leftBehind };
   }
 
   /** The person stays deactivated until the provider creates another account with the same `externalId`. */
   async delete(user: ScimUser, { deadlineMs, actor }: WriteOptions): Promise<ScimResult> {
-    const matched = await this.#setActive(identityOf(user.id, user.attributes), false, { deadlineMs, actor }, user);
+    const effect = await this.#setActive(identityOf(user.id, user.attributes), false, { deadlineMs, actor }, user);
     await this.#store.delete(user.id, { deadlineMs, actor });
-    return this.#resultOf({ ...user, active: false }, matched, { deadlineMs });
+    return this.#resultOf({ ...user, active: false }, effect, { deadlineMs });
   }
 
   /** Gives the `keyIds` of an account to the user as whom it first signs in, so that their offboarding revokes them. */
@@ -217,35 +235,47 @@ export class ScimUsers {
     return keys.filter((key) => key !== undefined).filter((key) => isUnrevoked(key) && key.isApplication !== true);
   }
 
-  async #resultOf(account: ScimUser, matched: readonly StoredUser[], options: CallOptions): Promise<ScimResult> {
+  async #resultOf(account: ScimUser, { matched, ...spared }: Effect, options: CallOptions): Promise<ScimResult> {
     if (account.active) return account;
     const all = matched.length === 0 ? [] : await this.#stores.apiKeys.listServiceIfAvailable(options);
     const found = await Promise.all(matched.map(async (user) => belongingsOf(this.#stores, user, options, all)));
     const ids = union(found.flatMap(({ serviceKeys }) => serviceKeys).map(({ id }) => id));
-    return { ...account, matchedUsers: matched.length, remainingKeys: all === undefined ? 'unknown' : ids };
+    return { ...account, ...spared, matchedUsers: matched.length, remainingKeys: all === undefined ? 'unknown' : ids };
   }
 
   /**
    * Rejects a deactivation that leaves an unmatched user. The `externalId` is deactivated even then, because otherwise
-   * anyone who can choose their own address could protect a leaver. Returns the deactivated users.
+   * anyone who can choose their own address could protect a leaver.
    */
   async #setActive(
     identity: Identity,
     active: boolean,
     options: WriteOptions,
     account?: Pick<Account, 'keyIds'>,
-  ): Promise<readonly StoredUser[]> {
-    if (active) return setDeactivated(this.#stores, identity, false, options);
+  ): Promise<Effect> {
+    if (active) return { matched: await setDeactivated(this.#stores, identity, false, options) };
     const { apiKeys } = this.#stores;
     const sharedAddresses = await this.#addresses.passedOn(identity, options);
     const matched = await setDeactivated(this.#stores, { ...identity, sharedAddresses }, true, options);
     const addresses = identity.addresses.filter((address) => !sharedAddresses.includes(address));
     const keys = await this.#unrevokedKeys(account ?? {}, options);
-    const unmatched = unmatchedKeysAt(addresses, await this.#serviceKeys(matched, account !== undefined, options));
-    for (const { id } of [...keys, ...unmatched]) await apiKeys.revoke(id, options);
+    const serviceKeys = await this.#serviceKeys(matched, account !== undefined, options);
+    const unmatched = await this.#addresses.notFollowingOthers(
+      identity,
+      unmatchedKeysAt(addresses, serviceKeys),
+      options,
+    );
+    const revokedIds = [...keys, ...unmatched].map(({ id }) => id);
+    for (const id of revokedIds) await apiKeys.revoke(id, options);
+    const kept = serviceKeys.filter((key) => apiKeys.mayBeActive(key) && !revokedIds.includes(key.id));
     const candidates = await this.#stores.users.knownAs(identity.addresses, options);
     const user = await this.#unmatchedUser(identity, candidates, options);
-    if (user === undefined) return matched;
+    if (user === undefined)
+      return {
+        matched,
+        remainingUsers: sparedUserIds(identity, candidates),
+        remainingAddressKeys: sparedKeyIds(identity, kept),
+      };
     throw new ServiceError(
       'preconditionFailed',
       `${user.email?.toLowerCase()} still has access, because user ${user.id} does not have the externalId "${identity.externalId}"; ` +

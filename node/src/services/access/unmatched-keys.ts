@@ -4,11 +4,17 @@
 import { isUnrevoked } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
 import { personIn } from './person-names.ts';
+import { addressIn } from './user-record.ts';
 
 /** The address still counts after a rename has given the key a holder, because the rename may have been a correction. */
 export function unmatchedAddressOf({ creatorId }: ApiKey): string | undefined {
   const name = personIn(creatorId);
   return name !== undefined && 'address' in name ? name.address : undefined;
+}
+
+/** Returns the address in a key's creator ID, with or without `person:`, unless the key is an application's. */
+export function namedAddressOf(key: ApiKey): string | undefined {
+  return key.isApplication === true ? undefined : (unmatchedAddressOf(key) ?? addressIn(key.creatorId));
 }
 
 /** Returns the unrevoked ones among these keys, except those of applications and those that have a holder. */

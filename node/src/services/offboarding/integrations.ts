@@ -5,6 +5,7 @@ import { principalIdOf } from '../access/api-keys.ts';
 import type { ApiKey } from '../access/api-keys.ts';
 import { wholeDirectory } from '../access/directory.ts';
 import type { Belongings, PeopleStores } from '../access/directory.ts';
+import type { ScimUsers } from '../access/scim-users.ts';
 import { principalIdsOf } from '../access/user-record.ts';
 import type { StoredUser } from '../access/user-record.ts';
 import type { SharedReports } from '../shared-reports/shared-reports.ts';
@@ -12,6 +13,7 @@ import type { StoredReport } from '../shared-reports/storage/report-records.ts';
 import type { Webhooks, WebhookStatus } from '../webhooks/webhooks.ts';
 
 export interface IntegrationServices extends PeopleStores {
+  readonly scimUsers: ScimUsers;
   readonly webhooks: Webhooks;
   readonly sharedReports: SharedReports;
 }
@@ -38,7 +40,8 @@ export async function integrationsOf(
     services.webhooks.list(options),
     services.users.findOrRemains(userId, options),
   ]);
-  const { offboarded, keysEver, authors, serviceKeys } = directory.belongingsOf(user);
+  const keyIdsOf = await services.scimUsers.formerKeyIds(directory.keys, options);
+  const { offboarded, keysEver, authors, serviceKeys } = directory.belongingsOf(user, keyIdsOf(user));
   const names = [user, ...offboarded.people].flatMap(principalIdsOf);
   return {
     webhooks: webhooksBy(authors, webhooks),

@@ -4,16 +4,25 @@
 import type { Role } from '@shortlink/common/roles.ts';
 import { teamNameOf } from '@shortlink/common/team-names.ts';
 import { creatorIdOf } from '@shortlink/common/user-ids.ts';
+import type { Clock } from '../../ports/clock.ts';
+import { shortened } from '../../ports/deadline.ts';
 import { includesRole, readOwnGrant } from '../access/address-keys.ts';
 import type { ApiKey } from '../access/api-keys.ts';
-import { belongingsOf, isEnabled } from '../access/directory.ts';
+import { directoryOf, isEnabled } from '../access/directory.ts';
 import type { Belongings, Matches, PeopleStores } from '../access/directory.ts';
 import { describePerson } from '../access/people.ts';
+import type { ScimUsers } from '../access/scim-users.ts';
 import { isMember } from '../access/teams.ts';
 import type { Team } from '../access/teams.ts';
 import { distinct } from '../access/user-record.ts';
 import type { User } from '../access/users.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
+import { ifAvailable } from '../shared/if-available.ts';
+
+export interface AccessServices extends PeopleStores {
+  readonly scimUsers: ScimUsers;
+  readonly clock: Clock;
+}
 
 export interface RemainingAccess {
   readonly kind: 'user' | 'apiKey' | 'team';
@@ -60,21 +69,24 @@ export const withdrawals = {
 
 /** Returns what a person, their keys, their service keys and their probable duplicates keep. @throws ServiceError */
 export async function remainingAccess(
-  stores: PeopleStores,
+  stores: AccessServices,
   user: User,
   withdrawn: readonly Withdrawal[],
   options: WriteOptions,
 ): Promise<readonly RemainingAccess[]> {
   if (withdrawn.length === 0) return [];
   const all = await stores.apiKeys.listServiceIfAvailable(options);
-  const { keys, duplicates, serviceKeys } = await belongingsOf(stores, user, options, all);
+  const optional = shortened(stores.clock, options, { share: 0.25 });
+  const keyIdsOf = all && (await ifAvailable(stores.scimUsers.formerKeyIds(all, optional)));
+  const directory = await directoryOf(stores, user, options, all);
+  const { keys, duplicates, serviceKeys } = directory.belongingsOf(user, keyIdsOf?.(user));
   const matches = {
     people: [user, ...duplicates.people],
     keys: distinct([...keys, ...duplicates.keys, ...serviceKeys]),
   };
   const kept = withdrawn.flatMap((withdrawal) => keptBy(stores, matches, withdrawal, user.id));
   const message = `the service keys of ${describePerson(user)} could not be listed; see shortlink user integrations`;
-  return all === undefined ? [...kept, { kind: 'user', id: user.id, message }] : kept;
+  return keyIdsOf === undefined ? [...kept, { kind: 'user', id: user.id, message }] : kept;
 }
 
 /** Returns the service keys that exceed a person's access, until they are revoked or marked as an application's. */

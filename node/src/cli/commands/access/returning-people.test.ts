@@ -34,6 +34,18 @@ test.for(['single sign-on', 'an invitation'])(
   },
 );
 
+test('an invited person who follows an account without their address is named until they are disabled', async () => {
+  const { api, accept, invite, run, id } = await start();
+  const ann = await accept(await invite());
+  const bob = await api.scimUsers.create({ userName: 'bob', externalId: 'bob', emails: [{ value: email }] }, options);
+  await api.scimUsers.update(bob.id, (old) => ({ ...old, emails: [] }), options);
+  await api.scimUsers.delete(await api.scimUsers.create({ userName: email, externalId: 'ann' }, options), options);
+  expect((await run('user list')).err).toContain(`run shortlink user disable ${id}`);
+  expect(await run(`user disable ${id}`)).toMatchObject({ exitCode: 0 });
+  expect(await rolesOf(ann)).toEqual([401]);
+  expect((await run('user list')).err).toBe('');
+});
+
 test('a transfer from a person’s address prints no warning', async () => {
   const { admin, accept, invite, run } = await start();
   await (await accept(await invite())).createLink({ body: { url } });

@@ -91,6 +91,10 @@ function entryWarnings(user: User, users: readonly User[]): readonly string[] {
   const warnings = duplicateIds
     .flatMap((otherId) => users.filter((other) => other.id === otherId && id < otherId && isOpen(other)))
     .map((other) => `${id} and ${other.id} share an address; if both are ${email}, ${duplicateAdvice(user, other)}`);
+  if (user.invited === true && user.emailOutdated === true && !user.disabled)
+    warnings.push(
+      `${id} follows a SCIM account that no longer has the address ${email}, so deactivating another account with that address leaves their access; if they have left, run shortlink user disable ${id}, and if they were renamed, merge them with their new entry`,
+    );
   if (unfinishedMerge !== undefined)
     warnings.push(`a merge into ${name} was interrupted; run shortlink user merge ${unfinishedMerge} --into ${id}`);
   if (invitationInvalid === true)

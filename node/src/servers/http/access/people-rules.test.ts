@@ -20,6 +20,8 @@ test.for([
   { start: 'eve@a invite; eve@a provisionUserName; eve@a rename', length: 2 },
   { start: 'eve@a invite; eve@a provisionUserName; fin@b provisionMistaken', length: 2 },
   { start: 'eve@a invite; fin@b provisionMistaken', length: 2 },
+  { start: 'eve@a invite; eve@a createKey; fin@b provisionMistaken; fin@b correctAccount', length: 2 },
+  { start: 'eve@a createKey; eve@a provisionEmails; eve@a rename', length: 2 },
   { start: 'eve@a provisionBoth; eve@a leave; fin@a provisionUserName', length: 2 },
 ])('the invariants hold for any $length events after [$start]', { timeout }, explore);
 
@@ -37,6 +39,28 @@ test('a key that followed a corrected account is still named for the person at i
     'eve@a createKey; fin@b provisionMistaken; fin@b correctAccount; fin@b signInVerified; eve@a invite; eve@a disableUser',
   );
   expect(violations).toEqual([]);
+});
+
+test.for(
+  [
+    'eve@a invite; fin@b provisionMistaken; fin@b correctAccount; eve@a provisionUserName',
+    'eve@a invite; fin@b provisionMistaken; eve@a provisionBoth; fin@b correctAccount',
+    'eve@a invite; fin@b provisionMistaken; fin@b correctAccount; eve@a provisionEmails; eve@a signInVerified',
+    'eve@a createKey; fin@b provisionMistaken; fin@b correctAccount; fin@b signInVerified; eve@a provisionUserName',
+  ].flatMap((start) => ['deactivate', 'leave', 'deleteAccount'].map((event) => `${start}; eve@a ${event}`)),
+)('a deactivation names what followed another account: %s', async (text) => {
+  expect((await new Explorer().run(text)).violations).toEqual([]);
+});
+
+test.for(
+  [
+    'eve@a createKey; eve@a provisionUserName; eve@a rename; eve@b invite',
+    'eve@a createKey; eve@a provisionEmails; eve@a rename; fin@a invite; eve@b invite',
+    'eve@a createKey; eve@a invite; eve@a provisionUserName; eve@a rename; fin@a invite',
+    'eve@a createKey; eve@a signInUnverified; eve@a provisionUserName; eve@a rename; fin@a invite',
+  ].flatMap((start) => ['disableUser', 'deleteUser'].map((event) => `${start}; eve@b ${event}`)),
+)('offboarding names a key that matched nobody before a rename: %s', async (text) => {
+  expect((await new Explorer().run(text)).violations).toEqual([]);
 });
 
 const sharedAddress = 'eve@a createKey; eve@a invite; eve@a createKey; eve@a provisionBoth; fin@b provisionMistaken';

@@ -53,6 +53,32 @@ describe('a key that matched nobody', () => {
     expect(await rolesOf(...keys.map(using))).toEqual([401, 'admin', 'admin']);
   });
 
+  test('is named for someone who was invited after their account was renamed, but not for a colleague', async () => {
+    const { admin, using, createKey, createAccount } = await start();
+    const key = await createKey();
+    const spare = await using(key).createApiKey({ body: { name: 'spare', role: 'admin' } });
+    const update = await createAccount();
+    await update({ userName: lee });
+    const inviteAndDisable = async (address: string) => {
+      const { userId: id } = await admin.inviteUser({ body: { email: address, role: 'member' } });
+      return admin.updateUser({ id, body: { disabled: true } });
+    };
+    const { remainingAccess, integrations } = await inviteAndDisable(lee);
+    const [listed] = (await admin.listUsers({ addressKeys: true })).users;
+    for (const named of [remainingAccess, integrations?.serviceKeys, listed?.remainingKeys])
+      expect(named?.map((one) => one.id).toSorted()).toEqual([key.id, spare.id].toSorted());
+    expect((await inviteAndDisable('bob@example.com')).remainingAccess).toBeUndefined();
+  });
+
+  test('is reported as unknown if the accounts cannot be read', async () => {
+    const { api, admin, invite, createKey } = await start();
+    await createKey({ creatorId: `person:${lee}` });
+    const { userId: id } = await invite();
+    vi.spyOn(api.scimUsers, 'formerKeyIds').mockRejectedValue(new ServiceError('unavailable', 'no quorum'));
+    const { remainingAccess } = await admin.updateUser({ id, body: { disabled: true } });
+    expect(remainingAccess).toMatchObject([{ id, message: expect.stringContaining('could not be listed') }]);
+  });
+
   test('does not act as a colleague whose account had the address by mistake, even after their merge', async () => {
     const { admin, using, singleSignOn, createKey, createAccount } = await start();
     const key = await createKey();

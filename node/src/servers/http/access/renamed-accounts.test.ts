@@ -229,6 +229,13 @@ describe('if a renamed account has a key with only grants, but no person', () =>
     expect(await api.scimUsers.list(options)).toMatchObject([{ active: true }]);
   });
 
+  test('disabling a person who was invited at the new address names the key', async () => {
+    const { admin } = await startRenamed();
+    const { userId: id } = await admin.inviteUser({ body: { email: lee, role: 'member' } });
+    const { remainingAccess } = await admin.updateUser({ id, body: { disabled: true } });
+    expect(remainingAccess).toMatchObject([{ kind: 'apiKey', message: expect.stringContaining(email) }]);
+  });
+
   test('the key belongs to the person who signs in with the account', async () => {
     const { admin, key, singleSignOn } = await startRenamed();
     const { userId: id = '' } = await (await singleSignOn({ email: lee })).getSession();

@@ -91,11 +91,12 @@ async function listWithKeys(
 ): Promise<{ readonly users: readonly UserJson[]; readonly nextCursor: string | undefined }> {
   const { apiKeys } = stores;
   const directory = await wholeDirectory(stores, options);
+  const keyIdsOf = await stores.scimUsers.formerKeyIds(directory.keys, options);
   const people = directory.people.filter(({ id }) => cursor === undefined || id > cursor);
   const optional = shortened(stores.clock, options, { share: listTimeShare });
   const webhooks = people.every(isEnabled) ? [] : ((await ifAvailable(stores.webhooks.list(optional))) ?? []);
   const listed = people.slice(0, limit).map(async (user) => {
-    const belongings = directory.belongingsOf(user);
+    const belongings = directory.belongingsOf(user, keyIdsOf(user));
     // Release 0.6 offboarded people without revoking the keys of their address.
     const { keys } = isEnabled(user) ? belongings : belongings.offboarded;
     // Single sign-on does not change the role of a key.

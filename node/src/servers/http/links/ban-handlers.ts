@@ -2,27 +2,24 @@
 // Implements the operations on bans.
 import type { banOperations } from '@shortlink/api/resources/bans.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { Clock } from '../../../ports/clock.ts';
 import { shortened } from '../../../ports/deadline.ts';
 import { belongingsOf, matchesAt } from '../../../services/access/directory.ts';
-import type { PeopleStores } from '../../../services/access/directory.ts';
 import { personPrefix } from '../../../services/access/person-names.ts';
 import { distinct, union } from '../../../services/access/user-record.ts';
 import { checkBan } from '../../../services/bans/bans.ts';
 import type { BanService } from '../../../services/bans/bans.ts';
 import { bannedValues } from '../../../services/links/write/brand-rules.ts';
 import { keptBy, remainingAccess, withdrawals } from '../../../services/offboarding/remaining-access.ts';
-import type { RemainingAccess } from '../../../services/offboarding/remaining-access.ts';
+import type { AccessServices, RemainingAccess } from '../../../services/offboarding/remaining-access.ts';
 import type { Owners, ResolveOptions } from '../../../services/owners/owners.ts';
 import { unlessEmpty } from '../access/user-json.ts';
 import type { Handlers, RequestOptions } from '../request/handler.ts';
 
 type Ban = Parameters<typeof checkBan>[0];
 
-interface Services extends PeopleStores {
+interface Services extends AccessServices {
   readonly bans: BanService;
   readonly owners: Owners;
-  readonly clock: Clock;
 }
 
 /** Only administrators change bans. */

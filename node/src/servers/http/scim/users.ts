@@ -70,9 +70,14 @@ function described({ describeChange }: ScimRequest, change: ScimChange): ScimCha
 /** A deactivation that matches nobody is normal before the first sign-in, but also results from a wrong mapping. */
 function describeResult(
   { describeChange }: ScimRequest,
-  { attributes, matchedUsers, remainingKeys }: ScimResult,
+  { attributes, matchedUsers, remainingKeys, remainingUsers, remainingAddressKeys }: ScimResult,
 ): void {
-  describeChange(`scim:${attributes.externalId}`, { matchedUsers, remainingKeys });
+  describeChange(`scim:${attributes.externalId}`, {
+    matchedUsers,
+    remainingKeys,
+    remainingUsers,
+    remainingAddressKeys,
+  });
 }
 
 function userResponse(user: ScimUser, request: ScimRequest): ScimResponse {

@@ -24,7 +24,7 @@ export interface Human {
   hasLeft?: boolean;
   /** Set if they have signed in with an address that is not theirs, so that nothing connects their users. */
   hasClaimed?: boolean;
-  /** Set if another account has had their address while they had no older account. */
+  /** Set if another account has had their address while they had no older account, or if theirs has lacked it. */
   isShadowed?: boolean;
 }
 
@@ -114,7 +114,8 @@ function deactivate(request: (turn: Turn) => Promise<ScimResult>, changes: Parti
       const result = await request(turn).catch(ignoreRejection);
       if (result === undefined) return { deactivated };
       Object.assign(turn.human, changes);
-      return { deactivated, remaining: result.active ? undefined : String(result.remainingKeys) };
+      const named = JSON.stringify([result.remainingKeys, result.remainingUsers, result.remainingAddressKeys]);
+      return { deactivated, remaining: result.active ? undefined : named };
     },
   };
 }

@@ -64,8 +64,11 @@ function unnamedAccess(step: Step, credential: Credential, listed: readonly User
     return undefined;
   const isScim = deactivated !== undefined;
   if (!isScim && human.hasClaimed === true && credential.id !== step.offboardedId) return undefined;
-  // The provider can offboard only what its account identifies.
-  if (isScim && credential.kind !== 'sign-in' && human.isShadowed === true) return undefined;
+  // Nothing connects an account that has never had a person's address to their invitation or keys.
+  if (isScim && credential.kind !== 'sign-in' && deactivated.shape === 'mistaken') return undefined;
+  // Naming a person names their keys, because disabling them revokes those.
+  const holder = listed.find(({ addressKeys = [] }) => addressKeys.some(({ id }) => id === credential.id));
+  if (isScim && holder !== undefined && remaining.includes(holder.id)) return undefined;
   const warned = listed.flatMap(({ disabled, remainingKeys = [] }) => (disabled ? remainingKeys : []));
   return isScim && warned.some(({ id }) => id === credential.id) ? undefined : 'PE-I2: still works, and is not named';
 }
