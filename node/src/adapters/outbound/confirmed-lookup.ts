@@ -19,9 +19,19 @@ export async function confirmedLookup(hostname: string): Promise<readonly Lookup
     const addresses = await Promise.all(
       [resolver.resolve4(hostname), resolver.resolve6(hostname)].map(async (query) => query.catch(noAddresses)),
     );
-    if (addresses.flat().length === 0) throw error;
-    throw new Error('the lookup failed, although the name has an address', { cause: error });
+    if (addresses.flat().length > 0)
+      throw new Error('the lookup failed, although the name has an address', { cause: error });
+    if (await deniesRoot(resolver)) throw new Error('the name server denies that any name exists', { cause: error });
+    throw error;
   }
+}
+
+/** The root of the DNS always exists, but a DNS firewall can give the same negative response to every query. */
+async function deniesRoot(resolver: dns.Resolver): Promise<boolean> {
+  return resolver.resolveNs('.').then(
+    () => false,
+    (error: NodeJS.ErrnoException) => error.code === dns.NOTFOUND,
+  );
 }
 
 function noAddresses(error: NodeJS.ErrnoException): readonly string[] {

@@ -224,6 +224,7 @@ test.each([
   ['ENOTFOUND', 'silent', 'ETIMEOUT'],
   ['ENOTFOUND', 'stopped', 'ECONNREFUSED'],
   ['ENOTFOUND', 'address', 'although the name has an address'],
+  ['ENOTFOUND', 'deniesAll', 'denies that any name exists'],
   ['EAI_AGAIN', 'nameError', 'EAI_AGAIN'],
 ] as const)('no link is dead if lookups fail with %s and the name server is in mode %s', async (code, mode, cause) => {
   await failLookups(code, mode);
