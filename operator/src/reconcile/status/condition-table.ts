@@ -42,7 +42,7 @@ export const conditionTable = {
       ),
       NoAnswer: off(
         'Pods are ready, but none reports the cluster state to the operator, or the cluster has not formed yet.',
-        'Check whether a NetworkPolicy or [service mesh](../operations/security.md#in-a-service-mesh) blocks the operator from port 8086 (8082 for release 0.1), and whether the meta group has [quorum](../operations/node-failure.md#quorum-loss).',
+        'Check whether a NetworkPolicy or [service mesh](../operations/security.md#in-a-service-mesh) blocks the operator from port 8086, and whether the meta group has [quorum](../operations/node-failure.md#quorum-loss).',
       ),
       ShardsWithoutLeader: off(
         'The listed shards reject writes and serve only stale redirects.',
