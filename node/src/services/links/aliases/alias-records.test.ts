@@ -229,6 +229,7 @@ test('a new cluster does not scan, but a restored one does, because its shards m
   for (const count of [1, 2]) {
     shards.rebuilt = { origin: 'first', count };
     expect((await warnings()).at(-1)).toContain('still looking for the aliases');
+    if (count === 2) await expect(links.update('menu', { url: 'alias-of:other' }, call)).rejects.toThrow('has aliases');
     await newScan().round();
     expect(await warnings()).toEqual(named('a'));
   }

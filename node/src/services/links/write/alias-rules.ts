@@ -16,6 +16,7 @@ import { requireLevel } from '../../shared/require-level.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import type { AliasDependencies } from '../aliases/affected-aliases.ts';
 import { aliasNames } from '../aliases/affected-aliases.ts';
+import { recordsAliases } from '../aliases/alias-records.ts';
 import { areAliasesRecorded } from '../aliases/alias-scan.ts';
 import { blockedAliases } from '../aliases/alias-targets.ts';
 
@@ -72,8 +73,10 @@ export async function checkAliasChange(
   const [error] = await aliasErrors(dependencies, [alias], options);
   if (error !== undefined) throw error;
   if (isAliasUrl(before.url)) return;
-  const lookup = (await areAliasesRecorded(dependencies, options)) ? 'records' : 'search';
-  const names = (await aliasNames(dependencies, [code], options, lookup)).byTarget.get(code);
+  const namesIn = async (lookup: 'records' | 'search'): Promise<string | undefined> =>
+    (await aliasNames(dependencies, [code], options, lookup)).byTarget.get(code);
+  let names = recordsAliases(dependencies.shards) ? await namesIn('records') : undefined;
+  if (names === undefined && !(await areAliasesRecorded(dependencies, options))) names = await namesIn('search');
   if (names !== undefined)
     throw invalid(
       `"${code}" cannot become an alias while it has aliases (${names}); change their URL to ${alias.url} first`,
