@@ -69,7 +69,7 @@ async function inviteWithMistakenAccount() {
   return { userId, correct: async () => api.scimUsers.update(id, (old) => ({ ...old, emails: [] }), options) };
 }
 
-test('the audit event of a deactivation names the person and the key that followed another account', async () => {
+test('a deactivation names the person who followed another account, and revokes the key for her address', async () => {
   const body = { name: 'laptop', role: 'admin', creatorId: 'person:ann@example.com' };
   const key = (await api.request('POST', '/api/v1/api-keys', { ...admin, body })).body as { id: string };
   const { userId, correct } = await inviteWithMistakenAccount();
@@ -79,8 +79,20 @@ test('the audit event of a deactivation names the person and the key that follow
   expect((await events('admin.request')).at(-1)?.details).toMatchObject({
     matchedUsers: 0,
     remainingUsers: [userId],
-    remainingAddressKeys: [key.id],
   });
+  const found = await api.apiKeys.find(key.id, { deadlineMs: Infinity, consistency: 'linearizable' });
+  expect(found?.revokedAtMs).toBeDefined();
+});
+
+test('a deactivation names a key with only grants that followed another account', async () => {
+  const body = { name: 'reader', grants: ['read links=all'], creatorId: 'ann@example.com' };
+  const key = (await api.request('POST', '/api/v1/api-keys', { ...admin, body })).body as { id: string };
+  const { correct } = await inviteWithMistakenAccount();
+  await correct();
+  await (
+    await provision('ann@example.com')
+  )({ active: false });
+  expect((await events('admin.request')).at(-1)?.details).toMatchObject({ remainingAddressKeys: [key.id] });
 });
 
 test('the audit event of a rename names the person who stays with an older account', async () => {

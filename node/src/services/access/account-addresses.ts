@@ -3,7 +3,6 @@
 // result can matter. All methods throw ServiceError.
 import { normalAddress } from '@shortlink/common/user-ids.ts';
 import type { CallOptions } from '../../ports/shards.ts';
-import { isUnrevoked } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
 import { directoryAt } from './directory.ts';
 import type { PeopleStores } from './directory.ts';
@@ -84,18 +83,6 @@ export class AccountAddresses {
     return deactivation === undefined || deactivation.isUnaudited === true ? [] : this.shared(account, options);
   }
 
-  /** Omits the keys that another account took along when it lost their address. */
-  async notFollowingOthers(
-    account: Identity,
-    keys: readonly ApiKey[],
-    options: CallOptions,
-  ): Promise<readonly ApiKey[]> {
-    if (keys.length === 0) return keys;
-    const others = (await this.#accounts.all(options)).filter(({ id }) => id !== account.id);
-    const followingIds = new Set(others.flatMap(({ value }) => value.keyIds ?? []));
-    return keys.filter(({ id }) => !followingIds.has(id));
-  }
-
   /**
    * Returns a function that finds the `keyIds` of the accounts that have a person's `externalId` or one of their addresses.
    * Nothing else connects those keys to someone who was invited after the rename. `keys` are all service keys.
@@ -104,7 +91,7 @@ export class AccountAddresses {
     // Any other key at an address has a person, who follows the account instead.
     const mayFollowAccount = (key: ApiKey): boolean =>
       namedAddressOf(key) !== undefined && (key.role === 'custom' || unmatchedAddressOf(key) !== undefined);
-    const records = keys.filter(isUnrevoked).some(mayFollowAccount) ? await this.#accounts.all(options) : [];
+    const records = keys.some(mayFollowAccount) ? await this.#accounts.all(options) : [];
     const accounts = records.flatMap(({ id, value: { attributes, keyIds } }) =>
       keyIds === undefined ? [] : { ...identityOf(id, attributes), keyIds },
     );

@@ -25,7 +25,7 @@ import { AccountAddresses, identityOf } from './account-addresses.ts';
 import type { Identity, KeyIdsOf, ScimAttributes } from './account-addresses.ts';
 import { isUnrevoked } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
-import { belongingsOf, directoryAt, isEnabled } from './directory.ts';
+import { directoryAt, directoryOf, isEnabled } from './directory.ts';
 import { hashOf } from './secrets.ts';
 import { sparedKeyIds, sparedUserIds } from './spared-access.ts';
 import type { Spared } from './spared-access.ts';
@@ -180,7 +180,7 @@ export class ScimUsers {
       await restoreAddresses(this.#stores, identity, options);
       // A later deactivation cannot name these people, because the account no longer has their address.
       const lost = identityOf(id, old.attributes).addresses.filter((one) => !identity.addresses.includes(one));
-      if (requested !== false && lost.length > 0)
+      if (lost.length > 0 && (requested ?? !(await this.#isDeactivated(old, options))))
         leftBehind = sparedUserIds(identity, await this.#stores.users.knownAs(lost, options));
       return { ...old, attributes, keyIds, modifiedAtMs: this.#nowMs() };
     };
@@ -238,7 +238,11 @@ export class ScimUsers {
   async #resultOf(account: ScimUser, { matched, ...spared }: Effect, options: CallOptions): Promise<ScimResult> {
     if (account.active) return account;
     const all = matched.length === 0 ? [] : await this.#stores.apiKeys.listServiceIfAvailable(options);
-    const found = await Promise.all(matched.map(async (user) => belongingsOf(this.#stores, user, options, all)));
+    const found = await Promise.all(
+      matched.map(async (user) =>
+        (await directoryOf(this.#stores, user, options, all)).belongingsOf(user, account.keyIds),
+      ),
+    );
     const ids = union(found.flatMap(({ serviceKeys }) => serviceKeys).map(({ id }) => id));
     return { ...account, ...spared, matchedUsers: matched.length, remainingKeys: all === undefined ? 'unknown' : ids };
   }
@@ -260,12 +264,7 @@ export class ScimUsers {
     const addresses = identity.addresses.filter((address) => !sharedAddresses.includes(address));
     const keys = await this.#unrevokedKeys(account ?? {}, options);
     const serviceKeys = await this.#serviceKeys(matched, account !== undefined, options);
-    const unmatched = await this.#addresses.notFollowingOthers(
-      identity,
-      unmatchedKeysAt(addresses, serviceKeys),
-      options,
-    );
-    const revokedIds = [...keys, ...unmatched].map(({ id }) => id);
+    const revokedIds = [...keys, ...unmatchedKeysAt(addresses, serviceKeys)].map(({ id }) => id);
     for (const id of revokedIds) await apiKeys.revoke(id, options);
     const kept = serviceKeys.filter((key) => apiKeys.mayBeActive(key) && !revokedIds.includes(key.id));
     const candidates = await this.#stores.users.knownAs(identity.addresses, options);

@@ -70,6 +70,17 @@ describe('a key that matched nobody', () => {
     expect((await inviteAndDisable('bob@example.com')).remainingAccess).toBeUndefined();
   });
 
+  test('still leads to the keys that it created, once the deactivation of a renamed account has revoked it', async () => {
+    const { admin, using, createKey, createAccount } = await start();
+    const spare = await using(await createKey()).createApiKey({ body: { name: 'spare', role: 'admin' } });
+    const update = await createAccount();
+    await update({ userName: lee });
+    await admin.inviteUser({ body: { email: lee, role: 'member' } });
+    expect(await update({ active: false })).toMatchObject({ remainingKeys: [spare.id] });
+    const [listed] = (await admin.listUsers({ addressKeys: true })).users;
+    expect(listed?.remainingKeys).toMatchObject([{ id: spare.id }]);
+  });
+
   test('is reported as unknown if the accounts cannot be read', async () => {
     const { api, admin, invite, createKey } = await start();
     await createKey({ creatorId: `person:${lee}` });

@@ -32,8 +32,8 @@ export interface Credential extends Issued {
   readonly kind: 'invitation' | 'sign-in' | 'key';
   /** The human who holds it. */
   holder: string;
-  /** Set for a key that matched nobody. */
-  isUnmatched?: boolean;
+  /** Set for a key that matched nobody. This address is all that identifies it. */
+  unmatchedAddress?: string | undefined;
   state: 'working' | 'suspended' | 'revoked';
 }
 

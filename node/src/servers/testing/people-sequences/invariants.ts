@@ -41,8 +41,8 @@ export async function checkInvariants(step: Step, listedAfter: readonly UserJson
 function impersonation(step: Step, credential: Credential, { creatorId = '' }: Principal): string | undefined {
   const { world, issued, verifiedAddress, listed } = step;
   // The text is no person's owner ID.
-  credential.isUnmatched = creatorId.startsWith('person:');
-  if (credential.isUnmatched) return undefined;
+  credential.unmatchedAddress = /^person:(.*)/.exec(creatorId)?.[1];
+  if (credential.unmatchedAddress !== undefined) return undefined;
   const owner = (world.owners[creatorId] ??= credential.holder);
   if (owner === credential.holder) return undefined;
   const user = listed.find((one) => creatorIdOf(one) === creatorId);
@@ -78,8 +78,10 @@ function collateral(step: Step, credential: Credential): string | undefined {
   if (credential.state !== 'working' || credential.holder === human.name || other.hasLeft) return undefined;
   // An inactive account covers only those who have no active one.
   const isCovered = deactivated?.isActive === true || other.account?.isActive !== true;
-  const sharesAddress = isCovered && deactivated?.addresses.some((address) => address === other.address) === true;
-  if (credential.kind !== 'sign-in' && (sharesAddress || other.isShadowed === true)) return undefined;
+  const sharesAddress = deactivated?.addresses.some(
+    (address) => address === credential.unmatchedAddress || (isCovered && address === other.address),
+  );
+  if (credential.kind !== 'sign-in' && (sharesAddress === true || other.isShadowed === true)) return undefined;
   return 'PE-I3: has stopped working';
 }
 
