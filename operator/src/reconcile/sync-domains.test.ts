@@ -20,7 +20,7 @@ it(
     scene.nodes.supportedLevel = managedLevel;
     expect(await apply(scene, { domains: [brand] })).toEqual(['Healthy', 'Synced']);
     expect(await apply(scene, { domains: [brand, { name: 'a/b' }] })).toEqual([
-      'Serving: domains not synced',
+      'Stalled: domain rejected',
       'Rejected',
       'DomainRejected',
     ]);
