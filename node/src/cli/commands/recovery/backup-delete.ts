@@ -58,7 +58,7 @@ async function deleteAbandoned(flags: Flags, io: Io): Promise<void> {
   const isDryRun = flags['dry-run'];
   const { backups } = await clientOf(pollingApiOf(flags)).listAbandonedBackups({ cluster });
   if (!isDryRun && !flags.yes && backups.length > 0) {
-    const caution = 'If these clusters still run elsewhere, they lose these backups.';
+    const caution = 'If this cluster is a rehearsal, or these clusters still run elsewhere, they lose these backups.';
     await showPreview(io, async () => [backupTable(backups), caution]);
     await confirm(io);
   }

@@ -112,6 +112,6 @@ it('in a terminal, deleting the backups of other clusters needs a confirmation',
   const submit = vi.spyOn(backups, 'submit');
   const env = { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken };
   const declined = await runCli(['backup', 'delete', '--replaced'], env, async () => 'n');
-  expect(declined).toMatchObject({ exitCode: 1, err: expect.stringMatching(/old .*still run elsewhere.*cancelled/s) });
+  expect(declined).toMatchObject({ exitCode: 1, err: expect.stringMatching(/old .*rehearsal.*cancelled/s) });
   expect(submit).not.toHaveBeenCalled();
 });
