@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads and writes many records of one kind, with few requests to each shard.
 import type { ShardId } from '@shortlink/common/ids.ts';
-import type { RecordEntry } from '../../core/statemachine/reads/reads.ts';
+import type { ReadOp, RecordEntry } from '../../core/statemachine/reads/reads.ts';
 import { recordRoutingKey, recordSuffix } from '../../core/statemachine/rows/record-row.ts';
 import type { RecordKind } from '../../core/statemachine/rows/record-row.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
@@ -33,12 +33,19 @@ export async function getRecords(
 ): Promise<ReadonlyMap<string, RecordEntry>> {
   const found = new Map<string, RecordEntry>();
   const reads = ids.map((id) => ({ type: 'record', key: recordSuffix(kind, id) }) as const);
-  for (const [shard, own] of Map.groupBy(reads, ({ key }) => shardOf(shards, key)))
+  const readShard = async ([shard, own]: readonly [ShardId, ReadOp[]]): Promise<void> => {
     while (own.length > 0) {
       const results = await shards.read(shard, own.splice(0, recordsPerRequest), linearizable(options));
       for (const record of results.flatMap((result) => (result.kind === 'records' ? result.records : [])))
         found.set(record.id, record);
     }
+  };
+  await Promise.all(
+    Array.from(
+      Map.groupBy(reads, ({ key }) => shardOf(shards, key)),
+      readShard,
+    ),
+  );
   return found;
 }
 

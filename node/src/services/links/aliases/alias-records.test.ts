@@ -170,7 +170,7 @@ test('after an upgrade, a scan records the existing aliases, and warnings say so
   expect(await warnings()).toEqual([expect.stringContaining('still looking for the aliases')]);
   await scan.round();
   expect(await warnings()).toEqual(named('a, fallback, z'));
-  expect(await records()).toBe(4);
+  expect(await records()).toBe(5);
 
   // A node that has not yet learned of the level writes no record.
   shards.level = 10;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the aliases of a link without the search index (docs/spec/aliases.md). Each alias has an empty record in the
 // shard of its target. The record is written before the alias and is never removed (AL-I1), so a crash or a concurrent write can
-// only leave a record too many. A lookup therefore checks each record against its link.
+// only leave a record too many. A lookup therefore checks each record against its link. The target has a record too,
+// because filters can show that one key is absent, whereas a range must be read from every file and chunk.
 import { assert, defined } from '@shortlink/common/assert.ts';
 import { emptyBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
@@ -11,7 +12,7 @@ import type { ReadOp } from '../../../core/statemachine/reads/reads.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import { recordKeyProblem, recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
 import type { CallOptions, Shards } from '../../../ports/shards.ts';
-import { changeRecords } from '../../records/record-batches.ts';
+import { changeRecords, getRecords } from '../../records/record-batches.ts';
 import { readHolders } from '../../shared/code-holders.ts';
 import type { Holder } from '../../shared/code-holders.ts';
 import { linearizable } from '../../shared/dependencies.ts';
@@ -45,11 +46,12 @@ export async function recordAliases(
   const ids = new Set<string>();
   for (const link of links) {
     const target = targetCodeOf(link);
-    if (target !== undefined) ids.add(`${target}\0${link.code}`);
+    if (target === undefined) continue;
+    const id = `${target}\0${link.code}`;
+    // An imported alias can name a code that is too long for its domain, and so can never have a target.
+    if (recordKeyProblem(recordSuffix('linkAlias', id)) === undefined) ids.add(target).add(id);
   }
-  // An imported alias can name a code that is too long for its domain, and so can never have a target.
-  const valid = [...ids].filter((id) => recordKeyProblem(recordSuffix('linkAlias', id)) === undefined);
-  const changes = valid.map((id) => ({ id, value: emptyBytes }));
+  const changes = Array.from(ids, (id) => ({ id, value: emptyBytes }));
   await changeRecords(dependencies, 'linkAlias', changes, { deadlineMs });
 }
 
@@ -59,7 +61,10 @@ export async function recordedAliases(
   targets: readonly string[],
   options: CallOptions,
 ): Promise<RecordedAliases> {
-  const ids = await retryMoved(async () => readIds(dependencies.shards, targets, options));
+  const { shards } = dependencies;
+  const aliased = [...(await getRecords(shards, 'linkAlias', targets, options)).keys()];
+  if (aliased.length === 0) return { aliases: [], gap: undefined };
+  const ids = await retryMoved(async () => readIds(shards, aliased, options));
   const codes = [...new Set(ids.slice(0, aliasRecordsMax).map((id) => id.slice(id.indexOf('\0') + 1)))];
   const wanted = new Set<string | undefined>(targets);
   const aliases: RecordedAliases['aliases'][number][] = [];
@@ -78,7 +83,7 @@ async function readIds(shards: Shards, targets: readonly string[], options: Call
   const ids: string[] = [];
   const readShard = async (shard: ShardId, own: readonly string[]): Promise<void> => {
     // A page continues with the records of other links, so the first one is short.
-    const pending = own.map((target) => ({ prefix: `${target}\0`, after: `${target}\0`, limit: 1 }));
+    const pending = own.map((target) => ({ prefix: `${target}\0`, after: `${target}\0`, limit: 8 }));
     while (pending.length > 0 && ids.length <= aliasRecordsMax) {
       const positions = pending.splice(0, targetsPerRead);
       const reads = positions.map(({ after, limit }): ReadOp => ({
