@@ -87,13 +87,14 @@ it('a later import finds the secret codes of a load, and corrects its cold links
 it('the links of a load name their aliases', { timeout: 300_000 }, async () => {
   await using store = directoryStore();
   const file = join(directory, 'aliases.csv');
-  // The aliases are in different batches, each of which records their target.
-  const others = Array.from({ length: 5000 }, (_, i) => `other${i},${url}\n`).join('');
-  writeFileSync(file, `code,url\nmenu,${url}\n0,alias-of:menu\n${others}z,alias-of:menu\n`);
-  expect((await cli(offline, 'import', file, '--into', store.url)).out).toMatch(/5,?003 created/);
+  // These aliases fill several batches, each of which records their target.
+  const others = Array.from({ length: 3000 }, (_, i) => `other${i},alias-of:other\n`).join('');
+  writeFileSync(file, `code,url\nmenu,${url}\nother,${url}\n0,alias-of:menu\n${others}z,alias-of:menu\n`);
+  expect((await cli(offline, 'import', file, '--into', store.url)).out).toMatch(/3,?004 created/);
   await using cluster = await TestCluster.open((await rebuild(store, 1)).place);
   const { err } = await cli(cluster, 'link', 'delete', 'menu', '--token', token);
   expect(err.trim()).toBe('shortlink: warning: this also affects the aliases of menu: 0, z');
+  expect((await cli(cluster, 'link', 'delete', 'other', '--token', token)).err).toMatch(/ and 2980 more\n$/);
 });
 
 it('a cluster that is rebuilt from an import serves its links', { timeout: 300_000 }, async () => {

@@ -3,7 +3,7 @@
 // with one shard, so duplicates, generated codes and links to other links are resolved as in an ordinary import
 // (docs/adr/0071-a-bulk-load-runs-the-importer-against-a-temporary-store.md).
 import { assert, defined } from '@shortlink/common/assert.ts';
-import { concatBytes, copyBytes } from '@shortlink/common/bytes.ts';
+import { concatBytes, copyBytes, toHex } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
@@ -53,11 +53,8 @@ export function stagedKey(code: Uint8Array): Uint8Array {
 
 /** Supports only one import request at a time: `write` relies on the caller's lookup of each code. */
 export class StagedLinks implements Shards {
-  /**
-   * The records of aliases, and the key of derived codes if a row needed it. A later import into the cluster finds its
-   * links with that key.
-   */
-  readonly records: Row[] = [];
+  /** By key, because several batches can write the same record. */
+  readonly #records = new Map<string, Row>();
   readonly #store: StagingStore;
   readonly #map: ClusterMap;
   readonly #clock: Clock;
@@ -77,6 +74,14 @@ export class StagedLinks implements Shards {
     this.#random = random;
   }
 
+  /**
+   * The records of aliases, and the key of derived codes if a row needed it. A later import into the cluster finds its
+   * links with that key.
+   */
+  get records(): readonly Row[] {
+    return [...this.#records.values()];
+  }
+
   get totals(): StagedTotals {
     return this.#totals;
   }
@@ -90,7 +95,7 @@ export class StagedLinks implements Shards {
     if (commands.every((command) => command.type === 'writeRecord')) {
       return commands.map(({ key, value }) => {
         const record = { value: defined(value, 'value'), revision: 1, expiresAtMs: undefined };
-        this.records.push({ key: copyBytes(key), value: encodeRecordRow(record) });
+        this.#records.set(toHex(key), { key: copyBytes(key), value: encodeRecordRow(record) });
         return { kind: 'kv', revision: record.revision, existed: false };
       });
     }
