@@ -94,7 +94,7 @@ it('the links of a load name their aliases', { timeout: 300_000 }, async () => {
   await using cluster = await TestCluster.open((await rebuild(store, 1)).place);
   const { err } = await cli(cluster, 'link', 'delete', 'menu', '--token', token);
   expect(err.trim()).toBe('shortlink: warning: this also affects the aliases of menu: 0, z');
-  expect((await cli(cluster, 'link', 'delete', 'other', '--token', token)).err).toMatch(/ and 2980 more\n$/);
+  expect((await cli(cluster, 'link', 'delete', 'other', '--token', token)).err).toMatch(/ and 2980 more$/);
 });
 
 it('a cluster that is rebuilt from an import serves its links', { timeout: 300_000 }, async () => {
