@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { transferWithUndo } from '@shortlink/client/link-aliases.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
+import { recordKinds } from '../../../core/statemachine/rows/record-row.ts';
 import { adminToken } from '../../../servers/testing/api-fixture.ts';
 import { clientOf } from '../../../servers/testing/people-fixture.ts';
 import { start } from '../../testing/import-fixture.ts';
@@ -139,6 +140,22 @@ test('until the scan after an upgrade has finished, transfers and the rule again
   expect((await cli('link', 'update', 'menu', '--url=alias-of:new')).err).toContain('while it has aliases (a)');
   await cli('link', 'transfer', 'menu', '--to=bob');
   expect((await get('a')).body).toMatchObject({ creatorId: 'bob' });
+});
+
+test('the rule against chains holds if the scan ends during the request', async () => {
+  const { cli, shards } = await start(adminToken);
+  Object.assign(shards, { level: 10, aliasRecordRebuilds: undefined });
+  for (const code of ['menu', 'new']) await cli('link', 'create', url, `--code=${code}`);
+  await cli('link', 'alias', 'menu', 'a');
+  shards.level = 11;
+  const read = shards.read.bind(shards);
+  vi.spyOn(shards, 'read').mockImplementation(async (shard, operations, options) => {
+    const results = await read(shard, operations, options);
+    if (operations.some((one) => one.type === 'record' && one.key[0] === recordKinds.linkAlias))
+      shards.aliasRecordRebuilds = 0;
+    return results;
+  });
+  expect((await cli('link', 'update', 'menu', '--url=alias-of:new')).err).toContain('while it has aliases (a)');
 });
 
 test('below level 11, a transfer succeeds with a warning if search is unavailable', async () => {

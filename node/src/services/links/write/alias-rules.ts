@@ -75,8 +75,10 @@ export async function checkAliasChange(
   if (isAliasUrl(before.url)) return;
   const namesIn = async (lookup: 'records' | 'search'): Promise<string | undefined> =>
     (await aliasNames(dependencies, [code], options, lookup)).byTarget.get(code);
+  // The scan must have finished before the records are read.
+  const isScanned = await areAliasesRecorded(dependencies, options);
   let names = recordsAliases(dependencies.shards) ? await namesIn('records') : undefined;
-  if (names === undefined && !(await areAliasesRecorded(dependencies, options))) names = await namesIn('search');
+  if (!isScanned) names ??= await namesIn('search');
   if (names !== undefined)
     throw invalid(
       `"${code}" cannot become an alias while it has aliases (${names}); change their URL to ${alias.url} first`,
