@@ -13,6 +13,8 @@ export interface Verdict {
   /** `skipped` is for URLs that are neither blocked nor HTTP. */
   readonly status: 'ok' | 'dead' | 'blocked' | 'unknown' | 'skipped';
   readonly detail: string;
+  /** Whether the resolver failed for the URL's own host, before any redirect. */
+  readonly isUnresolved?: boolean;
 }
 
 export interface CheckSettings {
@@ -26,8 +28,6 @@ export interface CheckSettings {
   readonly timeoutMs: number;
   readonly onProgress: (phase: 'checking' | 'confirming', done: number, total: number) => void;
 }
-
-const unresolved = 'cannot resolve the host name: ';
 
 /** The limit of browsers (Fetch Standard, "HTTP-redirect fetch"). */
 const maxRedirects = 20;
@@ -63,7 +63,7 @@ export async function checkDestinations(
 /** Returns whether nothing could be checked, because the resolver failed for every URL that was requested. */
 export function isResolverDown(verdicts: readonly Verdict[]): boolean {
   const requested = verdicts.filter(({ status }) => status !== 'skipped' && status !== 'blocked');
-  return requested.length > 0 && requested.every(({ detail }) => detail.startsWith(unresolved));
+  return requested.length > 0 && requested.every(({ isUnresolved }) => isUnresolved === true);
 }
 
 /** Returns a verdict if the host lists reject the URL. */
@@ -84,7 +84,10 @@ async function follow(first: string, sender: PoliteSender, settings: CheckSettin
     const headers = { 'user-agent': settings.userAgent, accept: 'text/html, */*', ...jar.headersFor(hostname) };
     const result = await sender.send(hostname, { method: 'GET', url: href, headers, timeoutMs: settings.timeoutMs });
     const where = hop === 0 ? '' : `redirects to ${href}: `;
-    if (result.kind === 'resolverFailed') return { status: 'unknown', detail: where + unresolved + result.message };
+    if (result.kind === 'resolverFailed') {
+      const detail = `${where}cannot resolve the host name: ${result.message}`;
+      return { status: 'unknown', detail, isUnresolved: hop === 0 };
+    }
     if (result.kind !== 'response')
       return { status: result.kind === 'unknownHost' ? 'dead' : 'unknown', detail: where + result.message };
     const { status, setCookies = [] } = result;

@@ -210,7 +210,7 @@ function judge(link: Candidate, verdicts: ReadonlyMap<string, Verdict>, hosts: H
       ? verdicts.get(destination.url)
       : blockedVerdict(destination.url, hosts);
     const isFine = verdict === undefined || verdict.status === 'ok' || verdict.status === 'skipped';
-    return isFine ? [] : [{ code: link.code, ...destination, ...verdict }];
+    return isFine ? [] : [{ code: link.code, ...destination, status: verdict.status, detail: verdict.detail }];
   });
   const worst = (['blocked', 'dead', 'unknown'] as const).find((one) => problems.some(({ status }) => status === one));
   return { ...link, problems, status: worst ?? 'ok' };
