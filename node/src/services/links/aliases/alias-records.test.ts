@@ -233,4 +233,10 @@ test('a new cluster does not scan, but a restored one does, because its shards m
     await newScan().round();
     expect(await warnings()).toEqual(named('a'));
   }
+
+  // No node of this cluster has run below the level, so nothing is scanned again.
+  shards.nowMs += 60_000;
+  shards.calls.length = 0;
+  await newScan().round();
+  expect(shards.calls).toMatchObject([{ type: 'read' }]);
 });

@@ -23,7 +23,7 @@ interface Progress {
   readonly rebuilds: number;
   /** The last code that was scanned. Undefined once the scan has reached the end. */
   readonly after?: string | undefined;
-  /** Set until the links of the first `settleMs` are scanned again. */
+  /** In a cluster that was formed below the level, set until the links of the first `settleMs` are scanned again. */
   readonly startedAtMs?: number | undefined;
   /** Whether the scan has reached the end once. */
   readonly isComplete: boolean;
@@ -96,8 +96,9 @@ export class AliasScan {
     const { value: stored, revision: ifRevision = 0 } =
       (await store.get(progressId, readWithin(clock, timeoutMs))) ?? {};
     const nowMs = Math.floor(clock.nowMs());
+    const startedAtMs = policy.aliasRecordRebuilds === undefined ? nowMs : undefined;
     let progress: Progress =
-      stored?.rebuilds === rebuilds ? stored : { rebuilds, after: '', startedAtMs: nowMs, isComplete: false };
+      stored?.rebuilds === rebuilds ? stored : { rebuilds, after: '', startedAtMs, isComplete: false };
     if (progress.startedAtMs !== undefined && Math.abs(nowMs - progress.startedAtMs) >= settleMs)
       progress = { rebuilds, after: '', isComplete: progress.isComplete };
     if (progress.after === undefined) {
