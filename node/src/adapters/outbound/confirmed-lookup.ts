@@ -26,7 +26,10 @@ export async function confirmedLookup(hostname: string): Promise<readonly Lookup
   }
 }
 
-/** The root of the DNS always exists, but a DNS firewall can give the same negative response to every query. */
+/**
+ * The root of the DNS always exists, but a DNS firewall can give the same negative response to every query. The result
+ * is not cached, because the network can change during a long check, and later hosts would then count as missing.
+ */
 async function deniesRoot(resolver: dns.Resolver): Promise<boolean> {
   return resolver.resolveNs('.').then(
     () => false,
