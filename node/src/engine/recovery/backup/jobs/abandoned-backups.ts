@@ -2,12 +2,17 @@
 // Selects the backups of other clusters for deletion. A backup has its objects under its own cluster's prefix, so the
 // running cluster needs none of them, provided that it has an intact backup of its own (M-I20).
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { isDoubtful } from '../../../../core/backup/backup-evidence.ts';
+import { counted } from '@shortlink/common/plural.ts';
+import { detectionMs, isDoubtful } from '../../../../core/backup/backup-evidence.ts';
 import type { InspectedState } from '../../../../core/backup/backup-evidence.ts';
 import { replacedBy } from '../../../../core/backup/backup-heads.ts';
 import type { BackupEntry } from '../../../../core/backup/backup-heads.ts';
 import { comparePositions } from '../../../../core/backup/backup-order.ts';
+import type { BackupPolicy } from '../../../../core/backup/backup-policy.ts';
 import type { BackupSummary } from '../../../../core/backup/backup-state.ts';
+
+/** The time in which a running cluster notices that it has been replaced, and makes a backup. */
+const responseMs = 3 * detectionMs;
 
 /**
  * Returns the backups of `cluster`, or else of the clusters that the running one has replaced. They are ordered oldest
@@ -39,13 +44,32 @@ export function abandonedBackups(
  * @throws ServiceError
  */
 export function requireStopped(replaced: readonly BackupEntry[], stopped: readonly BackupEntry[]): void {
-  const others = new Set(replaced.filter((one) => !stopped.includes(one)).map(({ clusterId }) => clusterId));
-  if (others.size === 0) return;
-  const commands = Array.from(others, (id) => `"shortlink backup delete --cluster ${id}"`);
+  const others = replaced.filter((one) => !stopped.includes(one));
+  if (others.length > 0) throw mayBeRunning(others, 'this object store does not show that it has stopped');
+}
+
+/**
+ * A copy of a cluster's object store looks like the original. However, a running cluster makes a backup as soon as it
+ * finds that another has taken its place, and is then no longer replaced. It must have had the time to do that.
+ * @param elapsedMs The time since this cluster's first backup was completed.
+ * @throws ServiceError
+ */
+export function requireSilence(replaced: readonly BackupEntry[], elapsedMs: number, policy: BackupPolicy): void {
+  const minutes = Math.ceil((Math.min(responseMs, policy.intervalMs) - elapsedMs) / 60_000);
+  if (replaced.length === 0 || minutes <= 0) return;
+  throw mayBeRunning(
+    replaced,
+    `it has not had time to respond with a backup (try again in ${counted(minutes, 'minute')})`,
+  );
+}
+
+function mayBeRunning(backups: readonly BackupEntry[], reason: string): ServiceError {
+  const ids = new Set(backups.map(({ clusterId }) => clusterId));
+  const commands = Array.from(ids, (id) => `"shortlink backup delete --cluster ${id}"`);
   const message =
-    'a replaced cluster may still be running, because this object store does not show that it has stopped; ' +
+    `a replaced cluster may still be running, because ${reason}; ` +
     `if this cluster is not a rehearsal, run ${commands.join(' and ')} first`;
-  throw new ServiceError('preconditionFailed', message);
+  return new ServiceError('preconditionFailed', message);
 }
 
 function doubtOf(state: InspectedState): string | undefined {

@@ -28,16 +28,24 @@ import { isPauseError } from '../../../cold/object-store/history-guard.ts';
 import { keepHistory } from '../../history/keep-history.ts';
 import { listBackups, readCatalog } from '../catalog.ts';
 import { WindowStart } from '../window-start.ts';
-import { abandonedBackups, requireStopped, summaryOfEntry } from './abandoned-backups.ts';
+import { abandonedBackups, requireSilence, requireStopped, summaryOfEntry } from './abandoned-backups.ts';
 import type { BackupInspector } from './backup-inspector.ts';
 import type { BackupPorts } from './backup-ports.ts';
 import { SharedState } from './shared-state.ts';
-import { stoppedAmong } from './stopped-clusters.ts';
+import { readClusters, stoppedAmong } from './stopped-clusters.ts';
 
 /** The store may use this share of a request's time. The rest lets an error that names it reach the client. */
 const storeShare = 0.8;
 const queueTimeoutMs = 10_000;
 const objectsUnchanged = { successor: undefined, deletedObjects: 0, uploadedChunks: 0, lostChunks: 0 };
+
+interface StoreNames {
+  readonly name: string;
+  /** The title of the error if the store is unavailable. */
+  readonly title: string;
+}
+
+const objectStoreNames: StoreNames = { name: 'the object store', title: 'Object store unavailable' };
 
 type Configured = BackupPorts & { readonly state: SharedState };
 
@@ -88,16 +96,24 @@ export class BackupRequests implements Backups {
   }
 
   async listAbandoned(cluster: string | undefined, options: CallOptions): Promise<readonly BackupSummary[]> {
-    const { state: shared } = this.#configured();
+    const { state: shared, policy } = this.#configured();
     const { clusterId } = this.#map();
     const stored = await shared.read(clusterId, { ...options, consistency: 'linearizable' });
-    return this.#inStore(async (target) => {
-      const { backups } = await readCatalog(target);
-      const selected = abandonedBackups(backups, (await this.#inspector?.inspectNow(stored)) ?? stored, cluster);
-      if (cluster === undefined)
-        requireStopped(selected, await stoppedAmong({ clusterId, context: this.#context, target }, selected));
-      return selected.map(summaryOfEntry);
+    // The catalog is at least this recent.
+    const nowMs = this.#context.clock.nowMs();
+    const { backups, selected } = await this.#inStore(async (target) => {
+      const catalog = await readCatalog(target);
+      const inspected = (await this.#inspector?.inspectNow(stored)) ?? stored;
+      return { ...catalog, selected: abandonedBackups(catalog.backups, inspected, cluster) };
     }, options);
+    if (cluster === undefined) {
+      const others = await this.#inStore(async (target) => readClusters(target, selected), options);
+      const findStopped = async () => stoppedAmong(this.#context, clusterId, others);
+      requireStopped(selected, await this.#withinDeadline(objectStoreNames, findStopped, options));
+      const ownTimes = backups.filter((one) => one.clusterId === clusterId).map(({ modifiedMs }) => modifiedMs);
+      requireSilence(selected, nowMs - Math.min(nowMs, ...ownTimes), policy);
+    }
+    return selected.map(summaryOfEntry);
   }
 
   async submit(request: BackupRequest & Pick<BackupJob, 'keepsHistory'>, options: CallOptions): Promise<BackupJob> {
@@ -176,19 +192,26 @@ export class BackupRequests implements Backups {
 
   async #inStore<T>(use: (store: BackupStore) => Promise<T>, options: CallOptions): Promise<T> {
     const { openStore, url } = this.#configured();
-    const { clock, timers, codec } = this.#context;
+    const { codec } = this.#context;
+    const names = { name: `the backup store ${url}`, title: 'Backup store unavailable' };
+    return this.#withinDeadline(names, async () => use({ objects: await openStore(), codec }), options);
+  }
+
+  /** Converts a failure of a store, or the lack of a response, to an error that names the store. */
+  async #withinDeadline<T>({ name, title }: StoreNames, use: () => Promise<T>, options: CallOptions): Promise<T> {
+    const { clock, timers } = this.#context;
     const waitMs = Math.ceil(remainingMs(clock, options) * storeShare);
     let cancel = (): void => {};
     const expiry = new Promise<never>((_resolve, reject) => {
       cancel = timers.after(waitMs, () => reject(new ObjectStoreError('timeout', `no response within ${waitMs} ms`)));
     });
     try {
-      return await Promise.race([openStore().then(async (objects) => use({ objects, codec })), expiry]);
+      return await Promise.race([use(), expiry]);
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;
-      const message = `cannot use the backup store ${url}: ${error.message}`;
+      const message = `cannot use ${name}: ${error.message}`;
       throw error.retryable
-        ? new ServiceError('unavailable', message, { title: 'Backup store unavailable', cause: error })
+        ? new ServiceError('unavailable', message, { title, cause: error })
         : new ServiceError('preconditionFailed', message, { cause: error });
     } finally {
       cancel();

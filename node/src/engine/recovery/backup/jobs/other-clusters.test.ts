@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
 import { defined } from '@shortlink/common/assert.ts';
-import { expect, it } from 'vitest';
-import type { MemoryBucket } from '../../../../../sim/object-store/memory-bucket.ts';
+import { expect, it, vi } from 'vitest';
+import { MemoryBucket } from '../../../../../sim/object-store/memory-bucket.ts';
 import { detectionMs } from '../../../../core/backup/backup-evidence.ts';
-import { backupManifestName, supersededName } from '../../../../core/backup/backup-names.ts';
+import { backupManifestName, backupOfName, supersededName } from '../../../../core/backup/backup-names.ts';
+import type { BackupPolicy } from '../../../../core/backup/backup-policy.ts';
 import { documentVersion } from '../../../../core/backup/manifests.ts';
+import { ObjectStoreError } from '../../../../ports/object-store.ts';
 import { putDocument } from '../../../cold/object-store/documents.ts';
 import { during } from '../../../testing/large-messages.ts';
 import { latestBackupName } from '../../restore/latest-backup.ts';
@@ -18,12 +20,12 @@ function storeOf(bucket: MemoryBucket) {
   return rebuildContext(bucket, 0).to;
 }
 
-function copyObjects(from: MemoryBucket, to: MemoryBucket): void {
-  for (const name of namesIn(from)) to.put(name, defined(from.get(name), name), 0);
+function copyObjects(from: MemoryBucket, to: MemoryBucket, atMs = 0): void {
+  for (const name of namesIn(from)) to.put(name, defined(from.get(name), name), atMs);
 }
 
-async function start(seed: number) {
-  const started = await startBackupCluster({}, { seed });
+async function start(seed: number, policy: Partial<BackupPolicy> = {}) {
+  const started = await startBackupCluster(policy, { seed });
   const node = defined(started.chunks.nodes[0], 'node');
   return { ...started, node, clusterId: defined(node.context.shards.map(), 'the map').clusterId };
 }
@@ -50,8 +52,9 @@ it.each([
   expect(latest).toMatch(replaced.length > 0 ? /^own$/ : /2 clusters have backups here/);
 });
 
-it('a rehearsal without --copy selects production’s backups only by the cluster’s ID (M-I20)', async () => {
-  const [production, rehearsal] = [await start(1), await start(2)];
+/** The rehearsal is a restore without `--copy`, which has made its first backup in production's backup store. */
+async function rehearse(policy: Partial<BackupPolicy> = {}) {
+  const [production, rehearsal] = [await start(1), await start(2, policy)];
   await production.run('create', 'production');
   copyObjects(production.bucket, rehearsal.bucket);
   await rehearsal.run('create', 'rehearsal');
@@ -59,15 +62,47 @@ it('a rehearsal without --copy selects production’s backups only by the cluste
   if (manifest instanceof Error) throw manifest;
   const { clusterId } = production;
   const map = { ...manifest.map, policy: { ...manifest.map.policy, rebuilt: { origin: clusterId, count: 1 } } };
-  rehearsal.bucket.delete(backupManifestName('rehearsal'));
-  await putDocument(storeOf(rehearsal.bucket), backupManifestName('rehearsal'), { ...manifest, map });
+  const edited = new MemoryBucket();
+  await putDocument(storeOf(edited), backupManifestName('rehearsal'), { ...manifest, map });
+  for (const name of namesIn(rehearsal.bucket)) if (backupOfName(name) !== undefined) rehearsal.bucket.delete(name);
+  copyObjects(edited, rehearsal.bucket, rehearsal.chunks.cluster.nowMs);
+  copyObjects(production.bucket, rehearsal.bucket);
   const marker = { kind: 'superseded', version: documentVersion, by: rehearsal.clusterId, atMs: 0 } as const;
   await putDocument(storeOf(rehearsal.chunks.bucket), supersededName(clusterId), { ...marker, clusterId });
-
   const select = async (cluster?: string) =>
     during(rehearsal.chunks, rehearsal.node.backups.listAbandoned(cluster, { deadlineMs: Infinity }));
+  return { production, rehearsal, select };
+}
+
+it('a rehearsal without --copy selects production’s backups only by the cluster’s ID (M-I20)', async () => {
+  const { production, select } = await rehearse();
+  const { clusterId } = production;
   await expect(select()).rejects.toThrow(new RegExp(`may still be running.*backup delete --cluster ${clusterId}`));
   expect(await select(clusterId)).toMatchObject([{ name: 'production' }]);
+});
+
+it.each([
+  ['has stopped', [{ name: 'production' }]],
+  ['is running', []],
+])('on a copy of its object store, waits for production’s next backup, if it %s (M-I20)', async (state, selected) => {
+  const { production, rehearsal, select } = await rehearse({ intervalMs: 86_400_000 });
+  copyObjects(production.chunks.bucket, rehearsal.chunks.bucket);
+  await expect(select()).rejects.toThrow(/may still be running.*try again in 30 minutes.*backup delete --cluster/);
+  expect(await select(production.clusterId)).toMatchObject([{ name: 'production' }]);
+
+  if (state === 'is running') {
+    copyObjects(rehearsal.bucket, production.bucket);
+    await production.run('create', 'next');
+    copyObjects(production.bucket, rehearsal.bucket, rehearsal.chunks.cluster.nowMs);
+  }
+  rehearsal.chunks.cluster.nowMs += 30 * 60_000;
+  expect(await select()).toMatchObject(selected);
+});
+
+it('names the object store if it fails while the backups are selected', async () => {
+  const { rehearsal, select } = await rehearse();
+  vi.spyOn(rehearsal.node.context.objects, 'get').mockRejectedValue(new ObjectStoreError('unavailable', 'it is down'));
+  await expect(select()).rejects.toThrow('cannot use the object store: it is down');
 });
 
 it('beside a --copy, reports a damaged manifest that stops a restore of its own latest backup', async () => {

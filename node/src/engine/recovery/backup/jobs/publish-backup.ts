@@ -13,7 +13,7 @@ import { levelOf } from '../../../../core/cluster/cluster-map.ts';
 import { putDocument } from '../../../cold/object-store/documents.ts';
 import { readCatalog } from '../catalog.ts';
 import type { JobRun } from './backup-ports.ts';
-import { stoppedAmong } from './stopped-clusters.ts';
+import { readClusters, stoppedAmong } from './stopped-clusters.ts';
 
 /** Limits the size of a manifest. */
 const followsMax = 1000;
@@ -49,7 +49,8 @@ async function relationsOf(
   const lineage = extended(before ?? [impliedVersion(clusterId, sequence)], versionsOf(backups), id);
   // A restore of other data has no count that orders it after the cluster that it replaced, so its lineage does that.
   const unrelated = before === undefined ? backups.filter((one) => !related.includes(one)) : [];
-  const replaced = [...(await stoppedAmong(run, unrelated)), ...(job.keepsHistory === true ? related : [])];
+  const stopped = await stoppedAmong(context, clusterId, await readClusters(target, unrelated));
+  const replaced = [...stopped, ...(job.keepsHistory === true ? related : [])];
   return { sequence, follows, lineage: merged(lineage, versionsOf(replaced)) };
 }
 
