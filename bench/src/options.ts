@@ -76,7 +76,7 @@ const flags = {
   release: {
     kind: 'string',
     default: '',
-    help: 'The release to compare with instead of the latest (workloads: release, restart, deletions), or to measure instead of this checkout (workloads: costs, nodes, shards).',
+    help: 'The release to compare with instead of the latest (workloads: release, restart, deletions), to add to the comparison (workload: analytics), or to measure instead of this checkout (workloads: costs, nodes, shards).',
   },
   record: { kind: 'bool', default: false, help: 'Save the counts in bench/costs.json (workload: costs).' },
   kutt: { kind: 'string', default: '', help: 'Directory in which Kutt is installed (workload: shorteners).' },

@@ -11,12 +11,12 @@ import { foldRoundMinMs } from '../../../node/src/services/clicks/fold/click-fol
 import { cpuSeconds } from '../load/cpu-time.ts';
 import type { Processes } from '../machine/processes.ts';
 import { callJson } from '../shorteners/shortener.ts';
-import { defaultBuild } from '../shortlink/build.ts';
 import { gauge, uploadOnce } from '../shortlink/uploads.ts';
 import { browsers, dayMs, linkOf, visitsOf } from './year-of-clicks.ts';
 import type { Year } from './year-of-clicks.ts';
 
 interface LoadPlan extends Omit<Year, 'endMs'> {
+  readonly program: string;
   readonly data: string;
   readonly basePort: number;
   readonly note: (text: string) => void;
@@ -32,7 +32,7 @@ const attemptsMax = 30;
 const foldTimeoutMs = 3_600_000;
 
 export async function loadYear(plan: LoadPlan, processes: Processes): Promise<LoadedYear> {
-  const { data, basePort, links, visits, note } = plan;
+  const { program, data, basePort, links, visits, note } = plan;
   const manifest = join(data, 'year.json');
   if (existsSync(manifest)) {
     note(`reusing ${data}`);
@@ -40,7 +40,6 @@ export async function loadYear(plan: LoadPlan, processes: Processes): Promise<Lo
   }
   if (existsSync(data)) throw new Error(`${data} has an incomplete load; delete it`);
   const year = { links, visits, basePort, endMs: Math.floor(Date.now() / dayMs) * dayMs };
-  const { program } = defaultBuild();
   const cluster = await TestCluster.start({ nodes: 1, data, basePort, program, isDetached: true });
   processes.add(async () => cluster.stop());
   const node = cluster.node(0);
