@@ -1114,7 +1114,7 @@ export interface Methods {
   readonly getBackupStatus: (input?: Record<string, never>, options?: CallOptions) => Promise<BackupStatus>;
   /** List backups. */
   readonly listBackups: (input?: Record<string, never>, options?: CallOptions) => Promise<BackupList>;
-  /** List the backups of other clusters that can be deleted. Returns the backups of the clusters that this one has replaced. Fails unless this cluster’s newest backup is intact, and its object store shows that they have stopped. If backups are scheduled, it also fails for 30 minutes after this cluster’s first backup. */
+  /** List the backups of other clusters that can be deleted. Returns the backups of the clusters that this one has replaced. Fails unless this cluster’s newest backup is intact, and its object store shows that they have stopped. It also fails for at least 30 minutes after this cluster’s first backup. */
   readonly listAbandonedBackups: (input?: {
     /** Return the backups of this other cluster instead, even if it is in use. */
     readonly cluster?: string | undefined;

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-import { cpSync } from 'node:fs';
+import { cpSync, utimesSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defined } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
 import { connect } from '../../client/src/index.ts';
+import { backupManifestName } from '../../node/src/core/backup/backup-names.ts';
 import { cli } from '../harness/command-line.ts';
 import { createLink, visitWithRetry } from '../harness/links-api.ts';
 import { directoryStore } from '../harness/object-stores.ts';
@@ -70,6 +72,10 @@ it('an administrator who installs first and restores twice needs no cluster ID, 
   expect(exitCode).toBe(4);
   const advice = defined(/"shortlink (backup delete --cluster \S+)" first/.exec(err)?.[1], 'the advice');
   expect((await succeed(cluster, advice)).out).toContain('deleted 1 backup');
+  // The others get half an hour to respond. In a directory, a backup's age is that of its manifest.
+  expect((await cli(cluster, 'backup', 'delete', '--replaced')).err).toContain('try again in');
+  const earlier = new Date(Date.now() - 31 * 60_000);
+  utimesSync(join(fileURLToPath(backups.url), backupManifestName('third')), earlier, earlier);
   expect((await succeed(cluster, 'backup delete --replaced --dry-run')).out).toContain('3 backups would be deleted');
   expect((await succeed(cluster, 'backup delete --replaced')).out).toContain('deleted 3 backups');
   expect((await api.listBackups()).backups.map(({ name }) => name)).toEqual(['third']);

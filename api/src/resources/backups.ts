@@ -133,7 +133,7 @@ export const backupOperations = {
     path: '/api/v1/admin/backups:abandoned',
     summary: 'List the backups of other clusters that can be deleted',
     description:
-      'Returns the backups of the clusters that this one has replaced. Fails unless this cluster’s newest backup is intact, and its object store shows that they have stopped. If backups are scheduled, it also fails for 30 minutes after this cluster’s first backup.',
+      'Returns the backups of the clusters that this one has replaced. Fails unless this cluster’s newest backup is intact, and its object store shows that they have stopped. It also fails for at least 30 minutes after this cluster’s first backup.',
     parameters: {
       cluster: z
         .string()

@@ -36,9 +36,9 @@ export const backupDelete = command({
   details: [
     'The cluster’s newest backup cannot be deleted. --replaced and --cluster require it to be intact, and never delete ' +
       'a backup of the running cluster. If you interrupt them, repeat the command.',
-    '--replaced fails while one of those clusters may still be running: if it used another object store, and for 30 ' +
-      'minutes after this cluster’s first backup, if backups are scheduled. The error names the --cluster command ' +
-      'that deletes its backups.',
+    '--replaced fails while one of those clusters may still be running: if it used another object store or a feature ' +
+      'level below 10, and for at least 30 minutes after this cluster’s first backup. The error names the --cluster ' +
+      'command that deletes its backups.',
   ],
   args: [{ name: 'name', optional: true, help: 'name of the backup' }],
   flags: deleteFlags,

@@ -4,7 +4,7 @@ import type { InspectedState } from '../../../../core/backup/backup-evidence.ts'
 import { impliedVersion } from '../../../../core/backup/backup-heads.ts';
 import type { BackupEntry } from '../../../../core/backup/backup-heads.ts';
 import { emptyBackupState } from '../../../../core/backup/backup-state.ts';
-import { abandonedBackups } from './abandoned-backups.ts';
+import { abandonedBackups, requireSilence } from './abandoned-backups.ts';
 
 /** The cluster `a1` is the first restore of `a0`. */
 function backup(clusterId: string, sequence: number, isCopy = false): BackupEntry {
@@ -47,4 +47,13 @@ it.each<Partial<InspectedState>>([
 ])('selects nothing without an intact backup of its own: %o (M-I20)', (change) => {
   for (const cluster of [undefined, 'a1'])
     expect(() => namesOf(cluster, { ...healthy, ...change })).toThrow('may still be needed');
+});
+
+it('waits for a replaced cluster to respond, longer if it is large, and never for one that cannot (M-I20)', () => {
+  const [old, small] = [backup('a0', 1), { ...backup('a0', 2), lineage: [] }];
+  const minuteMs = 60_000;
+  expect(() => requireSilence([old, small], 29.5 * minuteMs)).toThrow('try again in 1 minute)');
+  expect(() => requireSilence([old, small], 30 * minuteMs)).not.toThrow();
+  expect(() => requireSilence([{ ...small, objects: 14_000 }], 30 * minuteMs)).toThrow('try again in 90 minutes');
+  expect(() => requireSilence([small, backup('a1', 3)], Infinity)).toThrow(/level is too low.*--cluster a1" first/);
 });

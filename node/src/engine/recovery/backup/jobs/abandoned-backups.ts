@@ -3,16 +3,15 @@
 // running cluster needs none of them, provided that it has an intact backup of its own (M-I20).
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { counted } from '@shortlink/common/plural.ts';
-import { detectionMs, isDoubtful } from '../../../../core/backup/backup-evidence.ts';
+import { detectionMsFor, isDoubtful } from '../../../../core/backup/backup-evidence.ts';
 import type { InspectedState } from '../../../../core/backup/backup-evidence.ts';
 import { replacedBy } from '../../../../core/backup/backup-heads.ts';
 import type { BackupEntry } from '../../../../core/backup/backup-heads.ts';
 import { comparePositions } from '../../../../core/backup/backup-order.ts';
-import type { BackupPolicy } from '../../../../core/backup/backup-policy.ts';
 import type { BackupSummary } from '../../../../core/backup/backup-state.ts';
 
-/** The time in which a running cluster notices that it has been replaced, and makes a backup. */
-const responseMs = 3 * detectionMs;
+/** Within this many detection times, a running cluster notices that it has been replaced, and makes a backup. */
+const detectionsWaited = 3;
 
 /**
  * Returns the backups of `cluster`, or else of the clusters that the running one has replaced. They are ordered oldest
@@ -54,9 +53,14 @@ export function requireStopped(replaced: readonly BackupEntry[], stopped: readon
  * @param elapsedMs The time since this cluster's first backup was completed.
  * @throws ServiceError
  */
-export function requireSilence(replaced: readonly BackupEntry[], elapsedMs: number, policy: BackupPolicy): void {
-  const minutes = Math.ceil((Math.min(responseMs, policy.intervalMs) - elapsedMs) / 60_000);
-  if (replaced.length === 0 || minutes <= 0) return;
+export function requireSilence(replaced: readonly BackupEntry[], elapsedMs: number): void {
+  const unable = replaced.filter(
+    ({ clusterId }) => !replaced.some((one) => one.clusterId === clusterId && one.lineage !== undefined),
+  );
+  if (unable.length > 0) throw mayBeRunning(unable, 'its feature level is too low to respond with a backup');
+  const waitMs = detectionsWaited * detectionMsFor(Math.max(...replaced.map(({ objects }) => objects)));
+  const minutes = Math.ceil((waitMs - elapsedMs) / 60_000);
+  if (minutes <= 0) return;
   throw mayBeRunning(
     replaced,
     `it has not had time to respond with a backup (try again in ${counted(minutes, 'minute')})`,

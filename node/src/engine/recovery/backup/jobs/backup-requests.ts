@@ -4,6 +4,7 @@ import { checkBackupName, latestBackup } from '@shortlink/common/backup-name.ts'
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import { backupLevel, backupLineageLevel, resumableVerificationLevel } from '@shortlink/common/levels.ts';
 import { reportedState, warningOf } from '../../../../core/backup/backup-evidence.ts';
+import type { BackupEntry } from '../../../../core/backup/backup-heads.ts';
 import { backupManifestName } from '../../../../core/backup/backup-names.ts';
 import { backupProblem } from '../../../../core/backup/backup-policy.ts';
 import { pendingJobs, pendingJobsMax, withJob } from '../../../../core/backup/backup-state.ts';
@@ -25,8 +26,10 @@ import type { CallOptions } from '../../../../ports/shards.ts';
 import type { ChunkContext } from '../../../cold/base/chunk-context.ts';
 import type { BackupStore } from '../../../cold/object-store/documents.ts';
 import { isPauseError } from '../../../cold/object-store/history-guard.ts';
+import { StoreClock } from '../../../cold/object-store/store-clock.ts';
 import { keepHistory } from '../../history/keep-history.ts';
 import { listBackups, readCatalog } from '../catalog.ts';
+import type { Catalog } from '../catalog.ts';
 import { WindowStart } from '../window-start.ts';
 import { abandonedBackups, requireSilence, requireStopped, summaryOfEntry } from './abandoned-backups.ts';
 import type { BackupInspector } from './backup-inspector.ts';
@@ -96,23 +99,15 @@ export class BackupRequests implements Backups {
   }
 
   async listAbandoned(cluster: string | undefined, options: CallOptions): Promise<readonly BackupSummary[]> {
-    const { state: shared, policy } = this.#configured();
+    const { state: shared } = this.#configured();
     const { clusterId } = this.#map();
     const stored = await shared.read(clusterId, { ...options, consistency: 'linearizable' });
-    // The catalog is at least this recent.
-    const nowMs = this.#context.clock.nowMs();
     const { backups, selected } = await this.#inStore(async (target) => {
       const catalog = await readCatalog(target);
       const inspected = (await this.#inspector?.inspectNow(stored)) ?? stored;
       return { ...catalog, selected: abandonedBackups(catalog.backups, inspected, cluster) };
     }, options);
-    if (cluster === undefined) {
-      const others = await this.#inStore(async (target) => readClusters(target, selected), options);
-      const findStopped = async () => stoppedAmong(this.#context, clusterId, others);
-      requireStopped(selected, await this.#withinDeadline(objectStoreNames, findStopped, options));
-      const ownTimes = backups.filter((one) => one.clusterId === clusterId).map(({ modifiedMs }) => modifiedMs);
-      requireSilence(selected, nowMs - Math.min(nowMs, ...ownTimes), policy);
-    }
+    if (cluster === undefined && selected.length > 0) await this.#requireStopped(selected, backups, options);
     return selected.map(summaryOfEntry);
   }
 
@@ -171,6 +166,24 @@ export class BackupRequests implements Backups {
       callWithin(this.#context.clock, queueTimeoutMs),
     ).catch(throwUnqueued);
     return { ...objectsUnchanged, ...kept, state: 'kept', backup };
+  }
+
+  async #requireStopped(
+    replaced: readonly BackupEntry[],
+    all: Catalog['backups'],
+    options: CallOptions,
+  ): Promise<void> {
+    const { clusterId } = this.#map();
+    const { clock, mayWrite } = this.#context;
+    const others = await this.#inStore(async (target) => readClusters(target, replaced), options);
+    const findStopped = async () => stoppedAmong(this.#context, clusterId, others);
+    requireStopped(replaced, await this.#withinDeadline(objectStoreNames, findStopped, options));
+    const storeMs = await this.#inStore(
+      async ({ objects }) => new StoreClock(objects, clock, async () => mayWrite()).nowMs(clusterId, all),
+      options,
+    );
+    const ownTimes = all.filter((one) => one.clusterId === clusterId).map(({ modifiedMs }) => modifiedMs);
+    requireSilence(replaced, Math.max(0, storeMs - Math.min(...ownTimes)));
   }
 
   async #haveBackupsDiverged(): Promise<boolean> {

@@ -16,6 +16,8 @@ import { readBackupManifest } from '../catalog.ts';
 import { startBackupCluster } from '../testing/backup-cluster.ts';
 import { namesIn } from '../testing/keys.ts';
 
+const waitMs = 30 * 60_000;
+
 function storeOf(bucket: MemoryBucket) {
   return rebuildContext(bucket, 0).to;
 }
@@ -46,6 +48,7 @@ it.each([
   await putDocument(storeOf(own.chunks.bucket), supersededName(clusterId), { ...marker, clusterId });
 
   await own.run('create', 'own');
+  own.chunks.cluster.nowMs += waitMs;
   const abandoned = await during(own.chunks, own.node.backups.listAbandoned(undefined, { deadlineMs: Infinity }));
   expect(abandoned.map(({ name }) => name)).toEqual(replaced);
   const latest = await latestBackupName(storeOf(own.bucket), undefined).catch(String);
@@ -54,7 +57,7 @@ it.each([
 
 /** The rehearsal is a restore without `--copy`, which has made its first backup in production's backup store. */
 async function rehearse(policy: Partial<BackupPolicy> = {}) {
-  const [production, rehearsal] = [await start(1), await start(2, policy)];
+  const [production, rehearsal] = [await start(1, policy), await start(2)];
   await production.run('create', 'production');
   copyObjects(production.bucket, rehearsal.bucket);
   await rehearsal.run('create', 'rehearsal');
@@ -85,18 +88,26 @@ it.each([
   ['has stopped', [{ name: 'production' }]],
   ['is running', []],
 ])('on a copy of its object store, waits for production’s next backup, if it %s (M-I20)', async (state, selected) => {
-  const { production, rehearsal, select } = await rehearse({ intervalMs: 86_400_000 });
+  const { production, rehearsal, select } = await rehearse();
   copyObjects(production.chunks.bucket, rehearsal.chunks.bucket);
   await expect(select()).rejects.toThrow(/may still be running.*try again in 30 minutes.*backup delete --cluster/);
   expect(await select(production.clusterId)).toMatchObject([{ name: 'production' }]);
-
   if (state === 'is running') {
     copyObjects(rehearsal.bucket, production.bucket);
     await production.run('create', 'next');
     copyObjects(production.bucket, rehearsal.bucket, rehearsal.chunks.cluster.nowMs);
   }
-  rehearsal.chunks.cluster.nowMs += 30 * 60_000;
+  rehearsal.chunks.cluster.nowMs += waitMs;
   expect(await select()).toMatchObject(selected);
+});
+
+it('production responds to a rehearsal’s backup with its own, well within that wait (M-I20)', async () => {
+  const { production, rehearsal } = await rehearse({ intervalMs: 86_400_000 });
+  copyObjects(rehearsal.bucket, production.bucket);
+  expect((await production.names())[0]).toBe('rehearsal');
+  production.chunks.cluster.nowMs += detectionMs;
+  for (let round = 0; round < 100; round++) await production.chunks.round();
+  expect((await production.names()).indexOf('rehearsal')).toBe(1);
 });
 
 it('names the object store if it fails while the backups are selected', async () => {
