@@ -129,8 +129,11 @@ class Directory {
     const keysEver = distinct([...held, ...covered.keysEver]);
 
     const names = [user, ...others].flatMap(principalIdsOf);
+    // A holder without a record is no longer one of `others` once their keys are revoked.
+    const holderIds = union(keysEver.map((key) => this.#stores.apiKeys.holderIdOf(key)));
+    const holders = holderIds.flatMap((id) => principalIdsOf({ id }));
     const writers = [
-      ...this.#keysWritingAs([...names, ...creatorIds, ...others.map(creatorIdOf)]),
+      ...this.#keysWritingAs([...names, ...holders, ...creatorIds, ...others.map(creatorIdOf)]),
       ...this.#unmatchedKeysAt(addressesOf(user)),
       ...this.#keysWithIds(formerKeyIds),
     ];
