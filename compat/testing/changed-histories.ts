@@ -3,6 +3,12 @@
 import { changedSince08 } from './changed-since-0.8.ts';
 import type { ChangedHistory } from './histories/compare-releases.ts';
 
+/** Matches a history whose last step has an option that names a host that the default domain has dropped. */
+function afterDroppedHost(option: string): RegExp {
+  const setDefaultHosts = 'setHosts(?![^;]* domain=)';
+  return new RegExp(`${setDefaultHosts}[^;]* alias=([\\w.]+)[ ;].*${setDefaultHosts}.*; ${option}=\\1(?: [^;]*)?$`);
+}
+
 /** The causes for which generated histories have other results than on a release. */
 export const changedHistories: readonly ChangedHistory[] = [
   ...changedSince08,
@@ -20,6 +26,18 @@ export const changedHistories: readonly ChangedHistory[] = [
       /^reads: resolveOwners\(.*\) owners\[\]\.(?:creatorId: "\S+@\S+" → "user:\w+"|label: .* → .*no longer has.*)$/,
   },
   {
+    conflict: {
+      kept: '0.8.0',
+      difference: 'A former address is ambiguous if a key has it as its creator ID in another spelling.',
+    },
+    releases: ['0.9.0'],
+    changelog: 'selects them by their former address again',
+    example: 'invite; addressKey upperCase=yes; changeAddress; passAddressOn',
+    after: /upperCase=yes.*changeAddress.*passAddressOn/,
+    pattern:
+      /^reads: resolveOwners\(.*\) owners\[\]\.(?:creatorId: "(\S+@\S+)" → "\1"|label: "the API key \w+" → undefined)$/i,
+  },
+  {
     conflict: { kept: '0.8.0', difference: 'A team is saved although one member names several people.' },
     releases: ['0.9.0'],
     changelog: 'A team or a domain is saved even if its list has',
@@ -34,6 +52,27 @@ export const changedHistories: readonly ChangedHistory[] = [
     example: 'setHosts alias=b.example; createLink; setHosts',
     after: /setHosts(?![^;]* domain=)[^;]* alias=.*; setHosts(?![^;]* domain=)/,
     pattern: /\bformerHosts(?:\.length: .*\(fewer\)|: .* → undefined)$/,
+  },
+  {
+    conflict: {
+      kept: '0.8.0',
+      difference: 'A host that the default domain has dropped is already released.',
+    },
+    releases: ['0.9.0'],
+    changelog: 'It needs no `domain release`, which exits with code 3',
+    example: 'setHosts alias=b.example; setHosts; releaseHost host=b.example',
+    after: afterDroppedHost('releaseHost host'),
+    pattern: /^releaseHost: .* (?:domain: "default" → undefined|links: \d+ → undefined|status: 0 → 3)$/,
+    diverges: true,
+  },
+  {
+    conflict: { kept: '0.8.0', difference: 'A link can point to a host that the default domain has dropped.' },
+    releases: ['0.9.0'],
+    changelog: 'and links can point to it',
+    example: 'setHosts alias=b.example; setHosts; createLink site=b.example',
+    after: afterDroppedHost('[^;]* site'),
+    pattern: / status: (?:4\d\d → 20\d|2 → 0)$/,
+    diverges: true,
   },
   {
     conflict: { kept: '0.8.0', difference: 'The public URL takes a host that another domain has dropped.' },

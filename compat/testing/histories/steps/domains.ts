@@ -152,21 +152,28 @@ async function changePublicUrl(turn: Turn): Promise<void> {
 /** In the background, the default domain gains the host of the public URL, as soon as no other domain has it. */
 function changingHosts(run: Step['run']): Step['run'] {
   return async (turn) => {
-    const { world, connection, intent } = turn;
-    if (!turn.hasRelease('0.8')) return run(turn);
-    if (world.publicHost === 'first') {
+    const { world, connection } = turn;
+    if (turn.hasRelease('0.8') && world.publicHost === 'first') {
       await connection.driver.recordPublicHost();
       world.publicHost = 'recorded';
     }
+    await thenRecording(run)(turn);
+  };
+}
+
+/** Waits for that background change after a step, so that it does not coincide with a later one. */
+function thenRecording(run: Step['run']): Step['run'] {
+  return async (turn) => {
+    const { world, connection, intent } = turn;
     await run(turn);
-    if (world.publicHost !== 'changed') return;
+    if (!turn.hasRelease('0.8') || world.publicHost !== 'changed') return;
     intent.notices += ` ${await connection.driver.recordPublicHost()}`;
     forgetIfReleased(turn, new URL(world.settings.publicUrl).host);
   };
 }
 
 export const domainSteps = {
-  addDomain: { weight: 4, run: addDomain },
+  addDomain: { weight: 4, run: thenRecording(addDomain) },
   setHosts: { weight: 3, run: changingHosts(setHosts) },
   restrictDomain: { weight: 1, run: restrictDomain },
   customizeDomain: { weight: 1, since: '0.8', run: customizeDomain },
