@@ -59,19 +59,22 @@ export const changedHistories: readonly ChangedHistory[] = [
       difference: 'A host that the default domain has dropped is already released.',
     },
     releases: ['0.9.0'],
-    changelog: 'It needs no `domain release`, which exits with code 3',
+    changelog: 'The host needs no `domain release`, which exits with code 3',
     example: 'setHosts alias=b.example; setHosts; releaseHost host=b.example',
     after: afterDroppedHost('releaseHost host'),
     pattern: /^releaseHost: .* (?:domain: "default" → undefined|links: \d+ → undefined|status: 0 → 3)$/,
     diverges: true,
   },
   {
-    conflict: { kept: '0.8.0', difference: 'A link can point to a host that the default domain has dropped.' },
+    conflict: {
+      kept: '0.8.0',
+      difference: 'An import does not resolve a destination on a host that the default domain has dropped.',
+    },
     releases: ['0.9.0'],
-    changelog: 'and links can point to it',
-    example: 'setHosts alias=b.example; setHosts; createLink site=b.example',
-    after: afterDroppedHost('[^;]* site'),
-    pattern: / status: (?:4\d\d → 20\d|2 → 0)$/,
+    changelog: 'An import stores a destination on that host as written',
+    example: 'setHosts alias=b.example; createLink path=007; setHosts; importFromStaging link=007 site=b.example',
+    after: afterDroppedHost('importFromStaging[^;]* site'),
+    pattern: /^importFromStaging: (?:shortlink import\(root\) status: 2 → 0$|.* links\[\]\.url: )/,
     diverges: true,
   },
   {
@@ -93,6 +96,15 @@ export const changedHistories: readonly ChangedHistory[] = [
     after: /changeAddress who=(\w+).*singleSignOn who=\1\b(?![^;]* verified=)[^;]*$/,
     pattern: /^singleSignOn: getSession\(.*\) (?:userId|creatorId|userCreatorId):/,
     diverges: true,
+  },
+  {
+    wrong:
+      'An offboarding did not name the service keys of a duplicate who had only keys, so they kept working unnoticed.',
+    releases: ['0.9.0'],
+    changelog: 'offboarding them did not name the service keys',
+    example: 'singleSignOn verified=unknown; addressKey; keyForPerson who=ann+; disable who=ann',
+    after: /^(?=.*verified=unknown)(?=.*addressKey).*keyForPerson.*; (?:disable|deactivate|deleteUser)/,
+    pattern: /\b(?:serviceKeys|keyIdsAboveRole|remainingAccess|remainingKeys)\.length: .*\(more\)$/,
   },
   {
     conflict: {

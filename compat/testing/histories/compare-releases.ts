@@ -50,7 +50,7 @@ const backgroundFields = new Set(['lastUsedAt', 'lastResult', 'lagSeconds', 'nex
 const opaqueFields = new Set(['token', 'secret', 'revision', 'cursor', 'nextCursor', 'passwordHash', 'ttlSeconds']);
 /** These lists are in the order of random IDs, or of concurrent requests. */
 const unorderedFields =
-  /(?:[kK]eys|[rR]eports|[kK]eyIds\w*|webhooks|sessions|remainingAccess|candidates|creatorIds|failures|bans)$/;
+  /(?:[kK]eys|[rR]eports|[kK]eyIds\w*|webhooks|sessions|remainingAccess|candidates|creatorIds|failures|bans|^changed)$/;
 
 export async function compareReleases(
   [olderBuild, newerBuild]: readonly [Build, Build],
