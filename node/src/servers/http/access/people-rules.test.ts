@@ -20,6 +20,7 @@ test.for([
   { start: 'eve@a invite; eve@a provisionUserName; eve@a rename', length: 2 },
   { start: 'eve@a invite; eve@a provisionUserName; fin@b provisionMistaken', length: 2 },
   { start: 'eve@a invite; fin@b provisionMistaken', length: 2 },
+  { start: 'eve@a invite; eve@a provisionMistaken', length: 2 },
   { start: 'eve@a invite; eve@a createKey; fin@b provisionMistaken; fin@b correctAccount', length: 2 },
   { start: 'eve@a createKey; eve@a provisionEmails; eve@a rename', length: 2 },
   { start: 'eve@a provisionBoth; eve@a leave; fin@a provisionUserName', length: 2 },
@@ -61,6 +62,14 @@ test.for(
   ].flatMap((start) => ['disableUser', 'deleteUser'].map((event) => `${start}; eve@b ${event}`)),
 )('offboarding names a key that matched nobody before a rename: %s', async (text) => {
   expect((await new Explorer().run(text)).violations).toEqual([]);
+});
+
+test('a key that was created for a disabled person is suspended when they sign in without a role', async () => {
+  const explorer = new Explorer();
+  const before = await explorer.run('eve@a signInVerified; eve@a disableUser; eve@a createKey');
+  const after = await explorer.take(before, 'eve@a loseRole');
+  expect(after.violations).toEqual([]);
+  expect(after.listed).toMatchObject([{ disabled: true, lastSignInAt: before.listed[0]?.lastSignInAt }]);
 });
 
 const sharedAddress = 'eve@a createKey; eve@a invite; eve@a createKey; eve@a provisionBoth; fin@b provisionMistaken';

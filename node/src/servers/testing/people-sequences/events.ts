@@ -22,6 +22,8 @@ export interface Human {
   /** Their latest user. */
   userId?: string | undefined;
   hasLeft?: boolean;
+  /** Set if they have left with an account that never had their address, so that their invitation looks current. */
+  hasLeftUnseen?: boolean;
   /** Set if they have signed in with an address that is not theirs, so that nothing connects their users. */
   hasClaimed?: boolean;
   /** Set if another account has had their address while they had no older account, or if theirs has lacked it. */
@@ -114,6 +116,7 @@ function deactivate(request: (turn: Turn) => Promise<ScimResult>, changes: Parti
       const result = await request(turn).catch(ignoreRejection);
       if (result === undefined) return { deactivated };
       Object.assign(turn.human, changes);
+      if (changes.hasLeft === true && deactivated.shape === 'mistaken') turn.human.hasLeftUnseen = true;
       const named = JSON.stringify([result.remainingKeys, result.remainingUsers, result.remainingAddressKeys]);
       return { deactivated, remaining: result.active ? undefined : named };
     },

@@ -50,7 +50,10 @@ function impersonation(step: Step, credential: Credential, { creatorId = '' }: P
     const isTrusted = user.invited && !user.emailOutdated && user.email === verifiedAddress;
     // An administrator can issue a key for anyone, provided that the response says whose it is.
     const isNamed = step.human.account?.addresses.includes(step.address) !== true || !user.emailOutdated;
-    if (isTrusted || (isNamed && issued.warnings?.includes(user.id))) {
+    // To the cluster, this is a request for a key for a person who still works here, so it has nothing to warn of.
+    const looksCurrent = user.invited && !user.disabled && !user.emailOutdated;
+    const isAsRequested = credential.kind === 'key' && step.other.hasLeftUnseen === true && looksCurrent;
+    if (isTrusted || isAsRequested || (isNamed && issued.warnings?.includes(user.id))) {
       credential.holder = owner;
       return undefined;
     }
