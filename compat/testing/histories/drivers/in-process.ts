@@ -160,6 +160,8 @@ export class InProcess implements Driver {
       status: 302,
       maxAgeSeconds: 0,
       maxConnections: 200,
+      // A step can advance the clock by a minute, which would close a connection just as the client reuses it.
+      limits: { idleTimeoutMs: Infinity },
       onError: (error) => this.#errors.push(error),
     });
   }

@@ -191,7 +191,7 @@ export class People {
     for (const child of this.credentials) if (child.parent === credential) this.revoke(child);
   }
 
-  /** An invitation or a first single sign-on makes the reports of a person's keys depend on the person instead. */
+  /** An invitation, a first single sign-on or a merge makes the reports of a person's keys depend on the person instead. */
   passReportsTo(entry: Entry): void {
     for (const one of this.credentials)
       if (one.kind === 'report' && one.entry === entry && one.parent?.kind === 'held key') one.parent = undefined;

@@ -98,6 +98,7 @@ async function merge(turn: Turn): Promise<void> {
   Object.assign(survivor, { provider, hasGroup, needsTeam: both.some((entry) => entry.needsTeam) });
   human.entries = human.entries.filter((entry) => entry !== source);
   for (const credential of people.credentials) if (credential.entry === source) credential.entry = survivor;
+  people.passReportsTo(survivor);
   if (source.isInTeam || people.accessOf(human).some(({ isInTeam }) => isInTeam)) admitToTeam(turn, human);
   for (const one of people.actingAs(survivor)) Object.assign(one, { permissions, isBanned });
   turn.intent.recipient = survivor;
