@@ -98,6 +98,15 @@ export const changedHistories: readonly ChangedHistory[] = [
     diverges: true,
   },
   {
+    wrong: 'The next person at an address took over the links of a deleted person whose address keys had been revoked.',
+    releases: ['0.9.0'],
+    changelog: 'the next person at their address took over the links of those keys',
+    example: 'singleSignOn verified=unknown; addressKey; disable who=ann; deleteUser; passAddressOn; invite who=newann',
+    after: /^(?=.*singleSignOn).*addressKey.*; deleteUser.*; (?:invite|singleSignOn|addressKey)[^;]*$/,
+    pattern: /\) (?:userId|holderId|creatorId|userCreatorId|adopted|adoptable): /,
+    diverges: true,
+  },
+  {
     wrong:
       'An offboarding did not name the service keys of a duplicate who had only keys, so they kept working unnoticed.',
     releases: ['0.9.0'],

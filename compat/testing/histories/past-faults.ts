@@ -159,4 +159,6 @@ export const regressions: readonly string[] = [
   'createLink; addDomain; createLink domain=a.example; changePublicUrl underPath=yes; exportFile; importFile; removeDomain',
   'createLink path=007; createLink path=7; exportFile; saveInSpreadsheet; importFile',
   'addDomain; createLink domain=a.example; exportFile; createLink; removeDomain; releaseHost host=a.example; importFile',
+  'invite; singleSignOn verified=false; addressKey; shareReport as=ann-held-key; merge; revokeKey key=ann-held-key',
+  'singleSignOn verified=unknown; addressKey; disable who=ann; deleteUser who=ann; passAddressOn; invite who=newann',
 ];

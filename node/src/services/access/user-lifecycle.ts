@@ -9,7 +9,7 @@ import { revokeKeys } from './address-keys.ts';
 import type { KeyStores } from './address-keys.ts';
 import { isUnrevoked, principalIdOf } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
-import { belongingsOf, directoryAt, hasLostAddress, isEnabled } from './directory.ts';
+import { belongingsOf, directoryAt, hasLostAddress, isEnabled, keyHolder } from './directory.ts';
 import type { PeopleStores } from './directory.ts';
 import { lostKeyHolderAt, personalKeysOf } from './people.ts';
 import type { Sessions } from './sessions.ts';
@@ -237,11 +237,11 @@ async function setAccount(
 }
 
 /** Deletes a user whom `disableUser` has just disabled. */
-export async function deleteUser(stores: UserStores, { user, others }: Disabled, options: WriteOptions): Promise<void> {
+export async function deleteUser(stores: UserStores, user: User, options: WriteOptions): Promise<void> {
   const { users, teams } = stores;
   await revokeReports(stores, user, options);
   const allTeams = await teams.list(linearizable(options));
-  for (const entry of [...others.filter(({ isKeysOnly }) => isKeysOnly), user]) {
+  for (const entry of [...(await keysOnlyDuplicates(stores, user, options)), user]) {
     // A successor can get an address as their creator ID. Only the same account can get the ID of an account.
     const { creatorIds } = await belongingsOf(stores, entry, options);
     const ids = creatorIds.filter((id) => id !== `${userPrefix}${users.idOf(entry)}`);
@@ -250,6 +250,17 @@ export async function deleteUser(stores: UserStores, { user, others }: Disabled,
     await markApplicationKeys(stores, entry, options);
     await users.delete(entry.id, options);
   }
+}
+
+/** Revoked keys count, because a successor at the address would continue their holder, unless it has a tombstone. */
+async function keysOnlyDuplicates(stores: PeopleStores, user: User, options: WriteOptions): Promise<readonly User[]> {
+  const { keysEver } = await belongingsOf(stores, user, options);
+  const holders: User[] = [];
+  for (const [id = user.id, keys] of Map.groupBy(keysEver, (key) => stores.apiKeys.holderIdOf(key))) {
+    const holder = id === user.id ? undefined : keyHolder(stores, id, keys);
+    if (holder !== undefined && !(await stores.users.isTaken(id, options))) holders.push(holder);
+  }
+  return holders;
 }
 
 /** A tombstone has no address, so the application keys at a person's addresses must name them before the deletion. */

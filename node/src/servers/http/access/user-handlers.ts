@@ -78,7 +78,7 @@ export function userHandlers(stores: PeopleServices): Handlers<typeof userOperat
       const { webhooks = [] } = (await ifAvailable(integrationsOf(stores, user.id, optional))) ?? {};
       const webhookWarnings = webhooks.map((webhook) => `their webhook ${webhook.id} still receives events`);
       // The record goes last, so that a failed request can be repeated.
-      await deleteUser(stores, disabled, options);
+      await deleteUser(stores, disabled.user, options);
       setWarningHeader(context, [...banWarnings, ...remaining.map(({ message }) => message), ...webhookWarnings]);
     },
   };
