@@ -102,8 +102,9 @@ export const changedHistories: readonly ChangedHistory[] = [
     releases: ['0.9.0'],
     changelog: 'the next person at their address took over the links of those keys',
     example: 'singleSignOn verified=unknown; addressKey; disable who=ann; deleteUser; passAddressOn; invite who=newann',
-    after: /^(?=.*singleSignOn).*addressKey.*; deleteUser.*; (?:invite|singleSignOn|addressKey)[^;]*$/,
-    pattern: /\) (?:userId|holderId|creatorId|userCreatorId|adopted|adoptable): /,
+    after:
+      /^(?=.*singleSignOn).*addressKey.*; (?:disable|deactivate|revokeKey).*; deleteUser.*; (?:invite|singleSignOn|addressKey)[^;]*$/,
+    pattern: /\) (?:userId|holderId|creatorId|userCreatorId|adopted(?!: undefined)|adoptable): /,
     diverges: true,
   },
   {

@@ -130,7 +130,8 @@ class Directory {
 
     const names = [user, ...others].flatMap(principalIdsOf);
     // A holder without a record is no longer one of `others` once their keys are revoked.
-    const holderIds = union(keysEver.map((key) => this.#stores.apiKeys.holderIdOf(key)));
+    const heldOnce = [...keysEver, ...this.#keysWithIds(user.revokedKeyIds ?? [])];
+    const holderIds = union(heldOnce.map((key) => this.#stores.apiKeys.holderIdOf(key)));
     const holders = holderIds.flatMap((id) => principalIdsOf({ id }));
     const writers = [
       ...this.#keysWritingAs([...names, ...holders, ...creatorIds, ...others.map(creatorIdOf)]),

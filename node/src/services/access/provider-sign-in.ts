@@ -36,6 +36,7 @@ export async function signIn(
   const name = `${userPrefix}${id}`;
   const options = { deadlineMs, actor: { name } };
   const isKnown = person !== undefined;
+  await recordLostRole(stores, known, profile, options);
   if (invited?.isDeactivated === true || (await users.isDeactivated(profile, options)))
     throw new SignInError(
       'denied',
@@ -55,6 +56,21 @@ export async function signIn(
   if (user?.disabled === true) throw disabledAccount(name);
   if (user === undefined || !hasRole) throw noRole(profile, user && name);
   return { user, ...(await sessions.create({ id: name, token: '', role, method: 'oidc', userAgent }, options)) };
+}
+
+/**
+ * A key can be created for an offboarded person, and must stop when they lose their role. Only their groups are recorded,
+ * because a new address would separate them from the keys at their listed one.
+ */
+async function recordLostRole(
+  { users }: UserStores,
+  user: User | undefined,
+  profile: Profile,
+  options: WriteOptions,
+): Promise<void> {
+  if (user === undefined || user.invited !== undefined || isEnabled(user)) return;
+  if (users.roleOf(profile) !== undefined || users.roleOf(user) === undefined) return;
+  await users.modify(user.id, options, (current = userNotFound(user.id)) => ({ ...current, groups: profile.groups }));
 }
 
 async function leaveInvitation(stores: UserStores, user: User, options: WriteOptions): Promise<void> {

@@ -2,16 +2,16 @@
 // Changes that involve a user together with their sessions, keys and personal reports. All functions throw ServiceError.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { userPrefix } from '@shortlink/common/user-ids.ts';
+import { creatorIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { revokeKeys } from './address-keys.ts';
 import type { KeyStores } from './address-keys.ts';
 import { isUnrevoked, principalIdOf } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
-import { belongingsOf, directoryAt, hasLostAddress, isEnabled, keyHolder } from './directory.ts';
+import { belongingsOf, directoryAt, directoryOf, hasLostAddress, isEnabled, keyHolder } from './directory.ts';
 import type { PeopleStores } from './directory.ts';
-import { lostKeyHolderAt, personalKeysOf } from './people.ts';
+import { lostKeyHolderAt, nextIdAt, personalKeysOf } from './people.ts';
 import type { Sessions } from './sessions.ts';
 import type { Teams } from './teams.ts';
 import { unmatchedKeysAt } from './unmatched-keys.ts';
@@ -240,6 +240,7 @@ async function setAccount(
 export async function deleteUser(stores: UserStores, user: User, options: WriteOptions): Promise<void> {
   const { users, teams } = stores;
   await revokeReports(stores, user, options);
+  await retireForgottenHolder(stores, user, options);
   const allTeams = await teams.list(linearizable(options));
   for (const entry of [...(await keysOnlyDuplicates(stores, user, options)), user]) {
     // A successor can get an address as their creator ID. Only the same account can get the ID of an account.
@@ -254,13 +255,28 @@ export async function deleteUser(stores: UserStores, user: User, options: WriteO
 
 /** Revoked keys count, because a successor at the address would continue their holder, unless it has a tombstone. */
 async function keysOnlyDuplicates(stores: PeopleStores, user: User, options: WriteOptions): Promise<readonly User[]> {
-  const { keysEver } = await belongingsOf(stores, user, options);
+  const directory = await directoryOf(stores, user, options);
+  const { keysEver } = directory.belongingsOf(user);
   const holders: User[] = [];
   for (const [id = user.id, keys] of Map.groupBy(keysEver, (key) => stores.apiKeys.holderIdOf(key))) {
     const holder = id === user.id ? undefined : keyHolder(stores, id, keys);
-    if (holder !== undefined && !(await stores.users.isTaken(id, options))) holders.push(holder);
+    if (holder === undefined || (await stores.users.isTaken(id, options))) continue;
+    // Someone else may have adopted the holder's owner ID, together with its links and teams.
+    const writer = directory.personWritingAs(creatorIdOf(holder)) ?? user;
+    if (writer.id === user.id || writer.id === id) holders.push(holder);
   }
   return holders;
+}
+
+/** Revoked keys expire after 30 days. A service key may still have their holder's ID, and would act as a successor. */
+async function retireForgottenHolder(stores: PeopleStores, user: User, options: WriteOptions): Promise<void> {
+  const address = addressIn(user.email);
+  if (address === undefined || !stores.users.storesIdentity) return;
+  const id = await nextIdAt(stores, address, options);
+  if ((await stores.apiKeys.listHeld([id], options)).length > 0) return;
+  const serviceKeys = (await stores.apiKeys.listServiceIfAvailable(options)) ?? [];
+  if (serviceKeys.some((key) => isUnrevoked(key) && key.creatorId === `${userPrefix}${id}`))
+    await stores.users.delete(id, options);
 }
 
 /** A tombstone has no address, so the application keys at a person's addresses must name them before the deletion. */

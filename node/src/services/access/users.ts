@@ -215,17 +215,14 @@ export class Users {
     return [...(user.accountIds ?? []), ...(user.invited ? [] : [this.idOf(user)])];
   }
 
-  /**
-   * Creates a user at single sign-on, or updates the one with `knownId`. A disabled user is updated only if they have no
-   * role, which suspends any key that was created for them since.
-   */
+  /** Creates a user at single sign-on, or updates the one with `knownId`. A disabled user is returned unchanged. */
   async record({ verifiedAddress, ...profile }: SignInProfile, options: WriteOptions, knownId?: string): Promise<User> {
     if (profile.objectId !== undefined) await requireLevel(this.#dependencies, features.scimClaim, options);
     const nowMs = this.#dependencies.clock.nowMs();
     const id = knownId ?? this.idOf(profile);
     const address = addressIn(profile.email);
     return this.modify(id, options, (user) => {
-      if (user?.disabled === true && this.roleOf(profile) !== undefined) return user;
+      if (user?.disabled === true) return user;
       if (user === undefined && knownId !== undefined)
         throw new ServiceError('conflict', 'your user has just been merged or deleted; sign in again');
       if (user !== undefined && user.invited === undefined && !this.accountIdsOf(user).includes(this.idOf(profile)))
@@ -239,7 +236,7 @@ export class Users {
         email: profile.email,
         isEmailConfirmed: (isConfirmed && this.storesIdentity) || undefined,
         invited: undefined,
-        lastSignInAtMs: user?.disabled === true ? user.lastSignInAtMs : nowMs,
+        lastSignInAtMs: nowMs,
       };
     });
   }

@@ -64,13 +64,13 @@ test.for(
   expect((await new Explorer().run(text)).violations).toEqual([]);
 });
 
-test('a key that was created for a disabled person is suspended when they sign in without a role', async () => {
-  const explorer = new Explorer();
-  const before = await explorer.run('eve@a signInVerified; eve@a disableUser; eve@a createKey');
-  const after = await explorer.take(before, 'eve@a loseRole');
-  expect(after.violations).toEqual([]);
-  expect(after.listed).toMatchObject([{ disabled: true, lastSignInAt: before.listed[0]?.lastSignInAt }]);
-});
+test.for(['disableUser', 'deactivate'])(
+  'a key that was created after %s is suspended when its person signs in without a role',
+  async (event) => {
+    const text = `eve@a provisionBoth; eve@a signInVerified; eve@a ${event}; eve@a createKey; eve@a loseRole`;
+    expect((await new Explorer().run(text)).violations).toEqual([]);
+  },
+);
 
 const sharedAddress = 'eve@a createKey; eve@a invite; eve@a createKey; eve@a provisionBoth; fin@b provisionMistaken';
 

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// Ann signs in without a verified address, so her address key has a holder of its own, who has no record.
+import { defined } from '@shortlink/common/assert.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { expect, test, vi } from 'vitest';
+import { linearizable } from '../../../services/shared/dependencies.ts';
+import { Cluster, options } from '../../testing/people-sequences/cluster.ts';
+
+const email = 'ann@example.com';
+const dayMs = 86_400_000;
+const read = linearizable(options);
+
+async function annWithKey() {
+  const cluster = new Cluster();
+  const ann = await cluster.signIn('ann', { email, groups: ['admins'] });
+  const key = await cluster.createKey(email);
+  const holderId = defined((await cluster.services.apiKeys.get(key.id, read)).holderId, 'the holder');
+  return { cluster, ann, key, holderId };
+}
+
+test('a denied sign-in under another address does not pass her key holder to a successor', async () => {
+  const { cluster, ann, holderId } = await annWithKey();
+  await cluster.offboard(ann.id, 'disable');
+  await expect(cluster.signIn('ann', { email: 'ex-ann@example.com', groups: [] })).rejects.toThrow('disabled');
+  await cluster.offboard(ann.id, 'delete');
+  expect((await cluster.invite(email)).id).not.toBe(holderId);
+});
+
+test("a repeated deletion names the holder's service key", async () => {
+  const { cluster, ann, holderId } = await annWithKey();
+  const service = await cluster.createKey(`user:${holderId}`);
+  const { users } = cluster.services;
+  const remove = users.delete.bind(users);
+  const failing = vi.spyOn(users, 'delete').mockImplementation(async (id, ...rest) => {
+    if (id === ann.id) throw new ServiceError('unavailable', 'no quorum');
+    return remove(id, ...rest);
+  });
+  await expect(cluster.offboard(ann.id, 'delete')).rejects.toThrow('no quorum');
+  failing.mockRestore();
+  expect(await cluster.offboard(ann.id, 'delete')).toContain(service.id);
+});
+
+test("the holder's service key does not act as a successor once her revoked key is forgotten", async () => {
+  const { cluster, ann, holderId } = await annWithKey();
+  await cluster.createKey(`user:${holderId}`);
+  await cluster.offboard(ann.id, 'disable');
+  cluster.shards.nowMs += 31 * dayMs;
+  await cluster.offboard(ann.id, 'delete');
+  expect((await cluster.invite(email)).id).not.toBe(holderId);
+});
+
+test('deleting her leaves the teams of someone who has adopted the creator ID of a revoked key', async () => {
+  const cluster = new Cluster();
+  const { apiKeys, teams, users } = cluster.services;
+  // Like a key of release 0.7, this one has no `holderId`.
+  const { key } = await apiKeys.create({ name: 'old', creatorId: email, role: 'member' }, options);
+  await apiKeys.revoke(key.id, options);
+  const invited = await cluster.invite(email);
+  await cluster.signIn('colleague', { email, email_verified: true, groups: ['admins'] });
+  expect(await users.find(invited.id, read)).toMatchObject({ creatorId: email, subject: 'colleague' });
+  await teams.put(
+    { name: 'sales', groups: [], members: [email] },
+    { ...options, checkNew: async () => Promise.resolve() },
+  );
+  const ann = await cluster.signIn('ann', { email, groups: ['admins'] });
+  await cluster.offboard(ann.id, 'delete');
+  expect(await teams.list(read)).toMatchObject([{ members: [email] }]);
+});
