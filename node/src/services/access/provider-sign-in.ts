@@ -36,7 +36,7 @@ export async function signIn(
   const name = `${userPrefix}${id}`;
   const options = { deadlineMs, actor: { name } };
   const isKnown = person !== undefined;
-  await recordLostRole(stores, known, profile, options);
+  await recordRoleOfOffboarded(stores, known, profile, options);
   if (invited?.isDeactivated === true || (await users.isDeactivated(profile, options)))
     throw new SignInError(
       'denied',
@@ -59,17 +59,17 @@ export async function signIn(
 }
 
 /**
- * A key can be created for an offboarded person, and must stop when they lose their role. Only their groups are recorded,
+ * A key can be created for an offboarded person, and works only while they have a role. Only their groups are recorded,
  * because a new address would separate them from the keys at their listed one.
  */
-async function recordLostRole(
+async function recordRoleOfOffboarded(
   { users }: UserStores,
   user: User | undefined,
   profile: Profile,
   options: WriteOptions,
 ): Promise<void> {
   if (user === undefined || user.invited !== undefined || isEnabled(user)) return;
-  if (users.roleOf(profile) !== undefined || users.roleOf(user) === undefined) return;
+  if ((users.roleOf(profile) === undefined) === (users.roleOf(user) === undefined)) return;
   await users.modify(user.id, options, (current = userNotFound(user.id)) => ({ ...current, groups: profile.groups }));
 }
 

@@ -2,14 +2,22 @@
 // Changes that involve a user together with their sessions, keys and personal reports. All functions throw ServiceError.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { creatorIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
+import { userPrefix } from '@shortlink/common/user-ids.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { revokeKeys } from './address-keys.ts';
 import type { KeyStores } from './address-keys.ts';
 import { isUnrevoked, principalIdOf } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
-import { belongingsOf, directoryAt, directoryOf, hasLostAddress, isEnabled, keyHolder } from './directory.ts';
+import {
+  accountOf,
+  belongingsOf,
+  directoryAt,
+  directoryOf,
+  hasLostAddress,
+  isEnabled,
+  keyHolder,
+} from './directory.ts';
 import type { PeopleStores } from './directory.ts';
 import { lostKeyHolderAt, nextIdAt, personalKeysOf } from './people.ts';
 import type { Sessions } from './sessions.ts';
@@ -236,47 +244,58 @@ async function setAccount(
   });
 }
 
-/** Deletes a user whom `disableUser` has just disabled. */
-export async function deleteUser(stores: UserStores, user: User, options: WriteOptions): Promise<void> {
+/** Deletes a user whom `disableUser` has just disabled. Returns the service keys that only the deletion can find. */
+export async function deleteUser(stores: UserStores, user: User, options: WriteOptions): Promise<readonly ApiKey[]> {
   const { users, teams } = stores;
   await revokeReports(stores, user, options);
-  await retireForgottenHolder(stores, user, options);
+  const serviceKeys = await retireForgottenHolder(stores, user, options);
   const allTeams = await teams.list(linearizable(options));
   for (const entry of [...(await keysOnlyDuplicates(stores, user, options)), user]) {
+    const directory = await directoryOf(stores, entry, options);
     // A successor can get an address as their creator ID. Only the same account can get the ID of an account.
-    const { creatorIds } = await belongingsOf(stores, entry, options);
-    const ids = creatorIds.filter((id) => id !== `${userPrefix}${users.idOf(entry)}`);
+    const ids = directory
+      .belongingsOf(entry)
+      .creatorIds.filter((id) => id !== `${userPrefix}${users.idOf(entry)}`)
+      // Someone else may have adopted the owner ID of a duplicate, together with its teams.
+      .filter((id) => entry === user || [undefined, user.id, entry.id].includes(directory.personWritingAs(id)?.id));
     for (const { name, members } of allTeams)
       if (ids.some((id) => members.includes(id))) await teams.removeMembers(name, ids, options);
     await markApplicationKeys(stores, entry, options);
     await users.delete(entry.id, options);
   }
+  return serviceKeys;
 }
 
 /** Revoked keys count, because a successor at the address would continue their holder, unless it has a tombstone. */
 async function keysOnlyDuplicates(stores: PeopleStores, user: User, options: WriteOptions): Promise<readonly User[]> {
-  const directory = await directoryOf(stores, user, options);
-  const { keysEver } = directory.belongingsOf(user);
+  const { keysEver } = await belongingsOf(stores, user, options);
   const holders: User[] = [];
   for (const [id = user.id, keys] of Map.groupBy(keysEver, (key) => stores.apiKeys.holderIdOf(key))) {
     const holder = id === user.id ? undefined : keyHolder(stores, id, keys);
-    if (holder === undefined || (await stores.users.isTaken(id, options))) continue;
-    // Someone else may have adopted the holder's owner ID, together with its links and teams.
-    const writer = directory.personWritingAs(creatorIdOf(holder)) ?? user;
-    if (writer.id === user.id || writer.id === id) holders.push(holder);
+    if (holder !== undefined && !(await stores.users.isTaken(id, options))) holders.push(holder);
   }
   return holders;
 }
 
-/** Revoked keys expire after 30 days. A service key may still have their holder's ID, and would act as a successor. */
-async function retireForgottenHolder(stores: PeopleStores, user: User, options: WriteOptions): Promise<void> {
-  const address = addressIn(user.email);
-  if (address === undefined || !stores.users.storesIdentity) return;
+/**
+ * Revoked keys expire after 30 days. A service key may still have their holder's ID, and would act as a successor who got
+ * that ID. Returns the active ones.
+ */
+async function retireForgottenHolder(
+  stores: PeopleStores,
+  user: User,
+  options: WriteOptions,
+): Promise<readonly ApiKey[]> {
+  const { users, apiKeys } = stores;
+  const [address] = accountOf(users, user).addresses;
+  if (address === undefined || hasLostAddress(user) || !users.storesIdentity) return [];
   const id = await nextIdAt(stores, address, options);
-  if ((await stores.apiKeys.listHeld([id], options)).length > 0) return;
-  const serviceKeys = (await stores.apiKeys.listServiceIfAvailable(options)) ?? [];
-  if (serviceKeys.some((key) => isUnrevoked(key) && key.creatorId === `${userPrefix}${id}`))
-    await stores.users.delete(id, options);
+  if ((await apiKeys.listHeld([id], options)).length > 0) return [];
+  const all = await apiKeys.listServiceIfAvailable(options);
+  const keys = all?.filter((key) => isUnrevoked(key) && key.creatorId === `${userPrefix}${id}`);
+  // If the keys cannot be listed, there may be one.
+  if (keys?.length !== 0) await users.delete(id, options);
+  return keys?.filter((key) => apiKeys.mayBeActive(key)) ?? [];
 }
 
 /** A tombstone has no address, so the application keys at a person's addresses must name them before the deletion. */

@@ -2,7 +2,7 @@
 // Ann signs in without a verified address, so her address key has a holder of its own, who has no record.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { expect, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { linearizable } from '../../../services/shared/dependencies.ts';
 import { Cluster, options } from '../../testing/people-sequences/cluster.ts';
 
@@ -40,13 +40,45 @@ test("a repeated deletion names the holder's service key", async () => {
   expect(await cluster.offboard(ann.id, 'delete')).toContain(service.id);
 });
 
-test("the holder's service key does not act as a successor once her revoked key is forgotten", async () => {
-  const { cluster, ann, holderId } = await annWithKey();
-  await cluster.createKey(`user:${holderId}`);
+describe('once her revoked key has expired', () => {
+  async function forgotten() {
+    const { cluster, ann, holderId } = await annWithKey();
+    const service = await cluster.createKey(`user:${holderId}`);
+    await cluster.offboard(ann.id, 'disable');
+    cluster.shards.nowMs += 31 * dayMs;
+    return { cluster, ann, holderId, service };
+  }
+
+  test("deleting her names the holder's service key, which does not act as a successor", async () => {
+    const { cluster, ann, holderId, service } = await forgotten();
+    expect(await cluster.offboard(ann.id, 'delete')).toContain(service.id);
+    expect((await cluster.invite(email)).id).not.toBe(holderId);
+  });
+
+  test("a successor does not get the holder's ID if the service keys could not be listed", async () => {
+    const { cluster, ann, holderId } = await forgotten();
+    const failing = vi.spyOn(cluster.services.apiKeys, 'listServiceIfAvailable').mockResolvedValue(undefined);
+    await cluster.offboard(ann.id, 'delete');
+    failing.mockRestore();
+    expect((await cluster.invite(email)).id).not.toBe(holderId);
+  });
+
+  test("deleting an account that only claims her address does not name the holder's service key", async () => {
+    const { cluster, service } = await forgotten();
+    const stranger = await cluster.signIn('stranger', { email, email_verified: false, groups: ['admins'] });
+    const deletions = vi.spyOn(cluster.services.users, 'delete');
+    expect(await cluster.offboard(stranger.id, 'delete')).not.toContain(service.id);
+    expect(deletions.mock.calls.map(([id]) => id)).toEqual([stranger.id]);
+  });
+});
+
+test('a denied sign-in records that a disabled person has a role again', async () => {
+  const { cluster, ann } = await annWithKey();
   await cluster.offboard(ann.id, 'disable');
-  cluster.shards.nowMs += 31 * dayMs;
-  await cluster.offboard(ann.id, 'delete');
-  expect((await cluster.invite(email)).id).not.toBe(holderId);
+  for (const groups of [[], ['admins']]) {
+    await expect(cluster.signIn('ann', { email, groups })).rejects.toThrow('disabled');
+    expect(await cluster.services.users.find(ann.id, read)).toMatchObject({ groups });
+  }
 });
 
 test('deleting her leaves the teams of someone who has adopted the creator ID of a revoked key', async () => {
@@ -65,4 +97,5 @@ test('deleting her leaves the teams of someone who has adopted the creator ID of
   const ann = await cluster.signIn('ann', { email, groups: ['admins'] });
   await cluster.offboard(ann.id, 'delete');
   expect(await teams.list(read)).toMatchObject([{ members: [email] }]);
+  expect(await users.isTaken(defined(apiKeys.holderIdOf(key), 'the holder'), options)).toBe(true);
 });

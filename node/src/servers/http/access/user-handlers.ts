@@ -78,8 +78,10 @@ export function userHandlers(stores: PeopleServices): Handlers<typeof userOperat
       const { webhooks = [] } = (await ifAvailable(integrationsOf(stores, user.id, optional))) ?? {};
       const webhookWarnings = webhooks.map((webhook) => `their webhook ${webhook.id} still receives events`);
       // The record goes last, so that a failed request can be repeated.
-      await deleteUser(stores, disabled.user, options);
-      setWarningHeader(context, [...banWarnings, ...remaining.map(({ message }) => message), ...webhookWarnings]);
+      const keys = await deleteUser(stores, disabled.user, options);
+      const keyWarnings = keys.map((key) => `the API key ${key.name} (${key.id}) of ${key.creatorId} still has access`);
+      const accessWarnings = [...remaining.map(({ message }) => message), ...keyWarnings];
+      setWarningHeader(context, [...banWarnings, ...accessWarnings, ...webhookWarnings]);
     },
   };
 }
