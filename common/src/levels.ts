@@ -6,8 +6,11 @@ import type { NodeId } from './ids.ts';
 /** The initial level, which covers everything that release 0.1 reads and writes. */
 export const firstLevel = 1;
 
+/** The lowest level at which this program serves requests. A cluster below it raises itself when it starts. */
+export const minimumLevel = 11;
+
 /** The highest level that this program supports. */
-export const newestLevel = 11;
+export const newestLevel = 12;
 
 /** From this level on, the cluster map contains the public keys with which nodes verify each other's signed tokens. */
 export const signedTokenLevel = 3;
@@ -322,6 +325,7 @@ export const levelReleases: Readonly<Record<number, string>> = {
   9: '0.8',
   10: '0.9',
   11: '0.10',
+  12: '0.11',
 };
 
 /** Returns the release that a level requires, for messages such as "release 0.2 or later". */
