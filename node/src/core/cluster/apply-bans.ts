@@ -2,7 +2,7 @@
 // Stores bans in the cluster map, where every write can check them without a read.
 import { restrictionsMax } from '@shortlink/common/domains.ts';
 import { features, requiresLevel } from '@shortlink/common/features.ts';
-import { banLevel } from '@shortlink/common/levels.ts';
+import { banLevel } from '../stored-levels.ts';
 import { levelOf } from './cluster-map.ts';
 import type { ClusterMap } from './cluster-map.ts';
 import type { BanCommand } from './meta-commands.ts';

@@ -4,7 +4,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { cacheLimits } from '@shortlink/common/cache-limits.ts';
 import { features, requiresLevel } from '@shortlink/common/features.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
-import { cacheLevel } from '@shortlink/common/levels.ts';
+import { cacheLevel } from '../stored-levels.ts';
 import { cacheNamed, ownerCandidates } from './caches.ts';
 import type { CacheCommand } from './caches.ts';
 import { levelOf } from './cluster-map.ts';

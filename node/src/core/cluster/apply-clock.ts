@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Records the cluster's time, begins and ends the retention hold, and corrects a time that is ahead (docs/spec/time.md).
 import { features, requiresLevel } from '@shortlink/common/features.ts';
-import { clockLevel, shortHoldLevel } from '@shortlink/common/levels.ts';
+import { clockLevel, shortHoldLevel } from '../stored-levels.ts';
 import { levelOf } from './cluster-map.ts';
 import type { ClusterMap } from './cluster-map.ts';
 import { eventsAgeFrom } from './event-age.ts';

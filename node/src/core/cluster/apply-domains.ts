@@ -10,7 +10,7 @@ import { changedSite, siteLimits } from '@shortlink/common/domain-site.ts';
 import { defaultDomain, domainLimits, findDomain, hostsOf, restrictionsMax } from '@shortlink/common/domains.ts';
 import { features, requiresLevel } from '@shortlink/common/features.ts';
 import type { LevelRequirement } from '@shortlink/common/features.ts';
-import { defaultHostDropLevel, domainHostLevel, hostMoveLevel } from '@shortlink/common/levels.ts';
+import { defaultHostDropLevel, domainHostLevel, hostMoveLevel } from '../stored-levels.ts';
 import { levelOf } from './cluster-map.ts';
 import type { ClusterMap, Domain, RetiredHost } from './cluster-map.ts';
 import type { DomainCommand } from './meta-commands.ts';

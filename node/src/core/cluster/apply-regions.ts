@@ -3,9 +3,9 @@
 // the replicas.
 import { features, levelTooLow } from '@shortlink/common/features.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { regionLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { isRegionName, regionNameRule } from '@shortlink/common/region-name.ts';
+import { regionLevel } from '../stored-levels.ts';
 import { levelOf, acceptsData } from './cluster-map.ts';
 import type { ClusterMap, ShardInfo } from './cluster-map.ts';
 import type { RegionChange } from './meta-commands.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores the IDs of revoked tokens in the cluster map, in bounded space and without losing a revocation (ADR 0041).
 import { features, requiresLevel } from '@shortlink/common/features.ts';
-import { clockLevel, signedTokenLevel } from '@shortlink/common/levels.ts';
 import { revocationLimits, parseTokenId } from '@shortlink/common/token-id.ts';
+import { clockLevel, signedTokenLevel } from '../stored-levels.ts';
 import { levelOf } from './cluster-map.ts';
 import type { ClusterMap, DeniedTokens } from './cluster-map.ts';
 import { changed, rejected, unchanged } from './meta-state.ts';

@@ -2,7 +2,7 @@
 // A correction to a clock that is behind looks like the correction of a confirmed jump. The events that follow it get
 // past dates, and would expire as soon as the clock is fixed. After a correction that does more than undo an
 // unconfirmed jump, new events therefore age from the time before the correction, unless their own date is later.
-import { eventAgeLevel } from '@shortlink/common/levels.ts';
+import { eventAgeLevel } from '../stored-levels.ts';
 import { levelOf } from './cluster-map.ts';
 import type { ClusterMap } from './cluster-map.ts';
 import { isFuture, retentionNowMs } from './retention-hold.ts';

@@ -2,7 +2,7 @@
 // Decides whether data may be deleted because of its age. A cluster cannot distinguish a clock that has jumped ahead
 // from a long downtime, so it holds retention after both. The map records a recent time at which the cluster was
 // running. Every thread can therefore detect a jump on its own, even before the meta group has recorded the hold.
-import { shortHoldLevel } from '@shortlink/common/levels.ts';
+import { shortHoldLevel } from '../stored-levels.ts';
 
 export interface Hold {
   /** The recorded time before the jump. */

@@ -3,7 +3,7 @@
 // `retiredHosts` differently below `domainHostLevel`, so their replicas would diverge. The restore therefore uses
 // `hostsToRetire`, which earlier releases keep and ignore, and which no command reads before `restoredHostLevel`.
 import { findDomain } from '@shortlink/common/domains.ts';
-import { restoredHostLevel } from '@shortlink/common/levels.ts';
+import { restoredHostLevel } from '../stored-levels.ts';
 import { levelOf } from './cluster-map.ts';
 import type { ClusterMap, RetiredHost } from './cluster-map.ts';
 

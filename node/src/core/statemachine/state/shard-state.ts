@@ -3,10 +3,11 @@ import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { fromHex, toHex } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import { firstLevel, newestLevel, reshardingLevel } from '@shortlink/common/levels.ts';
+import { firstLevel, newestLevel } from '@shortlink/common/levels.ts';
 import { generationStates } from '../../lifecycle/types.ts';
 import type { GenerationSummary } from '../../lifecycle/view.ts';
 import type { ConfState } from '../../raft/model/types.ts';
+import { reshardingLevel } from '../../stored-levels.ts';
 import { firstGeneration } from '../rows/keys.ts';
 import { expectVersion, readFlag, readName, writeFlag } from '../rows/wire-fields.ts';
 import {

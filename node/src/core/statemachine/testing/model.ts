@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { fromUtf8, toHex } from '@shortlink/common/bytes.ts';
-import { expiredLinkLevel, firstLevel } from '@shortlink/common/levels.ts';
+import { firstLevel } from '@shortlink/common/levels.ts';
+import { expiredLinkLevel } from '../../stored-levels.ts';
 import type { CreateLink } from '../commands/links/create-link.ts';
 import type { CreateLinks } from '../commands/links/create-links.ts';
 import type { DeleteLink } from '../commands/links/delete-link.ts';

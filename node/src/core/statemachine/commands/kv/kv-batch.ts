@@ -2,8 +2,8 @@
 import { assert } from '@shortlink/common/assert.ts';
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import { reshardingLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { reshardingLevel } from '../../../stored-levels.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { readOptional, readOptionalNumber, writeOptional, writeOptionalNumber } from '../../rows/wire-fields.ts';
 import { widenedSpan } from '../../state/resharding-state.ts';

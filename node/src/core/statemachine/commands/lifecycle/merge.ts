@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Begins a merge of chunks (MERGE), unless another merge is already in progress in the shard.
-import { streamLevel } from '@shortlink/common/levels.ts';
 import { readTexts, writeTexts } from '../../../lifecycle/fields-codec.ts';
 import type { Merge } from '../../../lifecycle/merge-events.ts';
 import { coveredUntilMs, mergeProblem } from '../../../lifecycle/merge-rules.ts';
+import { streamLevel } from '../../../stored-levels.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import { readChunkSet } from './chunk-rows.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Revision } from '@shortlink/common/ids.ts';
-import { expiredLinkLevel } from '@shortlink/common/levels.ts';
+import { expiredLinkLevel } from '../../../stored-levels.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import { collectsLink } from '../base/command-effects.ts';

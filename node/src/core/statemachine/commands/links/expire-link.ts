@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { coldExpiryLevel } from '@shortlink/common/levels.ts';
+import { coldExpiryLevel } from '../../../stored-levels.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import { readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';

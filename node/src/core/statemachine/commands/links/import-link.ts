@@ -4,8 +4,8 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import { expiredLinkLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { expiredLinkLevel } from '../../../stored-levels.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { namespaces } from '../../rows/keys.ts';
 import { decodeVersion, encodeHistory, encodeVersion, historySuffix, isRemoval } from '../../rows/link-history.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides whether a link is absent, live, deleted or expired, and writes its row and index entries.
 import type { Revision } from '@shortlink/common/ids.ts';
-import { coldExpiryLevel, expiredLinkLevel } from '@shortlink/common/levels.ts';
+import { coldExpiryLevel, expiredLinkLevel } from '../../../stored-levels.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { linkIndexes } from '../../rows/indexes.ts';
 import { linkSuffix, namespaces } from '../../rows/keys.ts';

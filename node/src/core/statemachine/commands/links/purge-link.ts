@@ -2,7 +2,7 @@
 // Erases a live, deleted or expired link. Only two rows remain: a tombstone without link data, which prevents reuse of
 // the code, and an empty marker record, which lets the leader find the chunks to rewrite (`find-purged-links.ts`).
 import { emptyBytes, utf8 } from '@shortlink/common/bytes.ts';
-import { clickResetLevel } from '@shortlink/common/levels.ts';
+import { clickResetLevel } from '../../../stored-levels.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { formerDestinationsKey } from '../../rows/former-destinations.ts';
 import { historySuffix } from '../../rows/link-history.ts';
