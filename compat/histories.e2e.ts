@@ -3,11 +3,10 @@
 // after a restore. See "Generated histories" in compat/README.md.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { defined } from '@shortlink/common/assert.ts';
 import { describe, expect, test } from 'vitest';
 import type { TestContext } from 'vitest';
 import { root } from '../e2e/harness/program.ts';
-import { changedHistories } from './testing/changed-histories.ts';
+import { deliberateDifferences } from './deliberate-differences.ts';
 import { compareReleases } from './testing/histories/compare-releases.ts';
 import type { Comparison } from './testing/histories/compare-releases.ts';
 import { compareRestore, documentedDifferences } from './testing/histories/compare-restore.ts';
@@ -15,58 +14,40 @@ import { currentBuild, releasedBuild } from './testing/histories/drivers/real-no
 import type { Plan } from './testing/histories/history.ts';
 import { fullTierSeeds } from './testing/histories/seeds.ts';
 import { tours } from './testing/histories/tours.ts';
-import { releasedVersions } from './tools/releases.ts';
-import type { ReleasedVersion } from './tools/releases.ts';
+import { lastRelease } from './testing/last-release.ts';
 
-const lastRelease = defined(releasedVersions.at(-1), 'the last release');
 const length = 40;
 /** These steps would take most of the time in CI. */
 const restarts = ['changePublicUrl', 'changeProvider'];
 const slow = { tags: ['slow'] };
 
-/** `diverging` lists the steps that usually have a declared change that ends the comparison. */
-const compared: readonly { release: ReleasedVersion; seeds: number; diverging: readonly string[] }[] = [
-  { release: lastRelease, seeds: 60, diverging: [] },
-  {
-    release: '0.8.0',
-    seeds: 20,
-    diverging: ['importFromStaging', 'keyForPerson', 'nameSeveralPeople', 'turnIntoAlias'],
-  },
-];
+describe('results are those of the last release, unless a difference is declared', () => {
+  const declared = deliberateDifferences.flatMap(({ histories = [] }) => histories);
 
-describe.each(compared)(
-  'results are those of $release, unless a change is declared',
-  ({ release, seeds, diverging }) => {
-    // A difference from a later release can also be one from this release.
-    const sinceRelease = releasedVersions.slice(releasedVersions.indexOf(release));
-    const changes = changedHistories.filter(({ releases }) => releases.some((one) => sinceRelease.includes(one)));
+  async function compare(plan: Plan, { skip }: TestContext): Promise<Comparison> {
+    const comparison = await compareReleases([await releasedBuild(lastRelease, skip), currentBuild], plan, declared);
+    expect([...comparison.undeclared, ...comparison.violations], `after: ${comparison.text}`).toEqual([]);
+    return comparison;
+  }
 
-    async function compare(plan: Plan, { skip }: TestContext): Promise<Comparison> {
-      const comparison = await compareReleases([await releasedBuild(release, skip), currentBuild], plan, changes);
-      expect([...comparison.undeclared, ...comparison.violations], `after: ${comparison.text}`).toEqual([]);
-      return comparison;
-    }
+  async function compareWhole(plan: Plan, context: TestContext): Promise<void> {
+    const { isComplete, text } = await compare(plan, context);
+    expect(isComplete, `a declared difference ended the comparison after: ${text}`).toBe(true);
+  }
 
-    async function compareWhole(plan: Plan, context: TestContext): Promise<void> {
-      const { isComplete, text } = await compare(plan, context);
-      expect(isComplete, `a declared change ended the comparison after: ${text}`).toBe(true);
-    }
+  // The first run installs the release.
+  test.for([1, 2, 3])('with seed %i', { timeout: 900_000 }, async (seed, context) =>
+    compareWhole({ seed, length, omitted: restarts }, context),
+  );
+  test.for(fullTierSeeds(60))('with the further seed %i', slow, async (seed, context) => {
+    await compare({ seed, length }, context);
+  });
+  test.for(tours)('in the whole tour of $name', slow, async ({ text }, context) => compareWhole(text, context));
 
-    // The first run installs the release.
-    test.for(release === lastRelease ? [1, 2, 3] : [])('with seed %i', { timeout: 900_000 }, async (seed, context) =>
-      compareWhole({ seed, length, omitted: restarts }, context),
-    );
-    test.for(fullTierSeeds(seeds))('with the further seed %i', slow, async (seed, context) => {
-      await compare({ seed, length, omitted: seed % 2 === 0 ? diverging : [] }, context);
-    });
-    test.for(tours)('in the whole tour of $name', slow, async ({ text }, context) => compareWhole(text, context));
-
-    const reproducible = changes.filter(({ example, releases }) => example !== undefined && releases.includes(release));
-    test.for(reproducible)('a declared change occurs in: $example', slow, async (change, context) => {
-      expect([...(await compare(defined(change.example, 'the example'), context)).found]).toContain(change);
-    });
-  },
-);
+  test.for(declared)('a declared difference occurs in: $example', slow, async (difference, context) => {
+    expect([...(await compare(difference.example, context)).found]).toContain(difference);
+  });
+});
 
 describe('a restored backup gives the same responses', () => {
   async function compare(plan: Plan): Promise<void> {

@@ -9,7 +9,7 @@ import { startIdentityProvider } from './testing/histories/drivers/identity-prov
 import { InProcess } from './testing/histories/drivers/in-process.ts';
 import { History, linesOf, shrink, stepOf } from './testing/histories/history.ts';
 import type { Outcome, Plan } from './testing/histories/history.ts';
-import { faultsOf08, regressions } from './testing/histories/past-faults.ts';
+import { regressions, riskyHistories } from './testing/histories/past-faults.ts';
 import { fullTierSeeds } from './testing/histories/seeds.ts';
 import { steps } from './testing/histories/steps/all.ts';
 import { tours } from './testing/histories/tours.ts';
@@ -52,9 +52,8 @@ test('every writing operation and command has a step that succeeds, or a reason'
   expect(missing, 'add a step to steps/ and to tours.ts, or a reason to coverage.ts').toEqual([]);
 });
 
-test.for(faultsOf08)('the guarantees hold in: $history', async ({ history }) => {
-  const { violations, outcomes } = await run(history);
-  // Rejecting the last step can be the fix.
+test.for(riskyHistories)('the guarantees hold in: %s', async (text) => {
+  const { violations, outcomes } = await run(text);
   expect([...violations, ...rejectionsIn(outcomes.slice(0, -1))]).toEqual([]);
 });
 

@@ -1,86 +1,69 @@
 // SPDX-License-Identifier: Apache-2.0
 // The files whose import is recorded. They share one cluster, so each has codes of its own. Never change a recorded one.
 import { workbookOf } from '../../client/src/testing/workbooks.ts';
-import type { ReleasedVersion } from '../tools/releases.ts';
 
 export interface ImportFile {
   readonly content: string | Uint8Array;
   readonly flags?: readonly string[];
-  /** The first release that reads this kind of file. */
-  readonly since: ReleasedVersion;
 }
 
 const site = 'https://example.com';
 
-function lines(since: ReleasedVersion, ...texts: readonly string[]): ImportFile {
-  return { since, content: `${texts.join('\n')}\n` };
+function lines(...texts: readonly string[]): ImportFile {
+  return { content: `${texts.join('\n')}\n` };
 }
 
-function json(since: ReleasedVersion, value: unknown): ImportFile {
-  return lines(since, JSON.stringify(value, undefined, 2));
+function json(value: unknown): ImportFile {
+  return lines(JSON.stringify(value, undefined, 2));
 }
 
 export const importFiles: Readonly<Record<string, ImportFile>> = {
   'plain.csv': lines(
-    '0.3.0',
     'code,url,title,tags,created,clicks',
     `plain,${site}/a?b=1,"Tea, café","x,y",2020-03-14,1200`,
     `plain/2,${site}/b,,,,`,
   ),
-  'excel.csv': lines('0.3.0', '\uFEFFShort code;Long URL;Created;Clicks\r', `excel;${site}/;31.01.2021;1.200\r`),
-  'no-codes.csv': lines(
-    '0.3.0',
-    'url,title',
-    `${site}/derived,First`,
-    `${site}/derived,Second`,
-    `${site}/derived,First`,
-  ),
-  'urls.txt': lines('0.3.0', `${site}/list/1`, `${site}/list/2`),
-  'bad-rows.csv': lines('0.3.0', 'code,url', `good,${site}/`, `bad code,${site}/`, 'no-url,', `good,${site}/other`),
+  'excel.csv': lines('\uFEFFShort code;Long URL;Created;Clicks\r', `excel;${site}/;31.01.2021;1.200\r`),
+  'no-codes.csv': lines('url,title', `${site}/derived,First`, `${site}/derived,Second`, `${site}/derived,First`),
+  'urls.txt': lines(`${site}/list/1`, `${site}/list/2`),
+  'bad-rows.csv': lines('code,url', `good,${site}/`, `bad code,${site}/`, 'no-url,', `good,${site}/other`),
   'conflict-fail.csv': {
-    ...lines('0.3.0', 'code,url', `stop,${site}/1`, `stop,${site}/2`, `never,${site}/3`),
+    ...lines('code,url', `stop,${site}/1`, `stop,${site}/2`, `never,${site}/3`),
     flags: ['--on-conflict=fail'],
   },
   'conflict-rename.csv': {
-    ...lines('0.3.0', 'code,url', `twice,${site}/1`, `twice,${site}/2`),
+    ...lines('code,url', `twice,${site}/1`, `twice,${site}/2`),
     flags: ['--on-conflict=rename'],
   },
-  'dry-run.csv': { ...lines('0.3.0', 'code,url', `dry,${site}/`), flags: ['--dry-run'] },
+  'dry-run.csv': { ...lines('code,url', `dry,${site}/`), flags: ['--dry-run'] },
   'restricted.csv': lines(
-    '0.3.0',
     'code,url,password,max_visits,expires_at,disabled',
     `locked,${site}/,secret,,,`,
     `limited,${site}/,,5,2099-01-01T00:00:00Z,`,
     `off,${site}/,,,,yes`,
   ),
   'bitly.csv': lines(
-    '0.3.0',
     'Bitlink,Custom Link,Long URL,Title,Date Created,Engagements',
     `bit.ly/3abc,bit.ly/custom,${site}/bitly,Bitly,2021-05-06 07:08:09,42`,
   ),
   'shlink.csv': lines(
-    '0.3.0',
     'createdAt,shortUrl,longUrl,title,tags,visits',
     `2021-05-06T07:08:09+02:00,https://s.test/shlink,${site}/shlink,Shlink,a|b,7`,
   ),
   'dub.csv': lines(
-    '0.3.0',
     'Short link,Destination URL,Clicks,Created at',
     `https://dub.sh/dub,${site}/dub,3,2021-05-06T07:08:09Z`,
   ),
   'yourls.sql': lines(
-    '0.3.0',
     `INSERT INTO yourls_url VALUES ('yourls','${site}/yourls','It\\'s here','2019-02-03 04:05:06','192.0.2.1',9);`,
   ),
   'kutt.sql': lines(
-    '0.3.0',
     'COPY public.links (address, target, banned, visit_count) FROM stdin;',
     `kutt\t${site}/kutt\tf\t4`,
     '\\.',
   ),
-  'links.ndjson': lines('0.3.0', JSON.stringify({ code: 'line', url: `${site}/line`, tags: ['a'] })),
+  'links.ndjson': lines(JSON.stringify({ code: 'line', url: `${site}/line`, tags: ['a'] })),
   'links.xlsx': {
-    since: '0.3.0',
     content: workbookOf({
       Links: [
         ['Code', 'URL', 'Created'],
@@ -88,37 +71,30 @@ export const importFiles: Readonly<Record<string, ImportFile>> = {
       ],
     }),
   },
-  'api.json': json('0.4.0', { links: [{ slug: 'api', url: `${site}/api`, ios: `${site}/ios` }] }),
-  'map.yaml': lines('0.5.0', 'redirects:', `  /yaml: ${site}/yaml`),
+  'api.json': json({ links: [{ slug: 'api', url: `${site}/api`, ios: `${site}/ios` }] }),
+  'map.yaml': lines('redirects:', `  /yaml: ${site}/yaml`),
   'bookmarks.html': lines(
-    '0.5.0',
     '<!DOCTYPE NETSCAPE-Bookmark-file-1>',
     `<DL><DT><A HREF="${site}/mark" SHORTCUTURL="mark">Mark</A></DL>`,
   ),
-  _redirects: lines('0.4.0', `/netlify ${site}/netlify 301`, `/rewritten ${site}/ 200`),
-  'netlify.toml': lines('0.4.0', '[[redirects]]', 'from = "/toml"', `to = "${site}/toml"`),
-  'vercel.json': json('0.4.0', { redirects: [{ source: '/vercel', destination: `${site}/vercel`, permanent: true }] }),
-  'nginx.conf': lines('0.4.0', `location = /nginx { return 301 ${site}/nginx; }`),
-  '.htaccess': lines('0.4.0', `Redirect 301 /apache ${site}/apache`),
-  'redirection.csv': lines(
-    '0.4.0',
-    'source,target,regex,code',
-    `/moved,${site}/moved,0,301`,
-    `/found,${site}/found,0,307`,
-  ),
-  'creator-ids.csv': lines('0.4.0', 'code,url,creatorId', `creator,${site}/,sales`),
-  'owners.csv': lines('0.4.0', 'url,title,owner', `${site}/owned,Owned,marketing`),
-  'keyword-campaign.csv': lines('0.4.0', 'keyword,url,campaign', `keyword,${site}/keyword,spring`),
-  'source-url.csv': lines('0.4.0', 'source,url', `pricing,${site}/pricing`),
-  'url-keyword.csv': lines('0.4.0', 'url,keyword,campaign', `${site}/shoes,shoes,spring`),
-  'source-campaign.csv': lines('0.4.0', 'code,url,source,campaign', `guessed,${site}/,mail,spring`),
+  _redirects: lines(`/netlify ${site}/netlify 301`, `/rewritten ${site}/ 200`),
+  'netlify.toml': lines('[[redirects]]', 'from = "/toml"', `to = "${site}/toml"`),
+  'vercel.json': json({ redirects: [{ source: '/vercel', destination: `${site}/vercel`, permanent: true }] }),
+  'nginx.conf': lines(`location = /nginx { return 301 ${site}/nginx; }`),
+  '.htaccess': lines(`Redirect 301 /apache ${site}/apache`),
+  'redirection.csv': lines('source,target,regex,code', `/moved,${site}/moved,0,301`, `/found,${site}/found,0,307`),
+  'creator-ids.csv': lines('code,url,creatorId', `creator,${site}/,sales`),
+  'owners.csv': lines('url,title,owner', `${site}/owned,Owned,marketing`),
+  'keyword-campaign.csv': lines('keyword,url,campaign', `keyword,${site}/keyword,spring`),
+  'source-url.csv': lines('source,url', `pricing,${site}/pricing`),
+  'url-keyword.csv': lines('url,keyword,campaign', `${site}/shoes,shoes,spring`),
+  'source-campaign.csv': lines('code,url,source,campaign', `guessed,${site}/,mail,spring`),
   'named-columns.csv': {
-    ...lines('0.4.0', 'code,url,source,campaign', `named,${site}/,mail,spring`),
+    ...lines('code,url,source,campaign', `named,${site}/,mail,spring`),
     flags: ['--columns=code=code,url=url'],
   },
   'campaign.csv': {
     ...lines(
-      '0.5.0',
       'Landing page,UTM Source,UTM Medium,UTM Campaign,End date',
       `${site}/sale,mail,email,Spring & more,2099-03-31`,
       `${site}/sale,ads,cpc,Spring & more,`,
@@ -126,10 +102,9 @@ export const importFiles: Readonly<Record<string, ImportFile>> = {
     flags: ['--time-zone=Asia/Tokyo'],
   },
   'labels.csv': lines(
-    '0.5.0',
     'Code,Campaign,Source,URL',
     `labels,Spring Sale,Facebook Ads,${site}/?utm_source=fb&utm_campaign=sale`,
   ),
-  'formula-error.csv': lines('0.5.0', 'Code,URL,UTM Campaign', `formula,${site}/,#REF!`),
-  'redirect-status.csv': lines('0.6.0', 'code,url,redirect_status', `permanent,${site}/,308`),
+  'formula-error.csv': lines('Code,URL,UTM Campaign', `formula,${site}/,#REF!`),
+  'redirect-status.csv': lines('code,url,redirect_status', `permanent,${site}/,308`),
 };

@@ -14,10 +14,9 @@ import { expect, it } from 'vitest';
 const shortlink = join(import.meta.dirname, '..', '..', 'node', 'bin', 'shortlink');
 const run = (...args) => execFileSync(shortlink, args, { encoding: 'utf8' });
 it('starts nodes (all of them)', () => {
-  expect(run('dev', '--nodes', '3') + run('node')).toBe('today: dev --nodes 3 --set chunks.maxCandidates=64\\ntoday: node\\n');
+  expect(run('dev', '--nodes', '3') + run('node')).toBe('today: dev --nodes 3\\ntoday: node\\n');
 });
 it('asks them', () => expect(run('link', 'get', 'a')).toBe('released: link get a\\n'));
-it('counts copies', () => expect(JSON.parse(run('ring', 'status', '--output', 'json')).nodes).toEqual([{ chunksHeld: 4 }]));
 it('fails', () => expect(run('ping')).toBe('pong'));
 `;
 
@@ -53,15 +52,6 @@ describe('runReleasedScenarios', () => {
     expect(await run('commands.e2e.ts', 'starts nodes (all of them)', 'asks them')).toEqual([
       { title: 'starts nodes (all of them)', status: 'passed', failures: [] },
       { title: 'asks them', status: 'passed', failures: [] },
-    ]);
-  });
-
-  test('repeats the ring status command until its chunk counts are consistent', { tags: ['slow'] }, async () => {
-    const ring = '{"nodes":[{"chunksHeld":%s}],"chunks":{"total":2,"underReplicated":0}}';
-    // Each call reports one more copy.
-    write('tree/node/bin/shortlink', `#!/bin/sh\necho >> "$0.calls"\nprintf '${ring}' $(wc -l < "$0.calls")\n`);
-    expect(await run('commands.e2e.ts', 'counts copies')).toEqual([
-      { title: 'counts copies', status: 'passed', failures: [] },
     ]);
   });
 

@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 const launcher = join(import.meta.dirname, 'released-shortlink');
-const settledRing = join(import.meta.dirname, 'settled-ring.ts');
 const maxOutputBytes = 16 * 1024 * 1024;
 
 /** Scenario titles, keyed by file name in e2e/scenarios. */
@@ -74,8 +73,6 @@ async function runVitest({ tree, program, scenarios, timeoutMs }: ScenariosToRun
   const reporters = ['--reporter=default', '--reporter=json', '--outputFile.json=report.json'];
   const env = {
     ...process.env,
-    TODAYS_NODE: process.execPath,
-    SETTLED_RING: settledRing,
     TODAYS_PROGRAM: program,
     RELEASED_PROGRAM: join(tree, 'node', 'bin', 'shortlink'),
   };

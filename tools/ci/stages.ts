@@ -28,7 +28,6 @@ const files = {
   releasedResults: 'compat/released-results.e2e.ts',
   releasedCommands: 'compat/released-commands.e2e.ts',
   histories: 'compat/histories.e2e.ts',
-  historyFaults: 'compat/histories-find-faults.e2e.ts',
   threeNodes: 'e2e/scenarios/main-job.e2e.ts',
   mixedVersions: 'compat/mixed-versions.e2e.ts',
   node20: 'e2e/package/node-20.e2e.ts',
@@ -132,13 +131,13 @@ export function fullStages(): Stage[] {
     onKind(vitest('kind-plain', ['kubernetes-plain'])),
     stage('kind-report', [node, 'e2e/kubernetes/report/main.ts']),
     vitest('processes', ['bundles'], ...inPairs, '--tagsFilter=!smoke or prerequisite', ...scenarios),
-    // The harnesses of earlier releases use both workers' ports, and E2E_PROGRAM would replace their CLI.
+    // E2E_PROGRAM would replace the CLI in the harness of the last release.
     vitest('processes-released', ['processes'], files.releasedCommands),
     vitest('memory-limits', ['bundles'], files.memoryLimits, files.memoryRequests),
     vitest('incidents', ['bundles'], files.incidents),
     stage('costs', [node, 'bench/src/main.ts', 'costs']),
     vitest('mixed-versions-slow', ['bundles'], slow, files.mixedVersions, files.releasedData),
-    vitest('histories', ['bundles'], ...inPairs, slow, files.histories, files.historyFaults),
+    vitest('histories', ['bundles'], slow, files.histories),
     vitest('package', ['package']),
     onKind(vitest('compose', ['platforms'], ...composeTests)),
     stage('conformance-raft', [...raft, 'node/src/core/raft/testdata'], 'line'),

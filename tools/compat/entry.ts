@@ -4,7 +4,7 @@ type Value = string | number | boolean | null;
 
 /**
  * Describes one named element of a public interface, such as an operation, a field or a flag. Entries form a tree of
- * plain data. Each release stores its trees as JSON. To find breaking changes, `differences` compares the stored trees
+ * plain data. The trees of the last release are stored as JSON. To find breaking changes, `differences` compares the stored trees
  * with the current trees.
  */
 export interface Entry {

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import { cpSync, mkdtempDisposableSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { exitCodes } from '@shortlink/common/cli/exit-codes.ts';
 import { errorKinds } from '@shortlink/common/errors.ts';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { lastRecord } from '../../compat/testing/last-release.ts';
 import { shortlink } from '../../node/src/cli/commands.ts';
 import { options } from '../../node/src/config/options.ts';
 import { conditionTable } from '../../operator/src/reconcile/status/condition-table.ts';
@@ -21,7 +22,6 @@ import { programEntry } from './testing/commands.ts';
 import { conditionsEntry } from './testing/conditions.ts';
 import { errorsEntry, exitCodesEntry } from './testing/errors.ts';
 import { apiDocument, httpEntry } from './testing/http.ts';
-import { modulesEntry } from './testing/modules.ts';
 import { alertsEntry, metricsEntry } from './testing/monitoring.ts';
 import { objectsEntry } from './testing/objects.ts';
 import { optionsEntry } from './testing/options.ts';
@@ -77,7 +77,7 @@ test('detects protobuf changes without the Git history', () => {
     cpSync(join(root, 'proto'), join(directory, 'proto'), { recursive: true });
     const file = join(directory, 'proto/shortlink/links/v1/links.proto');
     writeFileSync(file, readFileSync(file, 'utf8').replace('string code = 1;', 'string codes = 1;'));
-    const found = protobufDifferences(join(directory, 'proto'), join(root, 'compat/0.1/proto.tar.gz'));
+    const found = protobufDifferences(join(directory, 'proto'), join(lastRecord, 'proto.tar.gz'));
     expect(found).toContain(
       'shortlink/links/v1/links.proto > FIELD_SAME_NAME > Field "1" on message "Link" changed name from "code" to "codes".',
     );
@@ -276,20 +276,4 @@ test('schemaEntry rejects unknown keywords and merges the types of alternatives'
   expect(schemaEntry({ oneOf: [{ type: 'null' }, { type: 'string' }] }, dialect)).toEqual({
     types: ['null', 'string'],
   });
-});
-
-test('modulesEntry detects a removed path or name, but accepts a move that keeps both', () => {
-  const entryOf = (files: Readonly<Record<string, string>>, moved = {}) => {
-    using directory = mkdtempDisposableSync(join(tmpdir(), 'shortlink-modules-'));
-    writeFileSync(join(directory.path, 'package.json'), JSON.stringify({ exports: { './*.ts': './*.ts', ...moved } }));
-    for (const [name, text] of Object.entries(files)) writeFileSync(join(directory.path, name), text);
-    return modulesEntry(directory.path);
-  };
-  const source = 'export async function run() {}\nexport interface Options {}';
-  const released = entryOf({ 'a.ts': source });
-  expect(differences(released, entryOf({ 'b.ts': source }))).toEqual(['./a.ts > was removed']);
-  expect(differences(released, entryOf({ 'b.ts': source }, { './a.ts': './b.ts' }))).toEqual([]);
-  expect(differences(released, entryOf({ 'a.ts': "export { start as run } from './b.ts';" }))).toEqual([
-    './a.ts > Options > was removed',
-  ]);
 });

@@ -60,15 +60,12 @@ describe('node options', () => {
     expect(Object.values(nodeOptions)).toEqual(withField);
   });
 
-  test('every option names the first release that had it, or the next release', () => {
-    const released = Object.keys(readJson('compat/releases.json') as object).map((version) => {
-      const release = releaseOf(version);
-      const { parts } = readJson(`compat/${release}/interfaces/options.json`) as { parts: { node: { parts: object } } };
-      return { release, known: parts.node.parts };
-    });
+  test('an option that the last release lacks names the next release', () => {
+    const last = releaseOf(Object.keys(readJson('compat/releases.json') as object).at(-1) ?? '');
+    const { parts } = readJson(`compat/${last}/interfaces/options.json`) as { parts: { node: { parts: object } } };
     const next = releaseOf((readJson('package.json') as { version: string }).version);
     for (const [name, { since }] of Object.entries(specs))
-      expect(since, name).toBe(released.find(({ known }) => name in known)?.release ?? next);
+      expect(since === next, name).toBe(!(name in parts.node.parts));
   });
 
   const withAuto = new Set(['objectStore.pathStyle', 'backup.pathStyle', 'clicks.enabled']);

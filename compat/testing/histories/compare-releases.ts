@@ -4,7 +4,6 @@
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
 import type { Operation } from '../../../api/src/operation.ts';
-import type { Change } from '../changed-results.ts';
 import type { Result } from './connection.ts';
 import { differencesOf } from './differences.ts';
 import { startIdentityProvider } from './drivers/identity-provider.ts';
@@ -17,7 +16,7 @@ import { readEverything } from './reads.ts';
 import { steps } from './steps/all.ts';
 import { isOffered } from './turn.ts';
 
-interface KnownDifference {
+export interface KnownDifference {
   /** Matches lines such as `blockLink: getLink(root) disabled: false → true`, which start with the step. */
   readonly pattern: RegExp;
   /** Must match the history so far, if the same difference could have another cause. */
@@ -25,12 +24,6 @@ interface KnownDifference {
   /** Set if the two clusters have different data afterwards, so that later results cannot be compared. */
   readonly diverges?: true;
 }
-
-export type ChangedHistory = Change &
-  KnownDifference & {
-    /** A history in which the difference occurs. It is omitted only if the release's result depends on timing. */
-    readonly example?: string;
-  };
 
 export interface Comparison {
   /** The steps that were compared. */

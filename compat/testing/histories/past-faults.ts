@@ -1,115 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-// Histories that broke a guarantee in an earlier release. They must pass now.
+// Histories that broke a guarantee at some time, most of which the generator rarely produces.
 
-export interface Fault {
-  readonly name: string;
-  /** A short history with the fault. */
-  readonly history: string;
-  readonly violation: RegExp;
-  /** With this seed, the generator finds the fault when it draws from the kinds of steps in `history`. */
-  readonly likelySeed: number;
-}
-
-export const faultsOf08: readonly Fault[] = [
-  {
-    name: 'a key for a person keeps its role after their demotion',
-    history: 'invite role=admin; keyForPerson by=person role=admin; changeRole role=viewer',
-    violation: /held-key\+* has permissions that were withdrawn/,
-    likelySeed: 2,
-  },
-  {
-    name: 'a key for a person works after SCIM has deactivated them',
-    history: 'invite; keyForPerson by=person; deactivate',
-    violation: /held-key\+* still works/,
-    likelySeed: 3,
-  },
-  {
-    name: 'the key of a deleted person passes to their successor',
-    history: 'invite; createLink as=ann-session; keyForPerson; deleteUser; passAddressOn; invite who=newann adopt=yes',
-    violation: /key\+* of \w+ owns the links of new/,
-    likelySeed: 8,
-  },
-  {
-    name: 'a new provider cannot deactivate the key of a person from the former one',
-    history: 'singleSignOn; addressKey; changeProvider; deactivate',
-    violation: /held-key\+* still works/,
-    likelySeed: 2,
-  },
-  {
-    name: 'a transfer from an address also moves the links of its former holder',
-    history:
-      'addressKey; importForPerson; singleSignOn; singleSignOn address=new; passAddressOn; singleSignOn who=newann; transferAll who=newann byAddress=yes',
-    violation: /has moved to another owner/,
-    likelySeed: 71,
-  },
-  {
-    name: 'an alias escapes the block of its target',
-    history: 'createLink; addAlias; blockLink; editLink link=sale',
-    violation: /has escaped a block/,
-    likelySeed: 12,
-  },
-  {
-    name: 'an alias stops silently when its target is deleted',
-    history: 'createLink; addAlias; deleteLink',
-    violation: /has stopped without notice/,
-    likelySeed: 1,
-  },
-  {
-    name: 'a transfer of all links empties a report',
-    history: 'invite; createLink as=ann-session; addClicks; shareReport; disable keepReports=yes; transferAll',
-    violation: /has lost its links without notice/,
-    likelySeed: 3,
-  },
-  {
-    name: 'a domain gains the host to which a link points',
-    history: 'createLink; createLink path=sale site=a.example; renameDomain host=a.example',
-    violation: /leads to another link/,
-    likelySeed: 4,
-  },
-  {
-    name: 'a dropped host serves the links of the default domain',
-    history: 'createLink; addDomain alias=www.a.example; createLink domain=a.example; setHosts domain=a.example',
-    violation: /https:\/\/([\w.]+)\/(\w+) leads to another link: .*link=\2&/,
-    likelySeed: 1,
-  },
-  {
-    name: 'a deletion silently ends a ban',
-    history: 'invite; banPerson by=address via=cli; deleteUser; singleSignOn',
-    violation: /session\+* ignores a ban/,
-    likelySeed: 13,
-  },
-  {
-    name: 'a person loses their links at a single sign-on after their only key was revoked',
-    history: 'addressKey; importForPerson; revokeKey; singleSignOn',
-    violation: /has lost the link/,
-    likelySeed: 23,
-  },
-  {
-    name: 'adding a domain does not mention its www host',
-    history: 'addDomain via=cli',
-    violation: /serves the default domain without notice/,
-    likelySeed: 1,
-  },
+/** Rejecting the last step of these histories can be the fix. */
+export const riskyHistories: readonly string[] = [
+  'invite role=admin; keyForPerson by=person role=admin; changeRole role=viewer',
+  'invite; keyForPerson by=person; deactivate',
+  'invite; createLink as=ann-session; keyForPerson; deleteUser; passAddressOn; invite who=newann adopt=yes',
+  'singleSignOn; addressKey; changeProvider; deactivate',
+  'addressKey; importForPerson; singleSignOn; singleSignOn address=new; passAddressOn; singleSignOn who=newann; transferAll who=newann byAddress=yes',
+  'createLink; addAlias; blockLink; editLink link=sale',
+  'createLink; addAlias; deleteLink',
+  'invite; createLink as=ann-session; addClicks; shareReport; disable keepReports=yes; transferAll',
+  'createLink; createLink path=sale site=a.example; renameDomain host=a.example',
+  'createLink; addDomain alias=www.a.example; createLink domain=a.example; setHosts domain=a.example',
+  'invite; banPerson by=address via=cli; deleteUser; singleSignOn',
+  'addressKey; importForPerson; revokeKey; singleSignOn',
+  'addDomain via=cli',
 ];
 
-/** The results of release 0.7 that 0.8 changed. Here, `violation` matches a difference. */
-export const breaksOf08: readonly Fault[] = [
-  {
-    name: 'an update with the export of another cluster changes nothing',
-    history: 'createLink; importFromStaging',
-    violation: /^importFromStaging: exportLinks\(root\) links\[\]\.url:/,
-    likelySeed: 1,
-  },
-  {
-    name: 'the host of a removed domain cannot be assigned',
-    history: 'addDomain; createLink domain=a.example; removeDomain; setHosts alias=a.example',
-    violation: /^(?:addDomain|setHosts): .* status: (?:200 → 409|0 → 4)$/,
-    likelySeed: 3,
-  },
-  { name: 'an invited person gets another ID', history: 'invite', violation: /^invite: .* userId:/, likelySeed: 1 },
-];
-
-/** The faults that release 0.8 fixed, and others that need a rare history. */
+/** Every step of these histories must be accepted. */
 export const regressions: readonly string[] = [
   'importForPerson; invite',
   'invite; createLink as=ann-session; changeAddress; singleSignOn; merge',

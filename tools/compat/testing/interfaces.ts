@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { globSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename } from 'node:path';
 import { exitCodes } from '@shortlink/common/cli/exit-codes.ts';
 import { errorKinds } from '@shortlink/common/errors.ts';
 import { parse, parseAllDocuments } from 'yaml';
@@ -29,7 +29,6 @@ import { featureOutputsEntry } from './feature-outputs.ts';
 import { healthEntry } from './health.ts';
 import { apiDocument, httpEntry } from './http.ts';
 import { liveEntry } from './live.ts';
-import { modulesEntry } from './modules.ts';
 import { alertsEntry, metricsEntry } from './monitoring.ts';
 import { objectsEntry } from './objects.ts';
 import type { NamedObject } from './objects.ts';
@@ -50,9 +49,6 @@ export const interfaces: Readonly<Record<string, () => Entry | Promise<Entry>>> 
   http: () => httpEntry(apiDocument()),
   live: liveEntry,
   client: clientEntry,
-  modules: () => ({
-    parts: Object.fromEntries(['api', 'client', 'common'].map((name) => [name, modulesEntry(join(root, name))])),
-  }),
   health: healthEntry,
   errors: () => errorsEntry(errorKinds),
   options: () => ({

@@ -14,7 +14,7 @@ const foundExitCode = 100;
 
 /**
  * Compares the protobuf files in `directory` with the released ones in `archive`, and returns the breaking changes. The
- * directory's buf.yaml defines the rules. Each release stores an archive because shallow clones and source tarballs
+ * directory's buf.yaml defines the rules. The archive is stored because shallow clones and source tarballs
  * lack the release's commit.
  */
 export function protobufDifferences(directory: string, archive: string): string[] {

@@ -11,8 +11,7 @@ if (!/^\d+\.\d+$/.test(version)) throw new Error('pass the release version as an
 const release = join(root, 'compat', version);
 const directory = join(release, 'interfaces');
 if (existsSync(directory)) throw new Error(`${directory} already exists: a release is recorded only once`);
-// The modules of the private workspaces are not public. Only those that release 0.8 recorded are checked.
-const readers = Object.entries(interfaces).filter(([name]) => name !== 'modules');
+const readers = Object.entries(interfaces);
 const files = await Promise.all(readers.map(async ([name, read]) => ({ name, text: JSON.stringify(await read()) })));
 mkdirSync(directory, { recursive: true });
 for (const { name, text } of files) writeFileSync(join(directory, `${name}.json`), text);

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+// Every way in which this release deliberately differs from the last one. See "Deliberate differences" in README.md.
+import type { KnownDifference } from './testing/histories/compare-releases.ts';
+
+interface DeliberateDifference {
+  /** Words that identify one row of the upgrade table in this release's section of CHANGELOG.md. */
+  readonly step: string;
+  /** The lines that tools/compat/interfaces.test.ts reports. */
+  readonly interfaces?: readonly string[];
+  /** What each changed case of released-results.e2e.ts returns now, by the name of the case. */
+  readonly results?: Readonly<Record<string, object>>;
+  /** What each changed request of released-client.e2e.ts returns now, by the name that the test reports. */
+  readonly requests?: Readonly<Record<string, object>>;
+  /** The differences that histories.e2e.ts reports, each with a history in which it occurs. */
+  readonly histories?: readonly (KnownDifference & { readonly example: string })[];
+}
+
+export const deliberateDifferences: readonly DeliberateDifference[] = [];
