@@ -17,7 +17,7 @@ export function asEdited<T extends Link>(link: T, before = link): T {
   return before.importMark === undefined ? link : { ...link, importMark: importMarks.edited };
 }
 
-/** Below `importMarkLevel`, an import left a trace only if its row had a creation time or a click total. */
+/** An imported link without a mark is recognized only by `origin`, which holds its creation time or click total. */
 export function wasImported({ importMark, origin }: Link): boolean {
   return (importMark ?? origin) !== undefined;
 }

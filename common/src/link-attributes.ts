@@ -302,7 +302,7 @@ export function uncachedOptionOf(link: LinkOptions, allowsQuery = true): keyof L
   });
 }
 
-/** Neither a link nor a command has this combination below feature level 8. */
+/** Returns whether a redirect status is combined with `forwardQuery`. */
 export function hasQueryStatus({ redirectStatus, forwardQuery }: LinkOptions = {}): boolean {
   return Boolean(redirectStatus) && forwardQuery === true;
 }

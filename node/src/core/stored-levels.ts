@@ -43,6 +43,9 @@ export const defaultHostDropLevel = 11;
 
 // Entries of shards.
 
+/** Replicas hold read leases, and changes to links wait for them. Every leader of a shard must agree on this. */
+export const leaseLevel = 2;
+
 /** A chunk merge records the time as of which it reads the heads of streams. */
 export const streamLevel = 3;
 

@@ -11,7 +11,7 @@ const members = levelMembers(mapOf(state));
 const raised = applyMetaCommand(state, { type: 'raiseLevel', to: 2, members }).state;
 
 describe('raising the feature level', () => {
-  it("stores the level in the cluster map, and raises the map's format version so that release 0.1 rejects the map", () => {
+  it("stores the level in the cluster map, and raises the map's format version", () => {
     expect(mapOf(raised)).toMatchObject({ level: 2, version: 3 });
     expect(raised.events.at(-1)).toMatchObject({ kind: 'levelRaised' });
   });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Adds, drains and removes nodes in the cluster map, and marks them OUT or recovered.
 import type { NodeId } from '@shortlink/common/ids.ts';
-import { firstLevel, levelRejection } from '@shortlink/common/levels.ts';
+import { firstLevel, releaseFor } from '@shortlink/common/levels.ts';
 import { validateRegionLevel } from './apply-regions.ts';
 import { isSameDescription, levelOf, liveShards, acceptsData } from './cluster-map.ts';
 import type { ClusterMap, NodeDescription, NodeInfo } from './cluster-map.ts';
@@ -22,25 +22,19 @@ export function needsCheck({ type }: MetaCommand): boolean {
 
 /**
  * Returns the reason why a command is invalid for this state, or undefined if it is valid. The leader runs these checks
- * before proposing the command. The checks cannot run when the command is applied, because release 0.1 does not have
- * them, and every replica must get the same result from applying a command (P-I14).
+ * before proposing the command. They cannot run when the command is applied, because logs contain entries that were
+ * committed without them, and those must keep their effects (P-I14).
  */
-export function validateMetaCommand({ map, events }: MetaState, command: MetaCommand): string | undefined {
+export function validateMetaCommand({ map }: MetaState, command: MetaCommand): string | undefined {
   if (map === undefined) return undefined;
   if (command.type === 'removeNode') {
     const isKept = map.nodes.some((n) => n.id === command.nodeId && n.state === 'active');
     return isKept ? `node ${command.nodeId} is not draining` : undefined;
   }
   if (command.type !== 'putNode') return undefined;
-  const { node, supportedLevel, isUpdate } = command;
+  const { node, isUpdate } = command;
   const known = map.nodes.find((n) => n.id === node.id);
-  if (known === undefined) {
-    // Release 0.1 sets neither `supportedLevel` nor `isUpdate`, so a `putNode` from that release does not show whether
-    // the node is joining or updating its description.
-    const wasRemoved = events.some(({ kind, nodeId }) => kind === 'nodeRemoved' && nodeId === node.id);
-    const isStale = isUpdate === true || (supportedLevel === undefined && wasRemoved);
-    return isStale ? `node ${node.id} is no longer a cluster member` : undefined;
-  }
+  if (known === undefined) return isUpdate === true ? `node ${node.id} is no longer a cluster member` : undefined;
   const successor = activeNodeWithSameName(map, node);
   if (successor === undefined || isSameDescription(known, node)) return undefined;
   return `cannot update node ${node.id}: node ${successor.id} has taken its name ${node.name}`;
@@ -56,9 +50,15 @@ export function putNode(
   }: { readonly node: NodeDescription; readonly supportedLevel?: number | undefined },
 ): Outcome {
   const known = map.nodes.find((n) => n.id === node.id);
-  // Check the feature level again, because it may have been raised since the node was admitted.
-  const tooOld = known === undefined ? levelRejection(levelOf(map), supportedLevel) : undefined;
-  if (tooOld !== undefined) return rejected(state, tooOld);
+  const level = levelOf(map);
+  // The level may have been raised since the node was admitted. Unlike admission, this check ignores the minimum level,
+  // because a replayed entry must have the effect that it had at first.
+  if (known === undefined && supportedLevel < level)
+    return rejected(
+      state,
+      `the cluster is at feature level ${level}, but this node supports only level ${supportedLevel}: ` +
+        `upgrade it to ${releaseFor(level)}`,
+    );
   const problem = validateNodeRegion(map, node);
   if (problem !== undefined) return rejected(state, problem.message);
   const next: NodeInfo = { ...node, state: known?.state ?? 'active', isOut: known?.isOut ?? false };

@@ -1,23 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // Changes the home regions of the cluster and of its shards. Only the map changes here; the membership planner then moves
 // the replicas.
-import { features, levelTooLow } from '@shortlink/common/features.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { isRegionName, regionNameRule } from '@shortlink/common/region-name.ts';
 import { regionLevel } from '../stored-levels.ts';
-import { levelOf, acceptsData } from './cluster-map.ts';
+import { acceptsData } from './cluster-map.ts';
 import type { ClusterMap, ShardInfo } from './cluster-map.ts';
 import type { RegionChange } from './meta-commands.ts';
-import { changed, rejected, unchanged } from './meta-state.ts';
+import { changed, rejected, unchanged, validateLevel } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
 import { firstHome, hasCodes, homeOf, nodesIn, regionNames, regionsOf } from './regions.ts';
 import { describeResharding } from './resharding-steps.ts';
 
-export function validateRegionLevel(map: ClusterMap | undefined): string | undefined {
-  const level = levelOf(map);
-  if (level >= regionLevel) return undefined;
-  return levelTooLow(features.regions, level);
+export function validateRegionLevel(map: ClusterMap): string | undefined {
+  return validateLevel(map, regionLevel, 'regions');
 }
 
 /**

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
-import { reshardingLevel } from '@shortlink/common/levels.ts';
 import { describe, expect, it } from 'vitest';
+import { reshardingLevel } from '../stored-levels.ts';
 import { applyMetaCommand } from './apply-meta.ts';
 import type { ClusterMap } from './cluster-map.ts';
 import { decodeMap, encodeJson } from './map-codec.ts';

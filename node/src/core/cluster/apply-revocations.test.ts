@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { clockLevel, signedTokenLevel } from '@shortlink/common/levels.ts';
 import { revocationLimits, formatTokenId } from '@shortlink/common/token-id.ts';
 import { expect, it } from 'vitest';
+import { clockLevel, signedTokenLevel } from '../stored-levels.ts';
 import { applyMetaCommand } from './apply-meta.ts';
 import { decodeMap, encodeJson } from './map-codec.ts';
 import type { MetaState } from './meta-state.ts';

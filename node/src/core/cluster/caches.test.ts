@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { cacheLimits } from '@shortlink/common/cache-limits.ts';
-import { cacheLevel } from '@shortlink/common/levels.ts';
 import { describe, expect, it } from 'vitest';
+import { cacheLevel } from '../stored-levels.ts';
 import { applyMetaCommand } from './apply-meta.ts';
 import { cacheNamed, planCacheOwners } from './caches.ts';
 import { assessLiveness } from './liveness.ts';

@@ -21,16 +21,10 @@ export interface NodeAddresses {
 export interface NodeDescription {
   readonly id: NodeId;
   readonly name: string;
-  /**
-   * Undefined if the node is in the first home region and does not set `node.region`. Always undefined at feature
-   * levels below `regionLevel`.
-   */
+  /** Undefined if the node is in the first home region and does not set `node.region`. */
   readonly region?: string | undefined;
   readonly zone: string;
-  /**
-   * The failure domain within the zone. Undefined if `node.machine` is not set. Always undefined at feature levels
-   * below `machineLevel`.
-   */
+  /** The failure domain within the zone. Undefined if `node.machine` is not set. */
   readonly machine?: string | undefined;
   /**
    * The node's capacity, as a percentage of a normal node's capacity. Chunks are assigned to nodes in proportion to
@@ -39,8 +33,8 @@ export interface NodeDescription {
   readonly weight: number;
   readonly addresses: NodeAddresses;
   /**
-   * The public key (Ed25519, base64url) that verifies the tokens signed by this node. Undefined at feature levels
-   * without signed tokens.
+   * The public key (Ed25519, base64url) that verifies the tokens signed by this node. Undefined until the node has
+   * published it.
    */
   readonly tokenKey?: string | undefined;
 }
@@ -128,12 +122,10 @@ export interface ClusterPolicy {
   readonly reuseDeadCodes: boolean;
   /**
    * The highest feature level supported by the node that formed the cluster. Undefined if that node supported only the
-   * first level. A new cluster is raised to this level immediately. The field is part of the policy because release 0.1
-   * copies the whole policy into its map, including unknown fields. `initialize` therefore has the same effect on every
-   * release.
+   * first level, or if the cluster was restored.
    */
   readonly formedForLevel?: number | undefined;
-  /** The default of `clicks.enabled`. Undefined if the cluster was formed by a release that did not count clicks. */
+  /** The default of `clicks.enabled`. Set if the cluster has counted clicks by default since it was formed. */
   readonly countsClicks?: boolean | undefined;
   /** Set if the cluster has kept expired links since it was formed. It selects the default of `links.keepExpiredDays`. */
   readonly keepsExpiredLinks?: boolean | undefined;
@@ -142,9 +134,7 @@ export interface ClusterPolicy {
    * 0 for a new cluster, and 1 for a bulk load.
    */
   readonly aliasRecordRebuilds?: number | undefined;
-  /**
-   * Set only if the cluster was restored. Like `formedForLevel`, it is in the policy so that release 0.1 preserves it.
-   */
+  /** Set only if the cluster was restored. */
   readonly rebuilt?: Rebuilt | undefined;
 }
 
@@ -167,14 +157,13 @@ export interface Rebuilt {
    * cluster with the same `origin`.
    */
   readonly count: number;
-  /** True if the restore left its source running (`--copy`). Requires `markedCopyLevel`. */
+  /** True if the restore left its source running (`--copy`). */
   readonly isCopy?: boolean | undefined;
 }
 
 /**
- * The JSON format version of the map, and of the meta group's commands and state. At the first feature level, a cluster
- * writes version 2, which all releases can read. At higher levels it writes version 3, which release 0.1 rejects with
- * an explicit error.
+ * The JSON format version of the map, and of the meta group's commands and state. It is 2 at the first feature level,
+ * and 3 at higher levels.
  */
 export type MapVersion = 2 | 3;
 
@@ -185,10 +174,7 @@ export function mapVersionAt(level: number): MapVersion {
 /** The part of the meta group's state that each gateway caches. */
 export interface ClusterMap {
   readonly version: MapVersion;
-  /**
-   * The cluster's feature level. It is undefined at the first level, so that the map is identical to the one that
-   * release 0.1 writes.
-   */
+  /** The cluster's feature level. Absent in version 2, which is at the first level. */
   readonly level?: number | undefined;
   readonly clusterId: ClusterId;
   /** Incremented on every change, so the map with the higher epoch is newer. */
@@ -216,7 +202,7 @@ export interface ClusterMap {
   /** Sorted by name. Undefined until a domain is configured. */
   readonly domains?: readonly Domain[] | undefined;
   readonly retiredHosts?: readonly RetiredHost[] | undefined;
-  /** The hosts that a restore retired below `domainHostLevel` (see retired-hosts.ts). */
+  /** The hosts that a restore retired in a map that cannot have `retiredHosts` yet (see retired-hosts.ts). */
   readonly hostsToRetire?: readonly RetiredHost[] | undefined;
   /**
    * The hosts of current and former public URLs with a port or a path. They also serve other content, so unlike the
@@ -225,7 +211,7 @@ export interface ClusterMap {
   readonly sharedHosts?: readonly string[] | undefined;
   /** Oldest first. Undefined while there are none. */
   readonly bans?: readonly Ban[] | undefined;
-  /** Requires `clockLevel`. */
+  /** Undefined until the first time is recorded. */
   readonly clock?: ClusterClock | undefined;
 }
 
@@ -254,7 +240,6 @@ export interface Domain {
   readonly caseInsensitive?: boolean | undefined;
   /** Whether `/CODE+` shows the destination of a link. */
   readonly previewPage?: boolean | undefined;
-  /** Requires `domainSiteLevel`. */
   readonly site?: DomainSite | undefined;
   /** True if the Kubernetes operator declares the domain. Any other write clears it, until the operator reverts that. */
   readonly managed?: boolean | undefined;

@@ -27,9 +27,9 @@ export interface GroupObservation {
   readonly generations: readonly { readonly id: number; readonly rows: number }[];
   /** `match` is 0 for a replica that is waiting for a snapshot, because it cannot acknowledge entries until then. */
   readonly progress: readonly { readonly id: ReplicaId; readonly match: number; readonly recentActive: boolean }[];
-  /** Undefined if the group has no learners, or if the leader runs release 0.2 or earlier. */
+  /** Undefined if the group has no learners. */
   readonly lags?: readonly LearnerLag[] | undefined;
-  /** Undefined for the meta group, or if the leader runs release 0.2 or earlier. */
+  /** Undefined for the meta group. */
   readonly load?: ShardLoad | undefined;
 }
 

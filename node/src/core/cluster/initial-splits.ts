@@ -24,8 +24,7 @@ export const clusterShardsMax: number = initialShardsMax + streamShardsMax;
 /**
  * The number of shards in a new cluster. If the value is a number, generated codes are spread evenly over all shards,
  * and the first shard also stores the streams. If the value is an object, streams are stored in `streams` separate
- * shards. Release 0.1 rejects the object form, so a node on that release cannot form a cluster with a different layout
- * than its peers.
+ * shards.
  */
 export type InitialShards = number | { readonly links: number; readonly streams: number };
 

@@ -143,8 +143,7 @@ function planTransfer(fleet: Fleet, group: GroupView, reason: string): PlannedAc
 function advanceLearner(fleet: Fleet, group: GroupView): PlannedAction | undefined {
   const { planned, observed } = group;
   for (const replica of planned) {
-    // Trust the Raft configuration, not the map. A delayed command from release 0.1 may have changed a voter's role in
-    // the map back to learner.
+    // Trust the Raft configuration, not the map. A stored map may list a voter as a learner.
     if (isVoter(group, replica.id)) continue;
     const isLearning = observed.confState.learners.includes(replica.id);
     // A learner on an unresponsive or full node would stall the group, so remove it and let another node take its

@@ -13,7 +13,7 @@ export interface FormationRecord {
   readonly founders: readonly NodeDescription[];
   readonly initialShards: InitialShards;
   readonly policy: ClusterPolicy;
-  /** The highest feature level that all initial nodes support. Undefined if it is below `formationLevel`. */
+  /** The highest feature level that all initial nodes support. A stored record may lack it. */
   readonly level?: number | undefined;
 }
 
@@ -73,10 +73,7 @@ export type CleanupStep = 'dropReplicas' | 'unlisted' | 'forget';
 export type MetaCommand = MetaMutation & {
   /** A human-readable reason for the event log. */
   readonly reason?: string | undefined;
-  /**
-   * The name of the token with which the command was sent. Set only at feature level `actorLevel` and above. This field
-   * does not affect how the command is applied.
-   */
+  /** The name of the token with which the command was sent. It does not affect how the command is applied. */
   readonly actor?: string | undefined;
 };
 
@@ -84,8 +81,7 @@ export type MetaMutation =
   | { readonly type: 'initialize'; readonly record: FormationRecord }
   /**
    * Adds a node or updates its description. `supportedLevel` is set for a new node and `isUpdate` for an existing one.
-   * Neither is stored in the map. Release 0.1 ignores both fields, which is safe because they do not affect the outcome
-   * at the first feature level.
+   * Neither is stored in the map. In an entry without `supportedLevel`, a new node supports the first level.
    */
   | {
       readonly type: 'putNode';

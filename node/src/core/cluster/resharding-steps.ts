@@ -2,14 +2,14 @@
 // Validates a split or merge against the cluster map, and computes the resulting key ranges.
 import { defined } from '@shortlink/common/assert.ts';
 import { compareBytes, equalBytes, textOrUndefined, toHex } from '@shortlink/common/bytes.ts';
-import { features, levelTooLow } from '@shortlink/common/features.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { reshardingLevel } from '../stored-levels.ts';
-import { levelOf, acceptsData } from './cluster-map.ts';
+import { acceptsData } from './cluster-map.ts';
 import type { ClusterMap, ShardInfo, Resharding } from './cluster-map.ts';
 import { initialShardsMax } from './initial-splits.ts';
 import type { ReshardingPlan } from './meta-commands.ts';
+import { validateLevel } from './meta-state.ts';
 import { isRemote, withoutReaders } from './regions.ts';
 
 export type TargetRange = Pick<ShardInfo, 'start' | 'end' | 'isAutoCut'>;
@@ -38,8 +38,8 @@ export function targetRanges(map: ClusterMap, plan: ReshardingPlan, isAutomatic:
 
 /** Returns the reason why a split or merge cannot start under this map, or undefined if it can. */
 export function validateResharding(map: ClusterMap, plan: ReshardingPlan): string | undefined {
-  const level = levelOf(map);
-  if (level < reshardingLevel) return levelTooLow(features.resharding, level);
+  const tooLow = validateLevel(map, reshardingLevel, 'splits and merges');
+  if (tooLow !== undefined) return tooLow;
   if (map.succession !== undefined)
     return `the ${describeResharding(map.succession)} is still running; wait for it or cancel it`;
   const from = sourceShardsOf(map, plan);

@@ -9,7 +9,7 @@ export interface Hold {
   readonly fromMs: number;
   /** How long the cluster has run since. */
   readonly ranMs: number;
-  /** The longest jump of this hold. Requires `shortHoldLevel`. */
+  /** The longest jump of this hold. A stored hold may lack it. */
   readonly gapMs?: number | undefined;
 }
 
@@ -20,7 +20,7 @@ export interface ClusterClock {
   readonly hold?: Hold | undefined;
   /** The time of the last correction, and the total by which all corrections have lowered the cluster's time. */
   readonly correction?: { readonly atMs: number; readonly offsetMs: number } | undefined;
-  /** The earliest time from which the age of new events counts (see event-age.ts). Requires `eventAgeLevel`. */
+  /** The earliest time from which the age of new events counts (see event-age.ts). */
   readonly eventsAgeFromMs?: number | undefined;
 }
 
@@ -68,7 +68,7 @@ export function areLinksHeld(map: MapClock, nowMs: number, afterMs = 0, shardTim
   return Math.max(longestGapMs(clock), nowMs - clock.recordedMs) > afterMs + recordEveryMs.normal;
 }
 
-/** A hold that began below `shortHoldLevel` counts all of its gaps as one. */
+/** A hold without `gapMs` counts all of its gaps as one. */
 export function longestGapMs({ recordedMs, hold }: ClusterClock): number {
   return hold === undefined ? 0 : (hold.gapMs ?? recordedMs - hold.fromMs - hold.ranMs);
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// A restore must retire hosts at any feature level, without raising it, which would prevent a rollback. Releases treat
-// `retiredHosts` differently below `domainHostLevel`, so their replicas would diverge. The restore therefore uses
-// `hostsToRetire`, which earlier releases keep and ignore, and which no command reads before `restoredHostLevel`.
+// A restore keeps the feature level of its backup, and must retire hosts at any level. At the lowest levels, applying a
+// domain command drops `retiredHosts`. The restore therefore uses `hostsToRetire` there, which commands leave alone
+// until `raiseLevel` converts it.
 import { findDomain } from '@shortlink/common/domains.ts';
 import { restoredHostLevel } from '../stored-levels.ts';
 import { levelOf } from './cluster-map.ts';

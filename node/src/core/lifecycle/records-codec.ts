@@ -113,8 +113,8 @@ export function decodeGarbageRecord(bytes: Uint8Array): GarbageRecord {
 }
 
 /**
- * Version 2 of the merge record adds `headsAsOfMs`, and version 3 adds `progress`. Both fields are set only at the
- * feature levels that support them.
+ * Version 2 of the merge record adds `headsAsOfMs`, and version 3 adds `progress`. A record has the lowest version that
+ * holds its fields.
  */
 const mergeVersions = { first: formatVersion, withHeads: 2, withProgress: 3 };
 

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { compareBytes, fromHex, toHex, utf8 } from '@shortlink/common/bytes.ts';
-import { expiredLinkLevel, firstLevel } from '@shortlink/common/levels.ts';
+import { firstLevel } from '@shortlink/common/levels.ts';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { expiredLinkLevel } from '../stored-levels.ts';
 import { applyEntry } from './apply.ts';
 import type { CommittedEntry } from './apply.ts';
 import { encodeEntry } from './entry-codec.ts';

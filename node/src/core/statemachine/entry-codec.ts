@@ -12,9 +12,9 @@ import { expectVersion } from './rows/wire-fields.ts';
 export interface EntryContent {
   /** The leader's clock. Applying the entry advances shard time to this value if it is later. */
   readonly timeMs: number;
-  /** Set while retention is held: the commands delete nothing that expired after this time. Requires `clockLevel`. */
+  /** Set while retention is held: the commands delete nothing that expired after this time. */
   readonly heldAtMs?: number | undefined;
-  /** Exempts the expiry of links from `heldAtMs`. Requires `shortHoldLevel`. */
+  /** Exempts the expiry of links from `heldAtMs`. */
   readonly expiresLinks?: true | undefined;
   /** How long the shard must remember idempotency keys, starting with this entry. */
   readonly idempotencyWindowMs: number;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
-import { streamLevel } from '@shortlink/common/levels.ts';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { streamLevel } from '../stored-levels.ts';
 import type { AppendStream } from './commands/streams/append-command.ts';
 import type { ChangeStream } from './commands/streams/change-stream.ts';
 import { latin1 } from './rows/point-id.ts';

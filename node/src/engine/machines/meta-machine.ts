@@ -107,9 +107,9 @@ export class MetaMachine implements Machine {
       if (commands === undefined) rejectOne(i, 'refused', 'the meta group leader cannot decode the request');
       return commands ?? [];
     });
-    // A replica that runs an older release terminates on an entry that raises the feature level, even if applying the
-    // entry would have no effect. The checks below must therefore see the exact state that the entry will be applied
-    // to, so no other entry or command may be pending, except the command that creates the first map.
+    // A replica that does not support the new feature level may terminate on an entry that raises it, even if applying
+    // the entry would have no effect. The checks below must therefore see the exact state that the entry will be
+    // applied to, so no other entry or command may be pending, except the command that creates the first map.
     const all = decoded.flat();
     const initialize = map === undefined && all[0]?.type === 'initialize' ? all[0] : undefined;
     const raisedMap = initialize === undefined ? map : applyMetaCommand(this.#row.state, initialize).state.map;
@@ -258,10 +258,7 @@ function validateRequests(
   });
 }
 
-/**
- * Returns the level at which an entry is written. An entry that raises the level must itself be unreadable by older
- * releases.
- */
+/** Returns the level at which an entry is written. An entry that raises the level is written at the new level. */
 function levelAfter(level: number, commands: readonly MetaCommand[]): number {
   return Math.max(level, ...commands.map((command) => (command.type === 'raiseLevel' ? command.to : level)));
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { recordLevel } from '@shortlink/common/levels.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
 import { expect, it } from 'vitest';
 import { withHistory } from '../../core/statemachine/prepare.ts';
 import { namespaces } from '../../core/statemachine/rows/keys.ts';
@@ -15,7 +15,7 @@ it('removes expired records and their index entries, page by page', () => {
   const housekeeping = new ShardHousekeeping({
     reader: shard.memory,
     scope: shard.scope,
-    level: () => recordLevel,
+    level: () => minimumLevel,
     stateHashIntervalEntries: 64,
     hasObjectStore: false,
   });

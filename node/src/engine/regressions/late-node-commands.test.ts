@@ -10,8 +10,8 @@ import type { ForwardStatus } from '../../ports/peers.ts';
 import type { Engine } from '../engine.ts';
 import { RingFleet } from '../testing/ring-fleet.ts';
 
-// When these commands are applied, they must have the same effect as in release 0.1. The leader therefore has to reject
-// outdated commands before they enter the log (P-I14).
+// Applying these commands cannot check them, because stored entries keep their effects. The leader therefore has to
+// reject outdated commands before they enter the log (P-I14).
 
 const timings = ['already applied', 'logged but uncommitted', 'queued in the same bundle'] as const;
 type Timing = (typeof timings)[number];
@@ -117,21 +117,21 @@ describe('a node that was removed', () => {
     expect(stateOf(fleet, idle.nodeId)).toBeUndefined();
   });
 
-  it.each(timings)('is not re-added by an update from release 0.1 if the removal command is %s', async (timing) => {
+  it.each(timings)('is not re-added by an update if the removal command is %s', async (timing) => {
     const { fleet, idle } = await withIdleNode();
     const { nodeId } = idle;
     await fleet.propose({ type: 'setNodeState', nodeId, state: 'draining' });
-    const update: MetaCommand = { type: 'putNode', node: { ...idle.self.current, weight: 50 } };
+    const update: MetaCommand = { type: 'putNode', node: { ...idle.self.current, weight: 50 }, isUpdate: true };
     expect(await race(fleet, timing, { type: 'removeNode', nodeId }, update)).toBe(rejectionAt(timing));
     expect(stateOf(fleet, nodeId)).toBeUndefined();
   });
 
-  it('can be admitted again, and new nodes can still join through a member that runs release 0.1', async () => {
+  it('can be admitted again', async () => {
     const { fleet, idle } = await withIdleNode();
     await remove(fleet, idle);
     const admitted: MetaCommand = { type: 'putNode', node: idle.self.current, supportedLevel: 1 };
-    expect(await race(fleet, 'already applied', { type: 'putNode', node: nodeInfo('new') }, admitted)).toBe('ok');
-    expect([stateOf(fleet, 'new'), stateOf(fleet, idle.nodeId)]).toEqual(['active', 'active']);
+    expect(await race(fleet, 'already applied', other, admitted)).toBe('ok');
+    expect(stateOf(fleet, idle.nodeId)).toBe('active');
   });
 });
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
-import { streamLevel } from '@shortlink/common/levels.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
 import { expect, it } from 'vitest';
 import { encodeEntry } from '../../core/statemachine/entry-codec.ts';
 import { shardStateKey } from '../../core/statemachine/rows/keys.ts';
@@ -42,7 +42,7 @@ it("a deletion reports the link's creator, even if it was proposed before the cr
   const state = () => decodeShardState(defined(kv.get('state', shardStateKey(scope)), 'state'));
   const lastOwners = (reader: KvReader) =>
     new ReplicaChanges(reader, scope).after(state().appliedIndex - 1, true).points?.map(({ owners }) => owners);
-  await cluster.until('the feature level for streams', () => state().level >= streamLevel);
+  await cluster.until('the minimum feature level', () => state().level >= minimumLevel);
   const seenIndex = state().appliedIndex;
   await write(cluster, engine, createLink('a'));
   await write(cluster, engine, deleteLink('a'));

@@ -13,7 +13,7 @@ const basicPattern = /^[\w.-](?:[\w./-]*[\w.-])?$/;
 const pathPattern = /^(?!\/)[\w./\u00A0-\uD7FF\uE000-\u{10FFFD}-]+(?<!\/)$/u;
 const hostPattern = /^[a-z\d_-]+(?:\.[a-z\d_-]+)*$/;
 
-/** Returns whether a code is valid at feature levels below `domainLevel`. */
+/** Returns whether the text is a code with only ASCII characters and no domain. */
 export function isBasicCode(text: string): boolean {
   return text.length <= limits.codeMaxBytes && basicPattern.test(text);
 }

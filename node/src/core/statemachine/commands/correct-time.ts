@@ -2,10 +2,7 @@
 import type { CommandSpec } from './base/command-spec.ts';
 import { numberProblem } from './base/field-problems.ts';
 
-/**
- * Lowers shard time to the leader's clock, once for each correction in the cluster map. Only a map at `clockLevel` has
- * corrections, so every node can decode this command.
- */
+/** Lowers shard time to the leader's clock, once for each correction in the cluster map. */
 export interface CorrectTime {
   readonly type: 'correctTime';
   /** The offset in the cluster map. */

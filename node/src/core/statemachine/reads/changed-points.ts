@@ -30,7 +30,7 @@ export class ChangedPoints {
    */
   readonly #noted = new Set<string>();
   #seenIndex: number | undefined;
-  /** Codes from entries without an owner note, such as those written below feature level 3. */
+  /** Codes from entries without an owner note. */
   readonly #updated = new Set<string>();
   readonly #removed = new Set<string>();
   /** The owners named by create commands. They are unconfirmed, because the commands may have been rejected. */

@@ -74,7 +74,7 @@ export const kvRangeResult: ResultSpec<ReadResultOf<'kvRange'>> = {
     writeList(writer, result.rows, writeRow);
     writeFlag(writer, result.more);
     writer.varint(result.shardRevision);
-    // This optional field has no presence flag, so that pages without it keep the format of release 0.1.
+    // This optional field needs no presence flag, because exactly the empty pages with `more` have it.
     if (result.skippedTo !== undefined) writer.bytes(result.skippedTo);
   },
   read(reader) {

@@ -104,7 +104,7 @@ export interface WantedRows extends RowName {
   readonly kind: 'row' | 'range' | 'tail';
   readonly lt?: Uint8Array | undefined;
   readonly afterRevision?: Revision | undefined;
-  /** Omits the rows that are only in chunks. Requires `divisionLevel`. */
+  /** Omits the rows that are only in chunks. */
   readonly isHot?: boolean | undefined;
 }
 

@@ -54,7 +54,7 @@ export type SingleResult =
   | { readonly kind: 'link'; readonly link: Link }
   | { readonly kind: 'linksCreated'; readonly created: CreatedLinks }
   | { readonly kind: 'deleted'; readonly revision: Revision }
-  /** A purge erased a link whose click series has `seriesRevision`. Below `clickResetLevel`, its result is `deleted`. */
+  /** A purge erased a link whose click series has `seriesRevision`. If the series is unknown, the result is `deleted`. */
   | { readonly kind: 'purged'; readonly revision: Revision; readonly seriesRevision: Revision }
   | { readonly kind: 'taken'; readonly dead: boolean }
   /**

@@ -78,7 +78,7 @@ function readRule(reader: ByteReader, percent?: number): RedirectRule {
   return normalizeRule({ devices, languages, countries, percent, url: reader.text() });
 }
 
-/** Rules without a percentage keep their original tag, so that nodes below `rulePercentLevel` can read them. */
+/** Rules are stored in another form, with its own tag, if any of them has a percentage. */
 function tagOf(name: LinkAttributeName, attributes: LinkAttributes): number {
   return name === 'rules' && hasPercent(attributes.rules) ? percentRulesTag : linkAttributes[name].tag;
 }

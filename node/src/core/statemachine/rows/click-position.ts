@@ -5,10 +5,7 @@ import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 
-/**
- * A bigint only beyond the safe integers, so that `===` and `<` compare any two positions. Storing a bigint requires
- * `widePositionLevel`.
- */
+/** A bigint only beyond the safe integers, so that `===` and `<` compare any two positions. */
 export type ClickPosition = number | bigint;
 
 /** The maximum number of entries for one series in a segment. */

@@ -32,7 +32,7 @@ export interface AuditEvent {
   readonly creatorId?: string | undefined;
   /** The result of a request: `ok` or an error kind. */
   readonly outcome?: string | undefined;
-  /** The key, token or session that the actor used. This field and the following ones require `auditLevel`. */
+  /** The key, token or session that the actor used. A row may end before this field. */
   readonly credential?: string | undefined;
   /** The user, key, team or other resource that a request changed. */
   readonly target?: string | undefined;
@@ -72,7 +72,7 @@ export function eventPosition(event: Pick<AuditEvent, 'timeMs' | 'offsetMs' | 'r
   return position;
 }
 
-/** An absent text is stored as an empty one. The fields of `auditLevel` are omitted if all of them are absent. */
+/** An absent text is stored as an empty one. The fields from `credential` on are omitted if all of them are absent. */
 export function encodeEvent(event: AuditEvent): Uint8Array {
   const { actor = '', url = '', creatorId = '', outcome = '' } = event;
   const writer = new ByteWriter().uint8(eventTypes.indexOf(event.type)).varint(event.timeMs).varint(event.revision);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A blocked link is a disabled link with the attribute `block`, which makes commands reject changes to it. Readers
 // therefore need no check of their own. The attribute's value records the state that unblocking returns to.
-// `blockCause` records why the link was blocked. Blocks from before `blockCauseLevel`, and imported ones, have none.
+// `blockCause` records why the link was blocked. A block may have none, for example if it was imported.
 import type { Link } from './link.ts';
 
 const wasEnabled = 1;

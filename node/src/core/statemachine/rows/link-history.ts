@@ -141,7 +141,7 @@ function recordedVersions(row: LinkRow, history: Uint8Array | undefined): readon
   let latest = history && latestVersion(history);
   const link = linkIn(row);
   if (link === undefined) return latest?.revision === revisionOf(row) ? versions : [];
-  // A link that was collected below feature level 6 has its expiry in the record, but now the row implies it.
+  // The record of a link that was collected without its fields ends with the expiry, which this row implies.
   if (row.kind === 'dead' && latest?.action === 'expired') {
     versions.shift();
     latest = versions[0] && decodeVersion(versions[0]);

@@ -74,7 +74,7 @@ interface TimeCorrection {
 }
 
 /**
- * The format versions of the state row. `first` is used at the first feature level, and release 0.1 can read it.
+ * The format versions of the state row. `first` is used at the first feature level, and does not store it.
  * `withLevel` is used at higher levels, `withResharding` if the row includes a `ReshardingState`, and `withDivision`
  * if that has a pin or a division. `withCorrection` has all parts.
  */

@@ -17,7 +17,7 @@ export interface Actor {
    * ends where the next one begins.
    */
   readonly from: number;
-  /** Identifies the key, token or session. Undefined at feature levels below `auditLevel`. */
+  /** Identifies the key, token or session. Absent in the short form of the list. */
   readonly credential?: string | undefined;
   /** Whether the client may change only one owner's links. Set together with `credential`. */
   readonly isRestricted?: boolean | undefined;
@@ -25,7 +25,7 @@ export interface Actor {
 
 /** An optional field shared by all command types. */
 export interface WithActors {
-  /** Sorted by `from`. Undefined if no client caused the command, and at feature levels below `actorLevel`. */
+  /** Sorted by `from`. Undefined if no client caused the command. */
   readonly actors?: readonly Actor[] | undefined;
 }
 

@@ -77,8 +77,8 @@ export interface CommandSpec<Command> {
 }
 
 /**
- * Encodes the fields that were added to a command type after its release. A command that uses none of them keeps its
- * original encoding; see `numbered-command.ts`.
+ * Encodes the optional fields that follow a command in its extended form. A command that uses none of them is written
+ * in its basic form; see `numbered-command.ts`.
  */
 export interface CommandExtension<Command> {
   isUsed(command: Command): boolean;

@@ -11,8 +11,8 @@ import type { LinkExtension } from './link-extension.ts';
 import { findLink, isExpiryHeld, keepLink, tombstoneLink } from './link-rows.ts';
 
 /**
- * Replaces an expired link with a tombstone, which keeps the link's fields from `expiredLinkLevel` on. The leader
- * proposes it for links that it finds in the expiry index.
+ * Replaces an expired link with a tombstone, which normally keeps the link's fields. The leader proposes it
+ * for links that it finds in the expiry index.
  */
 export interface CollectExpired extends Pick<LinkExtension, 'history'> {
   readonly type: 'collectExpired';

@@ -39,8 +39,8 @@ export interface CreateLinks {
    */
   readonly coldVersion?: number | undefined;
   /**
-   * The client's idempotency key for each link, from `keyedBatchLevel` on. Each created link then also gets the
-   * idempotency row that `createLink` writes. A link whose key already has a row is skipped.
+   * The client's idempotency key for each link. Each created link then also gets the idempotency row
+   * that `createLink` writes. A link whose key already has a row is skipped.
    */
   readonly linkDedups?: readonly Dedup[] | undefined;
 }

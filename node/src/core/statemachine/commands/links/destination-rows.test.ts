@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { attributionLevel } from '@shortlink/common/levels.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
 import { beforeEach, expect, it } from 'vitest';
 import { withDestinations, withHistory } from '../../prepare.ts';
 import { decodeFormerDestinations, formerDestinationsKey } from '../../rows/former-destinations.ts';
@@ -16,7 +16,7 @@ const apply = (command: Command) => shard.apply(prepared(command));
 
 beforeEach(() => {
   shard = new TestShard();
-  Object.assign(shard.state, { level: attributionLevel, confState: { ...shard.state.confState, voters: [1, 2, 3] } });
+  Object.assign(shard.state, { level: minimumLevel, confState: { ...shard.state.confState, voters: [1, 2, 3] } });
   apply(createLink('a', { url: urlOf(0) }));
 });
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { emptyBytes, fromHex, toHex, utf8 } from '@shortlink/common/bytes.ts';
-import { coldExpiryLevel, expiredLinkLevel } from '@shortlink/common/levels.ts';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { coldExpiryLevel, expiredLinkLevel } from '../../../stored-levels.ts';
 import { withEvents } from '../../link-events.ts';
 import { withHistory } from '../../prepare.ts';
 import { ownersNote } from '../../reads/link-owners.ts';

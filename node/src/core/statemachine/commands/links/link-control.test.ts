@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { teamLevel } from '@shortlink/common/levels.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { withHistory } from '../../prepare.ts';
 import { resolutionOf } from '../../reads/resolution.ts';
@@ -13,7 +13,7 @@ let shard: TestShard;
 
 beforeEach(() => {
   shard = new TestShard();
-  Object.assign(shard.state, { level: teamLevel, confState: { ...shard.state.confState, voters: [1, 2, 3] } });
+  Object.assign(shard.state, { level: minimumLevel, confState: { ...shard.state.confState, voters: [1, 2, 3] } });
 });
 
 function moveToChunk(): void {

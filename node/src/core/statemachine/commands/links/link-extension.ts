@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Defines the fields that feature level 4 adds to link commands, and the spec shared by commands that change a link.
+// Defines the fields of the extended form of link commands, and the spec shared by commands that change a link.
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
@@ -29,7 +29,7 @@ export interface LinkExtension {
   readonly coldHistory?: ColdLookupResult | undefined;
   /** Set by the leader if the command maintains the link's former destinations. `cold` is that record in chunks. */
   readonly destinations?: { readonly cold?: ColdLookupResult | undefined } | undefined;
-  /** From feature level 8, lets an update combine a redirect status with `forwardQuery`. */
+  /** Lets an update combine a redirect status with `forwardQuery`. */
   readonly allowsQueryStatus?: true;
 }
 

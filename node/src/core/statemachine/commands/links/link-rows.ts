@@ -61,7 +61,7 @@ interface ChangeableLink {
   readonly row: LinkRow;
 }
 
-/** Returns the link if commands can change it. Below `expiredLinkLevel`, expiry removes a link. */
+/** Returns the link if commands can change it. In a shard whose tombstones keep no fields, expiry removes a link. */
 export function changeable({ state }: ApplyContext, row: LinkRow): ChangeableLink | undefined {
   const link = linkIn(row);
   const isRemoved = row.kind === 'live' && isExpired(row.link, state.timeMs) && state.level < expiredLinkLevel;
@@ -106,8 +106,8 @@ export function updateTimeMs({ state }: ApplyContext, { createdAtMs }: Link): nu
 export function changeLink(context: ApplyContext, command: LinkChange, { row }: ChangeableLink, changed: Link): Link {
   const { timeMs } = context.state;
   const link = { ...changed, updatedAtMs: updateTimeMs(context, changed), revision: nextRevision(context) };
-  // An expired link remains uncollected, so that it still gets its `link.expired` event. Below `coldExpiryLevel`, one
-  // that expired in a chunk gets none.
+  // An expired link remains uncollected, so that it still gets its `link.expired` event. In a shard that collects no
+  // links in chunks, one that expired there gets none.
   const hasNoEvent = command.cold?.prior !== undefined && context.state.level < coldExpiryLevel;
   const isCollected = row.kind === 'dead' || (hasNoEvent && isExpired(row.link, timeMs));
   const after: LinkRow =

@@ -27,7 +27,7 @@ import { findLink, linkRowOf, putLinkRow } from './link-rows.ts';
 export interface PurgeLink extends Pick<LinkChange, 'code' | 'cold' | 'coldHistory'> {
   readonly type: 'purgeLink';
   readonly dedup: Dedup;
-  /** Set by the leader once shards keep former destinations. */
+  /** Set by the leader. Absent in the basic form of the command. */
   readonly erasesDestinations?: true;
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Applies the retention policy to one expired link, in the hot tier or in a chunk. A link whose retention has ended
-// loses its fields, unless it has `expiredUrl`. Any other link is kept in its tombstone. If that tombstone was written
-// below `expiredLinkLevel`, the fields come from the link's history. Visitors are never affected.
+// loses its fields, unless it has `expiredUrl`. Any other link is kept in its tombstone. If that tombstone has no
+// fields, they come from the link's history. Visitors are never affected.
 import { unownedCreatorId } from '@shortlink/common/link-status.ts';
 import { coldExpiryLevel } from '../../../stored-levels.ts';
 import type { CommandResult } from '../../results/command-result.ts';

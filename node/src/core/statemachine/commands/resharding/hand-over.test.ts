@@ -38,7 +38,7 @@ describe('a new shard created by a split or merge', () => {
     );
   });
 
-  it('expires data by the new shard time in the entry that opens it, as release 0.7 does', () => {
+  it('expires data by the new shard time in the entry that opens it', () => {
     const shard = successor();
     shard.apply(inherit(1, 'a'));
     const results = shard.applyAll(

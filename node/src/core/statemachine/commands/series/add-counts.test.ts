@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { recordLevel } from '@shortlink/common/levels.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
 import { beforeEach, expect, it } from 'vitest';
 import { ChangedPoints } from '../../reads/changed-points.ts';
 import { namespaces } from '../../rows/keys.ts';
@@ -14,7 +14,7 @@ let shard: TestShard;
 
 beforeEach(() => {
   shard = new TestShard();
-  Object.assign(shard.state, { level: recordLevel, confState: { ...shard.state.confState, voters: [1, 2, 3] } });
+  Object.assign(shard.state, { level: minimumLevel, confState: { ...shard.state.confState, voters: [1, 2, 3] } });
 });
 
 const minute = { resolution: 'minute', startMs: 0 } as const;
