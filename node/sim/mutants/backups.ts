@@ -101,8 +101,8 @@ export const backupMutants: readonly Mutant[] = [
     source: [
       {
         file: 'engine/cold/object-store/history-guard.ts',
-        from: 'return levelOf(this.#ports.shards.map()) >= historyTokenLevel;',
-        to: 'return false;',
+        from: 'const current = await this.#callMeta(',
+        to: 'return { timeline, sequence: 0 }; const current = await this.#callMeta(',
       },
       {
         file: 'engine/recovery/backup/shard-history.ts',

@@ -1,7 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { ServiceError } from '@shortlink/common/errors.ts';
-import { roomLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../src/core/cluster/cluster-map.ts';
 import type { FromRelay, ToRelay } from '../../src/engine/channel/relay.ts';
 import { SessionChannel } from '../../src/engine/channel/session-channel.ts';
 import type { Rooms } from '../../src/ports/rooms.ts';
@@ -17,18 +14,13 @@ export function startRooms(world: World, process: SimProcess): Rooms {
   const random = process.random.split('rooms');
   const soon = soonOf(world, thread, random.split('soon'));
   const [near, far] = connectThreads<ToRelay, FromRelay>(world, { near: thread, far: process });
-  let level = 0;
   const hub = new RoomHub({
     channel: new SessionChannel({ self: engine.nodeId, relay: near, clock, timers: thread.timers, random, soon }),
-    requireLevel: async () => {
-      if (level < roomLevel) throw new ServiceError('unavailable', 'the feature level is too low');
-    },
     soon,
     observer: { countMessages() {}, countInterruptions() {}, setSubscriptions() {} },
   });
   engine.relay.attach('rooms', far);
   engine.onMap((map) => {
-    level = levelOf(map);
     hub.setNodes(map.nodes.map(({ id }) => id));
   });
   return hub;

@@ -82,6 +82,4 @@ export interface BackupRecord {
     change: (stored: BackupState | undefined) => BackupState | undefined,
     options: CallOptions,
   ): Promise<BackupState | undefined>;
-  /** Fails if the cluster's feature level does not support backups. */
-  requireLevel(options: CallOptions): Promise<void>;
 }

@@ -28,7 +28,7 @@ export function entryOf(manifest: BackupManifest): BackupEntry {
   return { ...summaryOf(manifest), ...position, rebuilt: rebuiltOf(map), version, lineage };
 }
 
-/** A cluster's backups from before `backupLineageLevel` form one branch, in the order in which they were made. */
+/** A cluster's backups without a lineage form one branch, in the order in which they were made. */
 export function impliedVersion(clusterId: ClusterId, sequence: number): BackupVersion {
   return { branch: clusterId, number: sequence, id: String(sequence) };
 }

@@ -8,7 +8,7 @@ export interface BackupPosition {
   readonly startedAtMs: number;
 }
 
-/** Below `backupOrderLevel`, shard time takes the place of the sequence, because it never decreases at those levels. */
+/** In a manifest without a sequence, shard time takes its place, because such a cluster never corrected its time. */
 export function positionOf({ sequence, shards, jobId, startedAtMs }: BackupManifest): BackupPosition {
   const shardTimeMs = Math.max(...shards.map(({ checkpoint }) => checkpoint.timeMs));
   return { sequence: sequence ?? shardTimeMs, jobId, startedAtMs };

@@ -71,9 +71,9 @@ export interface BackupJob extends BackupProgress {
   readonly message?: string | undefined;
   /** Whether a verification compares the checksums of chunks instead of decoding their rows. */
   readonly checksums?: boolean | undefined;
-  /** Whether a new backup replaces those of other histories as the latest. Requires `backupLineageLevel`. */
+  /** Whether a new backup replaces those of other histories as the latest. */
   readonly keepsHistory?: boolean | undefined;
-  /** Set while a verification runs. Like `checksums`, it requires `resumableVerificationLevel`. */
+  /** Set while a verification runs. */
   readonly verified?: VerifiedPosition | undefined;
 }
 
@@ -98,9 +98,9 @@ export interface BackupState {
   readonly wantedCheckpoints?: readonly (readonly [ShardId, number])[] | undefined;
   /** The newest backup of this cluster. */
   readonly last?: BackupSummary | undefined;
-  /** The lineage of the last backup that this history began to publish. Requires `backupLineageLevel`. */
+  /** The lineage of the last backup that this history began to publish. */
   readonly lineage?: Lineage | undefined;
-  /** The chunks that verifications last found damaged in the object store. Requires `suspectChunksLevel`. */
+  /** The chunks that verifications last found damaged in the object store. */
   readonly suspectChunks?: readonly string[] | undefined;
   /** The time of the backup that expires next. Undefined if only the newest backup exists. */
   readonly oldestAtMs?: number | undefined;
@@ -110,7 +110,7 @@ export interface BackupState {
    */
   readonly unreadable?: string | undefined;
   readonly verification?: Verification | undefined;
-  /** Undefined unless the backup store uses Object Lock. Requires `backupLockLevel`. */
+  /** Undefined unless the backup store uses Object Lock. */
   readonly lock?: BackupLock | undefined;
 }
 

@@ -17,9 +17,9 @@ export const documentVersion = 1;
 interface DocumentHeader {
   readonly version: typeof documentVersion;
   readonly clusterId: ClusterId;
-  /** The wall-clock time at which the node stored the document. Releases before 0.3 omit this field. */
+  /** The wall-clock time at which the node stored the document. A document without it precedes every retention window. */
   readonly writtenAtMs?: number | undefined;
-  /** Set in the manifests and checkpoints that a running cluster stores. Releases before 0.7 omit and ignore it. */
+  /** Set in the manifests and checkpoints that a running cluster stores. Without it, a document proves no history. */
   readonly history?: HistoryStamp | undefined;
 }
 
@@ -117,7 +117,7 @@ export interface SupersededMarker extends DocumentHeader {
   readonly kind: 'superseded';
   readonly by: ClusterId;
   readonly atMs: number;
-  /** The URL of the new cluster's object store, or empty if it uses the same store. Release 0.1 omits it. */
+  /** The URL of the new cluster's object store, or empty if it uses the same store. It may be absent. */
   readonly target?: string | undefined;
   /** Set if `by` was restored from another source, so that a restore of this cluster is still its first. */
   readonly wasNotRestored?: true | undefined;
@@ -131,11 +131,11 @@ export interface BackupManifest extends DocumentHeader {
   readonly jobId: number;
   /** The backup has every write that was acknowledged before this time. */
   readonly startedAtMs: number;
-  /** Higher than that of every backup that the store contained. Like `follows`, it requires `backupOrderLevel`. */
+  /** Higher than that of every backup that the store contained. Like `follows`, it may be absent. */
   readonly sequence?: number | undefined;
   /** Identifies earlier backups of the cluster, which are known to be older even if their manifests become damaged. */
   readonly follows?: readonly { readonly name: string; readonly modifiedMs: number }[] | undefined;
-  /** Requires `backupLineageLevel`. */
+  /** If it is absent, the backup has the version that `impliedVersion` returns. */
   readonly lineage?: Lineage | undefined;
   readonly map: ClusterMap;
   /** In the same order as the shards in the cluster map. */

@@ -3,9 +3,6 @@
 // needed objects is not recorded; it is derived by listing the object store. Manifests and checkpoints form numbered
 // sequences. The anchor of a sequence is the newest document that was stored before the window starts. A restore to the
 // start of the window needs exactly the anchors and the objects that they reference, so everything older is deleted.
-import { backupLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../cluster/cluster-map.ts';
-import type { ClusterMap } from '../cluster/cluster-map.ts';
 import { isFuture } from '../cluster/retention-hold.ts';
 import type { ListedManifest } from './thin-manifests.ts';
 
@@ -23,17 +20,9 @@ export interface RetentionWindow {
 
 export const noWindow: RetentionWindow = { lengthMs: 0, graceMs: 0, sweepEveryMs: Infinity };
 
-/**
- * Returns the effective window length. It is 0 below feature level `backupLevel`, because older releases ignore the
- * window.
- */
-export function windowMsAt({ lengthMs }: RetentionWindow, map: ClusterMap | undefined): number {
-  return levelOf(map) >= backupLevel ? lengthMs : 0;
-}
-
 /** Returns how long a superseded document is kept, or 0 if there is no window. */
-export function retentionMs(window: RetentionWindow, map: ClusterMap | undefined): number {
-  return windowMsAt(window, map) === 0 ? 0 : window.lengthMs + window.graceMs;
+export function retentionMs({ lengthMs, graceMs }: RetentionWindow): number {
+  return lengthMs === 0 ? 0 : lengthMs + graceMs;
 }
 
 /**

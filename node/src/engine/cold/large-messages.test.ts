@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
-import { streamLevel } from '@shortlink/common/levels.ts';
 import { expect, it } from 'vitest';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import { create, engineAt, write } from '../testing/engine-client.ts';
 import { digestOf, during, incompressibleBytes, servingThread } from '../testing/large-messages.ts';
@@ -25,9 +23,6 @@ it(
       collector: { minAgeMs: 1000, orphanMinAgeMs: 5000 },
     });
     const { cluster } = chunks;
-    await chunks.until('streams', () =>
-      cluster.engines.every(({ volume: { map } }) => map !== undefined && levelOf(map) >= streamLevel),
-    );
     const storedBytes = (): number =>
       chunks.bucket
         .list({ prefix: '', limit: 10_000 })

@@ -143,10 +143,13 @@ describe('a split that divides chunks', () => {
       }
   });
 
-  it('is not used below feature level 6', async () => {
-    const cluster = await startWithColdKeys({ config: { supportedLevel: 5 } });
+  it('is not used by a split that was planned without it', async () => {
+    const cluster = await startWithColdKeys();
     const inherited = watchInherited(cluster);
-    await cluster.complete(splitAt(1, 'm'));
+    const plan = { type: 'planSuccession', plan: splitAt(1, 'm'), isAutomatic: false, reason: 'a test' } as const;
+    await cluster.chunks.atRest(cluster.node.engine.member.driver.propose(plan));
+    await cluster.untilEnded();
+    expect(cluster.ids).toHaveLength(2);
     expect([...inherited].sort()).toEqual(keys.toSorted());
   });
 

@@ -7,7 +7,7 @@
 // and two concurrent drivers are harmless. See docs/spec/splits.md.
 import type { Clock } from '@shortlink/common/clock.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { divisionLevel } from '@shortlink/common/levels.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
 import { awaitedNodes } from '../../core/cluster/awaited-nodes.ts';
 import type { NodeState } from '../../core/cluster/awaited-nodes.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
@@ -82,6 +82,8 @@ export class ReshardingDriver {
    */
   async attempt(): Promise<void> {
     const { map, isLeader } = this.#options;
+    // A split or merge that was already running resumes once the cluster has raised its level.
+    if (levelOf(map()) < minimumLevel) return;
     const resharding = isLeader() ? map()?.succession : undefined;
     if (this.#run?.resharding.id !== resharding?.id) this.#run = resharding && this.#newRun(resharding);
     const run = this.#run;
@@ -111,9 +113,9 @@ export class ReshardingDriver {
   }
 
   async #storeTimes(run: Run): Promise<void> {
-    const { map, storedTimes, propose } = this.#options;
+    const { storedTimes, propose } = this.#options;
     const times = run.limits.update(storedTimes());
-    if (times === undefined || run.isStoringTimes || levelOf(map()) < divisionLevel) return;
+    if (times === undefined || run.isStoringTimes) return;
     run.isStoringTimes = true;
     await propose({ type: 'noteSuccession', ...times });
     run.isStoringTimes = false;

@@ -59,11 +59,6 @@ describe('a resharding request', () => {
     for (const client of clients) await cluster.chunks.atRest(splitAndCancel(client));
   });
 
-  it("is rejected if the cluster's feature level is too low", async () => {
-    const cluster = await ReshardingCluster.start({ config: { supportedLevel: 3 } });
-    expect(await reasonOf(cluster, splitAt(1, 'm'))).toContain('require feature level 4');
-  });
-
   it('needs `force` if the split would separate keys, unless all recorded batches are on one side of the split key', async () => {
     const cluster = await ReshardingCluster.start();
     await cluster.write(kvWrites(operation('c', '1'), operation('x', '1')));

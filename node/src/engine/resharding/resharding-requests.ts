@@ -2,7 +2,7 @@
 // Starts and cancels splits and merges, and reports their progress. It works on any node.
 import { defined } from '@shortlink/common/assert.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
-import { divisionLevel } from '@shortlink/common/levels.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
 import { findShard, levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, CutRule } from '../../core/cluster/cluster-map.ts';
 import type { MetaCommand, MetaResult, ReshardingPlan } from '../../core/cluster/meta-commands.ts';
@@ -48,13 +48,18 @@ export class ReshardingRequests {
     const { plan, isAutomatic = false, reason = 'requested by an administrator', actor } = request;
     const map = this.#options.map();
     if (map === undefined) return noLeader;
+    if (levelOf(map) < minimumLevel)
+      return {
+        type: 'unavailable',
+        message: `the cluster has not reached feature level ${minimumLevel} yet; try again`,
+      };
     return orUnavailable(async () => {
       const message =
         validateResharding(map, plan) ??
         (await this.#capacityObjection(map, plan)) ??
         (await this.#cutObjection(map, request));
       if (message !== undefined) return { type: 'refused', message };
-      const rules = { keeps: cutRuleOf(request), ...(this.#dividesChunks(map, plan) && { dividesChunks: true }) };
+      const rules = { keeps: cutRuleOf(request), ...(this.#dividesChunks(plan) && { dividesChunks: true }) };
       const result = await this.#options.propose({
         type: 'planSuccession',
         plan,
@@ -97,8 +102,8 @@ export class ReshardingRequests {
     });
   }
 
-  #dividesChunks(map: ClusterMap, { kind }: ReshardingPlan): boolean {
-    return kind === 'split' && this.#options.maxHotBytes !== undefined && levelOf(map) >= divisionLevel;
+  #dividesChunks({ kind }: ReshardingPlan): boolean {
+    return kind === 'split' && this.#options.maxHotBytes !== undefined;
   }
 
   /** Checks the nodes that will host the target shards, their disk space, and the object store. */
@@ -121,7 +126,7 @@ export class ReshardingRequests {
     const { hotBytes, chunkBytes } = await this.#sizeOf(from.map(({ id }) => id));
     // The copy needs space for the hot rows, their log entries, the new chunks, and any cold rows that pass through the
     // hot tier.
-    const passing = this.#dividesChunks(map, plan) ? 0 : Math.min(maxHotBytes, expansion * chunkBytes);
+    const passing = this.#dividesChunks(plan) ? 0 : Math.min(maxHotBytes, expansion * chunkBytes);
     const needed = 2 * hotBytes + chunkBytes + passing;
     const full = hosts.find(({ diskFreeBytes = Infinity }) => diskFreeBytes < needed);
     return (

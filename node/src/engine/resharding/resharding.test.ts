@@ -229,7 +229,7 @@ describe("the listing of a creator's links", () => {
     expect(listed).toEqual(codes);
   });
 
-  it('rejects a cursor from an earlier feature level if the cursor refers to a shard that has been replaced', async () => {
+  it('rejects a cursor without key ranges if it refers to a shard that has been replaced', async () => {
     const cluster = await ReshardingCluster.start();
     await cluster.complete(splitAt(1, 'm'));
     const { dependencies } = cluster;

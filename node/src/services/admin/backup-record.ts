@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores the state of backups as a record.
-import { features } from '@shortlink/common/features.ts';
 import type { BackupState } from '../../core/backup/backup-state.ts';
 import { decodeJson, encodeJson } from '../../core/cluster/map-codec.ts';
 import type { BackupRecord } from '../../ports/backups.ts';
 import { newRecordStore } from '../records/records.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
-import { requireLevel } from '../shared/require-level.ts';
 
 const id = 'backups';
 
@@ -19,6 +17,5 @@ export function newBackupRecord(dependencies: ServiceDependencies): BackupRecord
   return {
     read: async (options) => (await records.get(id, options))?.value,
     update: async (change, options) => (await records.update(id, (record) => change(record?.value), options)).value,
-    requireLevel: async (options) => requireLevel(dependencies, features.backups, options),
   };
 }

@@ -14,7 +14,7 @@ export interface ChunkPosition {
   readonly after: string;
 }
 
-/** Cursors are opaque to clients, so their format may change in any release. */
+/** Cursors are opaque to clients, so their format may change. */
 export function encodeChunkCursor({ shard, after }: ChunkPosition): string {
   return toBase64Url(new ByteWriter().uint8(version).varint(shard).text(after).finish());
 }

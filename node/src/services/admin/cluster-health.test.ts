@@ -7,7 +7,7 @@ import { clusterProblems } from './cluster-health.ts';
 
 const own = { nodeId: 'a', name: 'a', problems: [], map: { nodes: ['a', 'b'].map((id) => ({ id, name: id })) } };
 const held = { reason: 'ClicksHeld', message: 'full' } as const;
-const other = { id: 'b', state: 'ALIVE', storeProblem: undefined } as const;
+const other = { id: 'b', state: 'ALIVE' } as const;
 
 test.each<[string, Partial<RingNode>, string[]]>([
   ['reports no problem', { problems: [] }, []],
@@ -15,7 +15,7 @@ test.each<[string, Partial<RingNode>, string[]]>([
   ['has become silent', { state: 'SUSPECT', problems: [] }, ['NodeUnknown']],
   ['died with a problem', { state: 'DOWN', problems: [{ reason: 'HistoryDiverged', message: '' }] }, ['NodeUnknown']],
   ['is missing from the report', { id: 'c', problems: [] }, ['NodeUnknown']],
-  ['runs an older release', { storeProblem: 'denied' }, ['ObjectStoreFailing', 'NodeUnknown']],
+  ['has not reported yet', {}, ['NodeUnknown']],
   ['reports a state of a later release', { problems: [{ reason: 'New', message: '' }] }, ['NodeUnknown']],
 ])('another node that %s', (_, node, reasons) => {
   const problems = clusterProblems(own, { nodes: [{ ...other, ...node }] });

@@ -14,7 +14,7 @@ interface OwnStatus extends Pick<NodeStatus, 'nodeId' | 'name' | 'problems'> {
 }
 
 interface Reports {
-  readonly nodes: readonly Pick<RingNode, 'id' | 'state' | 'problems' | 'storeProblem'>[];
+  readonly nodes: readonly Pick<RingNode, 'id' | 'state' | 'problems'>[];
 }
 
 /** Returns the cluster's problems, at most two seconds old. It never fails. */
@@ -42,13 +42,11 @@ export function clusterProblems(own: OwnStatus, ring: Reports | undefined): read
 function reportedBy(id: NodeId, ring: Reports | undefined): readonly HealthProblem[] {
   if (ring === undefined)
     return problemIf('NodeUnknown', 'the meta group leader, which collects the reports, is unreachable');
-  const { state, problems, storeProblem } = ring.nodes.find((node) => node.id === id) ?? {};
+  const { state, problems } = ring.nodes.find((node) => node.id === id) ?? {};
   // The problems in a silent node's last report may have been fixed since.
   if (state !== 'ALIVE') return problemIf('NodeUnknown', 'the node sends no heartbeats');
   if (problems !== undefined) return problems.map(knownProblem);
-  const message =
-    'no report has arrived; the node is starting, or it or the meta group leader runs release 0.6 or earlier';
-  return [...problemIf('ObjectStoreFailing', storeProblem), { reason: 'NodeUnknown', message }];
+  return problemIf('NodeUnknown', 'the node is starting, and has not sent a report yet');
 }
 
 /** Returns the severity of the first problem. */

@@ -3,7 +3,6 @@
 import { assert } from '@shortlink/common/assert.ts';
 import { cacheLimits, cacheNamePattern, cacheNameRule } from '@shortlink/common/cache-limits.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import { cacheNamed } from '../../core/cluster/caches.ts';
 import type { CacheCommand } from '../../core/cluster/caches.ts';
 import type { CacheDefinition, CacheInfo, ClusterMap } from '../../core/cluster/cluster-map.ts';
@@ -12,7 +11,6 @@ import type { Clock, Timers } from '../../ports/clock.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
 import { changeMap, readMap } from '../shared/call-admin.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { takeoverMs } from './cache-host.ts';
 import { cacheNotFound } from './cache-node.ts';
 import type { CacheExecutor } from './cache-node.ts';
@@ -153,12 +151,10 @@ export class CacheService {
 
   async #requireCache(name: string, options: CallOptions): Promise<void> {
     checkName(name);
-    await requireLevel(this.#dependencies, features.caches, options);
     if (cacheNamed(await readMap(this.#dependencies.shards, options), name) === undefined) throw cacheNotFound(name);
   }
 
   async #change(command: CacheCommand, options: WriteOptions): Promise<void> {
-    await requireLevel(this.#dependencies, features.caches, options);
     await changeMap(this.#dependencies.shards, { type: 'changeCaches', command }, options);
   }
 }

@@ -3,7 +3,6 @@
 // same way as by the link, key and stream services, and all parts are proposed as one command.
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { encodeCommand } from '../../core/statemachine/command-codec.ts';
@@ -13,7 +12,6 @@ import type { SingleResult } from '../../core/statemachine/results/command-resul
 import { checkOperation, dedupOf } from '../kv/kv-operations.ts';
 import { aliasWarnings, stopsAliases } from '../links/aliases/affected-aliases.ts';
 import type { AliasDependencies } from '../links/aliases/affected-aliases.ts';
-import { requireLevelFor } from '../links/fields/check-attributes.ts';
 import { requireKnownCode, requireNewCode } from '../links/fields/code-support.ts';
 import type { LinkPolicy, NewLink, OwnerRestriction } from '../links/fields/link-fields.ts';
 import { withPasswordHash } from '../links/fields/passwords.ts';
@@ -29,7 +27,6 @@ import type { MutationOptions } from '../shared/dependencies.ts';
 import { noDedup, requestDedup, requestKey } from '../shared/idempotency-keys.ts';
 import type { Keyed } from '../shared/idempotency-keys.ts';
 import { proposeCommand } from '../shared/propose-command.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { failureOf } from '../shared/result-errors.ts';
 import { rejectionOf } from '../streams/stream-errors.ts';
 import { appendCommand, canonicalOf, changeCommand } from '../streams/streams.ts';
@@ -79,11 +76,9 @@ export function newChangeService(dependencies: AliasDependencies, policy: LinkPo
   const context = { ...dependencies, policy };
   return {
     change: async (parts, options) => {
-      await requireLevel(dependencies, features.transactions, options);
       const command = commandOf(context, await withPasswordHashes(context, parts, options), options);
       const linkParts = command.parts.filter((part) => 'code' in part);
       for (const part of linkParts) {
-        await requireLevelFor(dependencies, part, options);
         if (part.type === 'createLink') await requireNewCode(dependencies, part, options);
         else await requireKnownCode(dependencies, part.code, options);
       }

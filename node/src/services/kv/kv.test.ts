@@ -105,18 +105,14 @@ describe('batched write requests', () => {
   ];
   const expected = [false, 'invalid key', false, 'preconditionFailed ifRevision', true, true, true, false];
 
-  test.each([1, 2])(
-    'at feature level %i, each request gets its own response, and writes to a key are applied in order',
-    async (level) => {
-      shards.level = level;
-      expect(await responses(inputs)).toEqual(expected);
-      expect(await valueOf('a')).toBeUndefined();
-      expect(await valueOf('z')).toBe('1');
-      const writes = shards.calls.filter(({ type }) => type === 'write');
-      // At feature level 2 and above, adjacent writes share a command if they have no client idempotency key.
-      expect(writes.map(({ shard }) => shard)).toEqual(level === 1 ? [1, 1, 1, 1, 1, 1, 3] : [1, 1, 1, 3]);
-    },
-  );
+  test('each request gets its own response, and writes to a key are applied in order', async () => {
+    expect(await responses(inputs)).toEqual(expected);
+    expect(await valueOf('a')).toBeUndefined();
+    expect(await valueOf('z')).toBe('1');
+    const writes = shards.calls.filter(({ type }) => type === 'write');
+    // Adjacent writes share a command if they have no client idempotency key.
+    expect(writes.map(({ shard }) => shard)).toEqual([1, 1, 1, 3]);
+  });
 
   test('writes to healthy shards succeed when another shard fails', async () => {
     shards.failures.set(3, new ServiceError('unavailable', 'no leader'));

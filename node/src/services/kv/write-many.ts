@@ -4,9 +4,7 @@ import { defined, InvariantError } from '@shortlink/common/assert.ts';
 import { toHex } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
-import { sharedKvKeyLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { actorsOf } from '../../core/statemachine/commands/base/actors.ts';
 import type { KvOperation } from '../../core/statemachine/commands/kv/kv-batch.ts';
 import type { KvWrites } from '../../core/statemachine/commands/kv/kv-writes.ts';
@@ -71,7 +69,7 @@ export function newKvWriteMany(dependencies: ServiceDependencies): KvWriteMany {
       }
     }
     const proposals = [...byShard].flatMap(([shard, writes]) =>
-      groupWrites(dependencies, writes).map((part): Proposal => ({ shard, writes: part, options: { deadlineMs } })),
+      groupWrites(writes).map((part): Proposal => ({ shard, writes: part, options: { deadlineMs } })),
     );
     await Promise.all(proposals.map(async (proposal) => propose(dependencies, proposal, settle)));
   };
@@ -85,8 +83,7 @@ interface Proposal {
 }
 
 /** Groups consecutive writes that have no idempotency key, up to the proposal size limit. Preserves their order. */
-function groupWrites({ shards }: ServiceDependencies, writes: readonly Write[]): Write[][] {
-  const maxWrites = levelOf(shards.map()) >= sharedKvKeyLevel ? writesPerProposalMax : 1;
+function groupWrites(writes: readonly Write[]): Write[][] {
   const groups: Write[][] = [];
   let bytes = 0;
   for (const write of writes) {
@@ -94,7 +91,7 @@ function groupWrites({ shards }: ServiceDependencies, writes: readonly Write[]):
     bytes += write.key.length + (write.value?.length ?? 0) + writeOverheadBytes;
     const joins =
       last !== undefined &&
-      last.length < maxWrites &&
+      last.length < writesPerProposalMax &&
       write.idempotencyKey === undefined &&
       last[0]?.idempotencyKey === undefined &&
       bytes <= limits.proposalMaxBytes / 2;

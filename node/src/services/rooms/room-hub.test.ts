@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
-import { ServiceError } from '@shortlink/common/errors.ts';
 import { describe, expect, it } from 'vitest';
 import { ChannelNetwork } from '../../engine/channel/testing/channel-network.ts';
 import type { RoomEvent, SubscribeRequest } from '../../ports/rooms.ts';
@@ -20,7 +19,6 @@ async function start() {
     const arrived: string[] = [];
     const hub = new RoomHub({
       channel: network.open(node),
-      requireLevel: async () => {},
       soon: queueMicrotask,
       observer: {
         ...noRoomsObserver,
@@ -181,17 +179,16 @@ describe('a room hub', () => {
     expect([...(await hub.census({ of: 'patterns' })).keys()]).toEqual(['0*', 'new*']);
   });
 
-  it('rejects every call if the feature level is too low for rooms', async () => {
-    const error = new ServiceError('preconditionFailed', 'rooms require feature level 4');
-    const options = {
-      requireLevel: async () => Promise.reject(error),
+  it('rejects every call until it knows the nodes of the cluster', async () => {
+    const error = { kind: 'unavailable' };
+    const hub = new RoomHub({
       soon: queueMicrotask,
       observer: noRoomsObserver,
-    };
-    const hub = new RoomHub({ ...options, channel: new ChannelNetwork().open('a') });
-    await expect(hub.publish([{ room: 'r', data }])).rejects.toBe(error);
-    await expect(hub.subscribe({ rooms: ['r'], patterns: [] }, () => {})).rejects.toBe(error);
-    await expect(hub.members('r', 1000)).rejects.toBe(error);
-    await expect(hub.census({ of: 'patterns' })).rejects.toBe(error);
+      channel: new ChannelNetwork().open('a'),
+    });
+    await expect(hub.publish([{ room: 'r', data }])).rejects.toMatchObject(error);
+    await expect(hub.subscribe({ rooms: ['r'], patterns: [] }, () => {})).rejects.toMatchObject(error);
+    await expect(hub.members('r', 1000)).rejects.toMatchObject(error);
+    await expect(hub.census({ of: 'patterns' })).rejects.toMatchObject(error);
   });
 });

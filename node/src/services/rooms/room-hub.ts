@@ -32,8 +32,6 @@ const membersTimeoutMs = 2000;
 
 export interface RoomHubOptions {
   readonly channel: NodeChannel;
-  /** Rejects unless the cluster's feature level supports rooms. */
-  readonly requireLevel: () => Promise<void>;
   /** Runs the callback at the end of this turn of the event loop. */
   readonly soon: (run: () => void) => void;
   readonly observer: RoomsObserver;
@@ -47,6 +45,7 @@ export class RoomHub implements Rooms {
   readonly #pending = new Set<Subscription>();
   readonly #active = new Set<Subscription>();
   #otherNodes: readonly NodeId[] = [];
+  #knowsNodes = false;
   #version = 1;
   #isFlushScheduled = false;
 
@@ -71,20 +70,21 @@ export class RoomHub implements Rooms {
   /** Sets the cluster's nodes. Delivery counts as complete only while all of them are connected. */
   setNodes(nodes: readonly NodeId[]): void {
     const wasComplete = this.#isComplete();
+    this.#knowsNodes = true;
     this.#otherNodes = nodes.filter((node) => node !== this.#options.channel.self);
     if (wasComplete !== this.#isComplete()) this.#interrupt(this.#active, 'nodes');
   }
 
   async publish(messages: readonly Publication[]): Promise<readonly number[]> {
     checkPublications(messages);
-    await this.#options.requireLevel();
+    this.#requireNodes();
     this.#options.observer.countMessages('published', messages.length);
     return messages.map(({ room, data }) => this.#broadcast({ type: 'message', room, data }));
   }
 
   async subscribe(given: SubscribeRequest, listener: (event: RoomEvent) => void): Promise<() => void> {
     const request = checkedSubscription(given);
-    await this.#options.requireLevel();
+    this.#requireNodes();
     const subscription = { ...request, listener, version: this.#version + 1 };
     this.#table.add(subscription);
     this.#pending.add(subscription);
@@ -98,7 +98,7 @@ export class RoomHub implements Rooms {
 
   async members(room: string, timeoutMs: number): Promise<MemberList> {
     checkName(room, 'room');
-    await this.#options.requireLevel();
+    this.#requireNodes();
     const request = encodeHubMessage({ type: 'listMembers', room });
     const nodes = [...this.#peers].filter(([, peer]) => peer.rooms.has(room)).map(([node]) => node);
     const lists = await Promise.all(
@@ -115,7 +115,7 @@ export class RoomHub implements Rooms {
   }
 
   async census(query: CensusQuery): Promise<ReadonlyMap<string, number>> {
-    await this.#options.requireLevel();
+    this.#requireNodes();
     if (query.of === 'subscribers') return new Map(query.rooms.map((room) => [room, this.#subscribersOf(room)]));
     if (query.of === 'rooms') checkName(query.pattern, 'pattern');
     const glob = query.of === 'rooms' ? new Glob(query.pattern) : undefined;
@@ -252,6 +252,11 @@ export class RoomHub implements Rooms {
     const affected = [...subscriptions].filter((subscription) => this.#active.has(subscription));
     for (const { listener } of affected) listener(event);
     this.#options.observer.countInterruptions(reason, affected.length);
+  }
+
+  /** Without the list of nodes, delivery to this node alone would count as complete. */
+  #requireNodes(): void {
+    if (!this.#knowsNodes) throw new ServiceError('unavailable', 'the cluster has not formed yet');
   }
 
   #isComplete(): boolean {

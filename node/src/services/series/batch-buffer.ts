@@ -6,8 +6,6 @@
 import { toHex } from '@shortlink/common/bytes.ts';
 import type { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { reserveLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { writerTtlMs } from '../../core/statemachine/commands/series/add-counts.ts';
 import type { BatchId } from '../../core/statemachine/commands/series/add-counts.ts';
@@ -37,8 +35,6 @@ export interface BufferOptions {
 
 /** How additions are summed in memory, and which command commits them. */
 interface BatchFormat<Added, Item> extends QueueFormat<Item> {
-  /** The feature level that the command requires. */
-  readonly level: number;
   /** Throws for an invalid addition, which would block every later batch of its shard. */
   readonly check?: (addition: Added) => void;
   readonly newItem: (addition: Added) => Item;
@@ -175,7 +171,7 @@ export class BatchBuffer<Added extends Addition, Item extends PendingItem<Added>
 
   #reasonToDrop(map: ClusterMap | undefined, { isSummary = false }: Added): DropReason | undefined {
     if (this.#isClosed || this.#finalError !== undefined) return 'shutdown';
-    if (levelOf(map) < this.#format.level) return 'unsupported';
+    if (map === undefined) return 'unsupported';
     return !isSummary && this.#bytes >= (this.#options.maxBytes ?? defaultMaxBytes) ? 'bufferFull' : undefined;
   }
 
@@ -266,9 +262,7 @@ export class BatchBuffer<Added extends Addition, Item extends PendingItem<Added>
 
   /** A shutdown would lose the additions that a nearly full shard rejects, so they may then use the space of links. */
   #needsReserve({ failure }: Batch<Item>): boolean {
-    return (
-      this.#isShuttingDown && failure?.kind === 'overloaded' && levelOf(this.#options.shards.map()) >= reserveLevel
-    );
+    return this.#isShuttingDown && failure?.kind === 'overloaded';
   }
 
   /**

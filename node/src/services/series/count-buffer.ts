@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Buffers additions to the sums of series, and commits them with `addCounts`.
 import { assert } from '@shortlink/common/assert.ts';
-import { recordLevel } from '@shortlink/common/levels.ts';
 import { seriesEndMs } from '@shortlink/common/series.ts';
 import { sumsProblem } from '../../core/statemachine/commands/series/series-delta.ts';
 import { commandMaxRows } from '../../core/statemachine/commands/series/series-rows.ts';
@@ -15,7 +14,6 @@ export type CountBuffer = BatchBuffer<CountAddition, PendingSeries>;
 
 export function newCountBuffer(options: BufferOptions): CountBuffer {
   return new BatchBuffer(options, {
-    level: recordLevel,
     batchMax: { rows: commandMaxRows, bytes: 1024 * 1024 },
     check({ series, atMs, sums, totals = [] }: CountAddition) {
       const problem = seriesIdProblem(series) ?? sumsProblem(sums) ?? sumsProblem(totals);

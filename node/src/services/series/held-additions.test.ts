@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { reserveLevel } from '@shortlink/common/levels.ts';
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, test } from 'vitest';
 import { additionOf } from '../../core/statemachine/commands/additions.ts';
@@ -12,14 +11,13 @@ import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
 import type { BufferOptions } from './batch-buffer.ts';
 
 test.each([
-  ['commits them while links can be written', 'streams', reserveLevel, 0],
-  ['loses them if the disk is full', 'rows', reserveLevel, 1],
-  ['sends no command that an older release cannot decode', 'streams', reserveLevel - 1, 1],
-] as const)('clicks are held on a nearly full disk, and a shutdown %s', async (_, shortage, level, lost) => {
+  ['commits them while links can be written', 'streams', 0],
+  ['loses them if the disk is full', 'rows', 1],
+] as const)('clicks are held on a nearly full disk, and a shutdown %s', async (_, shortage, lost) => {
   const fake = new FakeShards();
   const clock = new ManualClock();
   const shards: BufferOptions['shards'] = {
-    map: () => ({ ...defined(fake.map(), 'the map'), level }),
+    map: () => fake.map(),
     write: async (_shard, commands) => {
       const fullness = fullnessFor(defined(additionOf(commands), 'an addition'), {
         generations: [],

@@ -4,9 +4,7 @@
 // The stored rows may already include some of the batches in flight. To identify those batches, the reader fetches the
 // deduplication record of this node's `CountBuffer` (the *writer*) together with the rows.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { recordLevel } from '@shortlink/common/levels.ts';
 import { bucketMs, bucketStart, seriesEndMs } from '@shortlink/common/series.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { addSums } from '../../core/statemachine/rows/add-sums.ts';
 import {
   bucketExpiry,
@@ -73,7 +71,7 @@ export class SeriesReader {
     this.#nodes = new NodeReachability(dependencies.shards, dependencies.clock);
   }
 
-  /** Returns the totals, and the buckets that overlap `range`. Below `recordLevel`, every series is empty. */
+  /** Returns the totals, and the buckets that overlap `range`. */
   async read(series: string, range: BucketRange | undefined, options: CallOptions): Promise<SeriesValues> {
     const { buckets, ...values } = await this.#readEncoded(series, range, options);
     return { ...values, buckets: buckets.map(({ startMs, value }) => ({ startMs, sums: decodeBucket(value) })) };
@@ -85,7 +83,8 @@ export class SeriesReader {
     { deadlineMs }: CallOptions,
   ): Promise<EncodedValues> {
     const { shards, clock } = this.#dependencies;
-    if (!this.#isSupported()) return { ...decodeSeriesHead(undefined), buckets: [], partial: undefined };
+    // Without a map, the request fails instead of returning a partial result.
+    currentMap(shards);
     const query = { series, range: range && wholeBuckets(range), pending: this.#buffer.pendingOf(series) };
     const areAllReachable = this.#nodes.areAllReachable();
     const stored = async (options: ReadOptions) =>
@@ -108,10 +107,6 @@ export class SeriesReader {
     const shard = shardOfKey(currentMap(this.#dependencies.shards), seriesRoutingKey(series));
     const earlier = pending.flatMap(({ sentAs }) => sentAs.map(({ writer }) => writer));
     return [...new Set([this.#buffer.writerFor(shard), ...earlier])];
-  }
-
-  #isSupported(): boolean {
-    return levelOf(currentMap(this.#dependencies.shards)) >= recordLevel;
   }
 
   async #collect(

@@ -3,7 +3,7 @@
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { Shards } from '../../ports/shards.ts';
 import { countVisits } from '../clicks/daily/daily-buckets.ts';
@@ -291,9 +291,9 @@ it('applies a new retention to existing buckets, and keeps the totals', async ()
   expect(await days()).toEqual([4, 1]);
 });
 
-it('below feature level 4, series operations fail with an error that names the required level', async () => {
-  shards.level = 3;
+it('without a cluster map, series operations are unavailable', async () => {
+  vi.spyOn(shards, 'map').mockReturnValue(undefined);
   for (const call of [add('a'), total('a'), series.setRetention('a', 1, options)].map(async (one) => one.catch(String)))
-    expect(await call).toContain('feature level 4');
+    expect(await call).toContain('not formed');
   expect(writes()).toEqual([]);
 });

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the public API of counters and time series (docs/counters.md).
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { resolutions, seriesEndMs } from '@shortlink/common/series.ts';
 import { encodeCommand } from '../../core/statemachine/command-codec.ts';
@@ -12,9 +11,9 @@ import type { BucketId } from '../../core/statemachine/rows/series-row.ts';
 import { remainingMs } from '../../ports/deadline.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import type { MutationOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
+import { currentMap } from '../shared/find-shard.ts';
 import { noDedup, ownDedup, requestDedup } from '../shared/idempotency-keys.ts';
 import { proposeCommand } from '../shared/propose-command.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { asServiceError, failureOf } from '../shared/result-errors.ts';
 import { checkSeriesName, checkSums, checkTime, rangeOf } from './check-series.ts';
 import type { RangeQuery } from './check-series.ts';
@@ -41,7 +40,6 @@ export interface SeriesService {
 }
 
 const shape: SeriesShape = { resolutions, caps: [{ prefix: '', max: limits.seriesMaxSums }] };
-const requirement = features.series;
 /**
  * The maximum time that an addition with `wait` waits for its commit. The wait ends well before the deadlines of the
  * request and the client, so that the caller learns whether the addition is committed or still buffered.
@@ -61,7 +59,8 @@ export function newSeriesService(
       checkSeriesName(series);
       checkSums(sums);
       checkTime('time', atMs);
-      await requireLevel(dependencies, requirement, options);
+      // The buffer cannot route an addition without a map.
+      currentMap(dependencies.shards);
       const addition = { series, shape, sums, atMs: atMs ?? clock.nowMs() };
       if (options.idempotencyKey !== undefined) return addOnce(dependencies, addition, atMs !== undefined, options);
       const waitMs = Math.min(waitMaxMs, remainingMs(clock, options) * waitShareOfTimeout);
@@ -75,7 +74,6 @@ export function newSeriesService(
     read: async (series, query, options) => {
       checkSeriesName(series);
       const range = rangeOf(query, clock.nowMs());
-      await requireLevel(dependencies, requirement, options);
       return reader.read(series, range, options);
     },
     setRetention: async (series, keepSeconds, options) => {
@@ -84,7 +82,6 @@ export function newSeriesService(
         throw new ServiceError('invalid', 'the retention must be at most 100 years; use 0 for no limit', {
           field: 'keepSeconds',
         });
-      await requireLevel(dependencies, requirement, options);
       await setRetention(dependencies, series, keepSeconds * 1000, options);
     },
   };

@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { streamLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
 import { asServiceError } from '../shared/result-errors.ts';
 
@@ -8,7 +6,7 @@ import { asServiceError } from '../shared/result-errors.ts';
 export async function storesStreams(shards: Shards, options: CallOptions): Promise<boolean> {
   const response = await shards.admin({ type: 'status' }, options).catch(asServiceError);
   const map = shards.map();
-  if (map === undefined || levelOf(map) < streamLevel || !('status' in response)) return false;
+  if (map === undefined || !('status' in response)) return false;
   const local = map.shards.filter(({ id }) => response.status.replicas.some(({ shard }) => shard === id));
   const listing = { type: 'streams', prefix: '', after: '', limit: 1 } as const;
   const results = await Promise.all(

@@ -8,7 +8,6 @@
 // write as a verdict, which each protocol maps to its own response.
 import { assert } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import { areJsonValues, isJson } from '@shortlink/common/json-type.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { encodeCommand } from '../../core/statemachine/command-codec.ts';
@@ -29,7 +28,6 @@ import type { MutationOptions, QueryOptions, ServiceDependencies } from '../shar
 import { currentMap, shardOfKey } from '../shared/find-shard.ts';
 import { noDedup, ownDedup, requestDedup } from '../shared/idempotency-keys.ts';
 import { proposeCommand } from '../shared/propose-command.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { failureOf } from '../shared/result-errors.ts';
 import { listAllStreams } from './list-streams.ts';
 import type { StreamNames } from './list-streams.ts';
@@ -113,7 +111,6 @@ export function newStreamService(dependencies: ServiceDependencies): StreamServi
     options: MutationOptions,
     canonical: Command = command,
   ): Promise<StreamResult> => {
-    await requireLevel(dependencies, features.streams, options);
     const dedup =
       options.idempotencyKey === undefined
         ? ownDedup(dependencies)
@@ -124,7 +121,6 @@ export function newStreamService(dependencies: ServiceDependencies): StreamServi
   };
   /** Adds the retention samples that the new limits need, spending at most half of the timeout. */
   const withSamples = async (command: ChangeStream, { deadlineMs }: MutationOptions): Promise<ChangeStream> => {
-    await requireLevel(dependencies, features.streams, { deadlineMs });
     const reading = { deadlineMs, consistency: 'linearizable' } as const;
     const sampling = shortened(dependencies.clock, reading, { share: 1 / 2 });
     const head = (await read(command.name, undefined, reading))?.head;

@@ -4,12 +4,10 @@
 // docs/adr/0056-consumer-groups-are-records-with-epochs.md.
 import { fitsUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import { partitionStream, topicLimits } from '@shortlink/common/topic-limits.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { MutationOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { rejectionOf, written } from '../streams/stream-errors.ts';
 import type { Append, StreamService } from '../streams/streams.ts';
 import { checkName, groupId, newTopicStores, offsetId } from './topic-records.ts';
@@ -52,7 +50,6 @@ export class Topics {
     if (partitions < 1 || partitions > maxPartitions)
       throw new ServiceError('invalid', `partitions must be 1 to ${maxPartitions}`, { field: 'partitions' });
     const call = { deadlineMs: options.deadlineMs, actor: options.actor };
-    await requireLevel(this.#dependencies, features.topics, call);
     const checked = (topic: TopicRecord = { partitions, contentType, groups: [] }): TopicRecord => {
       if (topic.partitions === partitions && topic.contentType === contentType) return topic;
       const message = `topic "${name}" already exists with ${topic.partitions} partitions of ${topic.contentType}, which cannot be changed`;

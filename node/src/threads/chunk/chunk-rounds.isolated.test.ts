@@ -8,14 +8,15 @@ import { testChunk } from '../../core/lifecycle/testing/chunk-records.ts';
 import { place } from '../../core/placement/place.ts';
 import { buildRing } from '../../core/placement/ring.ts';
 import { ObjectStoreHealth } from '../../engine/cold/object-store/object-store-health.ts';
-import { clusterWithBackups, putKey } from '../../engine/recovery/backup/testing/keys.ts';
+import { ChunkCluster } from '../../engine/cold/testing/chunk-cluster.ts';
+import { putKey } from '../../engine/recovery/backup/testing/keys.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
 import { meteredChunks } from './chunk-metrics.ts';
 
 vi.mock('../../core/placement/place.ts', { spy: true });
 
 it('an unchanged round places no chunk, and still notices a lost copy', { tags: ['integration'] }, async () => {
-  const chunks = await clusterWithBackups({ nodes: 1, sealAfterBytes: 4000 });
+  const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 4000 });
   const { context, driver, files } = defined(chunks.nodes[0], 'node');
   const status = { self: context.self, onFacts: () => {}, storeHealth: new ObjectStoreHealth(context.clock) };
   const { observer } = meteredChunks(noMetrics, pino({ enabled: false }), status);

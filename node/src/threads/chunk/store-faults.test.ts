@@ -10,8 +10,9 @@ import { SimObjectStore } from '../../../sim/object-store/sim-object-store.ts';
 import { SimRandom } from '../../../sim/world/sim-random.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { zlibChunkCodec } from '../../adapters/system/zlib-chunk-codec.ts';
+import { ChunkCluster } from '../../engine/cold/testing/chunk-cluster.ts';
 import { addChunk, startBackupCluster } from '../../engine/recovery/backup/testing/backup-cluster.ts';
-import { clusterWithBackups, keysOf, namesIn, putKey } from '../../engine/recovery/backup/testing/keys.ts';
+import { keysOf, namesIn, putKey } from '../../engine/recovery/backup/testing/keys.ts';
 import { restoredValues, runFor } from '../../engine/recovery/history/testing/two-histories.ts';
 import { rebuildContext, rebuildInMemory } from '../../engine/recovery/restore/testing/rebuild-in-memory.ts';
 import { during } from '../../engine/testing/large-messages.ts';
@@ -115,7 +116,7 @@ describe.each(rows)('on a running cluster, if $operation $mode', (row) => {
 
   test('requests are served, retries do not fill the bucket, and uploads resume', options, async () => {
     const fault = new Fault(row);
-    const chunks = await clusterWithBackups({ nodes: 1, faults: fault });
+    const chunks = await ChunkCluster.start({ nodes: 1, faults: fault });
     await addChunk(chunks, 0);
     fault.isActive = true;
     await putKey(chunks, 1, 'y'.repeat(5000));
@@ -163,7 +164,7 @@ describe.each(rows)('on a running cluster, if $operation $mode', (row) => {
 
   test('a restore does not supersede it, and loses nothing once it has stopped (M-I14)', options, async () => {
     const fault = new Fault(row);
-    const chunks = await clusterWithBackups({ nodes: 1, faults: fault });
+    const chunks = await ChunkCluster.start({ nodes: 1, faults: fault });
     await addChunk(chunks, 0);
     await runFor(chunks);
     fault.isActive = true;
@@ -182,7 +183,7 @@ describe.each(rows)('on a running cluster, if $operation $mode', (row) => {
       if (!cause.test(String(error))) throw error;
       return rebuildInMemory(healthy, 1);
     });
-    const restored = await clusterWithBackups({ nodes: 1, bucket: chunks.bucket, platters });
+    const restored = await ChunkCluster.start({ nodes: 1, bucket: chunks.bucket, platters });
     expect(await keysOf(restored)).toContain('x'.repeat(5000));
   });
 });

@@ -2,7 +2,6 @@
 // Creates the room hub on the main thread, and connects other threads with it.
 import { MessageChannel } from 'node:worker_threads';
 import type { MessagePort } from 'node:worker_threads';
-import { features } from '@shortlink/common/features.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type { Rooms } from '../../ports/rooms.ts';
 import { roomsObserver } from '../../servers/shared/rooms-observer.ts';
@@ -28,14 +27,13 @@ interface RoomDependencies {
 }
 
 export function openRooms(
-  { onMap, requireLevel }: Pick<Services, 'onMap' | 'requireLevel'>,
+  { onMap }: Pick<Services, 'onMap'>,
   { nodeId, engine, metrics, onError }: RoomDependencies,
   unprocessedMaxBytes: number,
 ): NodeRooms {
   const observer = roomsObserver(metrics);
   const rooms = new RoomHub({
     channel: openNodeChannel(engine.connectChannel('rooms'), nodeId),
-    requireLevel: async () => requireLevel(features.rooms),
     soon,
     observer,
   });

@@ -5,7 +5,8 @@ import { AdminService, GetBackupStatusRequestSchema, ListBackupsRequestSchema } 
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts';
-import { clusterWithBackups, firstNameIn, putKey } from '../../../engine/recovery/backup/testing/keys.ts';
+import { ChunkCluster } from '../../../engine/cold/testing/chunk-cluster.ts';
+import { firstNameIn, putKey } from '../../../engine/recovery/backup/testing/keys.ts';
 import { during } from '../../../engine/testing/large-messages.ts';
 import type { Backups } from '../../../ports/backups.ts';
 import { asAdmin, startGrpc } from '../../../servers/grpc/testing/grpc-fixture.ts';
@@ -17,7 +18,7 @@ async function start() {
   const bucket = new MemoryBucket();
   const policy = { intervalMs: 0, verifyIntervalMs: 0, keepMs: 30 * 86_400_000 };
   const window = { lengthMs: 86_400_000, graceMs: 1000, sweepEveryMs: 1000 };
-  const chunks = await clusterWithBackups({ nodes: 1, backups: { bucket, policy }, work: { window } });
+  const chunks = await ChunkCluster.start({ nodes: 1, backups: { bucket, policy }, work: { window } });
   await putKey(chunks, 0, 'value');
   const node = defined(chunks.nodes[0], 'node').backups;
   // The cluster has its own clock, on which the API's deadlines have no meaning.

@@ -6,7 +6,7 @@ import type { ChunkContext } from './chunk-context.ts';
 
 const timeoutMs = 5000;
 
-/** Reads the cluster map, linearizably from `cacheLevel` on. @throws ServiceError */
+/** Reads the cluster map linearizably. @throws ServiceError */
 export async function readMapNow({ shards, clock }: ChunkContext): Promise<ClusterMap> {
   const response = await shards.admin({ type: 'readMap' }, callWithin(clock, timeoutMs));
   if (response.type === 'map') return response.map;

@@ -2,7 +2,6 @@
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { sequenceOfName, shardManifestName, shardManifestPrefix } from '../../../core/backup/backup-names.ts';
-import { windowMsAt } from '../../../core/backup/retention-window.ts';
 import { largeJumpMs, retentionHeldAtMs } from '../../../core/cluster/retention-hold.ts';
 import { chunkPrefix } from '../../../core/lifecycle/chunk-names.ts';
 import { objectStatuses } from '../../../core/lifecycle/object-status.ts';
@@ -209,7 +208,7 @@ export class GarbageCollector {
   }
 
   #windowMs(): number {
-    return windowMsAt(this.#context.window, this.#context.shards.map());
+    return this.#context.window.lengthMs;
   }
 
   #oldestVersion(shard: ShardId): number {

@@ -44,7 +44,7 @@ export class RetiredObjects {
 
   round({ map, terms }: NodeRole, publishedEpoch: number): void {
     const { clock, window } = this.#context;
-    const keepMs = Math.max(this.#minAgeMs, retentionMs(window, map));
+    const keepMs = Math.max(this.#minAgeMs, retentionMs(window));
     if (!terms.has(metaShardId) || clock.monotonicMs() < this.#pausedUntilMs) return;
     for (const { id, replicas, unlistedAtMs } of map.retired ?? []) {
       if (unlistedAtMs === undefined) {

@@ -2,11 +2,9 @@
 // @module-tag integration
 import { defined } from '@shortlink/common/assert.ts';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
-import { streamLevel } from '@shortlink/common/levels.ts';
 import { expect, it, vi } from 'vitest';
 import { checkpointAgesWithin } from '../../../core/backup/checkpoint-plan.ts';
 import { allRows, openBytes } from '../../../core/chunk/testing/chunks.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import { chunkFormat } from '../../../core/lifecycle/testing/chunk-format.ts';
 import type { ChangeStream } from '../../../core/statemachine/commands/streams/change-stream.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
@@ -20,7 +18,6 @@ import { newLinksService } from '../../../services/links/links.ts';
 import { linkSeries } from '../../../services/shared/link-series.ts';
 import { pageOf } from '../../../services/streams/stream-page.ts';
 import { checkpointed, idleFor, retire } from '../../recovery/backup/testing/checkpoints.ts';
-import { clusterWithBackups } from '../../recovery/backup/testing/keys.ts';
 import { linearizable, ReshardingCluster, timeout } from '../../resharding/testing/resharding-cluster.ts';
 import { create, engineAt, read, readOne, write } from '../../testing/engine-client.ts';
 import { during } from '../../testing/large-messages.ts';
@@ -215,10 +212,6 @@ it('if messages expire while their shard is idle, they are erased from every obj
   const erasures = { rewriteAfterMs: 20 * minuteMs, searchEveryMs: 10 * minuteMs };
   const work = { ...longTimeout.work, checkpointAges: checkpointAgesWithin(110 * minuteMs, 60 * minuteMs) };
   const chunks = await ChunkCluster.start({ nodes: 1, collector: { minAgeMs: minuteMs }, erasures, work });
-  await chunks.until(
-    'the feature level to support streams',
-    () => levelOf(engineAt(chunks.cluster, 0).volume.map) >= streamLevel,
-  );
   await append(chunks, 'aged', 'to-go');
   await append(chunks, 'whole', 'to-stay');
   await change(chunks, 'aged', { action: 'keep', retention: { ...keepAll, seconds: 10 * 3600 } });
@@ -295,7 +288,7 @@ it('a deleted message stays in the object store for the retention window, but is
   // retention window.
   const restMs = 290 * minuteMs;
   const window = { lengthMs: 120 * minuteMs, graceMs: 60 * minuteMs, sweepEveryMs: restMs / 20 };
-  const chunks = await clusterWithBackups({
+  const chunks = await ChunkCluster.start({
     nodes: 1,
     collector: { minAgeMs: window.graceMs },
     erasures: { rewriteAfterMs: restMs / 2, searchEveryMs: restMs / 5 },

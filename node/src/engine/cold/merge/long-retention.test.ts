@@ -2,9 +2,7 @@
 // Runs many generations of messages through seals and merges. Set `STREAM_GENERATIONS=1000` to print the figures cited
 // in ADR 0039.
 import { createHash } from 'node:crypto';
-import { streamLevel } from '@shortlink/common/levels.ts';
 import { expect, it } from 'vitest';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import { bytesOf } from '../../../core/lifecycle/choose-merge.ts';
 import { runsOf } from '../../../core/lifecycle/chunk-set.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
@@ -47,10 +45,6 @@ async function startShard(names: readonly Name[]) {
     merges: { maxCandidates, targetBytes: 1 << 20 },
     collector: { minAgeMs: 60_000 },
   });
-  await chunks.until(
-    'the feature level to support streams',
-    () => levelOf(engineAt(chunks.cluster, 0).volume.map) >= streamLevel,
-  );
   /** Rows and bytes that were written to chunks. */
   const [sealed, merged] = [
     { rows: 0, bytes: 0 },

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
-import { verifierProgressLevel } from '@shortlink/common/levels.ts';
-import { acceptsData, isBeingDivided, levelOf } from '../../../core/cluster/cluster-map.ts';
+import { acceptsData, isBeingDivided } from '../../../core/cluster/cluster-map.ts';
 import { isRemote } from '../../../core/cluster/regions.ts';
 import type { MergePolicy } from '../../../core/lifecycle/choose-merge.ts';
 import { runsOf } from '../../../core/lifecycle/chunk-set.ts';
@@ -149,7 +148,7 @@ export class MergeDriver {
       verifiers:
         merge === undefined || isRemote(role.map, shard, role.self) ? [] : this.#verifiersOf(shard, merge, role),
       verified: this.#verified.get(shard),
-      hasProgressReports: hasProgressReports(role),
+      hasProgressReports: true,
       nowMs: this.#context.clock.nowMs(),
       stepForMs: merge === undefined ? 0 : this.#stepForMs(shard, merge),
     };
@@ -200,7 +199,7 @@ export class MergeDriver {
       this.#withBackoff(shard, async () => {
         // Another verifier has made progress while this task was queued, so the next round decides again.
         if (verifiedSteps(this.#latestMerge(shard)) > verifiedSteps(record)) return;
-        const context = hasProgressReports(role) ? reportingProgress(this.#context, shard, record.id) : this.#context;
+        const context = reportingProgress(this.#context, shard, record.id);
         const flaw = await verifyMerge(context, sources, work.result);
         if (flaw === undefined) {
           this.#verified.set(shard, record.id);
@@ -240,8 +239,4 @@ export class MergeDriver {
   #latestMerge(shard: ShardId): MergeRecord | undefined {
     return this.#watch.latest.find((one) => one.shard === shard)?.records.merge;
   }
-}
-
-function hasProgressReports({ map }: NodeRole): boolean {
-  return levelOf(map) >= verifierProgressLevel;
 }

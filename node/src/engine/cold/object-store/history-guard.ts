@@ -10,12 +10,10 @@ import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { toHex } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
-import { historyTokenLevel } from '@shortlink/common/levels.ts';
 import { historyName, historyPrefix, sequenceOfName } from '../../../core/backup/backup-names.ts';
 import type { HistoryKind } from '../../../core/backup/backup-names.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
 import type { HistoryStamp } from '../../../core/backup/manifests.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { HistoryToken } from '../../../core/cluster/history-token.ts';
 import type { AdminRequest } from '../../../ports/admin.ts';
 import type { Clock } from '../../../ports/clock.ts';
@@ -115,10 +113,6 @@ export class HistoryGuard {
     return this.#ports.supersession.message ?? this.divergence;
   }
 
-  get hasTokens(): boolean {
-    return levelOf(this.#ports.shards.map()) >= historyTokenLevel;
-  }
-
   /**
    * Checks that the cluster may change its objects. A caller that remembers documents passes the timeline in which it
    * read them.
@@ -163,7 +157,6 @@ export class HistoryGuard {
   /** Like `assertOwn`, and returns the stamp for one document, whose state the caller must already have read. */
   async stamp(clusterId: ClusterId, timeline: number): Promise<HistoryStamp> {
     const [newest = 0, ...older] = (await this.assertOwn(clusterId, timeline)).tokens;
-    if (!this.hasTokens) return { timeline, sequence: 0 };
     const current = await this.#callMeta({ type: 'readHistoryToken' });
     // Every token is stored before the next is issued. Otherwise failed attempts could overtake another history.
     if (current.sequence > newest) await this.#store(clusterId, current);
@@ -213,10 +206,8 @@ export class HistoryGuard {
   /** Makes the other history's tokens obsolete, so that it is the one to pause if it ever runs again. */
   async overtake(clusterId: ClusterId): Promise<void> {
     const { tokens, forks } = await this.list(clusterId);
-    if (this.hasTokens) {
-      const { sequence } = await this.#callMeta({ type: 'readHistoryToken' });
-      await this.#store(clusterId, await this.#advance(sequence, Math.max(sequence, ...tokens) + 1));
-    }
+    const { sequence: own } = await this.#callMeta({ type: 'readHistoryToken' });
+    await this.#store(clusterId, await this.#advance(own, Math.max(own, ...tokens) + 1));
     for (const sequence of tokens) await this.#delete(historyName(clusterId, 'token', sequence));
     for (const sequence of forks) await this.#delete(historyName(clusterId, 'fork', sequence));
   }

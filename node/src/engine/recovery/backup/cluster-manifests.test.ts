@@ -8,12 +8,11 @@ import { ClusterManifests } from './cluster-manifests.ts';
 const dayMs = 86_400_000;
 
 it.each([
-  { level: 9, windowDays: 0, kept: 30 },
+  { windowDays: 0, kept: 30 },
   // A restore to the start of the window also needs the last map before it.
-  { level: 9, windowDays: 39.5, kept: 41 },
-  { level: 8, windowDays: 0, kept: 48 },
-])('level $level keeps $kept daily maps with a window of $windowDays days', async ({ level, windowDays, kept }) => {
-  const chunks = await ChunkCluster.start({ nodes: 1, config: { supportedLevel: level } });
+  { windowDays: 39.5, kept: 41 },
+])('keeps $kept daily maps with a window of $windowDays days', async ({ windowDays, kept }) => {
+  const chunks = await ChunkCluster.start({ nodes: 1 });
   const { context } = defined(chunks.nodes[0], 'node');
   const window = { lengthMs: windowDays * dayMs, graceMs: 0, sweepEveryMs: Infinity };
   const manifests = new ClusterManifests({ ...context, window });

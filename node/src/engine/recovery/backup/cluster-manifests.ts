@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { cacheLevel } from '@shortlink/common/levels.ts';
 import { checkpointPrefix, clusterManifestName, clusterManifestPrefix } from '../../../core/backup/backup-names.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
 import { readMapNow } from '../../cold/base/read-map-now.ts';
@@ -56,11 +54,11 @@ export class ClusterManifests {
     });
   }
 
-  /** Without history tokens, only the newest stored map shows that another history has changed the map. */
+  /** If the store has no history tokens yet, only its newest map shows that another history has changed the map. */
   async #compareNewest(map: ClusterMap): Promise<void> {
     const context = this.#context;
     const { clusterId } = map;
-    if ((context.history.hasTokens && this.#published > 0) || levelOf(map) < cacheLevel) return;
+    if (this.#published > 0) return;
     const maps = await sequenceOf(context, { kind: 'cluster', clusterId }, clusterManifestPrefix(clusterId));
     const stored = (await maps.at(0))?.map;
     if (stored === undefined || stored.epoch < map.epoch) return;
@@ -87,7 +85,7 @@ export class ClusterManifests {
   }
 }
 
-/** Describes a map independently of the order in which a release writes its fields. */
+/** Describes a map independently of the order in which its fields were written. */
 function outlineOf({ level, shards, domains = [], bans = [] }: ClusterMap): string {
   return JSON.stringify([
     level,

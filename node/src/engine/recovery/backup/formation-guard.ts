@@ -13,7 +13,7 @@ import { clustersIn } from './find-clusters.ts';
 /** A few attempts are enough, because formation repeats the check. */
 export const guardRetryPolicy: RetryPolicy = { ...usualRetryPolicy, maxAttempts: 2 };
 
-/** Existing releases of the Kubernetes operator match this prefix, so it must not change. */
+/** The Kubernetes operator matches this prefix, so it must not change. */
 const rejectionPrefix = 'formation is refused';
 
 /** Opens a store for one check. */

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import { clockLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { retentionMs, splitAtAnchor } from '../../../core/backup/retention-window.ts';
 import type { ListedManifest } from '../../../core/backup/thin-manifests.ts';
 import { thinManifests } from '../../../core/backup/thin-manifests.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import { isRetentionHeld } from '../../../core/cluster/retention-hold.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
 import { listSequence } from '../../cold/object-store/documents.ts';
@@ -37,8 +35,7 @@ export class ManifestThinning {
     this.#sinceThinned = 0;
     const manifests = await listSequence(this.#context, this.#prefix);
     const needed = await this.#inWindow(manifests);
-    const keptDays = levelOf(this.#context.shards.map()) >= clockLevel ? this.#keptDays : Infinity;
-    const thinned = thinManifests(manifests, this.#context.clock.nowMs(), keptDays);
+    const thinned = thinManifests(manifests, this.#context.clock.nowMs(), this.#keptDays);
     const names = thinned.filter((name) => !needed.has(name)).slice(0, limits.objectListMaxNames);
     if (isRetentionHeld(this.#context.shards.map(), this.#context.clock.nowMs())) return;
     if (names.length === 0 || !(await mayDelete())) return;
@@ -51,7 +48,7 @@ export class ManifestThinning {
   async #inWindow(manifests: readonly ListedManifest[]): Promise<ReadonlySet<string>> {
     const { window, shards, storeClock } = this.#context;
     const map = shards.map();
-    const keepMs = retentionMs(window, map);
+    const keepMs = retentionMs(window);
     if (map === undefined || keepMs === 0) return new Set();
     const nowMs = await storeClock.nowMs(map.clusterId, manifests);
     const { kept } = splitAtAnchor(manifests, nowMs - keepMs, nowMs);

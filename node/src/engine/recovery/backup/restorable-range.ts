@@ -2,7 +2,6 @@
 // Finds the documents that were current at a given time, and the earliest time for which all required documents still
 // exist.
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
-import { backupLevel } from '@shortlink/common/levels.ts';
 import { checkpointPrefix, clusterManifestPrefix, shardManifestPrefix } from '../../../core/backup/backup-names.ts';
 import type {
   BackupDocument,
@@ -11,7 +10,6 @@ import type {
   ShardManifest,
 } from '../../../core/backup/manifests.ts';
 import type { ListedManifest } from '../../../core/backup/thin-manifests.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import { isFuture } from '../../../core/cluster/retention-hold.ts';
 import { listSequence } from '../../cold/object-store/documents.ts';
 import type { BackupStore } from '../../cold/object-store/documents.ts';
@@ -80,7 +78,7 @@ export class DocumentSequence<K extends Kind> {
   }
 }
 
-/** Documents from older releases have no timestamp, and are treated as older than any retention window. */
+/** A document without a timestamp is treated as older than any retention window. */
 function writtenAtMsOf(document: BackupDocument): number {
   return document.writtenAtMs ?? -Infinity;
 }
@@ -114,7 +112,7 @@ export async function restorableSinceMs(store: BackupStore, clusterId: ClusterId
   let sinceMs = Infinity;
   for (let position = 0; ; position++) {
     const manifest = await maps.at(position);
-    if (manifest === undefined || levelOf(manifest.map) < backupLevel) break;
+    if (manifest === undefined) break;
     const startMs = await startOf(manifest);
     sinceMs = Math.min(sinceMs, Math.max(startMs, writtenAtMsOf(manifest)));
     if (startMs > writtenAtMsOf(manifest)) break;

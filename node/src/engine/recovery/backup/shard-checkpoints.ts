@@ -19,7 +19,6 @@ import type { AgeRule, CheckpointAges } from '../../../core/backup/checkpoint-pl
 import { describeCheckpointRow } from '../../../core/backup/describe-checkpoint-row.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
 import type { CheckpointManifest, CheckpointPart } from '../../../core/backup/manifests.ts';
-import { windowMsAt } from '../../../core/backup/retention-window.ts';
 import { defaultChunkParameters } from '../../../core/chunk/format/chunk-parameters.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import { retentionHeldAtMs } from '../../../core/cluster/retention-hold.ts';
@@ -87,7 +86,7 @@ export class ShardCheckpoints {
 
   /** The length of the current retention window, or 0 if there is none. */
   get windowMs(): number {
-    return windowMsAt(this.#context.window, this.#context.shards.map());
+    return this.#context.window.lengthMs;
   }
 
   get isDamaged(): boolean {
@@ -164,7 +163,7 @@ export class ShardCheckpoints {
     const rule = this.#ageRule(this.#listedSinceMs, this.#ages.garbageMinAgeMs);
     const heldAtMs = retentionHeldAtMs(this.#context.shards.map(), this.#context.clock.nowMs(), timeMs);
     const due = deletableGarbage(newest.manifest.garbage, Math.min(timeMs, heldAtMs ?? Infinity), rule);
-    // A checkpoint written by release 0.1 may list itself as garbage.
+    // A stored checkpoint may list itself as garbage.
     return due.filter((name) => !this.#deleted.has(name) && name !== newest.name);
   }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Compares a shard's stored documents with its Raft log. This needs no history tokens, so it also protects clusters
-// below `historyTokenLevel`, and shards that were rolled back further than the meta group.
+// Compares a shard's stored documents with its Raft log. This needs no history tokens, so it also protects object
+// stores that have none yet, and shards that were rolled back further than the meta group.
 import { toHex } from '@shortlink/common/bytes.ts';
 import { checkpointPrefix, shardManifestPrefix } from '../../../core/backup/backup-names.ts';
 import type { CheckpointManifest, HistoryStamp, ShardManifest } from '../../../core/backup/manifests.ts';
@@ -49,8 +49,6 @@ export class ShardHistory {
   /** Returns the stamp for a document that describes the shard at `index`. */
   async stamp(index: number): Promise<HistoryStamp> {
     const { history } = this.#context;
-    // A snapshot of a running machine resumes within the term. Without tokens, only another listing reveals that.
-    if (!history.hasTokens) await this.#compareNewest();
     return { ...(await history.stamp(this.#led.clusterId, this.#timeline)), entry: this.#lastEntry(index) };
   }
 

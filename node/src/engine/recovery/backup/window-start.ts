@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { windowMsAt } from '../../../core/backup/retention-window.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
@@ -26,7 +25,7 @@ export class WindowStart {
   /** Returns the earliest restorable time, or undefined if there is none or it is not found within `waitMs`. */
   async earliestMs(map: ClusterMap, waitMs: number): Promise<number | undefined> {
     const { window, clock, timers, history, onFatal } = this.#context;
-    const windowMs = windowMsAt(window, map);
+    const windowMs = window.lengthMs;
     if (windowMs === 0) return undefined;
     if (this.#timeline !== history.timeline) {
       this.#timeline = history.timeline;

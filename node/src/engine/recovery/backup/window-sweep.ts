@@ -63,7 +63,7 @@ export class WindowSweep {
   async sweep(): Promise<void> {
     const context = this.#context;
     const { newest } = this.#checkpoints;
-    const keepMs = retentionMs(context.window, context.shards.map());
+    const keepMs = retentionMs(context.window);
     this.#recurrence.pause();
     if (newest === undefined || keepMs === 0 || this.#isHeld()) return;
     const { clusterId, shard } = newest.manifest;

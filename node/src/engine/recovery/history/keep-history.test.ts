@@ -4,15 +4,15 @@ import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { historyTokenLevel } from '@shortlink/common/levels.ts';
 import { describe, expect, it, vi } from 'vitest';
 import { noFaults } from '../../../../sim/object-store/object-faults.ts';
 import type { ObjectFaults } from '../../../../sim/object-store/object-faults.ts';
 import type { AdminRequest } from '../../../ports/admin.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { getDocument, putDocument } from '../../cold/object-store/documents.ts';
-import type { ChunkCluster, ChunkClusterOptions, ChunkNode } from '../../cold/testing/chunk-cluster.ts';
-import { clusterWithBackups, namesIn, putKey } from '../backup/testing/keys.ts';
+import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
+import type { ChunkClusterOptions, ChunkNode } from '../../cold/testing/chunk-cluster.ts';
+import { namesIn, putKey } from '../backup/testing/keys.ts';
 import {
   keep,
   noDeadline,
@@ -36,7 +36,7 @@ async function admin(chunks: ChunkCluster, request: AdminRequest): Promise<void>
 /** Starts a cluster with the value `shared`, and lets a copy of it store the value `other`. */
 async function fork(settings: ChunkClusterOptions, length = 0) {
   const options = withBackupStore(settings);
-  const original = await clusterWithBackups(options);
+  const original = await ChunkCluster.start(options);
   await putKey(original, 0, 'shared'.padEnd(length));
   await runFor(original);
   const start = snapshotOf(original, options);
@@ -46,15 +46,16 @@ async function fork(settings: ChunkClusterOptions, length = 0) {
   return { original, other, start, bucket: original.bucket, backups: options.backups.bucket };
 }
 
-describe.each([historyTokenLevel - 1, historyTokenLevel])('at feature level %i (M-I13)', (supportedLevel) => {
-  const config = { supportedLevel };
-
+describe('a second history (M-I13)', () => {
   it.each([
     { nodes: 1, machines: 'stopped', writes: 1 },
     { nodes: 3, machines: 'stopped', writes: 12 },
     { nodes: 3, machines: 'running', writes: 12 },
+    { nodes: 1, machines: 'tokenless', writes: 1 },
+    { nodes: 3, machines: 'tokenless', writes: 12 },
   ])('a snapshot of $nodes $machines machines can keep either history', async ({ nodes, machines, writes }) => {
-    const { original, start, bucket, backups } = await fork({ nodes, config });
+    const { original, start, bucket, backups } = await fork({ nodes });
+    if (machines === 'tokenless') deleteTokens(original);
     const before = namesIn(bucket);
     const chunks = machines === 'running' ? original : await start();
     for (let i = 0; i < writes; i++) await putKey(chunks, 2, 'kept');
@@ -79,9 +80,9 @@ describe.each([historyTokenLevel - 1, historyTokenLevel])('at feature level %i (
     expect(await keep(chunks)).toEqual({ state: 'unchanged' });
   });
 
-  it('a rollback that undid only a change of the cluster map is detected', async () => {
-    const options = { nodes: 1, config };
-    const other = await clusterWithBackups(options);
+  it.each([true, false])('a rollback of only the cluster map is detected (stored tokens: %s)', async (hasTokens) => {
+    const options = { nodes: 1 };
+    const other = await ChunkCluster.start(options);
     await runFor(other);
     const start = snapshotOf(other, options);
     await admin(other, {
@@ -89,19 +90,20 @@ describe.each([historyTokenLevel - 1, historyTokenLevel])('at feature level %i (
       command: { type: 'putDomain', domain: { name: 'a.example', aliases: [] } },
     });
     await runFor(other);
+    if (!hasTokens) deleteTokens(other);
     const chunks = await start();
     await runFor(chunks);
     expect(pausesOf(chunks)).toEqual([anotherHistory]);
   });
 
   it('a restart raises no alarm, and the next checkpoint is incremental', async () => {
-    const { other } = await fork({ nodes: 3, config });
+    const { other } = await fork({ nodes: 3 });
     expect(pausesOf(other)).toEqual([]);
     expect((await newestCheckpoint(other)).checkpoint.parts.at(-1)?.kind).toBe('changes');
   });
 
-  it('a checkpoint of an earlier release is replaced by a full one, even in an idle shard', async () => {
-    const options = { nodes: 1, config };
+  it('a checkpoint without a history stamp is replaced by a full one, even in an idle shard', async () => {
+    const options = { nodes: 1 };
     const { other, bucket } = await fork(options);
     const { name, checkpoint } = await newestCheckpoint(other);
     bucket.delete(name);
@@ -112,6 +114,11 @@ describe.each([historyTokenLevel - 1, historyTokenLevel])('at feature level %i (
     expect(await restoredValues(bucket)).toEqual(['shared', 'other']);
   });
 });
+
+/** Leaves only the documents to reveal another history, as in a store to which no token was ever written. */
+function deleteTokens(chunks: ChunkCluster): void {
+  for (const name of chunks.objects('/history/token/')) chunks.bucket.delete(name);
+}
 
 async function newestCheckpoint(chunks: ChunkCluster) {
   const name = defined(chunks.objects('/checkpoints/').at(-1), 'a checkpoint');
@@ -132,7 +139,7 @@ it('a rollback is detected after the log has been compacted, and again after a r
 });
 
 it('a meta group replica that catches up from a Raft snapshot has the current token', async () => {
-  const chunks = await clusterWithBackups({ nodes: 3, config: { compactEntries: 5 } });
+  const chunks = await ChunkCluster.start({ nodes: 3, config: { compactEntries: 5 } });
   const { cluster } = chunks;
   const follower = defined(
     cluster.engines.findLast(({ replicas }) => !replicas.leads(metaShardId)),
@@ -153,8 +160,8 @@ it('a meta group replica that catches up from a Raft snapshot has the current to
   expect(replica().machine).toHaveProperty('state.historyToken.sequence', sequence);
 });
 
-it('a snapshot from before the feature level was raised can be kept', async () => {
-  const original = await clusterWithBackups({ nodes: 1, config: { supportedLevel: historyTokenLevel - 1 } });
+it('a snapshot from before the first history token can be kept', async () => {
+  const original = await ChunkCluster.start({ nodes: 1 });
   await putKey(original, 0, 'kept');
   await runFor(await snapshotOf(original, { nodes: 1 })());
   await runFor(original);

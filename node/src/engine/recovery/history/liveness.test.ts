@@ -4,7 +4,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
 import type { ObjectFaults } from '../../../../sim/object-store/object-faults.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
-import { clusterWithBackups, putKey } from '../backup/testing/keys.ts';
+import { putKey } from '../backup/testing/keys.ts';
 import type { RebuildContext } from '../restore/rebuild-context.ts';
 import { backedUpCluster } from '../restore/testing/backed-up-cluster.ts';
 import { rebuildContext, rebuildInMemory } from '../restore/testing/rebuild-in-memory.ts';
@@ -17,7 +17,7 @@ function beside(chunks: ChunkCluster): RebuildContext {
 }
 
 async function idleCluster(): Promise<ChunkCluster> {
-  const chunks = await clusterWithBackups({ nodes: 3 });
+  const chunks = await ChunkCluster.start({ nodes: 3 });
   await putKey(chunks, 0, 'first');
   await runFor(chunks);
   return chunks;
@@ -42,7 +42,7 @@ it('a cluster that ignores the probe is detected by its checkpoints', async () =
   const faults: ObjectFaults = {
     next: (_, name) => ({ delayMs: 0, fault: name.endsWith('liveness/probe') ? 'torn' : undefined }),
   };
-  const chunks = await clusterWithBackups({ nodes: 1, faults });
+  const chunks = await ChunkCluster.start({ nodes: 1, faults });
   const context = beside(chunks);
   await runFor(chunks);
   await announceLiveness(context.from, defined(chunks.nodes[0]?.engine.volume.clusterId, 'cluster ID'), 1000);

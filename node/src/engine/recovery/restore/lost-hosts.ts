@@ -2,10 +2,10 @@
 // Finds the hosts that were assigned after a restored state. An unknown host serves the default domain, so the URLs that
 // were printed with such a host would open other links. The restored cluster therefore retires it.
 import { defaultDomain, findDomain, hostsOf } from '@shortlink/common/domains.ts';
-import { domainHostLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { retiredHostsOf } from '../../../core/cluster/retired-hosts.ts';
+import { domainHostLevel } from '../../../core/stored-levels.ts';
 
 export interface LostHost {
   readonly host: string;

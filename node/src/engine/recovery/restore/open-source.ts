@@ -34,8 +34,8 @@ export interface Source {
  */
 const revisionsPerSecond = 2 ** 16;
 /**
- * Beyond this age, only one revision is skipped per second, so that even a century keeps revisions below 2^41, the limit
- * for folding clicks below `widePositionLevel`.
+ * Beyond this age, only one revision is skipped per second, so that even a century keeps revisions below 2^41, which
+ * leaves most of their range to later restores.
  */
 const fullRateSeconds = 365 * 86_400;
 

@@ -3,8 +3,9 @@
 import { describe, expect, it } from 'vitest';
 import { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts';
 import { SimRandom } from '../../../../sim/world/sim-random.ts';
-import type { ChunkCluster, ChunkClusterOptions } from '../../cold/testing/chunk-cluster.ts';
-import { clusterWithBackups, keyCount, keysOf, namesIn, putKey, restoreInto } from '../backup/testing/keys.ts';
+import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
+import type { ChunkClusterOptions } from '../../cold/testing/chunk-cluster.ts';
+import { keyCount, keysOf, namesIn, putKey, restoreInto } from '../backup/testing/keys.ts';
 import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
 
 const hourMs = 3_600_000;
@@ -37,7 +38,7 @@ async function pass(chunks: ChunkCluster, hours: number): Promise<void> {
  */
 async function checkRandomTimes(seed: number, bursts: number, times: number): Promise<void> {
   const random = new SimRandom(seed);
-  const chunks = await clusterWithBackups({ ...options, config: { initialShards: 2 } });
+  const chunks = await ChunkCluster.start({ ...options, config: { initialShards: 2 } });
   const { cluster } = chunks;
   const values: (string | undefined)[] = Array.from({ length: keyCount }, () => undefined);
   const history = [{ sentMs: 0, doneMs: 0, state: JSON.stringify(values) }];
@@ -88,7 +89,7 @@ describe('point-in-time restore within the retention window (M-I9)', () => {
   );
 
   it('a restore does not reuse revisions, and it marks the source cluster as superseded unless `copy` is set', async () => {
-    const chunks = await clusterWithBackups(options);
+    const chunks = await ChunkCluster.start(options);
     await putKey(chunks, 0, 'good');
     const atMs = await settle(chunks);
     let revision = 0;
@@ -109,12 +110,12 @@ describe('point-in-time restore within the retention window (M-I9)', () => {
 });
 
 it('if a cluster is restored twice, the second restored cluster does not reuse the revisions of the first', async () => {
-  const source = await clusterWithBackups(options);
+  const source = await ChunkCluster.start(options);
   const { bucket } = source;
   await putKey(source, 0, 'good');
   const atMs = await settle(source);
   const { platters, report } = await rebuildInMemory(rebuildContext(bucket, atMs), 1, { atMs });
-  const wrong = await clusterWithBackups({ ...options, bucket, platters });
+  const wrong = await ChunkCluster.start({ ...options, bucket, platters });
   const revision = await putKey(wrong, 0, 'written to the first restore');
   await settle(wrong);
   const second = await rebuildInMemory(rebuildContext(bucket, atMs, 2), 1, { atMs, cluster: report.from, again: true });
@@ -122,7 +123,7 @@ it('if a cluster is restored twice, the second restored cluster does not reuse t
 });
 
 it('if a restore time is outside the retention window, the restore writes nothing and reports the valid range', async () => {
-  const chunks = await clusterWithBackups(options);
+  const chunks = await ChunkCluster.start(options);
   const beganMs = await settle(chunks);
   for (let day = 0; day < 3; day++) {
     await pass(chunks, 24);
@@ -144,13 +145,13 @@ it('if a restore time is outside the retention window, the restore writes nothin
 });
 
 it('rejects a point-in-time restore of a cluster that has no retention window', async () => {
-  const chunks = await clusterWithBackups({ nodes: 1 });
+  const chunks = await ChunkCluster.start({ nodes: 1 });
   const atMs = await settle(chunks);
   await expect(restoreInto(chunks.bucket, atMs, { atMs })).rejects.toThrow(/has no retention window/);
 });
 
 it('objects in the retention window are kept even if the node’s clock is days ahead of the object store’s clock', async () => {
-  const chunks = await clusterWithBackups({ ...options, storeBehindMs: 72 * hourMs });
+  const chunks = await ChunkCluster.start({ ...options, storeBehindMs: 72 * hourMs });
   await putKey(chunks, 0, 'first');
   const atMs = await settle(chunks);
   for (let i = 0; i < 3; i++) {
@@ -162,7 +163,7 @@ it('objects in the retention window are kept even if the node’s clock is days 
 });
 
 it("an interrupted restore with `copy` can be resumed, but the target cannot be the source cluster's store", async () => {
-  const chunks = await clusterWithBackups(options);
+  const chunks = await ChunkCluster.start(options);
   await putKey(chunks, 0, 'x'.repeat(500));
   await chunks.until('a chunk', () => chunks.objects('/manifests/00000001/').length > 1);
   const nowMs = await settle(chunks);

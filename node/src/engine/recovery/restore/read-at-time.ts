@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the documents that a cluster had stored by a given time, for a point-in-time restore.
 import type { ClusterId } from '@shortlink/common/ids.ts';
-import { backupLevel } from '@shortlink/common/levels.ts';
 import { restorableSinceMs } from '../backup/restorable-range.ts';
 import { readBackup } from './read-backup.ts';
 import type { StoredCluster } from './read-backup.ts';
@@ -19,8 +18,8 @@ export async function readAtTime(
   const hint = others.length === 0 ? '' : `; for an earlier cluster (${others.join(', ')}), add --cluster`;
   if (sinceMs === undefined) {
     throw new RebuildError(
-      `cluster ${clusterId} has no retention window, which requires feature level ${backupLevel} and a ` +
-        `backup.windowMs above 0; omit --at to restore its latest state${hint}`,
+      `cluster ${clusterId} has no retention window, which requires a backup.windowMs above 0; ` +
+        `omit --at to restore its latest state${hint}`,
     );
   }
   if (atMs < sinceMs || atMs > nowMs) {

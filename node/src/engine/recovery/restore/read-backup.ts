@@ -56,7 +56,7 @@ export async function readBackup(context: RebuildContext, clusterId: ClusterId, 
   return { map: manifest.map, shards, problems: reader.problems, lostManifests: [...reader.lostManifests] };
 }
 
-/** @throws RebuildError if the rows may use formats that this release does not support. */
+/** @throws RebuildError if the rows may use formats that this program does not support. */
 export function assertSupported(map: ClusterMap): void {
   const tooNew = levelRejection(levelOf(map), newestLevel);
   if (tooNew !== undefined) throw new RebuildError(`this backup requires a newer release: ${tooNew}`);

@@ -91,7 +91,7 @@ describe('a restored cluster', () => {
     expect(report).toMatchObject({ problems: [], damaged: [], adopted: false });
     expect(report.shards).toMatchObject([{ shard: 1, checkpointRows: 8, asOfMs: expect.any(Number) as number }]);
     const { map } = await readBackup(rebuildContext(old.bucket, old.cluster.nowMs, dedup++), report.clusterId);
-    expect(map.level, 'older releases cannot read the restored rows').toBe(newestLevel);
+    expect(map.level, 'the restored rows may use the formats of that level').toBe(newestLevel);
     const fresh = await started(old, made);
     const ids = new Set(fresh.cluster.engines.map(({ nodeId }) => nodeId));
     expect(old.cluster.engines.filter(({ nodeId }) => ids.has(nodeId))).toEqual([]);

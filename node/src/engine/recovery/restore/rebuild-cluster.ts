@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert, defined } from '@shortlink/common/assert.ts';
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
-import { firstLevel, markedCopyLevel } from '@shortlink/common/levels.ts';
+import { firstLevel } from '@shortlink/common/levels.ts';
 import { clusterManifestName } from '../../../core/backup/backup-names.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
 import { withRestoredCaches } from '../../../core/cluster/apply-caches.ts';
@@ -89,8 +89,7 @@ export async function rebuildCluster(given: RebuildContext, options: RebuildOpti
   const damaged = await copyChunks(context, backup, { copyTo, skipDamaged: options.skipDamaged });
   const summary = await summarize({ ...plan, stored: backup, damaged }, options, copyTo);
   const { rebuilt, revision, problems } = await countRebuilds(context, backup.map, clusterId, rebuildsInBackups);
-  const isMarked = options.copy === true && levelOf(backup.map) >= markedCopyLevel;
-  const policy = { ...options.policy, rebuilt: isMarked ? { ...rebuilt, isCopy: true } : rebuilt };
+  const policy = { ...options.policy, rebuilt: options.copy === true ? { ...rebuilt, isCopy: true } : rebuilt };
   const target = {
     copyTo,
     damaged,
@@ -154,8 +153,7 @@ function newState(
   const { clusterId, nodes: founders, from } = params;
   const { shards } = backup;
   const map = withLostHosts(backup.map, params.undone.hosts ?? []);
-  // Clear `formedForLevel`, which makes a newly formed cluster raise its feature level early. The restored cluster can
-  // then be rolled back to an earlier release, just as the old cluster could.
+  // Clear `formedForLevel`, which makes a newly formed cluster raise its feature level without the soak period.
   const policy = { ...map.policy, ...params.policy, formedForLevel: undefined };
   const record = { clusterId, founders, initialShards: map.shards.length, policy };
   const timeMs = Math.max(
@@ -164,8 +162,8 @@ function newState(
   );
   const reason = `rebuilt from cluster ${from}`;
   const { state } = initializeWithRanges({ ...emptyMetaState, timeMs }, record, { ranges: map.shards, reason });
-  // Keep the old cluster's feature level, because rows and chunks may use that level's formats. Nodes that do not
-  // support the level must not join.
+  // Keep the old cluster's feature level, because rows and chunks may use that level's formats. If it is below the
+  // minimum, the cluster raises it when it starts.
   const level = levelOf(map);
   if (state.map === undefined) return state;
   const { hostsToRetire } = map;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { compareBytes } from '@shortlink/common/bytes.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
-import { reshardingLevel } from '@shortlink/common/levels.ts';
 import { describeCheckpointRow } from '../../../core/backup/describe-checkpoint-row.ts';
 import type { StoredChunk } from '../../../core/backup/manifests.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
@@ -14,6 +13,7 @@ import { firstGeneration, namespaces, objectKey } from '../../../core/statemachi
 import type { ShardScope } from '../../../core/statemachine/rows/keys.ts';
 import { newGeneration } from '../../../core/statemachine/state/shard-state.ts';
 import type { GenerationInfo, ShardState } from '../../../core/statemachine/state/shard-state.ts';
+import { reshardingLevel } from '../../../core/stored-levels.ts';
 import { hotRows, placedRows } from './hot-rows.ts';
 import type { NewCopy, NewVolumes } from './new-volumes.ts';
 import type { StoredShard } from './read-backup.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { cacheLevel } from '@shortlink/common/levels.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
 import { applyMetaCommand } from '../../../core/cluster/apply-meta.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import type { MetaCommand } from '../../../core/cluster/meta-commands.ts';
@@ -11,9 +11,9 @@ import type { AdminRequest, AdminResponse } from '../../../ports/admin.ts';
 export class FakeMeta {
   #state: MetaState;
 
-  constructor(level = cacheLevel) {
+  constructor() {
     const state = formed({ nodes: 3, shards: 1 });
-    this.#state = { ...state, map: { ...mapOf(state), level } };
+    this.#state = { ...state, map: { ...mapOf(state), level: minimumLevel } };
   }
 
   readonly map = (): ClusterMap => mapOf(this.#state);

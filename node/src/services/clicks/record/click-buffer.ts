@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Buffers visits and commits them as segments, exactly once. A batch becomes one segment for each partition in it.
 import { assert } from '@shortlink/common/assert.ts';
-import { clickLevel } from '@shortlink/common/levels.ts';
 import type { BatchId } from '../../../core/statemachine/commands/series/add-counts.ts';
 import { addCell } from '../../../core/statemachine/rows/click-cells.ts';
 import type { Cells } from '../../../core/statemachine/rows/click-cells.ts';
@@ -58,7 +57,6 @@ class PendingClicks implements PendingItem<ClickAddition> {
 
 export function newClickBuffer(options: BufferOptions): ClickBuffer {
   return new BatchBuffer(options, {
-    level: clickLevel,
     batchMax: { rows: entriesPerSeriesMax, bytes: 2 * 1024 * 1024 },
     check: ({ series }: ClickAddition) =>
       assert(seriesIdProblem(series) === undefined, 'a click series has a valid ID'),

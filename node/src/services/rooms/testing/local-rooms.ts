@@ -14,5 +14,7 @@ export function localRooms(): RoomHub {
     send: () => false,
     request: async () => Promise.reject(new Error('there is no other node')),
   };
-  return new RoomHub({ channel, requireLevel: async () => {}, soon: queueMicrotask, observer: noRoomsObserver });
+  const hub = new RoomHub({ channel, soon: queueMicrotask, observer: noRoomsObserver });
+  hub.setNodes([channel.self]);
+  return hub;
 }

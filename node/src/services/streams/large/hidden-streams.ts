@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Appends to the hidden streams that hold the parts of large messages, reads them, and frees them.
-import { features } from '@shortlink/common/features.ts';
 import { freedPartsMax } from '../../../core/statemachine/commands/streams/free-parts.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import type { StreamResult } from '../../../core/statemachine/results/stream-result.ts';
@@ -13,7 +12,6 @@ import type { Caller, QueryOptions, ServiceDependencies } from '../../shared/dep
 import { currentMap, shardOfKey } from '../../shared/find-shard.ts';
 import { ownDedup } from '../../shared/idempotency-keys.ts';
 import { proposeCommand } from '../../shared/propose-command.ts';
-import { requireLevel } from '../../shared/require-level.ts';
 import { failureOf } from '../../shared/result-errors.ts';
 import { lineageOf } from '../stream-offset.ts';
 import { pageOf } from '../stream-page.ts';
@@ -111,7 +109,6 @@ async function propose(
   command: Command,
 ): Promise<StreamResult> {
   const options = { ...callWithin(dependencies.clock, timeoutMs), actor };
-  await requireLevel(dependencies, features.streams, options);
   const result = await proposeCommand(dependencies.shards, command, options);
   if (result.kind !== 'stream') throw failureOf(result);
   return result;

@@ -4,7 +4,6 @@ import { createHash } from 'node:crypto';
 import { assert } from '@shortlink/common/assert.ts';
 import { concatBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { streamLevel } from '@shortlink/common/levels.ts';
 import { beforeEach, expect, it } from 'vitest';
 import { systemTimers } from '../../../adapters/system/system-timers.ts';
 import { partsName, partsPrefix } from '../../../core/statemachine/rows/message-parts.ts';
@@ -137,13 +136,6 @@ it('if a node crashes during an upload, the uploaded parts are freed after an ho
   shards.nowMs += 1000;
   await janitor.round();
   expect(shards.storedBytes).toBeLessThan(smallBytes);
-});
-
-it('writes nothing below the feature level that supports streams', async () => {
-  shards.level = streamLevel - 1;
-  shards.calls.length = 0;
-  await expect(appendTo('new', pieces(mib), { create })).rejects.toMatchObject({ kind: 'preconditionFailed' });
-  expect(shards.calls.filter(({ type }) => type === 'write')).toEqual([]);
 });
 
 it('rejects an oversized message and frees its parts', async () => {

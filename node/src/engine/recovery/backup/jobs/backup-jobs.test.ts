@@ -4,7 +4,6 @@ import { defined } from '@shortlink/common/assert.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { formatTokenId } from '@shortlink/common/token-id.ts';
 import { describe, expect, it } from 'vitest';
-import { MemoryBucket } from '../../../../../sim/object-store/memory-bucket.ts';
 import type { ObjectFaults } from '../../../../../sim/object-store/object-faults.ts';
 import type { BackupPolicy } from '../../../../core/backup/backup-policy.ts';
 import { isClusterMap } from '../../../../core/cluster/map-shapes.ts';
@@ -16,7 +15,7 @@ import { ChunkCluster } from '../../../cold/testing/chunk-cluster.ts';
 import { engineAt } from '../../../testing/engine-client.ts';
 import { digestOf, during, incompressibleBytes, servingThread } from '../../../testing/large-messages.ts';
 import { addChunk, startBackupCluster } from '../testing/backup-cluster.ts';
-import { clusterWithBackups, firstNameIn, keysOf, namesIn, putKey, restoreInto } from '../testing/keys.ts';
+import { firstNameIn, keysOf, namesIn, putKey, restoreInto } from '../testing/keys.ts';
 
 const dayMs = 86_400_000;
 const call = { deadlineMs: Infinity, timeoutMs: 20_000 };
@@ -282,7 +281,7 @@ describe('pruning (M-I11)', () => {
     await run('create', 'source');
     const before = namesIn(bucket);
     const policy = { intervalMs: 2000, verifyIntervalMs: 0, keepMs: 1000 };
-    const other = await clusterWithBackups({ nodes: 1, seed: 99, backups: { bucket, policy } });
+    const other = await ChunkCluster.start({ nodes: 1, seed: 99, backups: { bucket, policy } });
     const seen = new Set<string>();
     await other.until('three backups', () => namesIn(bucket, 'backups/').some((name) => seen.add(name).size > 3), 1000);
     expect(namesIn(bucket)).toEqual(expect.arrayContaining(before));
@@ -319,10 +318,6 @@ it('rejects invalid backup requests, and states the reason', async () => {
   const request = { kind: 'create', backup: undefined } as const;
   const plain = await ChunkCluster.start({ nodes: 1 });
   await expect(plain.nodes[0]?.backups.submit(request, call)).rejects.toThrow(/set backup\.url/);
-  const backups = { bucket: new MemoryBucket(), policy: { intervalMs: 1000, verifyIntervalMs: 0, keepMs: dayMs } };
-  const old = await ChunkCluster.start({ nodes: 1, backups, config: { supportedLevel: 3 } });
-  old.cluster.nowMs += dayMs;
-  await expect(during(old, defined(old.nodes[0], 'node').backups.submit(request, call))).rejects.toThrow(/level 4/);
 });
 
 it('if the backup store does not respond, names it before the deadline of the request', async () => {

@@ -11,12 +11,10 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
-import { backupLevel, resumableVerificationLevel } from '@shortlink/common/levels.ts';
 import { reportedState } from '../../../../core/backup/backup-evidence.ts';
 import { backupHealth, backupProblem, dueJob } from '../../../../core/backup/backup-policy.ts';
 import { currentJob, messageMaxLength, withJob, withJobChanged } from '../../../../core/backup/backup-state.ts';
 import type { BackupJob, BackupState, JobLane } from '../../../../core/backup/backup-state.ts';
-import { levelOf } from '../../../../core/cluster/cluster-map.ts';
 import { isRetentionHeld } from '../../../../core/cluster/retention-hold.ts';
 import { callWithin, readWithin } from '../../../../ports/deadline.ts';
 import { ObjectStoreError } from '../../../../ports/object-store.ts';
@@ -88,7 +86,7 @@ export class BackupJobs {
   }
 
   /** Starts any work that is due, without waiting for it. */
-  round({ clusterId, map, terms, isClockTrusted }: NodeRole): void {
+  round({ clusterId, terms, isClockTrusted }: NodeRole): void {
     const { clock, mayWrite, onFatal } = this.#context;
     const { policy, observer } = this.#ports;
     // A leader whose clock is not trusted is about to step down, and must not date or expire backups until then.
@@ -100,7 +98,7 @@ export class BackupJobs {
     this.inspector.refresh(state);
     const inspected = this.inspector.inspected(state);
     observer.seen(reportedState(inspected), backupProblem(inspected, policy, clock.nowMs()));
-    if (!this.#leads || !mayWrite() || levelOf(map) < backupLevel) return;
+    if (!this.#leads || !mayWrite()) return;
     const scheduled = this.#withDueJob(state);
     const isDue = (lane: JobLane): boolean =>
       clock.monotonicMs() >= this.#runAtMs[lane] && currentJob(scheduled, lane) !== undefined;
@@ -135,10 +133,6 @@ export class BackupJobs {
     this.#runAtMs[lane] = this.#context.clock.monotonicMs() + pauseMs;
   }
 
-  get #canResume(): boolean {
-    return levelOf(this.#context.shards.map()) >= resumableVerificationLevel;
-  }
-
   #withDueJob(state: BackupState): BackupState {
     const nowMs = this.#context.clock.nowMs();
     const due = dueJob(this.inspector.inspected(state), this.#ports.policy, nowMs, {
@@ -146,7 +140,7 @@ export class BackupJobs {
       pruning: isRetentionHeld(this.#context.shards.map(), nowMs),
     });
     if (due === undefined) return state;
-    const checksums = due.kind === 'verify' && this.#canResume && this.#ports.policy.verifyRows !== true;
+    const checksums = due.kind === 'verify' && this.#ports.policy.verifyRows !== true;
     return withJob(state, { ...due, checksums }, nowMs);
   }
 
@@ -155,7 +149,7 @@ export class BackupJobs {
     const job = currentJob(state, lane);
     if (job === undefined) return state;
     const start = { wasNewest: job.backup === state.last?.name, manifest: '', checks: 0, attempt: 0 };
-    const verified = job.verified ?? (lane === 'read' && this.#canResume ? start : undefined);
+    const verified = job.verified ?? (lane === 'read' ? start : undefined);
     return withJobChanged(state, job.id, {
       state: 'running',
       attempts: job.attempts + 1,

@@ -2,15 +2,12 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { checkBackupName, latestBackup } from '@shortlink/common/backup-name.ts';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
-import { backupLevel, backupLineageLevel, resumableVerificationLevel } from '@shortlink/common/levels.ts';
 import { reportedState, warningOf } from '../../../../core/backup/backup-evidence.ts';
 import type { BackupEntry } from '../../../../core/backup/backup-heads.ts';
 import { backupManifestName } from '../../../../core/backup/backup-names.ts';
 import { backupProblem } from '../../../../core/backup/backup-policy.ts';
 import { pendingJobs, pendingJobsMax, withJob } from '../../../../core/backup/backup-state.ts';
 import type { BackupJob, BackupState, BackupSummary } from '../../../../core/backup/backup-state.ts';
-import { windowMsAt } from '../../../../core/backup/retention-window.ts';
-import { levelOf } from '../../../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../../../core/cluster/cluster-map.ts';
 import type {
   BackupList,
@@ -82,7 +79,7 @@ export class BackupRequests implements Backups {
     const state = inspected && reportedState(inspected);
     return {
       ...policy,
-      windowMs: windowMsAt(this.#context.window, map),
+      windowMs: this.#context.window.lengthMs,
       earliestMs,
       url: ports?.url,
       last: state?.last,
@@ -112,18 +109,17 @@ export class BackupRequests implements Backups {
   }
 
   async submit(request: BackupRequest & Pick<BackupJob, 'keepsHistory'>, options: CallOptions): Promise<BackupJob> {
-    const { record, state: shared } = this.#configured();
+    const { state: shared } = this.#configured();
     const { clusterId } = this.#map();
     const { history, clock } = this.#context;
     // The pause may have ended on another node since the last check.
     const { pause } = history;
     if (pause !== undefined && !(await history.isOwn(clusterId).catch(() => false)))
       throw new ServiceError('preconditionFailed', pause);
-    await record.requireLevel(options);
     const before = await shared.read(clusterId, { ...options, consistency: 'linearizable' });
     const { kind, keepsHistory } = request;
     const backup = backupOf(request, before);
-    const checksums = request.checksums === true && levelOf(this.#map()) >= resumableVerificationLevel;
+    const checksums = request.checksums === true;
     // A job that compares checksums does not satisfy a request to read every row.
     const pendingIn = (state: BackupState): BackupJob | undefined =>
       pendingJobs(state).find(
@@ -156,13 +152,10 @@ export class BackupRequests implements Backups {
 
   async #keep({ skipDamaged }: KeepRequest): Promise<KeptHistory> {
     const kept = await keepHistory(this.#context, skipDamaged).catch(throwIncomplete);
-    const level = levelOf(this.#map());
-    if (this.#ports === undefined || level < backupLevel) return kept;
-    const keepsHistory = level >= backupLineageLevel;
-    if (kept.state !== 'kept' && !(keepsHistory && (await this.#haveBackupsDiverged()))) return kept;
+    if (this.#ports === undefined || (kept.state !== 'kept' && !(await this.#haveBackupsDiverged()))) return kept;
     // The newest backup in the backup store may belong to the other history.
     const { backup } = await this.submit(
-      { kind: 'create', backup: undefined, keepsHistory },
+      { kind: 'create', backup: undefined, keepsHistory: true },
       callWithin(this.#context.clock, queueTimeoutMs),
     ).catch(throwUnqueued);
     return { ...objectsUnchanged, ...kept, state: 'kept', backup };

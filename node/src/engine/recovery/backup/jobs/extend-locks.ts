@@ -4,13 +4,11 @@
 // The bucket's default retention period starts when an object is created. The objects that a backup shares with earlier
 // backups would therefore be unlocked before the new backup's manifest. To prevent this, their locks are extended until
 // the manifest's lock expires.
-import { backupLockLevel } from '@shortlink/common/levels.ts';
 import { objectsOf } from '../../../../core/backup/backup-contents.ts';
 import { backupManifestName } from '../../../../core/backup/backup-names.ts';
 import { messageMaxLength } from '../../../../core/backup/backup-state.ts';
 import type { BackupLock } from '../../../../core/backup/backup-state.ts';
 import type { BackupManifest } from '../../../../core/backup/manifests.ts';
-import { levelOf } from '../../../../core/cluster/cluster-map.ts';
 import { isRetentionHeld } from '../../../../core/cluster/retention-hold.ts';
 import { ObjectStoreError } from '../../../../ports/object-store.ts';
 import type { JobRun } from './backup-ports.ts';
@@ -28,8 +26,7 @@ export async function extendLocks(
   { target, context }: JobRun,
   manifest: BackupManifest,
 ): Promise<BackupLock | undefined> {
-  const { name: backup, map, shards } = manifest;
-  if (levelOf(map) < backupLockLevel) return undefined;
+  const { name: backup, shards } = manifest;
   const stored = await target.objects.head(backupManifestName(backup), call);
   if (stored?.lock === undefined) return undefined;
   const { lock: wanted, modifiedMs: storeNowMs } = stored;

@@ -3,7 +3,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { backupLineageLevel, backupLockLevel, suspectChunksLevel } from '@shortlink/common/levels.ts';
 import { describe, expect, test, vi } from 'vitest';
 import { summaryOf } from '../../../../core/backup/backup-contents.ts';
 import { isDoubtful } from '../../../../core/backup/backup-evidence.ts';
@@ -14,7 +13,7 @@ import type { BackupJob, BackupState } from '../../../../core/backup/backup-stat
 import { ObjectStoreError } from '../../../../ports/object-store.ts';
 import { putDocument } from '../../../cold/object-store/documents.ts';
 import { during } from '../../../testing/large-messages.ts';
-import { listBackups, readBackupManifest } from '../catalog.ts';
+import { listBackups } from '../catalog.ts';
 import { newFormationGuard } from '../formation-guard.ts';
 import { namesIn } from '../testing/keys.ts';
 import { pausedCluster } from '../testing/paused-cluster.ts';
@@ -27,7 +26,6 @@ import { createBackup } from './create-backup.ts';
 import { extendLocks } from './extend-locks.ts';
 import { inspectBackup } from './inspect-backup.ts';
 import { deleteBackup, pruneBackups } from './prune-backups.ts';
-import { publish } from './publish-backup.ts';
 import { verifyBackup } from './verify-backup.ts';
 import { originalsOf, verifyOriginal } from './verify-original.ts';
 
@@ -60,7 +58,6 @@ async function start(change: Partial<BackupJob> = {}) {
   const record: BackupPorts['record'] = {
     read: async () => state,
     update: async (update) => save((old) => update(old) ?? old),
-    requireLevel: async () => {},
   };
   const ports: BackupPorts = { url: 's3://backups', policy, observer, record, openStore: async () => target.objects };
   const jobs = new BackupJobs(context, ports, run.suspect);
@@ -104,14 +101,6 @@ describe('a job', () => {
     const { run } = await start();
     await run.save((state) => ({ ...state, lineage: [{ branch: 'other', number: 1, id: 'other' }] }));
     await expect(createBackup(run)).rejects.toThrow('another copy of this cluster has created backup first');
-  });
-
-  test('stores no lineage below the feature level that introduces it', async () => {
-    const { run, target, manifest } = await start();
-    const map = { ...manifest.map, level: backupLineageLevel - 1 };
-    await publish(run, { ...manifest, name: 'old', map, lineage: undefined });
-    expect(await readBackupManifest(target, 'old')).not.toHaveProperty('lineage');
-    expect((await run.save()).lineage).toBeUndefined();
   });
 
   test('does not report a deleted backup as damaged', async () => {
@@ -158,19 +147,14 @@ describe('a job', () => {
 });
 
 describe('the check of a chunk in the object store', () => {
-  test.each([
-    { isReadable: true, level: suspectChunksLevel, isStored: false },
-    { isReadable: false, level: suspectChunksLevel, isStored: true },
-    { isReadable: false, level: suspectChunksLevel - 1, isStored: false },
-  ])('suspects only an unreadable chunk: %o', async ({ isReadable, level, isStored }) => {
-    const { context, manifest, run, changeMap } = await start();
+  test.each([true, false])('suspects only an unreadable chunk (readable: %s)', async (isReadable) => {
+    const { context, manifest, run } = await start();
     const { object } = defined(manifest.shards[0]?.manifest.chunks[0], 'chunk');
-    changeMap({ level });
     if (!isReadable) vi.spyOn(context.objects, 'getRange').mockRejectedValue(denied);
     const suspect = vi.fn<JobRun['suspect']>();
     await verifyOriginal({ ...run, suspect }, object);
     expect(suspect.mock.calls).toEqual(isReadable ? [] : [[object.name]]);
-    expect((await run.save()).suspectChunks).toEqual(isStored ? [object.name] : undefined);
+    expect((await run.save()).suspectChunks).toEqual(isReadable ? undefined : [object.name]);
   });
 
   test('is skipped if its shard no longer exists', async () => {
@@ -251,12 +235,6 @@ describe('requests', () => {
     expect(await requests.submit({ kind: 'create', backup: 'first' }, call)).toEqual(run.job);
   });
 
-  test('require the feature level of backups', async () => {
-    const { requests, ports } = await start();
-    vi.spyOn(ports.record, 'requireLevel').mockRejectedValue(new ServiceError('preconditionFailed', 'too low'));
-    await expect(requests.submit({ kind: 'create', backup: 'second' }, call)).rejects.toThrow('too low');
-  });
-
   test('are unavailable until the node has started', async () => {
     const { context, ports } = await start();
     const requests = new BackupRequests({ ...context, mayWrite: () => false }, ports);
@@ -275,7 +253,7 @@ describe('a programming error', () => {
     await expect(newFormationGuard('s3://a', async () => target.objects).rejectionReason()).rejects.toBe(bug);
   });
 
-  test('is not reported as a lock problem, at the feature levels that extend locks', async () => {
+  test('is not reported as a lock problem', async () => {
     const { target, manifest, run } = await start();
     const locked = {
       name: first,
@@ -285,9 +263,7 @@ describe('a programming error', () => {
       lock: { mode: 'COMPLIANCE', untilMs: 1 },
     } as const;
     vi.spyOn(target.objects, 'head').mockResolvedValueOnce(locked).mockRejectedValue(bug);
-    const at = async (level: number) => extendLocks(run, { ...manifest, map: { ...manifest.map, level } });
-    expect(await at(backupLockLevel - 1)).toBeUndefined();
-    await expect(at(backupLockLevel)).rejects.toBe(bug);
+    await expect(extendLocks(run, manifest)).rejects.toBe(bug);
   });
 
   test.each(['read', 'update'] as const)('is fatal in the %s of the job queue', async (method) => {
@@ -320,7 +296,7 @@ test('a lock that already lasts longer is left alone', async () => {
       lock: { mode: 'COMPLIANCE', untilMs: name === first ? 1000 : 2000 },
     };
   });
-  const lock = await extendLocks(run, { ...manifest, map: { ...manifest.map, level: backupLockLevel } });
+  const lock = await extendLocks(run, manifest);
   expect([lock, extendLock.mock.calls]).toEqual([{ backup: 'first', untilMs: 1000 }, []]);
 });
 

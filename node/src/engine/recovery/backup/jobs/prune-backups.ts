@@ -11,7 +11,7 @@ import type { BackupPosition } from '../../../../core/backup/backup-order.ts';
 import type { BackupPolicy } from '../../../../core/backup/backup-policy.ts';
 import { pendingJobs } from '../../../../core/backup/backup-state.ts';
 import type { BackupState } from '../../../../core/backup/backup-state.ts';
-import { isFuture, isRetentionHeld, largeJumpMs } from '../../../../core/cluster/retention-hold.ts';
+import { isFuture, isRetentionHeld } from '../../../../core/cluster/retention-hold.ts';
 import { clusterPrefix } from '../../../../core/lifecycle/chunk-names.ts';
 import { ObjectStoreError } from '../../../../ports/object-store.ts';
 import { listObjects } from '../../../cold/object-store/documents.ts';
@@ -56,7 +56,7 @@ export async function deleteBackup(run: JobRun): Promise<void> {
 }
 
 /** @throws ObjectStoreError, ServiceError */
-export async function pruneBackups(run: JobRun, { keepMs, intervalMs }: BackupPolicy): Promise<void> {
+export async function pruneBackups(run: JobRun, { keepMs }: BackupPolicy): Promise<void> {
   const { target, clusterId, context } = run;
   const saved = await run.save();
   const own = await ownBackups(run, saved);
@@ -69,9 +69,7 @@ export async function pruneBackups(run: JobRun, { keepMs, intervalMs }: BackupPo
   // Deleting the backup of an overtaken verification would make it report missing objects.
   const isAwaited = (name: string): boolean =>
     pendingJobs(saved).some(({ id, kind, backup }) => id < run.job.id && kind === 'verify' && backup === name);
-  // A cluster whose feature level records no clock jumps waits for the second scheduled backup after a gap instead.
-  const candidates = context.shards.map()?.clock === undefined && endsWithGap(own, intervalMs) ? [] : older;
-  const due = candidates.filter(({ name, modifiedMs }) => confirmedMs - modifiedMs >= keepMs && !isAwaited(name));
+  const due = older.filter(({ name, modifiedMs }) => confirmedMs - modifiedMs >= keepMs && !isAwaited(name));
   const expired = due.length > 0 && (await mayExpire(run, saved)) ? due : [];
   await deleteAll(
     run,
@@ -90,7 +88,7 @@ export async function pruneBackups(run: JobRun, { keepMs, intervalMs }: BackupPo
     if (predatesNewest(modifiedMs) && !mayBeUnpublished(modifiedMs) && isRowsObjectOf(clusterId, name))
       stored.push(name);
   const unreadable = await deleteUnneeded(run, clusterId, stored);
-  const left = candidates.filter((one) => !expired.includes(one)).map(({ modifiedMs }) => modifiedMs);
+  const left = older.filter((one) => !expired.includes(one)).map(({ modifiedMs }) => modifiedMs);
   const oldestAtMs = left.length === 0 ? undefined : left.reduce((a, b) => Math.min(a, b));
   await run.save(({ verification, ...state }) => {
     const isObsolete = verification?.damagedCount !== 0 && expired.some(({ name }) => name === verification?.backup);
@@ -119,12 +117,6 @@ function withPlausibleTimes(backups: readonly OwnBackup[], nowMs: number): reado
     const next = backups.slice(i).find(({ modifiedMs }) => !isFuture(modifiedMs, nowMs)) ?? backup;
     return { ...backup, modifiedMs: next.modifiedMs };
   });
-}
-
-function endsWithGap(backups: readonly OwnBackup[], intervalMs: number): boolean {
-  const [previous, newest] = backups.slice(-2);
-  if (previous === undefined || newest === undefined || intervalMs === 0) return false;
-  return newest.modifiedMs - previous.modifiedMs > intervalMs + largeJumpMs;
 }
 
 /** Older backups are kept while the newest one or the clock is in doubt. */

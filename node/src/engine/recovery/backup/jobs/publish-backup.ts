@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores the manifest of a new backup, with the fields that relate it to the other backups in the store.
 import { toHex } from '@shortlink/common/bytes.ts';
-import { backupLineageLevel, backupOrderLevel } from '@shortlink/common/levels.ts';
 import { impliedVersion, rebuiltOf } from '../../../../core/backup/backup-heads.ts';
 import type { BackupEntry } from '../../../../core/backup/backup-heads.ts';
 import { extended, merged } from '../../../../core/backup/backup-lineage.ts';
@@ -9,7 +8,6 @@ import type { BackupVersion } from '../../../../core/backup/backup-lineage.ts';
 import { backupManifestName } from '../../../../core/backup/backup-names.ts';
 import { positionOf } from '../../../../core/backup/backup-order.ts';
 import type { BackupManifest } from '../../../../core/backup/manifests.ts';
-import { levelOf } from '../../../../core/cluster/cluster-map.ts';
 import { putDocument } from '../../../cold/object-store/documents.ts';
 import { readCatalog } from '../catalog.ts';
 import type { JobRun } from './backup-ports.ts';
@@ -21,7 +19,7 @@ const idBytes = 8;
 
 /** @throws ObjectStoreError, ServiceError */
 export async function publish(run: JobRun, manifest: BackupManifest): Promise<void> {
-  const relations = levelOf(manifest.map) >= backupOrderLevel ? await relationsOf(run, manifest) : {};
+  const relations = await relationsOf(run, manifest);
   // The lineage is saved first, so that this history recognizes the backup even if the job ends here.
   await run.save((state) => ({ ...state, lineage: relations.lineage }));
   const writtenAtMs = run.context.clock.nowMs();
@@ -43,7 +41,6 @@ async function relationsOf(
     .filter((one) => one.clusterId === clusterId)
     .slice(-followsMax)
     .map(({ name, modifiedMs }) => ({ name, modifiedMs }));
-  if (levelOf(manifest.map) < backupLineageLevel) return { sequence, follows };
   const { lineage: before } = await save();
   const id = toHex(context.random.bytes(idBytes));
   const lineage = extended(before ?? [impliedVersion(clusterId, sequence)], versionsOf(backups), id);

@@ -159,13 +159,4 @@ describe('a verification', { tags: ['integration'] }, () => {
     await ended((await submit('verify', 'first', true)).id);
     expect(await damaged()).toEqual([]);
   });
-
-  it('keeps the record and the order of release 0.6 below feature level 8', async () => {
-    const { submit, run, status, untilReading } = await start({}, { config: { supportedLevel: 7 } });
-    await submit('verify', 'first', true);
-    await untilReading(1);
-    expect(JSON.stringify((await status()).jobs)).not.toMatch(/checksums|verified/);
-    await run('create', 'second');
-    expect((await status()).jobs.map(({ state }) => state)).toEqual(['done', 'done', 'done']);
-  });
 });

@@ -2,9 +2,7 @@
 // Checks the object from which a backup's chunk was copied. Nodes read their own copies, and later backups reuse the
 // first copy, so nothing else would read that object before a restore needs it.
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { suspectChunksLevel } from '@shortlink/common/levels.ts';
 import { damagedListedMax } from '../../../../core/backup/backup-state.ts';
-import { levelOf } from '../../../../core/cluster/cluster-map.ts';
 import { nameInCluster } from '../../../../core/lifecycle/chunk-names.ts';
 import type { ChunkObject } from '../../../../core/lifecycle/types.ts';
 import { ObjectStoreError } from '../../../../ports/object-store.ts';
@@ -30,7 +28,6 @@ export async function verifyOriginal({ context, target, save, suspect }: JobRun,
   });
   if (problem === undefined) return;
   suspect(object.name);
-  if (levelOf(context.shards.map()) < suspectChunksLevel) return;
   await save((state) => ({
     ...state,
     suspectChunks: [...new Set([object.name, ...(state.suspectChunks ?? [])])].slice(0, damagedListedMax),

@@ -11,26 +11,23 @@ import { keysOf, putKey, restoreInto } from '../testing/keys.ts';
 const dayMs = 86_400_000;
 const yearMs = 365 * dayMs;
 
-it.each([8, 9])(
-  'at level %i, a clock that was a year ahead neither prunes, stops nor outranks backups (M-I17)',
-  async (supportedLevel) => {
-    const policy = { intervalMs: dayMs, verifyIntervalMs: 7 * dayMs };
-    const { chunks, bucket, ended, names, status } = await startBackupCluster(policy, { config: { supportedLevel } });
-    const first = await ended(2);
-    chunks.cluster.aheadMsByNode.set(0, yearMs);
-    const misdated = await ended(4);
-    await putKey(chunks, 0, 'later');
-    chunks.cluster.aheadMsByNode.clear();
-    const last = await ended(6);
-    expect(last).toMatchObject({ kind: 'verify', state: 'done' });
-    expect(await names()).toEqual([last.backup, misdated.backup, first.backup]);
-    expect((await status()).problem).toBeUndefined();
-    for (const laterMs of [0, 2 * yearMs]) {
-      const { restored } = await restoreInto(bucket, chunks.cluster.nowMs + laterMs, { backup: 'latest' });
-      expect((await keysOf(restored))[0]).toBe('later');
-    }
-  },
-);
+it('a clock that was a year ahead neither prunes, stops nor outranks backups (M-I17)', async () => {
+  const policy = { intervalMs: dayMs, verifyIntervalMs: 7 * dayMs };
+  const { chunks, bucket, ended, names, status } = await startBackupCluster(policy);
+  const first = await ended(2);
+  chunks.cluster.aheadMsByNode.set(0, yearMs);
+  const misdated = await ended(4);
+  await putKey(chunks, 0, 'later');
+  chunks.cluster.aheadMsByNode.clear();
+  const last = await ended(6);
+  expect(last).toMatchObject({ kind: 'verify', state: 'done' });
+  expect(await names()).toEqual([last.backup, misdated.backup, first.backup]);
+  expect((await status()).problem).toBeUndefined();
+  for (const laterMs of [0, 2 * yearMs]) {
+    const { restored } = await restoreInto(bucket, chunks.cluster.nowMs + laterMs, { backup: 'latest' });
+    expect((await keysOf(restored))[0]).toBe('later');
+  }
+});
 
 it('a backup with a future date expires together with the next one', async () => {
   const { chunks, bucket, run, names } = await startBackupCluster({ keepMs: dayMs / 24 });

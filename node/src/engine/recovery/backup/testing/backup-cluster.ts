@@ -7,9 +7,10 @@ import type { BackupPolicy } from '../../../../core/backup/backup-policy.ts';
 import type { BackupJob } from '../../../../core/backup/backup-state.ts';
 import type { BackupRequest, Backups } from '../../../../ports/backups.ts';
 import type { TestBackups } from '../../../cold/testing/backup-ports.ts';
-import type { ChunkCluster, ChunkClusterOptions } from '../../../cold/testing/chunk-cluster.ts';
+import { ChunkCluster } from '../../../cold/testing/chunk-cluster.ts';
+import type { ChunkClusterOptions } from '../../../cold/testing/chunk-cluster.ts';
 import { during } from '../../../testing/large-messages.ts';
-import { clusterWithBackups, putKey } from './keys.ts';
+import { putKey } from './keys.ts';
 
 const dayMs = 86_400_000;
 const call = { deadlineMs: Infinity, timeoutMs: 20_000 };
@@ -27,7 +28,7 @@ export async function startBackupCluster(
     onStore,
     policy: { intervalMs: 0, verifyIntervalMs: 0, keepMs: 30 * dayMs, ...policy },
   };
-  const chunks = await clusterWithBackups({ nodes: 1, checkpointEveryMs: 100 * dayMs, backups, ...options });
+  const chunks = await ChunkCluster.start({ nodes: 1, checkpointEveryMs: 100 * dayMs, backups, ...options });
   const request = async <T>(use: (api: Backups) => Promise<T>): Promise<T> =>
     during(
       chunks,

@@ -2,26 +2,14 @@
 // Test helpers that write and read a few keys in a cluster's first shard, and that restore the cluster.
 import { defined } from '@shortlink/common/assert.ts';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
-import { backupLevel } from '@shortlink/common/levels.ts';
 import { MemoryBucket } from '../../../../../sim/object-store/memory-bucket.ts';
-import { levelOf } from '../../../../core/cluster/cluster-map.ts';
 import type { Command } from '../../../../core/statemachine/commands/table.ts';
 import { ChunkCluster } from '../../../cold/testing/chunk-cluster.ts';
-import type { ChunkClusterOptions } from '../../../cold/testing/chunk-cluster.ts';
 import { create, engineAt, readMany, write } from '../../../testing/engine-client.ts';
 import type { RebuildOptions, RebuildReport } from '../../restore/rebuild-cluster.ts';
 import { rebuildContext, rebuildInMemory } from '../../restore/testing/rebuild-in-memory.ts';
 
 export const keyCount = 8;
-
-/** Starts a cluster, and waits until its feature level supports backups. */
-export async function clusterWithBackups(options: ChunkClusterOptions): Promise<ChunkCluster> {
-  const chunks = await ChunkCluster.start(options);
-  await chunks.until('the feature level supports backups', () =>
-    chunks.cluster.engines.every(({ volume }) => levelOf(volume.map) >= backupLevel),
-  );
-  return chunks;
-}
 
 /** Sets a key, or deletes it if `text` is undefined. Returns the revision of the write. */
 export async function putKey(chunks: ChunkCluster, place: number, text: string | undefined): Promise<number> {

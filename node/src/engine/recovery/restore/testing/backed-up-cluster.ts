@@ -2,10 +2,10 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { MemoryBucket } from '../../../../../sim/object-store/memory-bucket.ts';
 import type { Command } from '../../../../core/statemachine/commands/table.ts';
-import type { ChunkCluster } from '../../../cold/testing/chunk-cluster.ts';
+import { ChunkCluster } from '../../../cold/testing/chunk-cluster.ts';
 import { create, engineAt, write } from '../../../testing/engine-client.ts';
 import { during } from '../../../testing/large-messages.ts';
-import { clusterWithBackups, namesIn } from '../../backup/testing/keys.ts';
+import { namesIn } from '../../backup/testing/keys.ts';
 
 export interface BackedUpCluster {
   readonly chunks: ChunkCluster;
@@ -18,7 +18,7 @@ export interface BackedUpCluster {
 export async function backedUpCluster(): Promise<BackedUpCluster> {
   const backups = new MemoryBucket();
   const policy = { intervalMs: 0, verifyIntervalMs: 0, keepMs: 86_400_000 };
-  const chunks = await clusterWithBackups({ nodes: 1, sealAfterBytes: 4096, backups: { bucket: backups, policy } });
+  const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 4096, backups: { bucket: backups, policy } });
   const engine = engineAt(chunks.cluster, 0);
   const { driver, backups: requests } = defined(chunks.nodes[0], 'node');
   for (let i = 0; i < 10; i++) await write(chunks.cluster, engine, create(`cold${i}`, `https://x/${'a'.repeat(500)}`));
