@@ -7,8 +7,9 @@ import { describeMachine } from '../machine/machine.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { Processes } from '../machine/processes.ts';
 import { renderMachine, renderTable } from '../report/text.ts';
-import { latestRelease, releaseBuild } from '../shortlink/build.ts';
+import { defaultBuild, latestRelease, releaseBuild } from '../shortlink/build.ts';
 import { startMatureCluster } from '../shortlink/mature-cluster.ts';
+import { codeOf } from '../shortlink/numbered-links.ts';
 import { runEverydayLoad } from './everyday-load.ts';
 import type { EverydayResult } from './everyday-load.ts';
 import { measureReferences } from './everyday-reference.ts';
@@ -59,8 +60,8 @@ export async function benchEveryday(plan: EverydayPlan, processes: Processes): P
     const folder = [name.replaceAll(/\W+/g, '-'), links, basePort].join('-');
     plan.progress(`${name}: loading ${links} links`);
     const counters = new ThreadCounters(join(plan.directory, `${folder}-counts`), { samplesHeap: false });
-    const { cluster, codeOf } = await startMatureCluster(processes, {
-      release: isRelease ? await releaseBuild() : undefined,
+    const cluster = await startMatureCluster(processes, {
+      build: isRelease ? await releaseBuild() : defaultBuild(),
       nodes,
       links,
       basePort,
