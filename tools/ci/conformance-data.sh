@@ -8,10 +8,15 @@ target=$1
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
+# download COMMAND...: tries the command three times, like retries.ts.
+download() {
+  "$@" || { sleep 5 && "$@"; } || { sleep 30 && "$@"; }
+}
+
 # check_out OWNER/NAME COMMIT
 check_out() {
   git init --quiet "$work/$1"
-  git -C "$work/$1" fetch --quiet --depth 1 "https://github.com/$1" "$2"
+  download git -C "$work/$1" fetch --quiet --depth 1 "https://github.com/$1" "$2"
   git -C "$work/$1" checkout --quiet FETCH_HEAD
 }
 
@@ -44,5 +49,5 @@ cp "$work/monperrus/crawler-user-agents/crawler-user-agents.json" \
   "$work/snowplow-referer-parser/referer-parser/resources/referers.yml" "$target/visitors"
 
 wpt=https://raw.githubusercontent.com/web-platform-tests/wpt/59cc826298cd6214ebc24314aa601364210132c6
-curl --fail --silent --show-error --create-dirs --output "$target/urls/wpt-urltestdata.json" \
+download curl --fail --silent --show-error --create-dirs --output "$target/urls/wpt-urltestdata.json" \
   "$wpt/url/resources/urltestdata.json"

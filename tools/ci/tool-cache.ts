@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { withRetries } from './retries.ts';
 
 const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'shortlink');
 const run = promisify(execFile);
@@ -17,17 +18,19 @@ async function installOnce(name: string, install: (path: string) => Promise<unkn
   const path = join(cache, name);
   if (existsSync(path)) return path;
   mkdirSync(dirname(path), { recursive: true });
-  // Build in a temporary directory and rename the result, so that an interrupted or concurrent build leaves no partial
-  // file.
-  const unfinished = mkdtempSync(`${path}.`);
-  const result = join(unfinished, 'result');
-  try {
-    await install(result);
-    if (!existsSync(path)) renameSync(result, path);
-    return path;
-  } finally {
-    rmSync(unfinished, { recursive: true });
-  }
+  await withRetries(`installing ${name}`, async () => {
+    // Build in a temporary directory and rename the result, so that a failed, interrupted or concurrent build leaves no
+    // partial file.
+    const unfinished = mkdtempSync(`${path}.`);
+    const result = join(unfinished, 'result');
+    try {
+      await install(result);
+      if (!existsSync(path)) renameSync(result, path);
+    } finally {
+      rmSync(unfinished, { recursive: true });
+    }
+  });
+  return path;
 }
 
 /** Returns the path of a static binary. Go verifies its modules against its checksum database. */
