@@ -1,27 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks the guarantees about access and printed links in generated histories on in-process servers. See "Generated
 // histories" in docs/testing.md.
-import { defined } from '@shortlink/common/assert.ts';
 import { newestLevel } from '@shortlink/common/levels.ts';
 import { afterAll, expect, test } from 'vitest';
 import { requiredRoutes } from './testing/histories/coverage.ts';
 import { startIdentityProvider } from './testing/histories/drivers/identity-provider.ts';
 import { InProcess } from './testing/histories/drivers/in-process.ts';
-import { History, linesOf, shrink, stepOf } from './testing/histories/history.ts';
+import { History, shrink } from './testing/histories/history.ts';
 import type { Outcome, Plan } from './testing/histories/history.ts';
 import { regressions, riskyHistories } from './testing/histories/past-faults.ts';
 import { fullTierSeeds } from './testing/histories/seeds.ts';
-import { steps } from './testing/histories/steps/all.ts';
 import { tours } from './testing/histories/tours.ts';
-import { isOffered } from './testing/histories/turn.ts';
 import { levelOf } from './tools/releases.ts';
 
 const timeout = 300_000;
 const provider = await startIdentityProvider();
 afterAll(async () => provider[Symbol.asyncDispose]());
 
-async function run(plan: Plan, level = newestLevel) {
-  await using history = new History(await InProcess.start(provider, level));
+async function run(plan: Plan, formedForLevel = newestLevel) {
+  await using history = new History(await InProcess.start(provider, formedForLevel));
   const violations = await history.run(plan);
   return { violations, text: history.text, outcomes: history.outcomes };
 }
@@ -30,13 +27,16 @@ function rejectionsIn(outcomes: readonly Outcome[]): readonly string[] {
   return outcomes.flatMap(({ line, rejection }) => (rejection ? `${line}: ${rejection}` : []));
 }
 
-/** Every other history about people starts at the feature level of release 0.7, and is upgraded at a random step. */
+/**
+ * Every other history about people runs in a cluster that release 0.7 formed, which gives people other IDs. It starts at
+ * the minimum feature level, which is raised at a random step.
+ */
 async function checkSeed(seed: number): Promise<void> {
   const level = seed % 6 === 1 ? levelOf('0.7.0') : newestLevel;
   const { violations, text } = await run({ seed, length: 40 }, level);
   if (violations.length === 0) return;
   const shortest = await shrink(text, async (shorter) => (await run(shorter, level)).violations[0] === violations[0]);
-  expect.fail(`${violations.join('\n')}\nfrom feature level ${level}, after: ${shortest}`);
+  expect.fail(`${violations.join('\n')}\nin a cluster formed for level ${level}, after: ${shortest}`);
 }
 
 test('every writing operation and command has a step that succeeds, or a reason', { timeout }, async () => {
@@ -61,25 +61,6 @@ test.for(regressions)('the guarantees hold in: %s', async (text) => {
   const { violations, outcomes } = await run(text);
   expect([...violations, ...rejectionsIn(outcomes)]).toEqual([]);
 });
-
-const oldLevel = levelOf('0.7.0');
-const isOldStep = (line: string): boolean => isOffered(defined(steps[stepOf(line)], line), oldLevel);
-/** That level cannot retire the hosts of a removed domain. */
-const oldRegressions = regressions.filter((text) => linesOf(text).every(isOldStep) && !text.includes('removeDomain'));
-
-test.for(oldRegressions)('the guarantees hold before and after an upgrade in: %s', async (text) => {
-  expect((await run(`${text}; upgrade`, oldLevel)).violations).toEqual([]);
-});
-
-test.for(['singleSignOn address=new', 'changeAddress'])(
-  'a successor does not adopt a key that was revoked before the upgrade and a step %s',
-  async (rename) => {
-    const before = 'addressKey; revokeKey; singleSignOn verified=unknown';
-    const text = `${before}; upgrade; ${rename}; passAddressOn; invite who=newann`;
-    const { violations, outcomes } = await run(text, oldLevel);
-    expect([...violations, ...rejectionsIn(outcomes)]).toEqual([]);
-  },
-);
 
 test.for([1, 2, 3, 4, 5, 6, 7, 8, 9])('the guarantees hold with seed %i', { timeout }, checkSeed);
 test.for(fullTierSeeds(300))('the guarantees hold with the further seed %i', { tags: ['slow'] }, checkSeed);

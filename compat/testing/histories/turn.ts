@@ -16,7 +16,7 @@ type Release = keyof typeof releaseLevels;
 export interface Step {
   /** How likely the step is, relative to the others that are possible. */
   readonly weight: number;
-  /** The first release that offers the step, if that is not 0.7. */
+  /** The release whose feature level the step needs. Upgraded histories begin at that of 0.7. */
   readonly since?: Release;
   readonly run: (turn: Turn) => Promise<void>;
 }

@@ -31,8 +31,8 @@ export interface Driver extends AsyncDisposable {
   recordPublicHost(): Promise<string>;
   /** Whether a proxy may request a certificate for the host. */
   hasCertificate(host: string): Promise<boolean>;
-  /** Raises the feature level to the newest one. */
-  upgrade?(): void;
+  /** Moves the cluster to a later release or feature level. It is undefined if there is none. */
+  readonly upgrade: (() => Promise<void>) | undefined;
 }
 
 export function nodeOptions(settings: Settings, provider: IdentityProvider): Readonly<Record<string, string>> {

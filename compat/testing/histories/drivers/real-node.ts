@@ -25,6 +25,7 @@ import type { IdentityProvider } from './identity-provider.ts';
 export interface Build {
   readonly tree: string;
   readonly program: string;
+  /** The feature level at which its node must run. */
   readonly level: number;
 }
 
@@ -44,9 +45,7 @@ const load = createRequire(import.meta.url);
 export const recordingMs = 4000;
 
 export class RealNode implements Driver {
-  readonly level: number;
   readonly provider: IdentityProvider;
-  readonly runCli: Driver['runCli'];
   readonly apis: readonly string[];
   readonly redirects: string;
   readonly live: string;
@@ -55,18 +54,21 @@ export class RealNode implements Driver {
   readonly #backupUrl = pathToFileURL(join(this.#data, 'backups')).href;
   readonly #basePort: number;
   readonly #node: TestNode;
+  #build: Build;
+  /** The builds that replace the running one, in order. */
+  readonly #upgrades: Build[];
   #cluster: TestCluster | undefined;
   #settings = firstSettings;
   #offsetMs = 0;
   #firstRecording: Promise<void> | undefined;
   #logPosition = 0;
 
-  private constructor(provider: IdentityProvider, { tree, program, level }: Build, basePort: number) {
-    this.level = level;
+  private constructor(provider: IdentityProvider, build: Build, upgrades: readonly Build[], basePort: number) {
+    this.#build = build;
+    this.#upgrades = [...upgrades];
     this.provider = provider;
-    this.runCli = (load(join(tree, 'node/src/cli/testing/fake-io.ts')) as Pick<Driver, 'runCli'>).runCli;
     this.#basePort = basePort;
-    this.#node = new TestNode(this.#data, 0, basePort, { program });
+    this.#node = new TestNode(this.#data, 0, basePort);
     this.apis = [this.#node.api];
     this.redirects = this.#node.redirect;
     this.live = this.#node.live;
@@ -77,8 +79,8 @@ export class RealNode implements Driver {
     writeFileSync(join(this.#data, 'token'), rootToken);
   }
 
-  static async start(provider: IdentityProvider, build: Build): Promise<RealNode> {
-    const driver = new RealNode(provider, build, await freeBasePort(1));
+  static async start(provider: IdentityProvider, build: Build, ...upgrades: readonly Build[]): Promise<RealNode> {
+    const driver = new RealNode(provider, build, upgrades, await freeBasePort(1));
     try {
       await driver.restart(firstSettings);
       return driver;
@@ -86,6 +88,24 @@ export class RealNode implements Driver {
       await driver[Symbol.asyncDispose]();
       throw error;
     }
+  }
+
+  get level(): number {
+    return this.#build.level;
+  }
+
+  get runCli(): Driver['runCli'] {
+    return (load(join(this.#build.tree, 'node/src/cli/testing/fake-io.ts')) as Pick<Driver, 'runCli'>).runCli;
+  }
+
+  get upgrade(): Driver['upgrade'] {
+    const [next] = this.#upgrades;
+    if (next === undefined) return undefined;
+    return async () => {
+      this.#upgrades.shift();
+      this.#build = next;
+      await this.restart(this.#settings);
+    };
   }
 
   nowMs(): number {
@@ -123,7 +143,7 @@ export class RealNode implements Driver {
       'raft.tickMs': '20',
     });
     const variables = Object.fromEntries(options.map(([name, value]) => [variableOf(name), value]));
-    const launch = { program: this.#node.program, env: { ...this.#runtimeEnv(), ...variables } };
+    const launch = { program: this.#build.program, env: { ...this.#runtimeEnv(), ...variables } };
     this.#cluster = await TestCluster.open({ ...launch, data: this.#data, basePort: this.#basePort, nodes: 1 });
     const get = async (path: string): Promise<unknown> =>
       (await fetch(`${this.#node.api}/api/v1/${path}`, { headers: { authorization: `Bearer ${rootToken}` } })).json();
@@ -152,7 +172,7 @@ export class RealNode implements Driver {
     const source = ['--from', this.#backupUrl, '--backup', 'latest'];
     const target = ['--data', restored, '--nodes', '1', '--base-port', String(this.#basePort)];
     const store = ['--set', `objectStore.url=${pathToFileURL(objects).href}`];
-    await promisify(execFile)(this.#node.program, ['cluster', 'rebuild', ...source, ...target, ...store], {
+    await promisify(execFile)(this.#build.program, ['cluster', 'rebuild', ...source, ...target, ...store], {
       env: { ...process.env, ...this.#runtimeEnv() },
     });
     renameSync(join(restored, this.#node.name), this.#node.folder);

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // The ways in which an administrator names a person.
-import { ownerIdOf } from '../model/people.ts';
 import type { Entry } from '../model/people.ts';
 import type { Turn } from '../turn.ts';
 
@@ -22,8 +21,6 @@ export function userArgument(turn: Turn, entry: Entry): string {
 export function ownerNames(turn: Turn, entry: Entry): Readonly<Record<string, string | undefined>> {
   const address = addressOf(entry);
   const isUnique = !sharesAddress(turn, entry);
-  // Release 0.7 resolves no names, but later releases do so at any feature level.
-  if (!turn.hasRelease('0.8') && !('upgrade' in turn.connection.driver)) return { user: ownerIdOf(entry) };
   return {
     user: `user:${entry.id}`,
     person: `person:${entry.id}`,

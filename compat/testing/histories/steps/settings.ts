@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // The steps that change settings, none of which may affect access or redirects.
-import { newestLevel } from '@shortlink/common/levels.ts';
 import type { Settings } from '../drivers/driver.ts';
 import type { Steps, Turn } from '../turn.ts';
 
@@ -11,9 +10,10 @@ export async function restart({ world, connection }: Turn, changes: Partial<Sett
 }
 
 async function upgrade(turn: Turn): Promise<void> {
-  const { driver } = turn.connection;
-  turn.onlyIf('upgrade' in driver && driver.level < newestLevel);
-  driver.upgrade?.();
+  const { connection } = turn;
+  turn.onlyIf(connection.driver.upgrade !== undefined);
+  connection.disconnect();
+  await connection.driver.upgrade?.();
 }
 
 async function changePreset(turn: Turn): Promise<void> {
