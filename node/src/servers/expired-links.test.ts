@@ -157,11 +157,6 @@ describe.each<Api.ImportedLink>([
       { status: 403 },
     );
   });
-
-  it('is rejected below feature level 6', async () => {
-    api.shards.level = 5;
-    expect(await (await member('bob')).importLinks({ body })).toMatchObject({ results: [{ status: 'invalid' }] });
-  });
 });
 
 it.each([

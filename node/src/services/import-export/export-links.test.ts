@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { creatorExportLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { expect, test } from 'vitest';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
@@ -26,6 +25,4 @@ test('the export of one creator is complete even if the search index is not', as
   expect([...first.entries, ...second.entries].map(({ code }) => code)).toEqual(codes);
   expect(second.next).toBeUndefined();
   await expect(page({ tags: ['a'] })).rejects.toThrow('the search index is incomplete');
-  shards.level = creatorExportLevel - 1;
-  await expect(page({})).rejects.toThrow('the search index is incomplete');
 });

@@ -4,10 +4,7 @@
 // to one creator therefore pages through that creator's link list and trash instead.
 import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
-import { features } from '@shortlink/common/features.ts';
-import { creatorExportLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ReadResultOf, RemovedCode } from '../../core/statemachine/reads/reads.ts';
 import { isRemoval } from '../../core/statemachine/rows/link-history.ts';
 import type { LinkVersion } from '../../core/statemachine/rows/link-history.ts';
@@ -24,7 +21,6 @@ import type { SearchOptions, SearchQuery, SearchService } from '../search/search
 import { boundedName } from '../shared/bounded-name.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap, retryMoved, shardOfCode } from '../shared/find-shard.ts';
-import { requireLevel } from '../shared/require-level.ts';
 
 export interface ExportEntry {
   readonly code: string;
@@ -52,7 +48,6 @@ export async function exportPage(
 ): Promise<ExportPage> {
   const { shards } = dependencies;
   const reading = { deadlineMs, consistency: 'linearizable' } as const;
-  await requireLevel(dependencies, features.exports, { deadlineMs });
   if (ifCreator !== undefined) return ownerPage(dependencies, ifCreator, cursor, reading);
   const after = boundedName(cursor, limits.codeMaxBytes);
   const start = keyAfter(utf8(after));
@@ -130,7 +125,7 @@ export async function exportMatches(
   const reading = { deadlineMs, consistency: 'linearizable' } as const;
   const { creatorId, cursor = 'links.', ...others } = query;
   const isListable = cursor.startsWith('links.') && Object.values(others).every((value) => value === undefined);
-  if (creatorId !== undefined && isListable && levelOf(shards.map()) >= creatorExportLevel) {
+  if (creatorId !== undefined && isListable) {
     if ((ifCreator ?? creatorId) !== creatorId) return { entries: [], next: undefined };
     return ownLinksPage(dependencies, creatorId, cursor, reading);
   }

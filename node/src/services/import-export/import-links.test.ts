@@ -6,6 +6,7 @@ import { newLinksService } from '../links/links.ts';
 import type { LinksService } from '../links/links.ts';
 import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
 import { memorySearch } from '../testing/memory-search.ts';
+import { applyRecorded } from '../testing/recorded-links.ts';
 import { newImportLinks } from './import-links.ts';
 import type { ImportLinks } from './import-links.ts';
 import type { ImportOptions } from './import-plan.ts';
@@ -199,24 +200,22 @@ describe('a row with a visit limit and no code', () => {
     { ...row, source: { key: 'ann' } },
     { ...row, source: { key: 'bob', isRepeat: true } },
   ];
+  /** The unkeyed code of the row, and the recorded command that imported the first guest under it. */
+  const code = '3fwr31z1';
+  const unkeyedImport =
+    '022e083366777233317a3101001468747470733a2f2f6578616d706c652e6f72672f09616e6f6e796d6f7573000000020000020801000080e0d489e45b00';
 
   test('does not get a link that someone created at its unkeyed code', async () => {
-    shards.level = 7;
-    const code = await codeOf(row, { dryRun: true });
-    shards.level = 8;
     await one({ ...row, code }, asBob);
     expect(await codeOf(row, { dryRun: true })).not.toBe(code);
     await links.update(code, { title: 'Edited' }, options);
     expect(await one(row, update)).toMatchObject({ status: 'conflict', code: undefined });
   });
 
-  test('keeps the link of an earlier level, which further guests do not share', async () => {
-    shards.level = 7;
-    const [first, second] = await all(guests);
-    expect(second).toMatchObject(result('invalid', 'feature level 8'));
-    shards.level = 8;
+  test('keeps the link at its unkeyed code, which further guests do not share', async () => {
+    await applyRecorded(shards, 7, unkeyedImport);
     for (const status of ['created', 'exists'])
-      expect(await all(guests)).toMatchObject([{ status: 'exists', code: first?.code }, { status }]);
+      expect(await all(guests)).toMatchObject([{ status: 'exists', code }, { status }]);
   });
 });
 
@@ -304,11 +303,6 @@ describe('an update', () => {
     await one({ code: 'a', url, passwordHash });
     expect(await one({ ...row, redirectStatus: 301 }, update)).toMatchObject(result('invalid', 'password'));
   });
-
-  test('requires feature level 8', async () => {
-    shards.level = 7;
-    await expect(one(row, update)).rejects.toThrow('feature level 8');
-  });
 });
 
 describe('an update that keeps edits', () => {
@@ -364,7 +358,7 @@ describe('an update that keeps edits', () => {
     expect(await one(exported, keep)).toMatchObject({ status: 'conflict' });
   });
 
-  test('takes every exported code for uncertain if the client does not say, as in release 0.8', async () => {
+  test('takes every exported code for uncertain if the client does not say', async () => {
     await links.create({ code: 'a', url }, options);
     const older = { ...row, url: other, createdAtMs: 1001 };
     expect(await one({ ...older, source: { isExport: true } }, update)).toMatchObject({ status: 'conflict' });
@@ -372,12 +366,16 @@ describe('an update that keeps edits', () => {
     expect(await one({ ...older, source }, update)).toMatchObject({ status: 'updated' });
   });
 
-  test('recognizes a link from below feature level 9 by its imported total', async () => {
-    shards.level = 8;
-    await all(['a', 'b'].map((code) => ({ code, url, clicks: 1 })));
+  test('recognizes a link without an import mark by its imported total', async () => {
+    // These import the links a and b, with one click each.
+    await applyRecorded(
+      shards,
+      8,
+      '022e016101001468747470733a2f2f6578616d706c652e6f72672f09616e6f6e796d6f75730000000200000404022c31000080e0d489e45b00',
+      '022e016201001468747470733a2f2f6578616d706c652e6f72672f09616e6f6e796d6f75730000000200000404022c31000080e0d489e45b00',
+    );
     await changes.disabled('b');
     expect(await get('a')).not.toHaveProperty('importMark');
-    shards.level = 9;
     expect(await all([row, { ...row, code: 'b' }], keep)).toMatchObject([
       { status: 'updated' },
       { status: 'conflict' },

@@ -4,10 +4,7 @@
 // that its plan saw, and a row that loses a race is planned again.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
-import type { LevelRequirement } from '@shortlink/common/features.ts';
 import { aliasNames, aliasWarning, stopsAliases } from '../links/aliases/affected-aliases.ts';
-import { requirementOf } from '../links/fields/check-attributes.ts';
 import { requireDomain } from '../links/fields/link-domains.ts';
 import { LinkFinder } from '../links/reuse/link-finder.ts';
 import type { FinderDependencies } from '../links/reuse/link-finder.ts';
@@ -16,12 +13,11 @@ import type { CreateContext } from '../links/write/new-links.ts';
 import { spellingWarnings, withSpellingWarning } from '../links/write/other-spellings.ts';
 import type { ReuseContext } from '../links/write/reuse-links.ts';
 import { checkReplacement, creationErrors } from '../links/write/write-rules.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { asServiceError } from '../shared/result-errors.ts';
 import { withNotes } from './import-plan.ts';
 import type { ImportOptions, ImportResult, Plan } from './import-plan.ts';
 import { candidateOf } from './imported-link.ts';
-import type { Candidate, ImportedLink } from './imported-link.ts';
+import type { ImportedLink } from './imported-link.ts';
 import { planImport } from './plan-import.ts';
 import type { Row } from './plan-import.ts';
 import { withTrialLinks } from './trial-links.ts';
@@ -39,8 +35,6 @@ export function newImportLinks(dependencies: CreateContext & FinderDependencies)
   return async (links, options) => {
     if (options.keepEdits === true && options.onConflict !== 'update')
       throw new ServiceError('invalid', 'keepEdits requires onConflict update', { field: 'keepEdits' });
-    await requireLevel(context, options.reuse === true ? features.reuse : features.imports, options);
-    if (options.onConflict === 'update') await requireLevel(context, features.importUpdates, options);
     const checked = links.map((link): Row => {
       if (link.blocked === true && options.isAdmin !== true)
         return { status: 'invalid', message: 'the link is blocked, so only an administrator can import it' };
@@ -51,39 +45,8 @@ export function newImportLinks(dependencies: CreateContext & FinderDependencies)
         return { status: 'invalid', message, field, reason };
       }
     });
-    const storable = await atCurrentLevel(context, checked, options);
-    return importRows(context, await inKnownDomains(context, storable, options), options, 1);
+    return importRows(context, await inKnownDomains(context, checked, options), options, 1);
   };
-}
-
-/**
- * Rejects rows with an attribute that requires a higher feature level, even if the attribute appears only in the row's
- * history.
- */
-async function atCurrentLevel(
-  context: CreateContext,
-  rows: readonly Row[],
-  options: ImportOptions,
-): Promise<readonly Row[]> {
-  const needs = rows.map((row) => ('status' in row ? [] : requirementsOf(row)));
-  const distinct = new Map<string, LevelRequirement>();
-  for (const some of needs) for (const requirement of some) distinct.set(requirement.feature, requirement);
-  const rejected = new Map<string, ImportResult>();
-  const checks = Array.from(distinct, async ([feature, requirement]) =>
-    requireLevel(context, requirement, options).catch((thrown: unknown) => {
-      const error = asServiceError(thrown);
-      if (error.kind !== 'preconditionFailed') throw error;
-      rejected.set(feature, { status: 'invalid', message: error.message, field: requirement.field });
-    }),
-  );
-  await Promise.all(checks);
-  if (rejected.size === 0) return rows;
-  return rows.map((row, i) => needs[i]?.map(({ feature }) => rejected.get(feature)).find(Boolean) ?? row);
-}
-
-function requirementsOf(row: Candidate): readonly LevelRequirement[] {
-  const all = [row, ...row.versions].map(({ link }) => requirementOf({ attributes: link }));
-  return all.filter((requirement) => requirement !== undefined);
 }
 
 async function inKnownDomains(

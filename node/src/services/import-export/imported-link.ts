@@ -2,14 +2,12 @@
 // Validates one row of an import, and converts it to the stored form.
 import { defaultDomain, joinCode, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { expiredLinkLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { attributesOf } from '@shortlink/common/link-attributes.ts';
 import type { LinkAttributeChanges } from '@shortlink/common/link-attributes.ts';
 import { encodeOrigin } from '@shortlink/common/link-origin.ts';
 import type { LinkOrigin } from '@shortlink/common/link-origin.ts';
 import { looksLikeUser } from '@shortlink/common/user-ids.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ImportLink } from '../../core/statemachine/commands/links/import-link.ts';
 import { withBlock } from '../../core/statemachine/rows/link-block.ts';
 import { isRemoval } from '../../core/statemachine/rows/link-history.ts';
@@ -109,32 +107,16 @@ export function candidateOf(context: CreateContext, row: ImportedLink, caller: C
   } catch (error) {
     warnings.push(`the history was ignored: ${asServiceError(error).message}`);
   }
-  return withRemoval(context, whole, { code, domain, link, removal, versions, warnings, given: row }, caller);
-}
-
-/** Below `expiredLinkLevel`, an expired link becomes a tombstone, which has no owner even if it redirects. */
-function withRemoval(
-  context: CreateContext,
-  row: ImportedLink & Pick<Link, 'creatorId'>,
-  candidate: Candidate,
-  { actor, ifCreator }: Caller,
-): Candidate {
-  const { removal } = candidate;
-  if (removal?.reason !== 'expired') return candidate;
-  if (levelOf(context.shards.map()) >= expiredLinkLevel)
-    return withExpiredLink(context, row, { ...candidate, removal });
-  if (removal.expiredUrl !== undefined && (actor?.writeOwner ?? ifCreator) !== undefined)
-    throw invalid(`below feature level ${expiredLinkLevel}, only an editor can import an expired link with expiredUrl`);
-  return { ...candidate, link: undefined };
+  return withExpiredLink(context, whole, { code, domain, link, removal, versions, warnings, given: row });
 }
 
 /** Gives an expired link its fields and its owner, unless the row only reserves a code. */
 function withExpiredLink(
   context: CreateContext,
   row: ImportedLink & Pick<Link, 'creatorId'>,
-  candidate: Candidate & { readonly removal: NonNullable<Candidate['removal']> },
+  candidate: Candidate,
 ): Candidate {
-  if (candidate.link !== undefined) return candidate;
+  if (candidate.removal?.reason !== 'expired' || candidate.link !== undefined) return candidate;
   const { timeMs, expiredUrl } = candidate.removal;
   const [expiry, ...earlier] = candidate.versions;
   const url = row.url ?? expiredUrl;

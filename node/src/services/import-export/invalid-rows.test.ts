@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features, requiresLevel } from '@shortlink/common/features.ts';
 import { describe, expect, test, vi } from 'vitest';
 import { newLinksService } from '../links/links.ts';
 import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
@@ -100,18 +99,10 @@ describe('the whole request fails', () => {
     await expect(start().one(row, { keepEdits: true })).rejects.toThrow('keepEdits requires onConflict update');
   });
 
-  test('below the feature level of imports and exports', async () => {
-    const { one, shards, context } = start();
-    shards.level = features.imports.level - 1;
-    await expect(one(row)).rejects.toThrow(requiresLevel(features.imports));
-    await expect(exportPage(context, '', options)).rejects.toThrow(requiresLevel(features.exports));
-  });
-
-  test.each([{ forwardPath: true }, { domain: 'new.example' }])('if an outage prevents checking %j', async (fields) => {
+  test('if an outage prevents checking a domain', async () => {
     const { one, shards } = start();
-    shards.level = features.imports.level;
     vi.spyOn(shards, 'admin').mockRejectedValue(new ServiceError('unavailable', 'no quorum'));
-    await expect(one({ ...row, ...fields })).rejects.toMatchObject({ kind: 'unavailable' });
+    await expect(one({ ...row, domain: 'new.example' })).rejects.toMatchObject({ kind: 'unavailable' });
   });
 
   test('if the target of an alias cannot be read', async () => {

@@ -28,7 +28,7 @@ export function otherLinkReason({ given }: LiveRow, link: Link, keepEdits = fals
   const isSame = hasSameCreation(given, link);
   if (missingDomain !== undefined && !(isSame === true && wasImported(link)))
     return `the row describes a link on ${missingDomain}, which is not a configured domain`;
-  // Clients of release 0.8 do not say which codes a spreadsheet may have converted.
+  // A spreadsheet may have converted the code of any exported row, unless the client says otherwise.
   const isCodeUncertain = uncertainFields?.includes('code') ?? isExport === true;
   const needsSameCreation = isCodeUncertain || (keepEdits && isExport === true);
   if (!needsSameCreation || isSame !== false) return undefined;

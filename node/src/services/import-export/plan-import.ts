@@ -2,9 +2,7 @@
 // Reads what the planner needs to know. Which codes it tries depends on what it finds, so it runs until it has tried no
 // code that was not read.
 import { defined } from '@shortlink/common/assert.ts';
-import { features } from '@shortlink/common/features.ts';
 import { linkStatuses } from '@shortlink/common/link-status.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { ReuseContext } from '../links/write/reuse-links.ts';
 import { readHolders, readStates } from '../shared/code-holders.ts';
@@ -32,7 +30,6 @@ export async function planImport(
   const derived = rows.filter(
     (row): row is LiveRow => !('status' in row) && isLive(row) && (row.code === undefined || onConflict === 'rename'),
   );
-  const hasSecretCodes = levelOf(currentMap(context.shards)) >= features.secretImportCodes.level;
   const known = {
     holders: new Map<string, Holder | undefined>(),
     states: new Map<string, readonly Link[]>(),
@@ -44,7 +41,7 @@ export async function planImport(
     for (;;) {
       const planner = new RowPlanner(context, options, known);
       const plans = rows.map((row) => ('status' in row ? row : planner.plan(row)));
-      if (planner.lacksKey && hasSecretCodes) {
+      if (planner.lacksKey) {
         known.key = await context.finder.key(options);
         continue;
       }

@@ -5,9 +5,7 @@
 // of an earlier import is always before the first unused code. It still belongs to the row after it was edited,
 // restricted or removed; otherwise, a repeated import would publish a copy without those changes.
 import { assert, defined } from '@shortlink/common/assert.ts';
-import { features, levelTooLow } from '@shortlink/common/features.ts';
 import { publicAttributeNames } from '@shortlink/common/link-attributes.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { Alphabet } from '../../core/statemachine/codes/code-space.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import { alphabetsOf } from '../links/fields/code-alphabets.ts';
@@ -26,7 +24,7 @@ export interface Knowledge {
   readonly holders: ReadonlyMap<string, Holder | undefined>;
   /** The states in the histories that were read. */
   readonly states: ReadonlyMap<string, readonly Link[]>;
-  /** The cluster's key, if a row needs it and the feature level allows it. */
+  /** The cluster's key, once a row has needed it. */
   readonly key: Uint8Array | undefined;
   /** With `reuse`, the codes that the search index has for a row's destination. */
   readonly similar: ReadonlyMap<Candidate, readonly string[]>;
@@ -49,7 +47,7 @@ export class RowPlanner {
   readonly unread = new Set<string>();
   /** The codes whose histories the plans need, but which have not been read. */
   readonly unreadStates = new Set<string>();
-  /** Whether a row would have used the cluster's key. */
+  /** Whether a row needs the cluster's key. The plans are then invalid, and must be repeated with it. */
   lacksKey = false;
   readonly #context: CreateContext;
   readonly #options: ImportOptions;
@@ -90,11 +88,6 @@ export class RowPlanner {
     const { reuse = false } = this.#options;
     const note = this.#derivationNote(row);
     const sequences = this.#contentSequences(row);
-    if (sequences.length === 0)
-      return {
-        status: 'invalid',
-        message: levelTooLow(features.secretImportCodes, levelOf(this.#context.shards.map())),
-      };
     const own = sequences.flatMap(({ used }) => used).filter((used) => this.#belongsTo(row, used));
     const obstacle = exclusiveOption(row.link) ?? (row.link.disabled ? 'a disabled link' : undefined);
     const reusable = reuse && obstacle === undefined ? this.#reusable(row, own.length > 0) : undefined;
@@ -123,13 +116,13 @@ export class RowPlanner {
       ownersOf(row, this.#options).map((owner) => {
         const codesIn = (alphabet: Alphabet): Iterable<string> =>
           contentCodes(this.#context, row, owner, { key, alphabet });
-        // Only earlier releases gave unkeyed codes to such a row.
+        // Such a row's unkeyed codes are only looked up, and they exist only in the full alphabet.
         return isExclusive(row) && key === undefined ? this.#probe(codesIn('full')) : this.#probeAlphabets(codesIn);
       });
     if (!isExclusive(row)) return probe();
     const { key } = this.#known;
     this.lacksKey = key === undefined;
-    // Releases up to 0.6 gave one link to rows that differ only in `source.key`. It stays with the first of them.
+    // Rows that differ only in `source.key` have the same unkeyed codes. Such a link stays with the first of them.
     const unkeyed = row.code === undefined && row.given.source?.isRepeat === true ? [] : probe();
     return key === undefined ? unkeyed : [...probe(key), ...unkeyed];
   }
@@ -172,7 +165,7 @@ export class RowPlanner {
     return { used: unclaimed, unused: all.length === 0 ? unused : undefined };
   }
 
-  /** Earlier releases replaced a changed or removed link by another, so a row can have several. */
+  /** A row can have several links, because a changed or removed link may have a replacement later in its sequence. */
   #best(row: LiveRow, all: readonly UsedCode[]): UsedCode | undefined {
     const live = all.filter((used) => used.removal === undefined && !isForeign(used, this.#options));
     return live.find(({ link }) => link && differencesOf(row, link).length === 0) ?? live.at(-1) ?? all.at(-1);

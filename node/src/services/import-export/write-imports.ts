@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sends the commands of an import to their shards, combined into a few proposals.
 import { asEdited, importMarks } from '@shortlink/common/import-mark.ts';
-import { importMarkLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { actorsOf } from '../../core/statemachine/commands/base/actors.ts';
 import type { ImportLink } from '../../core/statemachine/commands/links/import-link.ts';
 import type { ReplaceLink } from '../../core/statemachine/commands/links/replace-link.ts';
@@ -34,7 +32,7 @@ export async function writeImports(
   const { shards } = context;
   const map = currentMap(shards);
   const importMark = actor?.writeOwner === undefined ? importMarks.byEditor : importMarks.byOwner;
-  const marked = (link: Link): Link => (levelOf(map) < importMarkLevel ? link : { ...link, importMark });
+  const marked = (link: Link): Link => ({ ...link, importMark });
   const commands = plans.map((plan) => commandOf(context, plan, marked)).filter((command) => command !== undefined);
   await recordAliases(context, commands.flatMap(latestStateOf), { deadlineMs });
   const actors = actorsOf([actor]);

@@ -32,6 +32,7 @@ import type { AdminRequest, AdminResponse } from '../../ports/admin.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
 import type { CallOptions, DeferredResolution, ReadOptions, Shards } from '../../ports/shards.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
+import { currentMap, shardOfCommand } from '../shared/find-shard.ts';
 import { FakeLog } from './fake-log.ts';
 
 const startMs = Date.UTC(2030, 0, 1);
@@ -84,9 +85,9 @@ export class FakeShards implements Shards {
   clusterId: string | undefined;
   rebuilt: ClusterMap['policy']['rebuilt'];
   formedForLevel: number | undefined;
-  /** Set this to false to simulate a cluster that was upgraded from release 0.4. */
+  /** Set this to false to simulate a cluster that was formed without this policy. */
   keepsExpiredLinks = true;
-  /** Set this to undefined to simulate a cluster that was upgraded from release 0.9. */
+  /** Set this to undefined to simulate a cluster that was formed without alias records. */
   aliasRecordRebuilds: number | undefined = 0;
   /** The feature level of the cluster. */
   level = newestLevel;
@@ -149,6 +150,18 @@ export class FakeShards implements Shards {
     rows.commit(tx);
     log.add(state, all, { reader: rows, scope, generations: state.generations });
     return results.slice(0, commands.length);
+  }
+
+  /** Applies a command as a shard of that feature level did, which leaves the rows of that level. */
+  async writeAtLevel(
+    level: number,
+    command: Command,
+    shard = shardOfCommand(currentMap(this), command),
+  ): Promise<void> {
+    const current = this.level;
+    this.level = level;
+    await this.write(shard, [command], { deadlineMs: Infinity });
+    this.level = current;
   }
 
   async read(shard: ShardId, operations: readonly ReadOp[], options: ReadOptions): Promise<readonly ReadResult[]> {

@@ -5,7 +5,6 @@ import { beforeEach, expect, it, vi } from 'vitest';
 import { encodeCommand } from '../../../core/statemachine/command-codec.ts';
 import { newChangeService } from '../../changes/changes.ts';
 import type { ChangeService } from '../../changes/changes.ts';
-import { newImportLinks } from '../../import-export/import-links.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
 import { newLinksService } from '../links.ts';
 import type { LinksService } from '../links.ts';
@@ -105,25 +104,6 @@ it.each(booleanOptionNames)(
     expect(write).not.toHaveBeenCalled();
   },
 );
-
-it('rejects an imported row if the link or its history uses an option that needs a higher feature level', async () => {
-  const importLinks = newImportLinks({ ...fakeDependencies(shards), policy });
-  const history = [
-    { url, action: 'updated', timeMs: 2 },
-    { url, action: 'created', timeMs: 1, confirmVisit: true },
-  ] as const;
-  const rows = [
-    { url, code: 'a', confirmVisit: true },
-    { url, code: 'b', history },
-    { url, code: 'c', title: 'x' },
-  ];
-  shards.level = 4;
-  const rejected = { status: 'invalid', message: expect.stringContaining('level 5') };
-  expect(await importLinks(rows, options)).toMatchObject([rejected, rejected, { status: 'created' }]);
-  shards.level = 5;
-  expect((await importLinks(rows, options)).map(({ status }) => status)).toEqual(['created', 'created', 'exists']);
-  expect(await links.get('a', options)).toMatchObject({ confirmVisit: true });
-});
 
 it('if a link has no attributes, its commands have the same bytes and fingerprints as in release 0.2', () => {
   const context = { ...fakeDependencies(shards), policy };
