@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks bans, and the creators and reserved codes of domains, through the HTTP API.
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { blockWithoutCause } from '../services/testing/recorded-links.ts';
 import { adminToken, apiToken, startApi } from './testing/api-fixture.ts';
 import type { ApiFixture } from './testing/api-fixture.ts';
 
@@ -119,12 +120,9 @@ describe('lifting a ban', () => {
     },
   );
 
-  test('lists blocks from level 6, an import or an earlier ban, and reverts them only on request', async () => {
-    api.shards.level = 6;
+  test('lists blocks without a cause, from an import or from an earlier ban, and reverts them only on request', async () => {
     await create(['a-old']);
-    await scan(ban);
-    expect(await scan({ ...lift, dryRun: true })).toEqual(['a-old']);
-    api.shards.level = 7;
+    await blockWithoutCause(api.shards, 'a-old');
     await create(['b-owner']);
     await scan({ kind: 'owner', value: 'eve' });
     await send('POST', 'links:import', { links: [{ code: 'c-import', url: bad, blocked: true }] });
@@ -253,12 +251,7 @@ test('a grant cannot smuggle a control character into a creator ID', async () =>
   expect((await send('POST', 'api-keys', { name: 'app', grants: ['write creatorId=a%0Ab'] })).status).toBe(422);
 });
 
-test('bans and restrictions require an administrator and feature level 6', async () => {
+test('bans require an administrator', async () => {
   expect((await send('PUT', 'bans/owner/ann', undefined, apiToken)).status).toBe(403);
   expect((await send('POST', 'links:blockMatching', { kind: 'owner', value: 'ann' }, apiToken)).status).toBe(403);
-  api.shards.level = 5;
-  expect((await send('PUT', 'bans/owner/ann')).status).toBe(412);
-  expect((await send('PUT', 'domains/default', { creators: ['ann'] })).status).toBe(412);
-  const { body } = await send('PUT', 'domains/default', { creators: [], reservedCodes: [] });
-  expect(body).toEqual({ name: 'default', aliases: [] });
 });

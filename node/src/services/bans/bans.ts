@@ -2,7 +2,6 @@
 // Bans destination hosts and owners. A ban only rejects writes (`write-rules.ts`). Existing links are blocked one by
 // one in a scan of all links, so redirects never consult the bans.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import type { Ban } from '../../core/cluster/cluster-map.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { canonicalPattern } from '../links/fields/host-lists.ts';
@@ -12,7 +11,6 @@ import type { CreateContext } from '../links/write/new-links.ts';
 import { changeMap, readMap } from '../shared/call-admin.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { blockMatching } from './block-matching.ts';
 import type { Scan, ScanPage } from './block-matching.ts';
 import { hostMatcher } from './domain-destinations.ts';
@@ -36,7 +34,6 @@ export function newBanService(context: CreateContext): BanService {
     return map.bans ?? [];
   };
   const set = async (ban: Ban, isBanned: boolean, options: WriteOptions): Promise<Ban> => {
-    await requireLevel(context, features.bans, options);
     const command = { type: 'setBan', ban, isBanned } as const;
     await changeMap(shards, { type: 'changeBans', command }, options);
     return ban;

@@ -12,7 +12,7 @@ import type { ExportEntry } from '../import-export/export-links.ts';
 import { aliasWarnings } from '../links/aliases/affected-aliases.ts';
 import { checkDestinations } from '../links/fields/check-attributes.ts';
 import { HostLists } from '../links/fields/host-lists.ts';
-import { blockLink, recordsBlockCauses } from '../links/write/block-link.ts';
+import { blockLink } from '../links/write/block-link.ts';
 import { bannedValues } from '../links/write/brand-rules.ts';
 import type { CreateContext } from '../links/write/new-links.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
@@ -61,9 +61,7 @@ export async function blockMatching(context: CreateContext, scan: Scan, options:
   const { matches, nextCursor } = await findMatches(context, scan, call);
   const having = (...verdicts: readonly Verdict[]): readonly Match[] =>
     matches.filter(({ verdict }) => verdicts.includes(verdict)).map(({ code, url }) => ({ code, url }));
-  // While no block has a cause, the default is to unblock them all, as in release 0.5.
-  const { includeUnconfirmed = !recordsBlockCauses(context) } = scan;
-  const changed = includeUnconfirmed ? having('change', 'unconfirmed') : having('change');
+  const changed = scan.includeUnconfirmed === true ? having('change', 'unconfirmed') : having('change');
   if (!scan.dryRun) await Promise.all(changed.map(async ({ code }) => blockLink(context, code, scan.blocked, call)));
   const codes = changed.map(({ code }) => code);
   const warnings = scan.blocked ? await aliasWarnings(context, codes, call) : [];

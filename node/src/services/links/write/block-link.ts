@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Blocks and unblocks a link. The state machine rejects every other change to a blocked link.
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { features } from '@shortlink/common/features.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import { individualCause } from '../../../core/statemachine/rows/link-block.ts';
 import { readHolders } from '../../shared/code-holders.ts';
 import type { MutationOptions, WriteOptions } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import { requestDedup } from '../../shared/idempotency-keys.ts';
 import { proposeCommand } from '../../shared/propose-command.ts';
-import { requireLevel } from '../../shared/require-level.ts';
 import { failureOf } from '../../shared/result-errors.ts';
 import { blockedAliases, targetCodeOf } from '../aliases/alias-targets.ts';
 import type { CreateContext } from './new-links.ts';
@@ -18,10 +15,6 @@ import { revivalError } from './write-rules.ts';
 interface BlockOptions extends MutationOptions {
   /** Set if the link is blocked or unblocked because it matches a ban. */
   readonly banCause?: string | undefined;
-}
-
-export function recordsBlockCauses({ shards }: CreateContext): boolean {
-  return levelOf(currentMap(shards)) >= features.blockCauses.level;
 }
 
 /**
@@ -34,11 +27,10 @@ export async function blockLink(
   blocked: boolean,
   { banCause, ...options }: BlockOptions,
 ): Promise<readonly string[]> {
-  await requireLevel(dependencies, features.blocks, options);
   const canonical = new ByteWriter().text('blockLink').text(code).uint8(Number(blocked));
   const dedup = requestDedup(dependencies, options, canonical.finish());
   const blockCause = banCause ?? (blocked ? individualCause : undefined);
-  const attributes = blockCause !== undefined && recordsBlockCauses(dependencies) ? { blockCause } : undefined;
+  const attributes = blockCause === undefined ? undefined : { blockCause };
   const command = { type: 'blockLink', dedup, code, blocked, attributes } as const;
   const result = await proposeCommand(dependencies.shards, command, options);
   if (result.kind !== 'link' && result.kind !== 'deleted') throw failureOf(result);
