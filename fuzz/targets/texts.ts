@@ -154,7 +154,7 @@ const ofNode: readonly Target[] = [
   textTarget('chunk-cursor', [encodeChunkCursor({ shard: 3, after: 'c/1' })], decodeChunkCursor, ['ServiceError']),
   textTarget(
     'list-cursor',
-    [undefined, Uint8Array.of(1, 2)].map((last) =>
+    [new Uint8Array(), Uint8Array.of(1, 2)].map((last) =>
       encodeListCursor(sha256, 'ada', { places: new Map([[1, Uint8Array.of(0, 0, 0, 0, 0, 0, 1, 44)]]), last }),
     ),
     (text) => decodeListCursor(sha256, 'ada', text),

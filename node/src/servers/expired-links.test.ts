@@ -10,6 +10,7 @@ import { ExpiryJanitor } from '../services/links/retention/expiry-janitor.ts';
 import { currentMap, shardOfCode } from '../services/shared/find-shard.ts';
 import { JobScheduler } from '../services/shared/leader-jobs.ts';
 import { fakeDependencies } from '../services/testing/fake-shards.ts';
+import { createAtLevel } from '../services/testing/recorded-links.ts';
 import { adminToken, startApi } from './testing/api-fixture.ts';
 import type { ApiFixture } from './testing/api-fixture.ts';
 
@@ -40,6 +41,16 @@ async function expire(code: string, fields: Partial<Api.NewLink> = {}): Promise<
   api.shards.nowMs = expiresAtMs;
   const shard = shardOfCode(currentMap(api.shards), code);
   await api.shards.write(shard, [{ type: 'collectExpired', code, revision, expiresAtMs }], options);
+}
+
+/** Like `expire`, at a feature level that keeps only a tombstone and the history. */
+async function expireToTombstone(code: string, attributes?: { readonly expiredUrl: string }): Promise<void> {
+  const expiresAtMs = api.shards.nowMs + dayMs;
+  await createAtLevel(api.shards, 5, { code, url, creatorId: 'ann', expiresAtMs, attributes });
+  const { revision } = await admin.getLink({ code });
+  api.shards.nowMs = expiresAtMs;
+  const shard = shardOfCode(currentMap(api.shards), code);
+  await api.shards.writeAtLevel(5, { type: 'collectExpired', code, revision, expiresAtMs }, shard);
 }
 
 async function expiredLinks(client = admin): Promise<readonly Api.FoundLink[]> {
@@ -136,12 +147,6 @@ it('warns if --from matches no user or no link', async () => {
   expect(err).toMatch(/"leo@example.com" matches no person[^]*owns no links/);
 });
 
-it('reports the expired links that a transfer cannot move below feature level 6', async () => {
-  api.shards.level = 5;
-  await expire('sale');
-  expect((await run('link transfer --from ann --to bob')).err).toMatch(/trash.*: sale$/);
-});
-
 describe.each<Api.ImportedLink>([
   { code: 'payroll', removalReason: 'expired', expiredUrl },
   { code: 'payroll', url, expiresAt: '2020-01-01T00:00:00Z', expiredUrl },
@@ -181,14 +186,12 @@ it.each([
 );
 
 it('after an upgrade, recovers the expired links that have a history or still redirect, in one scan', async () => {
-  Object.assign(api.shards, { level: 5, keepsExpiredLinks: false });
-  await expire('ancient', { expiredUrl });
-  await expire('forgotten');
+  api.shards.keepsExpiredLinks = false;
+  await expireToTombstone('ancient', { expiredUrl });
+  await expireToTombstone('forgotten');
   api.shards.nowMs += 31 * dayMs;
-  await expire('recent');
-  await runJanitor();
+  await expireToTombstone('recent');
   expect(await expiredLinks()).toMatchObject([{ code: 'recent' }]);
-  api.shards.level = 6;
   await runJanitor();
   expect(await expiredLinks()).toMatchObject([
     { code: 'ancient', creatorId: 'unowned', expiredUrl },
@@ -200,7 +203,7 @@ it('after an upgrade, recovers the expired links that have a history or still re
   expect(api.shards.calls.filter(({ type }) => type === 'write')).toEqual([]);
 });
 
-it('collects the expired links that the engine has not, from feature level 7 on', async () => {
+it('collects the expired links that the engine has not', async () => {
   const tools = { ...fakeDependencies(api.shards), timers: new ManualClock(), onError: () => expect.fail() };
   const job = new ColdExpiry(tools, new JobScheduler(tools));
   const writesOfRound = async (): Promise<number> => {
@@ -208,16 +211,12 @@ it('collects the expired links that the engine has not, from feature level 7 on'
     await job.round();
     return api.shards.calls.filter(({ type }) => type === 'write').length;
   };
-  api.shards.level = 6;
   await admin.createLink({ body: { code: 'first', url, expiresAt: inDays(1) } });
   await admin.createLink({ body: { code: 'second', url, expiresAt: inDays(3) } });
   api.shards.nowMs += 2 * dayMs;
-  expect(await writesOfRound()).toBe(0);
-  api.shards.level = 7;
-  // The first write raises the level of the shard.
-  expect([await writesOfRound(), await writesOfRound()]).toEqual([2, 0]);
+  expect([await writesOfRound(), await writesOfRound()]).toEqual([1, 0]);
   api.shards.nowMs += 2 * dayMs;
-  expect([await writesOfRound(), await writesOfRound()]).toEqual([2, 0]);
+  expect([await writesOfRound(), await writesOfRound()]).toEqual([1, 0]);
 });
 
 it.each([
@@ -250,6 +249,6 @@ it('lists the deleted links of the trash without the expired ones, across pages'
 it('reports how long expired links are kept', async () => {
   const ann = await member('ann');
   expect(await ann.getExpiryPolicy()).toEqual({});
-  api.shards.level = 5;
+  api.shards.keepsExpiredLinks = false;
   expect(await ann.getExpiryPolicy()).toEqual({ keepDays: 30 });
 });

@@ -21,9 +21,7 @@ import {
 } from '../../core/statemachine/testing/commands.ts';
 import { appendStream } from '../../core/statemachine/testing/stream-commands.ts';
 import { newKvWriteMany } from '../../services/kv/write-many.ts';
-import { placeOfRevision } from '../../services/links/creator-places.ts';
 import { listAcrossShards } from '../../services/links/link-pages.ts';
-import { encodeListCursor } from '../../services/links/list-cursor.ts';
 import { listAllStreams } from '../../services/streams/list-streams.ts';
 import { ClusterManifests } from '../recovery/backup/cluster-manifests.ts';
 import { rebuildContext, rebuildInMemory } from '../recovery/restore/testing/rebuild-in-memory.ts';
@@ -227,19 +225,6 @@ describe("the listing of a creator's links", () => {
     }
     await readPage(100);
     expect(listed).toEqual(codes);
-  });
-
-  it('rejects a cursor without key ranges if it refers to a shard that has been replaced', async () => {
-    const cluster = await ReshardingCluster.start();
-    await cluster.complete(splitAt(1, 'm'));
-    const { dependencies } = cluster;
-    const cursor = encodeListCursor(dependencies.sha256, 'ada', {
-      places: new Map([[1, placeOfRevision(3)]]),
-      last: undefined,
-    });
-    await expect(listAcrossShards(dependencies, { creatorId: 'ada', limit: 5, cursor }, linearizable)).rejects.toThrow(
-      'restart the list',
-    );
   });
 });
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test } from 'vitest';
 import { matchingRule } from '../../services/links/visit/choose-destination.ts';
-import { browser, callOptions, outcomeOf, startRedirects } from './testing/redirect-fixture.ts';
+import { browser, outcomeOf, startRedirects } from './testing/redirect-fixture.ts';
 
 const a = 'https://example.org/a';
 const b = 'https://example.org/b';
@@ -56,14 +56,6 @@ test('a repeated form reaches the destination for which its only click was count
   }
   expect(new Set(reached)).toEqual(new Set([a, b]));
   expect(ruleUrls.map((url) => url ?? a)).toEqual(reached);
-});
-
-test('below feature level 6, only rules without a percentage can be stored', async () => {
-  const { shards, links, create } = await startRedirects();
-  shards.level = 5;
-  await create('a', { rules: [{ devices: ['ios'], url: b }] });
-  await expect(create('b', { rules: halves })).rejects.toThrow('rules[].percent');
-  await expect(links.update('a', { rules: halves }, callOptions)).rejects.toThrow('rules[].percent');
 });
 
 test.each([

@@ -51,13 +51,6 @@ test('no create, update or restore makes a chain', async () => {
   await expect(links.restore('a', callOptions)).rejects.toThrow('itself an alias');
 });
 
-test('an alias requires feature level 9', async () => {
-  const { create, shards } = await startRedirects();
-  shards.level = 8;
-  await create('menu');
-  await expect(create('a', { url })).rejects.toThrow('feature level 9');
-});
-
 test("a block stops an alias's own destinations, even after both links have expired", async () => {
   const { create, visit, links, shards } = await startRedirects();
   const expiresAtMs = shards.nowMs + 60_000;

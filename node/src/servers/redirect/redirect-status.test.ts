@@ -55,8 +55,8 @@ it.each([
   await expect(links.update('a', status, callOptions)).rejects.toThrow(message);
 });
 
-it('combines a status with query forwarding from level 8, in any order', async () => {
-  const { create, links, shards, visit } = await startRedirects();
+it('combines a status with query forwarding in any order', async () => {
+  const { create, links, visit } = await startRedirects();
   await create('a', { redirectStatus: 308 });
   await create('b', { forwardQuery: true });
   const changes = {
@@ -64,9 +64,6 @@ it('combines a status with query forwarding from level 8, in any order', async (
     b: async () => links.update('b', { redirectStatus: 308 }, callOptions),
     c: async () => create('c', { redirectStatus: 308, forwardQuery: true }),
   };
-  shards.level = 7;
-  for (const change of Object.values(changes)) await expect(change()).rejects.toThrow('feature level 8');
-  shards.level = 8;
   for (const [code, change] of Object.entries(changes)) {
     await change();
     await links.update(code, { title: 'Edited' }, callOptions);

@@ -60,10 +60,3 @@ test('a form needs only writes that a full shard accepts', async () => {
   expect(await submit(await open())).toBe(admitted);
   expect(write.mock.calls.map(([, commands]) => additionOf(commands))).toEqual([undefined, undefined]);
 });
-
-test('below feature level 6, each submission uses a visit', async () => {
-  const { shards, open, submit } = await start({ confirmVisit: true });
-  shards.level = 5;
-  const form = await open();
-  expect([await submit(form), await submit(form)]).toEqual([admitted, '410']);
-});

@@ -12,7 +12,7 @@ import type { SingleResult } from '../../core/statemachine/results/command-resul
 import { checkOperation, dedupOf } from '../kv/kv-operations.ts';
 import { aliasWarnings, stopsAliases } from '../links/aliases/affected-aliases.ts';
 import type { AliasDependencies } from '../links/aliases/affected-aliases.ts';
-import { requireKnownCode, requireNewCode } from '../links/fields/code-support.ts';
+import { domainOfNewLink, requireDomain } from '../links/fields/link-domains.ts';
 import type { LinkPolicy, NewLink, OwnerRestriction } from '../links/fields/link-fields.ts';
 import { withPasswordHash } from '../links/fields/passwords.ts';
 import { deleteKeepingBlock } from '../links/write/block-link.ts';
@@ -79,8 +79,8 @@ export function newChangeService(dependencies: AliasDependencies, policy: LinkPo
       const command = commandOf(context, await withPasswordHashes(context, parts, options), options);
       const linkParts = command.parts.filter((part) => 'code' in part);
       for (const part of linkParts) {
-        if (part.type === 'createLink') await requireNewCode(dependencies, part, options);
-        else await requireKnownCode(dependencies, part.code, options);
+        const domain = part.type === 'createLink' ? domainOfNewLink(part) : undefined;
+        if (domain !== undefined) await requireDomain(dependencies.shards, domain, options);
       }
       if (linkParts.length > 0) await checkTransaction(context, linkParts, options);
       const newCodes = linkParts.filter(({ type }) => type === 'createLink').map(({ code }) => code);

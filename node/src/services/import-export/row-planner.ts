@@ -215,8 +215,7 @@ export class RowPlanner {
 
   /** An earlier import may have used the other alphabet. */
   #probeAlphabets(codesIn: (alphabet: Alphabet) => Iterable<string>): Probed {
-    const { shards, policy } = this.#context;
-    const all = alphabetsOf(shards, policy).map((alphabet) => this.#probe(codesIn(alphabet)));
+    const all = alphabetsOf(this.#context.policy).map((alphabet) => this.#probe(codesIn(alphabet)));
     return { used: all.flatMap(({ used }) => used), unused: all[0]?.unused };
   }
 

@@ -56,8 +56,8 @@ export function placeOfRevision(revision: Revision): Uint8Array {
  * Decodes a place (an index position) as a revision. Places come from client cursors, so an invalid place is not an
  * error: it decodes as 0, which restarts the listing.
  */
-export function revisionAt(place: Uint8Array | undefined): Revision {
-  const revision = place?.length === revisionBytes ? getUint64(place, 0) : 0;
+function revisionAt(place: Uint8Array): Revision {
+  const revision = place.length === revisionBytes ? getUint64(place, 0) : 0;
   // The listing resumes at the next revision, which must still be a safe integer.
   return revision < Number.MAX_SAFE_INTEGER ? revision : 0;
 }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { compareBytes, emptyBytes } from '@shortlink/common/bytes.ts';
-import { ServiceError } from '@shortlink/common/errors.ts';
-import { reshardingLevel } from '@shortlink/common/levels.ts';
-import { hasTimeIndex, levelOf } from '../../core/cluster/cluster-map.ts';
+import { hasTimeIndex } from '../../core/cluster/cluster-map.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { QueryOptions, ServiceDependencies } from '../shared/dependencies.ts';
@@ -105,23 +103,16 @@ async function readPage(dependencies: ServiceDependencies, query: ListQuery, opt
     if (sources.every(isExhausted)) return { links: page.links, cursor: undefined };
   }
   const places = new Map(sources.map(({ shard, after }) => [shard.id, after]));
-  const listed = [...page.links.map(positionOfLink), ...(cursor.last === undefined ? [] : [cursor.last])];
-  const last = levelOf(map) < reshardingLevel ? undefined : listed.sort(compareBytes).at(-1);
+  const last = page.links.map(positionOfLink).reduce((a, b) => (compareBytes(a, b) < 0 ? b : a), cursor.last);
   return { links: page.links, cursor: encodeListCursor(dependencies.sha256, creatorId, { places, last }) };
 }
 
-/**
- * Returns the position at which a shard's listing resumes.
- * @throws ServiceError invalid if the shard was created after the cursor was issued, and the cursor has no position
- * that applies to the new shard
- */
+/** Returns the position at which a shard's listing resumes. */
 function startOf(shard: ShardInfo, { places, last }: ListCursor): Uint8Array {
   const { id, ancestors = [] } = shard;
   // A shard continues the revisions of its ancestors, so their positions apply to it.
   if (!hasTimeIndex(shard)) return [id, ...ancestors].map((one) => places.get(one)).find(Boolean) ?? emptyBytes;
-  if (last !== undefined) return places.get(id) ?? last;
-  const message = `the cursor was issued before feature level ${reshardingLevel}, and its shard has since been split or merged; restart the list`;
-  throw new ServiceError('invalid', message, { field: 'cursor' });
+  return places.get(id) ?? last;
 }
 
 /** Returns whether the shard must be read again before its next link is known. */

@@ -7,10 +7,8 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import { expiredLinkLevel, linkAliasLevel, recordLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { LinkStatus } from '@shortlink/common/link-status.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
 import type { LinkVersion } from '../../core/statemachine/rows/link-history.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
@@ -26,12 +24,10 @@ import { recordedAliases } from './aliases/alias-records.ts';
 import type { RecordedAliases } from './aliases/alias-records.ts';
 import { areAliasesRecorded } from './aliases/alias-scan.ts';
 import { targetStatuses } from './aliases/alias-targets.ts';
-import { requireLevelFor } from './fields/check-attributes.ts';
-import { requireKnownCode } from './fields/code-support.ts';
 import type { HostLists } from './fields/host-lists.ts';
 import { knownCode } from './fields/link-codes.ts';
 import type { LinkPolicy, NewLink, OwnerRestriction } from './fields/link-fields.ts';
-import { currentExpiredKeepMs, keptUntilMs } from './fields/link-retention.ts';
+import { expiredKeepMs, keptUntilMs } from './fields/link-retention.ts';
 import { withPasswordHash } from './fields/passwords.ts';
 import { listAcrossShards } from './link-pages.ts';
 import type { LinkPage, ListQuery } from './link-pages.ts';
@@ -70,7 +66,6 @@ export interface LinksService {
   readonly hostLists: HostLists | undefined;
   /** Returns a hint that routes a create to this node's home region, or undefined if no hint is needed. */
   routingHint(): string | undefined;
-  supportsAliases(): boolean;
   /** Names the aliases of a link that was deleted, purged or blocked. A failure is only a warning. */
   aliasWarnings(code: string, options: WriteOptions): Promise<readonly string[]>;
   /** Returns a link's aliases of any status and owner, or undefined if only the search index knows them all. */
@@ -82,7 +77,7 @@ export interface LinksService {
   createBatch(links: readonly NewLink[], options: MutationOptions): Promise<readonly CreateOutcome[]>;
   readonly createMany: CreateMany;
   get(code: string, options: QueryOptions & OwnerRestriction): Promise<Link>;
-  /** Like `get`, but also returns an expired link if the cluster's feature level allows changing it. */
+  /** Like `get`, but also returns an expired link. */
   getWithExpired(code: string, options: QueryOptions & OwnerRestriction): Promise<FoundLink>;
   /** Returns the visits that count towards the link's limit, or 0 if it has none. */
   usedVisits(link: Link, options: CallOptions): Promise<number>;
@@ -145,7 +140,6 @@ export function newLinksService(
       return outcomesOf(createMany, requests, { deadlineMs });
     },
     routingHint: () => drawRoutingHint(dependencies),
-    supportsAliases: () => levelOf(shards.map()) >= linkAliasLevel,
     aliasWarnings: async (code, options) => aliasWarnings(context, [knownCode(code)], options),
     recordedAliases: async (code, options) =>
       (await areAliasesRecorded(context, options)) ? recordedAliases(context, [code], options) : undefined,
@@ -158,8 +152,6 @@ export function newLinksService(
     update: async (code, changes, options) => updateLink(context, code, changes, options),
     delete: async (code, options) => {
       const command = deleteCommand(dependencies, code, options);
-      await requireKnownCode(dependencies, command.code, options);
-      await requireLevelFor(dependencies, command, options);
       await checkDeletion(context, command, options);
       return deleteKeepingBlock(context, command.code, options, async () => {
         const result = await proposeCommand(shards, command, options);
@@ -178,7 +170,7 @@ export function newLinksService(
     purge: (code, options) => purgeLink(context, code, options),
     trash: (query, options) => listTrash(context, query, options),
     keptUntilMs: (latest) => keptUntilMs(currentMap(shards), policy, latest),
-    expiredKeepMs: () => currentExpiredKeepMs(currentMap(shards), policy),
+    expiredKeepMs: () => expiredKeepMs(currentMap(shards), policy),
   };
 }
 
@@ -189,8 +181,6 @@ async function updateLink(
   options: MutationOptions & OwnerRestriction,
 ): Promise<SavedLink> {
   const command = updateCommand(context, code, await withPasswordHash(context, changes, options, code), options);
-  await requireKnownCode(context, command.code, options);
-  await requireLevelFor(context, command, options);
   await checkUpdates(context, [command], options);
   const result = await proposeCommand(context.shards, command, options);
   if (result.kind !== 'link') return failChange(context, command.code, result, options);
@@ -222,7 +212,6 @@ export async function getLink(
   if (result?.kind !== 'gone') throw notFound();
   if (ifCreator !== undefined) {
     // Only the history records the creator of a removed link. `linkHistory` throws notFound for other creators.
-    if (levelOf(map) < recordLevel) throw notFound();
     await linkHistory(dependencies, code, options);
   }
   throw gone(result.reason);
@@ -233,8 +222,6 @@ async function getWithExpired(
   code: string,
   options: QueryOptions & OwnerRestriction,
 ): Promise<FoundLink> {
-  if (levelOf(currentMap(dependencies.shards)) < expiredLinkLevel)
-    return { link: await getLink(dependencies, code, options), expired: false };
   const { action, link } = defined((await linkHistory(dependencies, code, options))[0], 'latest version');
   if (action === 'deleted') throw gone(action);
   return { link, expired: action === 'expired' };

@@ -2,7 +2,6 @@
 // Maps the results of rejected writes, such as a taken code or a revision mismatch, to client errors.
 import { InvariantError } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { queryStatusLevel } from '@shortlink/common/levels.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
 import type { DeadReason } from '../../core/statemachine/rows/link.ts';
 
@@ -50,9 +49,7 @@ export function notFound(): ServiceError {
 }
 
 export function statusConflict(option: string): ServiceError {
-  const cause =
-    option === 'forwardQuery' ? `that requires feature level ${queryStatusLevel}` : 'such links always use 302 or 303';
-  const message = `redirectStatus cannot be combined with ${option}, because ${cause}; remove one of them`;
+  const message = `redirectStatus cannot be combined with ${option}, because such links always use 302 or 303; remove one of them`;
   return new ServiceError('invalid', message, { field: 'redirectStatus' });
 }
 

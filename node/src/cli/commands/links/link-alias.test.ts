@@ -6,6 +6,7 @@ import { expect, test, vi } from 'vitest';
 import { recordKinds } from '../../../core/statemachine/rows/record-row.ts';
 import { adminToken } from '../../../servers/testing/api-fixture.ts';
 import { clientOf } from '../../../servers/testing/people-fixture.ts';
+import { createAtLevel } from '../../../services/testing/recorded-links.ts';
 import { start } from '../../testing/import-fixture.ts';
 
 const url = 'https://example.com/';
@@ -133,10 +134,9 @@ test('a transfer and a deletion do not use search', async () => {
 
 test('until the scan after an upgrade has finished, transfers and the rule against chains use search', async () => {
   const { cli, get, shards } = await start(adminToken);
-  Object.assign(shards, { level: 10, aliasRecordRebuilds: undefined });
+  shards.aliasRecordRebuilds = undefined;
   for (const code of ['menu', 'new']) await cli('link', 'create', url, `--code=${code}`, '--creator-id=ann');
-  await cli('link', 'alias', 'menu', 'a');
-  shards.level = 11;
+  await createAtLevel(shards, 10, { code: 'a', url: 'alias-of:menu', creatorId: 'ann' });
   expect((await cli('link', 'update', 'menu', '--url=alias-of:new')).err).toContain('while it has aliases (a)');
   await cli('link', 'transfer', 'menu', '--to=bob');
   expect((await get('a')).body).toMatchObject({ creatorId: 'bob' });
@@ -144,10 +144,9 @@ test('until the scan after an upgrade has finished, transfers and the rule again
 
 test('the rule against chains holds if the scan ends during the request', async () => {
   const { cli, shards } = await start(adminToken);
-  Object.assign(shards, { level: 10, aliasRecordRebuilds: undefined });
+  shards.aliasRecordRebuilds = undefined;
   for (const code of ['menu', 'new']) await cli('link', 'create', url, `--code=${code}`);
-  await cli('link', 'alias', 'menu', 'a');
-  shards.level = 11;
+  await createAtLevel(shards, 10, { code: 'a', url: 'alias-of:menu' });
   const read = shards.read.bind(shards);
   vi.spyOn(shards, 'read').mockImplementation(async (shard, operations, options) => {
     const results = await read(shard, operations, options);
@@ -158,9 +157,9 @@ test('the rule against chains holds if the scan ends during the request', async 
   expect((await cli('link', 'update', 'menu', '--url=alias-of:new')).err).toContain('while it has aliases (a)');
 });
 
-test('below level 11, a transfer succeeds with a warning if search is unavailable', async () => {
+test('until the scan has finished, a transfer succeeds with a warning if search is unavailable', async () => {
   const { cli, search, shards } = await startWithAliases('mneu');
-  shards.level = 10;
+  shards.aliasRecordRebuilds = undefined;
   vi.spyOn(search, 'links').mockRejectedValue(new ServiceError('unavailable', 'no index'));
   const { exitCode, err } = await cli('link', 'transfer', 'menu', '--to=bob');
   expect(exitCode).toBe(0);
@@ -220,15 +219,6 @@ test('lists, QR codes, statistics and blocks of an alias refer to its target', a
   expect((await cli('link', 'stats', 'a')).err).toContain('counted for menu');
   expect(await report(`code,url\na,${url}`, '--on-conflict=update')).toMatchObject({ invalid: 1 });
   expect((await cli('link', 'block', 'a')).err).toContain('does not block its target, menu');
-});
-
-test('below level 11, a deletion succeeds with a warning if search is unavailable', async () => {
-  const { cli, search, shards } = await startWithAliases('a');
-  shards.level = 10;
-  vi.spyOn(search, 'aliasesOf').mockRejectedValue(new ServiceError('unavailable', 'no index'));
-  const { exitCode, err } = await cli('link', 'delete', 'menu');
-  expect(exitCode).toBe(0);
-  expect(err).toContain('could not all be listed: no index');
 });
 
 test('a link becomes an alias once it has none of its own', async () => {

@@ -46,7 +46,7 @@ export async function createLink(exchange: Exchange, fields: NewFields, reuse: b
     try {
       return await create(exchange, { ...fields, ...options, ...place, reuse });
     } catch (error) {
-      if (!hasKind(error, 'conflict', 'forbidden', 'invalid', 'preconditionFailed')) throw error;
+      if (!hasKind(error, 'conflict', 'forbidden', 'invalid')) throw error;
     }
   }
   try {
@@ -54,8 +54,8 @@ export async function createLink(exchange: Exchange, fields: NewFields, reuse: b
     const skipsSearch = found !== undefined && found.length < maxCandidates;
     return await create(exchange, { ...fields, reuse }, skipsSearch);
   } catch (error) {
-    // Reuse requires read permission and a feature level. Without them, the client can still have a new link.
-    if (!hasKind(error, 'forbidden', 'preconditionFailed')) throw error;
+    // Reuse requires read permission. Without it, the client can still have a new link.
+    if (!hasKind(error, 'forbidden')) throw error;
   }
   return create(exchange, fields);
 }

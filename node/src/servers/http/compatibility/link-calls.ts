@@ -51,7 +51,7 @@ export async function clicksOf(exchange: Exchange, code: string): Promise<number
 export async function totalClicks(exchange: Exchange): Promise<number> {
   const { value } = await exchange.call('getClicks', { includeImported: true }).catch(async (error: unknown) => {
     // Imported totals come from the search index.
-    if (hasKind(error, 'preconditionFailed', 'searchDisabled')) return exchange.call('getClicks');
+    if (hasKind(error, 'searchDisabled')) return exchange.call('getClicks');
     throw error;
   });
   return value.total;

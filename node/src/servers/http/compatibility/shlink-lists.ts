@@ -6,7 +6,7 @@ import { limits } from '@shortlink/common/limits.ts';
 import { normalizeTag } from '@shortlink/common/link-attributes.ts';
 import { liveStatuses } from '@shortlink/common/link-status.ts';
 import type { Exchange, Output } from './exchange.ts';
-import { hasKind, listLinks } from './link-calls.ts';
+import { listLinks } from './link-calls.ts';
 import type { CountedLink } from './link-calls.ts';
 import { domainOf, invalidField, shortUrlJson, visitsJson } from './shlink-fields.ts';
 
@@ -55,13 +55,10 @@ export async function listShortUrls(exchange: Exchange, query: URLSearchParams):
   const arrange = (all: readonly CountedLink[]) =>
     all.filter((link) => tests.every((test) => test(link))).toSorted(compare);
   const isIndexed = tests.length === 0 && search.sort !== undefined;
-  const list = async (status?: readonly string[]) =>
-    listLinks(exchange, { search: { ...search, status }, arrange: isIndexed ? undefined : arrange, ...page });
-  const statuses = statusesOf(query);
-  const { links, total } = await list(statuses).catch(async (error: unknown) => {
-    // Below feature level 5, a search cannot select statuses, and returns the live links.
-    if (hasKind(error, 'preconditionFailed') && statuses.includes('usedUp')) return list();
-    throw error;
+  const { links, total } = await listLinks(exchange, {
+    search: { ...search, status: statusesOf(query) },
+    arrange: isIndexed ? undefined : arrange,
+    ...page,
   });
   return pageJson(
     links.map((link) => shortUrlJson(exchange, link)),

@@ -119,7 +119,7 @@ async function readLink(exchange: Exchange, code: string): Promise<CountedLink> 
     if (!hasKind(error, 'gone')) throw error;
     const search = { q: code, status: 'expired', sort: 'relevance', includeClicks: true };
     const { value } = await exchange.call('searchLinks', search).catch((cause: unknown) => {
-      throw hasKind(cause, 'forbidden', 'invalid', 'preconditionFailed', 'searchDisabled') ? error : cause;
+      throw hasKind(cause, 'forbidden', 'invalid', 'searchDisabled') ? error : cause;
     });
     const link = value.links.find((one) => one.code === code);
     if (link === undefined) throw error;

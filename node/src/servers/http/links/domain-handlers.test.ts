@@ -103,16 +103,6 @@ test('codes may contain letters of any script, are normalized to NFC, and are li
   expect((await request('GET', '/api/v1/links:search?q=caf%C3%A9')).body).toMatchObject({ links: [{ code: 'café' }] });
 });
 
-test('below feature level 4, a write with a domain or a non-ASCII code is rejected before it reaches a shard', async () => {
-  const { request, put, create, shards } = await start();
-  shards.level = 3;
-  const responses = [await put('a.example'), await create({ code: 'é' }), await create({ domain: 'a.example' })];
-  expect(responses.map(({ status }) => status)).toEqual([412, 412, 412]);
-  expect((await request('DELETE', '/api/v1/links/%C3%A9')).status).toBe(404);
-  expect((await request('PATCH', '/api/v1/links/a@a.example', { body: { url } })).status).toBe(404);
-  expect(shards.calls.filter(({ type }) => type === 'write')).toEqual([]);
-});
-
 test('the CLI rejects adding a domain twice, and updates only the settings that are specified', async () => {
   const { origin } = await start();
   const cli = async (...args: string[]) =>

@@ -31,8 +31,7 @@ export function linkControlHandlers(
       const mayList = principal === undefined || principal.owner !== undefined || principal.may(read('links', 'all'));
       const transferFrom = async (ifCreator: string | undefined) => {
         const guarded = { ...options, ifCreator };
-        if (withAliases === false || !links.supportsAliases())
-          return linkJson(await links.transfer(code, creatorId, guarded), shortUrls);
+        if (withAliases === false) return linkJson(await links.transfer(code, creatorId, guarded), shortUrls);
         const { link, aliasCodes, warnings } = await transferWithAliases({ links, search }, code, creatorId, {
           ...guarded,
           mayList,

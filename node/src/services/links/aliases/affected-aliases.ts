@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Names the aliases of links that a write stops. They are found through their records or, below
-// `aliasRecordLevel`, in the search index. The write does not depend on them, so a failed lookup becomes a warning.
-import { linkAliasLevel } from '@shortlink/common/levels.ts';
+// Names the aliases of links that a write stops. They are found through their records. The write does not depend on
+// them, so a failed lookup becomes a warning.
 import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import { shortened } from '../../../ports/deadline.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
@@ -11,7 +9,7 @@ import type { SearchService } from '../../search/search.ts';
 import { codeList } from '../../shared/code-list.ts';
 import type { Caller, ServiceDependencies, WriteOptions } from '../../shared/dependencies.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
-import { recordedAliases, recordsAliases } from './alias-records.ts';
+import { recordedAliases } from './alias-records.ts';
 import { areAliasesRecorded } from './alias-scan.ts';
 import { targetCodeOf } from './alias-targets.ts';
 
@@ -49,12 +47,12 @@ export function stopsAliases({ url, disabled, expiresAtMs, validFromMs, maxVisit
   return isAliasUrl(url) || [disabled, expiresAtMs, validFromMs, maxVisits].some(Boolean);
 }
 
-/** @param lookup where to look; by default, the records if the cluster has them, so that no index is built */
+/** @param lookup where to look; the search index also has the aliases that the scan has not recorded yet */
 export async function aliasNames(
   dependencies: AliasDependencies,
   codes: readonly string[],
   options: WriteOptions,
-  lookup: 'records' | 'search' = recordsAliases(dependencies.shards) ? 'records' : 'search',
+  lookup: 'records' | 'search' = 'records',
 ): Promise<AliasNames> {
   const byTarget = new Map<string, string>();
   if (codes.length === 0) return { byTarget };
@@ -86,11 +84,11 @@ async function findInRecords(
 }
 
 async function findInSearch(
-  { search, shards }: AliasDependencies,
+  { search }: AliasDependencies,
   codes: readonly string[],
   options: CallOptions,
 ): Promise<FoundAliases> {
-  if (search === undefined || levelOf(shards.map()) < linkAliasLevel) return { links: [], gap: undefined };
+  if (search === undefined) return { links: [], gap: undefined };
   const { links, complete } = await search.aliasesOf(codes, options);
   return { links, gap: complete ? undefined : 'the search results are incomplete' };
 }

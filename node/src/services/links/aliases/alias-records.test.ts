@@ -6,6 +6,7 @@ import { newImportLinks } from '../../import-export/import-links.ts';
 import { listRecords } from '../../records/records.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
+import { createAtLevel } from '../../testing/recorded-links.ts';
 import { newLinksService } from '../links.ts';
 import { recordAliases } from './alias-records.ts';
 import { AliasScan, areAliasesRecorded } from './alias-scan.ts';
@@ -37,7 +38,7 @@ async function start(settings: Partial<FakeShards> = {}) {
 }
 type Fixture = Awaited<ReturnType<typeof start>>;
 
-/** Each starts with the ordinary link `plain`, which was an alias below level 11. */
+/** Each starts with the ordinary link `plain`, which was an alias without a record. */
 const ways: Record<string, (fixture: Fixture) => Promise<unknown>> = {
   'a create': async ({ links }) => links.create({ code: 'a', url: alias }, call),
   'a create with a generated code': async ({ links }) => links.create({ url: alias }, call),
@@ -57,11 +58,10 @@ const ways: Record<string, (fixture: Fixture) => Promise<unknown>> = {
 
 test.for(Object.entries(ways))('%s names its alias, even if the node fails after any write', async ([, way]) => {
   for (let allowed = 0, hasFailed = true; hasFailed; allowed++) {
-    const fixture = await start({ level: 10 });
+    const fixture = await start();
     const { shards, links } = fixture;
-    await links.create({ code: 'plain', url: alias }, call);
+    await createAtLevel(shards, 10, { code: 'plain', url: alias });
     await links.update('plain', { url }, call);
-    shards.level = 11;
     const write = shards.write.bind(shards);
     let writes = 0;
     const spy = vi.spyOn(shards, 'write').mockImplementation(async (...args) => {
@@ -159,23 +159,20 @@ test('a lookup counts many aliases, and says if it stops at its limit', { tags: 
 });
 
 test('after an upgrade, a scan records the existing aliases, and warnings say so until then', async () => {
-  const { shards, links, newScan, warnings, records } = await start({ level: 10, aliasRecordRebuilds: undefined });
-  for (const code of ['a', 'z', 'deleted']) await links.create({ code, url: alias }, call);
-  await links.create({ code: 'fallback', url: alias, expiresAtMs: shards.nowMs + 100, expiredUrl: url }, call);
+  const { shards, links, newScan, warnings, records } = await start({ aliasRecordRebuilds: undefined });
+  for (const code of ['a', 'z', 'deleted']) await createAtLevel(shards, 10, { code, url: alias });
+  const expiry = { expiresAtMs: shards.nowMs + 100, attributes: { expiredUrl: url } };
+  await createAtLevel(shards, 10, { code: 'fallback', url: alias, ...expiry });
   await links.delete('deleted', call);
   shards.nowMs += 100;
   const scan = newScan();
-  await scan.round();
-  shards.level = 11;
   expect(await warnings()).toEqual([expect.stringContaining('still looking for the aliases')]);
   await scan.round();
   expect(await warnings()).toEqual(named('a, fallback, z'));
   expect(await records()).toBe(5);
 
   // A node that has not yet learned of the level writes no record.
-  shards.level = 10;
-  await links.create({ code: 'late', url: alias }, call);
-  shards.level = 11;
+  await createAtLevel(shards, 10, { code: 'late', url: alias });
   shards.nowMs += 60_000;
   await scan.round();
   expect(await warnings()).toEqual(named('a, fallback, late, z'));
@@ -187,11 +184,10 @@ test('after an upgrade, a scan records the existing aliases, and warnings say so
 });
 
 test('another leader continues the scan', { tags: ['integration'] }, async () => {
-  const { shards, links, newScan, warnings } = await start({ level: 10, aliasRecordRebuilds: undefined });
+  const { shards, links, newScan, warnings } = await start({ aliasRecordRebuilds: undefined });
   const thousand = Array.from({ length: 1000 }, () => ({ url }));
   for (let i = 0; i < 56; i++) await links.createBatch(thousand, call);
-  await links.create({ code: 'zzzzzzzzz', url: alias }, call);
-  shards.level = 11;
+  await createAtLevel(shards, 10, { code: 'zzzzzzzzz', url: alias });
   await newScan().round();
   expect(await warnings()).toEqual([expect.stringContaining('still looking')]);
   await newScan().round();
@@ -199,10 +195,9 @@ test('another leader continues the scan', { tags: ['integration'] }, async () =>
 });
 
 test('a former leader does not undo the end of the scan', { tags: ['integration'] }, async () => {
-  const { shards, links, dependencies, newScan } = await start({ level: 10, aliasRecordRebuilds: undefined });
+  const { shards, links, dependencies, newScan } = await start({ aliasRecordRebuilds: undefined });
   const thousand = Array.from({ length: 1000 }, () => ({ url }));
   for (let i = 0; i < 56; i++) await links.createBatch(thousand, call);
-  shards.level = 11;
   const [reached, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const write = shards.write.bind(shards);
   vi.spyOn(shards, 'write').mockImplementationOnce(async (...args) => {
@@ -220,9 +215,8 @@ test('a former leader does not undo the end of the scan', { tags: ['integration'
 });
 
 test('a new cluster does not scan, but a restored one does, because its shards may differ in age', async () => {
-  const { shards, links, newScan, warnings } = await start({ level: 10 });
-  await links.create({ code: 'a', url: alias }, call);
-  shards.level = 11;
+  const { shards, links, newScan, warnings } = await start();
+  await createAtLevel(shards, 10, { code: 'a', url: alias });
   shards.calls.length = 0;
   await newScan().round();
   expect(shards.calls).toEqual([]);
@@ -234,7 +228,7 @@ test('a new cluster does not scan, but a restored one does, because its shards m
     expect(await warnings()).toEqual(named('a'));
   }
 
-  // No node of this cluster has run below the level, so nothing is scanned again.
+  // This cluster was formed with alias records, so nothing is scanned again.
   shards.nowMs += 60_000;
   shards.calls.length = 0;
   await newScan().round();

@@ -6,8 +6,6 @@
 import { assert, defined } from '@shortlink/common/assert.ts';
 import { emptyBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { aliasRecordLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ReadOp } from '../../../core/statemachine/reads/reads.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import { recordKeyProblem, recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
@@ -32,17 +30,12 @@ const aliasRecordsMax = 10_000;
 const targetsPerRead = 250;
 const codesPerCheck = 1000;
 
-export function recordsAliases(shards: Shards): boolean {
-  return levelOf(shards.map()) >= aliasRecordLevel;
-}
-
 /** Records those of the links that are aliases. Call it before writing them. @throws ServiceError */
 export async function recordAliases(
   dependencies: ServiceDependencies,
   links: readonly Pick<Link, 'code' | 'url'>[],
   { deadlineMs }: CallOptions,
 ): Promise<void> {
-  if (!recordsAliases(dependencies.shards)) return;
   const ids = new Set<string>();
   for (const link of links) {
     const target = targetCodeOf(link);

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Records the aliases that may lack a record: those from below `aliasRecordLevel`, and those of a restored cluster, whose
-// shards may differ in age. The node that leads the first shard reads all links once, and stores its position. Writing a
-// record twice is harmless, so the leader may change at any time.
+// Records the aliases that may lack a record: those of a cluster that was formed without alias records, and those of a
+// restored cluster, whose shards may differ in age. The node that leads the first shard reads all links once, and stores
+// its position. Writing a record twice is harmless, so the leader may change at any time.
 import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
-import { aliasRecordLevel } from '@shortlink/common/levels.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
 import { hasFields, isCount, isFlag, isOptional, isText } from '@shortlink/common/shape.ts';
 import { readWithin } from '../../../ports/deadline.ts';
 import type { CallOptions, Shards } from '../../../ports/shards.ts';
@@ -16,14 +16,14 @@ import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import { JobScheduler, ledShards } from '../../shared/leader-jobs.ts';
 import type { JobTools } from '../../shared/leader-jobs.ts';
-import { recordAliases, recordsAliases } from './alias-records.ts';
+import { recordAliases } from './alias-records.ts';
 
 interface Progress {
   /** The cluster's restore count. Any other count restarts the scan. */
   readonly rebuilds: number;
   /** The last code that was scanned. Undefined once the scan has reached the end. */
   readonly after?: string | undefined;
-  /** In a cluster that was formed below the level, set until the links of the first `settleMs` are scanned again. */
+  /** In a cluster that was formed without alias records, set until the links of the first `settleMs` are scanned again. */
   readonly startedAtMs?: number | undefined;
   /** Whether the scan has reached the end once. */
   readonly isComplete: boolean;
@@ -40,7 +40,7 @@ const progressRecords = jsonRecords(
 );
 const progressId = 'scan';
 
-/** For this long after the level is raised, a node that has not learned of it may write an alias without a record. */
+/** For this long after the first scan starts, a node with an outdated map may write an alias without a record. */
 const settleMs = 60_000;
 const roundIntervalMs = 1000;
 /** How often the other nodes check whether they have become the leader. */
@@ -56,7 +56,6 @@ const completeRebuilds = new WeakMap<Shards, number>();
 /** Returns false while the scan after an upgrade or a restore has not finished. @throws ServiceError */
 export async function areAliasesRecorded(dependencies: ServiceDependencies, options: CallOptions): Promise<boolean> {
   const { shards } = dependencies;
-  if (!recordsAliases(shards)) return false;
   const { policy } = currentMap(shards);
   const rebuilds = policy.rebuilt?.count ?? 0;
   if (rebuilds === policy.aliasRecordRebuilds || rebuilds === completeRebuilds.get(shards)) return true;
@@ -84,11 +83,11 @@ export class AliasScan {
   /** Scans the next links, if a scan is due. @throws ServiceError */
   async round(): Promise<void> {
     const { shards, clock } = this.#tools;
-    if (this.#jobs.isStopped || clock.monotonicMs() < this.#nextCheckMs || !recordsAliases(shards)) return;
+    if (this.#jobs.isStopped || clock.monotonicMs() < this.#nextCheckMs || shards.map() === undefined) return;
     const { policy, shards: all } = currentMap(shards);
     const rebuilds = policy.rebuilt?.count ?? 0;
     if (rebuilds === policy.aliasRecordRebuilds) return this.#finish();
-    if (!(await ledShards(this.#tools, aliasRecordLevel)).some((id) => id === all[0]?.id)) {
+    if (!(await ledShards(this.#tools, minimumLevel)).some((id) => id === all[0]?.id)) {
       this.#nextCheckMs = clock.monotonicMs() + followerIntervalMs;
       return;
     }

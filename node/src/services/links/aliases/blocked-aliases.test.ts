@@ -3,19 +3,17 @@ import { expect, test, vi } from 'vitest';
 import { newChangeService } from '../../changes/changes.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
-import { memorySearch } from '../../testing/memory-search.ts';
 import { newLinksService } from '../links.ts';
 
 const url = 'https://example.com/';
 const admin = { deadlineMs: Infinity };
 const member = { ...admin, actor: { name: 'ann', creatorId: 'ann', owner: 'ann', writeOwner: 'ann' } };
 
-async function start(level = 11) {
-  const shards = Object.assign(new FakeShards(), { level });
+async function start() {
+  const shards = new FakeShards();
   const dependencies = fakeDependencies(shards);
-  const search = level < 11 ? memorySearch(dependencies) : undefined;
   const destinations = { schemes: new Set(['https']), ownHosts: new Set<string>() };
-  const links = newLinksService({ ...dependencies, search }, { destinations, codeLength: 8 });
+  const links = newLinksService(dependencies, { destinations, codeLength: 8 });
   for (const code of ['scam', 'payroll']) await links.create({ code, url, creatorId: 'ann' }, member);
   await links.update('payroll', { url: 'alias-of:scam' }, member);
   await links.setBlocked('scam', true, admin);
@@ -83,8 +81,8 @@ test('an administrator can disable the alias, but not divert it', async () => {
   expect(await links.update('payroll', { disabled: true }, root)).toMatchObject({ disabled: true });
 });
 
-test.for([10, 11])('at level %i, a warning names an expired alias if it has a fallback URL', async (level) => {
-  const { links, shards } = await start(level);
+test('a warning names an expired alias if it has a fallback URL', async () => {
+  const { links, shards } = await start();
   await links.create({ code: 'menu', url }, admin);
   expect(await links.aliasWarnings('menu', admin)).toEqual([]);
   const expiring = { url: 'alias-of:menu', expiresAtMs: shards.nowMs + 100 };
@@ -104,8 +102,8 @@ test('if codes are reused, an alias that was deleted before the block keeps its 
   await expect(links.create({ code: 'payroll', url }, member)).rejects.toMatchObject({ kind: 'conflict' });
 });
 
-test.for([10, 11])('at level %i, a warning only counts the aliases that the caller cannot list', async (level) => {
-  const { links } = await start(level);
+test('a warning only counts the aliases that the caller cannot list', async () => {
+  const { links } = await start();
   await links.setBlocked('scam', false, admin);
   await links.create({ code: 'secret', url: 'alias-of:scam', creatorId: 'bob' }, admin);
   expect(await links.aliasWarnings('scam', member)).toEqual([

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { toHex } from '@shortlink/common/bytes.ts';
-import { booleanOptionNames, booleanOptions, linkAttributeNames } from '@shortlink/common/link-attributes.ts';
-import { beforeEach, expect, it, vi } from 'vitest';
+import { linkAttributeNames } from '@shortlink/common/link-attributes.ts';
+import { beforeEach, expect, it } from 'vitest';
 import { encodeCommand } from '../../../core/statemachine/command-codec.ts';
-import { newChangeService } from '../../changes/changes.ts';
-import type { ChangeService } from '../../changes/changes.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
 import { newLinksService } from '../links.ts';
 import type { LinksService } from '../links.ts';
@@ -16,13 +14,10 @@ const policy = { codeLength: 8, destinations: { schemes: new Set(['https']), own
 const url = 'https://example.com/';
 let shards: FakeShards;
 let links: LinksService;
-let changes: ChangeService;
 
 beforeEach(() => {
   shards = new FakeShards(['h', 'q']);
-  const dependencies = fakeDependencies(shards);
-  links = newLinksService(dependencies, policy);
-  changes = newChangeService(dependencies, policy);
+  links = newLinksService(fakeDependencies(shards), policy);
 });
 
 const attributes = { title: 'Café', tags: ['café', 'q3 plan'], notes: 'one\ntwo' };
@@ -66,46 +61,7 @@ it.each([`${url}\r`, `${url} \r\n`, `\t${url}\n`, `\ufeff${url}`])('trims the UR
   expect(await links.create({ url: typed }, options)).toMatchObject({ url });
 });
 
-it('below feature level 4, rejects requests that use attributes or ifCreator, and accepts other requests', async () => {
-  shards.level = 3;
-  const error = { kind: 'preconditionFailed', message: expect.stringContaining('level 4') };
-  const outcomes = await links.createBatch(
-    [
-      { url, title: 'x' },
-      { url, code: 'a', tags: [] },
-    ],
-    options,
-  );
-  expect(outcomes).toMatchObject([{ error }, { ok: true }]);
-  await expect(links.update('a', { title: 'x' }, options)).rejects.toMatchObject(error);
-  await expect(links.delete('a', { ...options, ifCreator: 'ada' })).rejects.toMatchObject(error);
-  await expect(
-    changes.change([{ type: 'createLink', link: { url, code: 'b', notes: 'x' } }], options),
-  ).rejects.toMatchObject(error);
-});
-
-it.each(booleanOptionNames)(
-  'if the feature level is too low, rejects the option %s without writing to a shard',
-  async (name) => {
-    const { level } = booleanOptions[name];
-    await links.create({ url, code: 'a' }, options);
-    shards.level = level - 1;
-    const write = vi.spyOn(shards, 'write');
-    const error = { kind: 'preconditionFailed', message: expect.stringContaining(`level ${level}`) };
-    const link = { url, code: 'b', title: 'x', [name]: true };
-    await expect(links.create(link, options)).rejects.toMatchObject(error);
-    expect(await links.createBatch([link], options)).toMatchObject([{ error }]);
-    await expect(changes.change([{ type: 'createLink', link }], options)).rejects.toMatchObject(error);
-    for (const change of [{ [name]: true }, { [name]: false }, { [name]: null }]) {
-      await expect(links.update('a', change, options)).rejects.toMatchObject(error);
-      const update = changes.change([{ type: 'updateLink', code: 'a', changes: change }], options);
-      await expect(update).rejects.toMatchObject(error);
-    }
-    expect(write).not.toHaveBeenCalled();
-  },
-);
-
-it('if a link has no attributes, its commands have the same bytes and fingerprints as in release 0.2', () => {
+it('if a link has no attributes, its commands have the recorded bytes and fingerprints', () => {
   const context = { ...fakeDependencies(shards), policy };
   const keyed = { idempotencyKey: 'k' };
   const commands = [

@@ -1,27 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-// Normalizes and validates the attributes in a request, and checks that the cluster can store them.
+// Normalizes and validates the attributes in a request.
 import { assert } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
-import type { LevelRequirement } from '@shortlink/common/features.ts';
 import {
   apiNameOf,
   attributeProblem,
   hasAnyAttribute,
-  hasQueryStatus,
   linkAttributeNames,
   normalizeAttribute,
   redirectStatusRule,
-  requiredLevelOf,
   statusConflictOf,
 } from '@shortlink/common/link-attributes.ts';
 import type { LinkAttributeChanges, LinkAttributes } from '@shortlink/common/link-attributes.ts';
 import { normalizeTemplate, templateProblem, withOwnPlaceholders } from '@shortlink/common/url-template.ts';
-import type { LinkExtension } from '../../../core/statemachine/commands/links/link-extension.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
-import type { CallOptions } from '../../../ports/shards.ts';
-import type { ServiceDependencies } from '../../shared/dependencies.ts';
-import { requireLevel } from '../../shared/require-level.ts';
 import { statusConflict } from '../../shared/result-errors.ts';
 import { checkLinkUrl, checkUrl } from './allowed-urls.ts';
 import type { DestinationPolicy } from './allowed-urls.ts';
@@ -93,22 +85,4 @@ export function checkValidity({
 }: LinkAttributeChanges & { readonly expiresAtMs?: number | null | undefined }): void {
   if ((validFromMs ?? 0) >= (expiresAtMs ?? Infinity))
     throw new ServiceError('invalid', 'validFrom must be before expiresAt', { field: 'validFrom' });
-}
-
-/** Returns the feature level that a link command needs; undefined if every release can apply it. */
-export function requirementOf({ attributes, ifCreator }: LinkExtension): LevelRequirement | undefined {
-  if (attributes !== undefined && hasQueryStatus(attributes)) return features.queryStatuses;
-  const required = attributes && requiredLevelOf(attributes);
-  if (required !== undefined) return { ...required, feature: `links with the field "${required.field}"` };
-  return ifCreator === undefined ? undefined : features.ownerPermissions;
-}
-
-/** @throws ServiceError unless every node can apply the command. */
-export async function requireLevelFor(
-  dependencies: ServiceDependencies,
-  command: LinkExtension,
-  options: CallOptions,
-): Promise<void> {
-  const requirement = requirementOf(command);
-  if (requirement !== undefined) await requireLevel(dependencies, requirement, options);
 }

@@ -2,17 +2,13 @@
 // Applies `links.unambiguousCodes` to derived codes (docs/spec/derived-codes.md).
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
-import { features } from '@shortlink/common/features.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import { alphabets } from '../../../core/statemachine/codes/code-space.ts';
 import type { Alphabet } from '../../../core/statemachine/codes/code-space.ts';
-import type { Shards } from '../../../ports/shards.ts';
 import type { Sha256 } from '../../shared/dependencies.ts';
 import type { LinkPolicy } from './link-fields.ts';
 
 /** Returns the alphabet of new codes, followed by the one that a node with the opposite setting may have used. */
-export function alphabetsOf(shards: Pick<Shards, 'map'>, policy: LinkPolicy): readonly [Alphabet, ...Alphabet[]] {
-  if (levelOf(shards.map()) < features.unambiguousCodes.level) return ['full'];
+export function alphabetsOf(policy: LinkPolicy): readonly [Alphabet, Alphabet] {
   return policy.unambiguousCodes === true ? ['unambiguous', 'full'] : ['full', 'unambiguous'];
 }
 

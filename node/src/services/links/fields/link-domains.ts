@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Validates the domains in requests.
-import { domainLimits, findDomain } from '@shortlink/common/domains.ts';
+import { domainLimits, findDomain, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Domain } from '../../../core/cluster/cluster-map.ts';
 import type { CallOptions, Shards } from '../../../ports/shards.ts';
@@ -45,4 +45,15 @@ export function checkHost(text: string, field: string): string {
 /** Normalizes `redirect.goLinkDomains` to the names of domains. */
 export function goLinkDomainSet(names: readonly string[]): ReadonlySet<string> {
   return new Set(names.map((name) => normalizeHost(name) ?? name));
+}
+
+/** Returns the domain in a new link's code, or else that of its generated code. Undefined for the default domain. */
+export function domainOfNewLink({
+  code,
+  domain,
+}: {
+  readonly code?: string | undefined;
+  readonly domain?: string | undefined;
+}): string | undefined {
+  return (code === undefined ? undefined : splitCode(code).domain) ?? domain;
 }

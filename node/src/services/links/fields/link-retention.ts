@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides how long a deleted or expired link is kept.
-import { expiredLinkLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { isRemoval } from '../../../core/statemachine/rows/link-history.ts';
 import type { LinkVersion } from '../../../core/statemachine/rows/link-history.ts';
@@ -29,11 +27,6 @@ export function expiredKeepMs(map: ClusterMap, { historyMs, keepExpiredMs }: Lin
   return keepMs === Infinity ? undefined : keepMs;
 }
 
-/** Like `expiredKeepMs`, but below `expiredLinkLevel` an expired link lasts only as long as its history. */
-export function currentExpiredKeepMs(map: ClusterMap, retention: LinkRetention): number | undefined {
-  return levelOf(map) >= expiredLinkLevel ? expiredKeepMs(map, retention) : retention.historyMs;
-}
-
 /** Returns when the link with this latest version is discarded, or undefined if it is live or kept indefinitely. */
 export function keptUntilMs(
   map: ClusterMap,
@@ -41,7 +34,7 @@ export function keptUntilMs(
   { action, timeMs, link }: LinkVersion,
 ): number | undefined {
   if (!isRemoval(action)) return undefined;
-  const isKept = action === 'expired' && levelOf(map) >= expiredLinkLevel;
+  const isKept = action === 'expired';
   if (isKept && link.expiredUrl !== undefined) return undefined;
   const keepMs = isKept ? expiredKeepMs(map, retention) : retention.historyMs;
   return keepMs === undefined ? undefined : timeMs + keepMs;

@@ -6,7 +6,7 @@
 export interface OwnPath {
   /** The host and the path, such as `example.org/go/`. */
   readonly prefix: string;
-  /** The option `links.rejectOwnPath`. Released clients can store such destinations, so the default is a warning. */
+  /** The option `links.rejectOwnPath`. Without it, such a destination only gets a warning. */
   readonly isRejected: boolean;
 }
 

@@ -5,7 +5,7 @@
 import { assert } from '@shortlink/common/assert.ts';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { coldExpiryLevel } from '@shortlink/common/levels.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
 import { areLinksHeld } from '../../../core/cluster/retention-hold.ts';
 import type { ReadOp } from '../../../core/statemachine/reads/reads.ts';
 import { expiryIndexSuffix } from '../../../core/statemachine/rows/keys.ts';
@@ -36,7 +36,7 @@ export class ColdExpiry {
 
   /** @throws ServiceError */
   async round(): Promise<void> {
-    const led = await ledShards(this.#dependencies, coldExpiryLevel);
+    const led = await ledShards(this.#dependencies, minimumLevel);
     for (const shard of this.#doneUntilMs.keys()) if (!led.includes(shard)) this.#doneUntilMs.delete(shard);
     for (const shard of led) await this.#jobs.attempt('coldExpiry', async () => this.#collect(shard));
   }
@@ -59,8 +59,6 @@ export class ColdExpiry {
 
   async #expire(shard: ShardId, codes: readonly string[]): Promise<void> {
     const { shards, clock } = this.#dependencies;
-    // A shard that is behind the cluster's level would ignore the commands.
-    await shards.write(shard, [{ type: 'raiseLevel', to: coldExpiryLevel }], readWithin(clock, timeoutMs));
     const commands = codes.map((code) => ({ type: 'expireLink', code }) as const);
     while (commands.length > 0 && !this.#jobs.isStopped) {
       const results = await shards.write(shard, commands.splice(0, commandsPerProposal), readWithin(clock, timeoutMs));

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Applies the retention of expired links in all shards and tiers, on the node that leads the first shard. In an upgraded
-// cluster, it first scans all codes once, to recover the links that expired below `expiredLinkLevel`. Both tasks only
-// propose `retainExpired`, which decides by the link's current row, so concurrent or repeated runs are harmless.
+// Applies the retention of expired links in all shards and tiers, on the node that leads the first shard. In a cluster
+// without `keepsExpiredLinks`, it first scans all codes once, to recover the expired links that are stored as tombstones.
+// Both tasks only propose `retainExpired`, which decides by the link's current row, so concurrent or repeated runs are
+// harmless.
 import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, emptyBytes, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { expiredLinkLevel } from '@shortlink/common/levels.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { hasFields, isOptional, isText } from '@shortlink/common/shape.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { isRetentionHeld } from '../../../core/cluster/retention-hold.ts';
 import type { ReadOp } from '../../../core/statemachine/reads/reads.ts';
@@ -69,7 +69,7 @@ export class ExpiryJanitor {
   async round(): Promise<void> {
     const { shards, clock, retention } = this.#tools;
     const map = shards.map();
-    if (map === undefined || levelOf(map) < expiredLinkLevel || isRetentionHeld(map, clock.nowMs())) return;
+    if (map === undefined || isRetentionHeld(map, clock.nowMs())) return;
     const keepMs = expiredKeepMs(map, retention);
     const isScanDue = !this.#isScanned && map.policy.keepsExpiredLinks !== true;
     const sinceSweepMs = (shard: ShardId): number =>
@@ -77,7 +77,7 @@ export class ExpiryJanitor {
     const due = map.shards.filter(({ id }) => sinceSweepMs(id) >= sweepIntervalMs);
     const isSweepDue = keepMs !== undefined && due.length > 0;
     if (!isScanDue && !isSweepDue) return;
-    const [firstLed] = await ledShards(this.#tools, expiredLinkLevel);
+    const [firstLed] = await ledShards(this.#tools, minimumLevel);
     if (firstLed !== map.shards[0]?.id) return;
     if (isScanDue) await this.#scan(map, keepMs);
     if (!isSweepDue) return;
@@ -92,7 +92,7 @@ export class ExpiryJanitor {
     for (const { id, end } of map.shards) {
       if (after === undefined || (end !== undefined && compareBytes(end, keyAfter(utf8(after))) <= 0)) continue;
       // A shard that is behind the cluster's level could still discard a link after the scan has passed it.
-      await shards.write(id, [{ type: 'raiseLevel', to: expiredLinkLevel }], this.#page());
+      await shards.write(id, [{ type: 'raiseLevel', to: minimumLevel }], this.#page());
       for (let pages = 1; ; pages++) {
         if (this.#jobs.isStopped) return;
         const [page] = await shards.read(id, [{ type: 'linkRange', after, limit: limits.batchMaxLinks }], this.#page());

@@ -3,7 +3,6 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { changedFields } from '../../../core/statemachine/rows/changed-fields.ts';
 import { versionToRestore } from '../../../core/statemachine/rows/link-history.ts';
@@ -14,14 +13,11 @@ import type { MutationOptions, QueryOptions, ServiceDependencies } from '../../s
 import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
 import { requestDedup, writeOptionalNumber } from '../../shared/idempotency-keys.ts';
 import { proposeCommand } from '../../shared/propose-command.ts';
-import { requireLevel } from '../../shared/require-level.ts';
 import { failureOf, foreignLink, gone, notFound } from '../../shared/result-errors.ts';
 import { recordAliases } from '../aliases/alias-records.ts';
 import type { OwnerRestriction } from '../fields/link-fields.ts';
 import type { CreateContext } from '../write/new-links.ts';
 import { checkRestore } from '../write/write-rules.ts';
-
-export const historyRequirement = features.history;
 
 export interface HistoryEntry extends LinkVersion {
   /** The API names of the fields that differ from the previous version. Empty for the oldest version. */
@@ -43,7 +39,6 @@ export async function linkHistory(
 ): Promise<readonly HistoryEntry[]> {
   const { shards } = dependencies;
   const shard = shardOfCode(currentMap(shards), code);
-  await requireLevel(dependencies, historyRequirement, options);
   const [result] = await shards.read(shard, [{ type: 'linkHistory', code }], options);
   if (result?.kind === 'gone' && ifCreator === undefined)
     throw new ServiceError('gone', `${gone(result.reason).message}, and it has no history to restore it from`);

@@ -2,7 +2,6 @@
 // Erases a link with its history, visit count, clicks and shared reports, and reports how long copies of that data remain.
 import { emptyBytes, utf8 } from '@shortlink/common/bytes.ts';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import { recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
 import { eraseEntries } from '../../attention/storage/attention-records.ts';
 import { eraseClicks } from '../../click-storage/erase-clicks.ts';
@@ -13,7 +12,6 @@ import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
 import { ownDedup, requestDedup } from '../../shared/idempotency-keys.ts';
 import { seriesRevision } from '../../shared/link-series.ts';
 import { proposeCommand } from '../../shared/propose-command.ts';
-import { requireLevel } from '../../shared/require-level.ts';
 import { failureOf, notFound } from '../../shared/result-errors.ts';
 import { knownCode } from '../fields/link-codes.ts';
 import type { CreateContext } from '../write/new-links.ts';
@@ -42,7 +40,6 @@ export async function purgeLink(context: CreateContext, given: string, options: 
   const { shards, clock, policy } = context;
   const code = knownCode(given);
   const shard = shardOfCode(currentMap(shards), code);
-  await requireLevel(context, features.purges, options);
   const [found] = await shards.read(shard, [{ type: 'linkHistory', code }], {
     ...options,
     consistency: 'linearizable',

@@ -3,7 +3,6 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { aliasedPath, isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
@@ -14,7 +13,6 @@ import type { MutationOptions, ServiceDependencies } from '../../shared/dependen
 import { requestDedup, writeOptionalNumber } from '../../shared/idempotency-keys.ts';
 import { seriesRevision, wasReset } from '../../shared/link-series.ts';
 import { proposeCommand } from '../../shared/propose-command.ts';
-import { requireLevel } from '../../shared/require-level.ts';
 import { asServiceError, failureOf, foreignLink } from '../../shared/result-errors.ts';
 import type { OwnerRestriction } from '../fields/link-fields.ts';
 import { checkWriter } from '../write/write-rules.ts';
@@ -33,7 +31,6 @@ export async function resetClicks(
   const { ifRevision, ifCreator, actor } = options;
   checkRevision(ifRevision);
   checkWriter(dependencies, actor);
-  await requireLevel(dependencies, features.clickResets, options);
   const [version] = await linkHistory(dependencies, code, { ...linearizable(options), ifCreator: actor?.owner });
   const latest = defined(version, 'latest version').link;
   if (isAliasUrl(latest.url)) {

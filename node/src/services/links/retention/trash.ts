@@ -11,11 +11,9 @@ import type { LinkVersion } from '../../../core/statemachine/rows/link-history.t
 import { fromBase64Url, toBase64Url } from '../../shared/base64url.ts';
 import type { QueryOptions, ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap, retryMoved } from '../../shared/find-shard.ts';
-import { requireLevel } from '../../shared/require-level.ts';
 import { checkCreatorId, checkLimit } from '../fields/link-fields.ts';
 import type { OwnerRestriction } from '../fields/link-fields.ts';
 import type { CreateContext } from '../write/new-links.ts';
-import { historyRequirement } from './link-history.ts';
 
 export interface TrashQuery {
   /** If undefined, the links of all creators are listed. */
@@ -50,7 +48,6 @@ export async function listTrash(
   checkLimit(limit);
   const start = cursor === undefined ? undefined : positionOf(cursor);
   let before = start;
-  await requireLevel(context, historyRequirement, options);
   if (ifCreator !== undefined && creatorId !== ifCreator) return { removals: [], cursor: undefined };
   const periodMs = query.includeRetained === true ? undefined : context.policy.historyMs;
   const sinceMs = Math.max(0, Math.floor(context.clock.nowMs() - (periodMs ?? Infinity)));

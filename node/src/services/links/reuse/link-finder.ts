@@ -7,7 +7,6 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { defaultDomain } from '@shortlink/common/domains.ts';
 import type { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import type { Alphabet } from '../../../core/statemachine/codes/code-space.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import { remainingMs, shortened } from '../../../ports/deadline.ts';
@@ -19,7 +18,6 @@ import type { SearchService } from '../../search/search.ts';
 import { linearizable } from '../../shared/dependencies.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
-import { requireLevel } from '../../shared/require-level.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { alphabetsOf } from '../fields/code-alphabets.ts';
 import type { LinkPolicy } from '../fields/link-fields.ts';
@@ -74,18 +72,16 @@ export class LinkFinder {
     } catch (error) {
       return all.map(() => ({ kind: 'failed', error: asServiceError(error) }));
     }
-    const { shards, clock } = this.#dependencies;
-    const [alphabet, other] = alphabetsOf(shards, this.#policy);
+    const { clock } = this.#dependencies;
+    const [alphabet, other] = alphabetsOf(this.#policy);
     const findings = new Map(await this.#probe(all, this.#sequence(key, alphabet), options));
     const isMissing = (wanted: WantedLink): boolean =>
       wanted.code === undefined && (findings.get(wanted)?.kind ?? 'unused') === 'unused';
-    if (other !== undefined) {
-      // A cluster that never had unambiguous codes must not depend on their shards.
-      const isRequired = other === 'full';
-      const call = isRequired ? options : shortened(clock, options, { share: 0.25 });
-      for (const [wanted, finding] of await this.#probe(all.filter(isMissing), this.#sequence(key, other), call))
-        if (finding.kind === 'found' || (isRequired && finding.kind === 'failed')) findings.set(wanted, finding);
-    }
+    // A cluster that never had unambiguous codes must not depend on their shards.
+    const isRequired = other === 'full';
+    const call = isRequired ? options : shortened(clock, options, { share: 0.25 });
+    for (const [wanted, finding] of await this.#probe(all.filter(isMissing), this.#sequence(key, other), call))
+      if (finding.kind === 'found' || (isRequired && finding.kind === 'failed')) findings.set(wanted, finding);
     const missing = all.filter((wanted) => isMissing(wanted) && wanted.skipsSearch !== true);
     const older = await this.#search(missing, options);
     return all.map((wanted) => older.get(wanted) ?? findings.get(wanted) ?? { kind: 'exhausted' });
@@ -95,7 +91,6 @@ export class LinkFinder {
   async key({ deadlineMs }: CallOptions): Promise<Uint8Array> {
     if (this.#key !== undefined) return this.#key;
     const dependencies = this.#dependencies;
-    await requireLevel(dependencies, features.reuse, { deadlineMs });
     const { value } = await newRecordStore(dependencies, keyRecords).update(
       'reuse',
       (stored) => stored?.value ?? Uint8Array.from(dependencies.random.bytes(keyBytes)),

@@ -2,8 +2,6 @@
 // Resolves codes to URLs for redirects, with one read for many codes.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { leaseLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { isLinkCode } from '../../../core/statemachine/codes/link-code.ts';
 import type { ConditionalLink, LinkIdentity, LinkResolution } from '../../../core/statemachine/reads/resolution.ts';
@@ -133,7 +131,7 @@ async function resolveOrStale(
 ) {
   const read = async () =>
     resolveCodes(shards, shard, codes, { ...readWithin(clock, timeoutMs, consistency), onUnavailable });
-  if (stale === undefined || levelOf(shards.map()) < leaseLevel) return read();
+  if (stale === undefined) return read();
   const limits = { clock, timeoutMs, maxAgeMs: stale.maxMs };
   const deadlineMs = stale.deadlineMs();
   const confirmed = await stale.confirm(shard, read);

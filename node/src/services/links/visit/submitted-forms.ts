@@ -4,8 +4,6 @@
 // submissions commit their visit with the stored key. The shard therefore counts one visit, whichever nodes are asked.
 import { toHex } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { submittedFormLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { Dedup } from '../../../core/statemachine/commands/base/dedup.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { newRecordStore } from '../../records/records.ts';
@@ -46,9 +44,9 @@ export class SubmittedForms {
 
   /** Records the submission of a form, or returns its earlier submission. */
   async submit(link: LimitedLink, formId: string, options: CallOptions): Promise<Submission> {
-    const { shards, clock } = this.#dependencies;
+    const { clock } = this.#dependencies;
     const first = { dedup: ownDedup(this.#dependencies), isRepeat: false };
-    if (!formIdPattern.test(formId) || levelOf(shards.map()) < submittedFormLevel) return first;
+    if (!formIdPattern.test(formId)) return first;
     const expiresAtMs = Math.ceil(clock.nowMs()) + repeatWindowMs;
     try {
       await this.#keys.put(recordId(link, formId), first.dedup.key, { ...options, ifRevision: 0, expiresAtMs });

@@ -4,7 +4,6 @@
 // checks each target again.
 import { joinCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import { aliasedPath, isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { changedFields } from '../../../core/statemachine/rows/changed-fields.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
@@ -12,11 +11,9 @@ import type { CallOptions } from '../../../ports/shards.ts';
 import { readHolders } from '../../shared/code-holders.ts';
 import type { Holder } from '../../shared/code-holders.ts';
 import type { ServiceDependencies, WriteOptions } from '../../shared/dependencies.ts';
-import { requireLevel } from '../../shared/require-level.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import type { AliasDependencies } from '../aliases/affected-aliases.ts';
 import { aliasNames } from '../aliases/affected-aliases.ts';
-import { recordsAliases } from '../aliases/alias-records.ts';
 import { areAliasesRecorded } from '../aliases/alias-scan.ts';
 import { blockedAliases } from '../aliases/alias-targets.ts';
 
@@ -56,7 +53,6 @@ export async function aliasErrors(
   aliases: readonly Alias[],
   options: CallOptions,
 ): Promise<readonly (ServiceError | undefined)[]> {
-  await requireLevel(dependencies, features.linkAliases, options);
   const holders = await readHolders(dependencies, aliases.map(targetOf), options);
   return aliases.map((alias) => targetError(alias, holders.get(targetOf(alias))));
 }
@@ -77,7 +73,7 @@ export async function checkAliasChange(
     (await aliasNames(dependencies, [code], options, lookup)).byTarget.get(code);
   // The scan must have finished before the records are read.
   const isScanned = await areAliasesRecorded(dependencies, options);
-  let names = recordsAliases(dependencies.shards) ? await namesIn('records') : undefined;
+  let names = await namesIn('records');
   if (!isScanned) names ??= await namesIn('search');
   if (names !== undefined)
     throw invalid(

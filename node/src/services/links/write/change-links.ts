@@ -3,10 +3,8 @@
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import { queryStatusLevel } from '@shortlink/common/levels.ts';
 import { publicAttributeNames, settableOptionNames } from '@shortlink/common/link-attributes.ts';
 import type { LinkAttributeChanges } from '@shortlink/common/link-attributes.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { DeleteLink } from '../../../core/statemachine/commands/links/delete-link.ts';
 import { linkExtension } from '../../../core/statemachine/commands/links/link-extension.ts';
 import type { LinkExtension } from '../../../core/statemachine/commands/links/link-extension.ts';
@@ -60,8 +58,7 @@ export function updateCommand(
   writeOptionalNumber(canonical, ifRevision);
   const dedup = requestDedup(context, options, withExtension(canonical, extension));
   const { redirectStatus, forwardQuery } = extension.attributes ?? {};
-  const mayCombine =
-    (redirectStatus ?? forwardQuery) !== undefined && levelOf(context.shards.map()) >= queryStatusLevel;
+  const mayCombine = (redirectStatus ?? forwardQuery) !== undefined;
   const command = { type: 'updateLink', dedup, code, url, expiresAtMs, disabled, ifRevision, ...extension } as const;
   return mayCombine ? { ...command, allowsQueryStatus: true } : command;
 }
@@ -82,8 +79,7 @@ export function deleteCommand(
 
 /**
  * Finishes the encoding that the fingerprint is computed from, appending `extension` only if the request uses its
- * fields. Other requests keep the fingerprint that they had in release 0.2, so that clients can retry them across an
- * upgrade.
+ * fields. Shards store fingerprints, so a change to this encoding would make retries fail.
  */
 function withExtension(canonical: ByteWriter, extension: LinkExtension): Uint8Array {
   if (linkExtension.isUsed(extension)) linkExtension.write(canonical, extension);

@@ -13,7 +13,6 @@ import { routingPoint } from '../../../core/statemachine/codes/routing-point.ts'
 import type { Dedup } from '../../../core/statemachine/commands/base/dedup.ts';
 import type { CreateLink } from '../../../core/statemachine/commands/links/create-link.ts';
 import { currentMap } from '../../shared/find-shard.ts';
-import { alphabetsOf } from '../fields/code-alphabets.ts';
 import type { CreateContext } from './new-links.ts';
 import { drawRoutingHint, routedTo } from './routing-hint.ts';
 
@@ -47,7 +46,7 @@ export function rerouted(context: CreateContext, previous: CreateLink): CreateLi
 }
 
 function isMisrouted({ shards, policy }: CreateContext, { dedup, codeLength }: Create): boolean {
-  if (alphabetsOf(shards, policy)[0] === 'full') return false;
+  if (policy.unambiguousCodes !== true) return false;
   const shard = shardOf(currentMap(shards), routingPoint(dedup.key, codeLength));
   return lacksUnambiguousCodes(defined(shard, 'shard of a create'), codeLength);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Explains why a link that was saved will not do what its author probably intended. These are warnings, because
-// released clients store such links successfully.
+// such a link is valid, and may be intended.
 import { splitWarning } from '@shortlink/common/ab-tests.ts';
 import { joinCode, splitCode } from '@shortlink/common/domains.ts';
 import { isAliasUrl } from '@shortlink/common/link-aliases.ts';

@@ -15,7 +15,7 @@ import type { Command } from '../../../core/statemachine/commands/table.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { readHolders } from '../../shared/code-holders.ts';
 import { currentMap } from '../../shared/find-shard.ts';
-import { recordAliases, recordsAliases } from '../aliases/alias-records.ts';
+import { recordAliases } from '../aliases/alias-records.ts';
 import { alphabetsOf } from '../fields/code-alphabets.ts';
 import type { CreateContext } from './new-links.ts';
 
@@ -29,7 +29,6 @@ export async function withRecordedAliases(
   commands: readonly Command[],
   options: CallOptions,
 ): Promise<readonly Command[]> {
-  if (!recordsAliases(context.shards)) return commands;
   const drawn = await Promise.all(
     commands.map(async (command) =>
       createsAlias(command) && command.generated
@@ -50,7 +49,7 @@ async function freeCode(
 ): Promise<string> {
   const { shards, policy, random } = context;
   const shard = defined(shardOf(currentMap(shards), routingPoint(dedup.key, codeLength)), 'shard of a create');
-  const alphabet = lacksUnambiguousCodes(shard, codeLength) ? 'full' : alphabetsOf(shards, policy)[0];
+  const alphabet = lacksUnambiguousCodes(shard, codeLength) ? 'full' : alphabetsOf(policy)[0];
   const space = codeSpace(shard, codeLength, alphabet);
   for (let draw = 0; draw < codeDrawsMax; draw++) {
     const code = joinCode(drawCode(space, random), domain);

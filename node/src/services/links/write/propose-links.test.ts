@@ -131,16 +131,15 @@ async function outcomesOf(rows: readonly CreateRequest[]): Promise<readonly Crea
 }
 
 test.each([
-  { level: 4, commands: 12 },
-  { level: 5, commands: 2 },
+  { way: 'separate', batches: keyedRows.map((one) => [one]), commands: 12 },
+  { way: 'concurrent', batches: [keyedRows], commands: 2 },
 ])(
-  '12 idempotent requests use $commands commands at level $level, and can be retried in different batches',
-  async (one) => {
-    shards.level = one.level;
-    const first = await outcomesOf(keyedRows);
+  '12 $way idempotent requests use $commands commands, and can be retried in different batches',
+  async ({ batches, commands }) => {
+    const first: CreateOutcome[] = [];
+    for (const batch of batches) first.push(...(await outcomesOf(batch)));
     expect(new Set(first.map(wordOf)).size).toBe(12);
-    expect(shards.calls.reduce((sum, { count }) => sum + count, 0)).toBe(one.commands);
-    shards.level = 5;
+    expect(shards.calls.reduce((sum, { count }) => sum + count, 0)).toBe(commands);
     shards.nowMs += 1000;
     expect(await outcomesOf(keyedRows.slice(3, 4))).toEqual(first.slice(3, 4));
     const retried = await outcomesOf([row(undefined, 'new'), ...keyedRows.toReversed()]);

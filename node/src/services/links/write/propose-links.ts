@@ -7,11 +7,9 @@
 // skips, such as retries, then need their own commands (ADR 0017).
 import { assert, defined, InvariantError } from '@shortlink/common/assert.ts';
 import { fromUtf8 } from '@shortlink/common/bytes.ts';
-import { keyedBatchLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { attributeBytes } from '@shortlink/common/link-attributes.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { codeAt } from '../../../core/statemachine/codes/code-list.ts';
 import { actorsOf } from '../../../core/statemachine/commands/base/actors.ts';
@@ -26,8 +24,7 @@ import type { CallOptions } from '../../../ports/shards.ts';
 import { currentMap, shardOfCommand } from '../../shared/find-shard.ts';
 import { requestKey } from '../../shared/idempotency-keys.ts';
 import { asServiceError, asUnknownOutcome, failureOf } from '../../shared/result-errors.ts';
-import { requireLevelFor, requirementOf } from '../fields/check-attributes.ts';
-import { codeRequirement, requireNewCode } from '../fields/code-support.ts';
+import { domainOfNewLink, requireDomain } from '../fields/link-domains.ts';
 import { anonymousCreatorId } from '../fields/link-fields.ts';
 import type { LinkPolicy } from '../fields/link-fields.ts';
 import { withPasswordHash } from '../fields/passwords.ts';
@@ -99,10 +96,10 @@ async function createAll(
   settle: Settle,
 ): Promise<void> {
   const checked = checkRequests(context, requests, settle);
-  const hasNewFields = checked.some(({ link }) => (link.attributes ?? codeRequirement(link)) !== undefined);
-  const supported = hasNewFields ? await keepSupported(context, checked, options, settle) : checked;
-  const errors = await creationErrors(context, supported, options);
-  const permitted = supported.filter(({ index }, i) => {
+  const hasDomains = checked.some(({ link }) => domainOfNewLink(link) !== undefined);
+  const known = hasDomains ? await inKnownDomains(context, checked, options, settle) : checked;
+  const errors = await creationErrors(context, known, options);
+  const permitted = known.filter(({ index }, i) => {
     const error = errors[i];
     if (error !== undefined) settle(index, { ok: false, error });
     return error === undefined;
@@ -171,22 +168,19 @@ function checkRequests(context: CreateContext, requests: IndexedRequests, settle
   return checked;
 }
 
-/** Settles the requests with attributes or codes that the cluster does not support, and returns the others. */
-async function keepSupported(
+/** Settles the requests whose domain does not exist, and returns the others. */
+async function inKnownDomains(
   context: CreateContext,
   requests: readonly CheckedRequest[],
   options: CallOptions,
   settle: Settle,
 ): Promise<CheckedRequest[]> {
   const rejected = new Set<CheckedRequest>();
-  const needsOf = ({ link }: CheckedRequest): string => JSON.stringify([requirementOf(link), codeRequirement(link)]);
-  for (const sameNeeds of Map.groupBy(requests, needsOf).values()) {
-    const { link } = defined(sameNeeds[0], 'request');
+  for (const [domain, same] of Map.groupBy(requests, ({ link }) => domainOfNewLink(link))) {
     try {
-      await requireLevelFor(context, link, options);
-      await requireNewCode(context, link, options);
+      if (domain !== undefined) await requireDomain(context.shards, domain, options);
     } catch (error) {
-      for (const request of sameNeeds) {
+      for (const request of same) {
         rejected.add(request);
         settle(request.index, { ok: false, error: asServiceError(error) });
       }
@@ -201,7 +195,6 @@ function groupLinks(context: CreateContext, links: readonly CheckedRequest[]): U
   const individual = links.filter((link) => 'command' in link);
   if (individual.length === 0) return groupCombined(context, combinable);
   const map = currentMap(context.shards);
-  const canBatch = levelOf(map) >= keyedBatchLevel;
   // Aliases also depend on the shards of their targets, whose failure must not affect other links.
   const {
     keyed = [],
@@ -209,7 +202,7 @@ function groupLinks(context: CreateContext, links: readonly CheckedRequest[]): U
     other = [],
   } = Object.groupBy(individual, ({ link, command }) => {
     if (isAliasUrl(link.url)) return 'aliases';
-    return canBatch && isPlain(link) && !command.declined ? 'keyed' : 'other';
+    return isPlain(link) && !command.declined ? 'keyed' : 'other';
   });
   return [
     ...groupCombined(context, combinable),

@@ -170,12 +170,6 @@ test('a reused link costs one read and waits for its acknowledgement level, and 
   expect(shards.calls).toMatchObject([{ type: 'read', shard: [...actor.writtenShards][0] }]);
 });
 
-test('reuse requires feature level 7', async () => {
-  shards.level = 6;
-  await expect(reuse()).rejects.toThrow('reuse require feature level 7');
-  expect(shards.calls).toEqual([]);
-});
-
 test('derived codes depend on the key, and follow the specification', () => {
   const wanted = { link: { url, creatorId: 'ann', expiresAtMs: undefined }, domain: undefined, codeLength: 8 };
   const codes = [0, 1].map((byte) => derivedCode(dependencies.sha256, new Uint8Array(32).fill(byte), wanted, 0));

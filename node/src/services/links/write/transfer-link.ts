@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Assigns a link to another creator.
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { features } from '@shortlink/common/features.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import { checkRevision } from '../../shared/check-revision.ts';
 import type { MutationOptions, ServiceDependencies } from '../../shared/dependencies.ts';
 import { requestDedup, writeOptionalNumber } from '../../shared/idempotency-keys.ts';
 import { proposeCommand } from '../../shared/propose-command.ts';
-import { requireLevel } from '../../shared/require-level.ts';
 import { failureOf } from '../../shared/result-errors.ts';
 import { checkCreatorId } from '../fields/link-fields.ts';
 import type { OwnerRestriction } from '../fields/link-fields.ts';
@@ -31,7 +29,6 @@ export async function transferLink(
   checkCreatorId(creatorId);
   checkRevision(ifRevision);
   if (options.isSamePerson !== true) checkTransfer(dependencies, { code, creatorId, ifCreator }, options.actor);
-  await requireLevel(dependencies, features.transfers, options);
   // The fingerprint omits `ifCreator`, which a retry may derive from the link that the first attempt transferred.
   const canonical = writeOptionalNumber(new ByteWriter().text('transferLink').text(code).text(creatorId), ifRevision);
   const dedup = requestDedup(dependencies, options, canonical.finish());

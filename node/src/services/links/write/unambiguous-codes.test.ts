@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { unambiguousCodeLevel } from '@shortlink/common/levels.ts';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { newImportLinks } from '../../import-export/import-links.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
@@ -83,13 +82,6 @@ describe.each([true, false])('after the option was %s', (setting) => {
       codes.map((code, i) => ({ code, status: i < 10 ? 'conflict' : 'exists' })),
     );
   });
-});
-
-test('below the feature level, requests get the codes that an earlier release would find', async () => {
-  shards.level = unambiguousCodeLevel - 1;
-  const codes = await nodeWith(true, false).create({ reuse: true });
-  expect(await nodeWith(false).create({ reuse: true })).toEqual(codes);
-  expect(await nodeWith(true, false).create({}, 'key')).toContainEqual(expect.stringMatching(/^[01lo]/));
 });
 
 test('the unambiguous form of a derived code never changes', () => {

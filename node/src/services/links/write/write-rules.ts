@@ -36,7 +36,7 @@ import type { Holder } from '../../shared/code-holders.ts';
 import type { Caller, ServiceDependencies, WriteOptions } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
-import { recordAliases, recordsAliases } from '../aliases/alias-records.ts';
+import { recordAliases } from '../aliases/alias-records.ts';
 import { blockedAliases } from '../aliases/alias-targets.ts';
 import { checkDestinations } from '../fields/check-attributes.ts';
 import { anonymousCreatorId } from '../fields/link-fields.ts';
@@ -200,7 +200,7 @@ export async function checkUpdates(
   // The shard rejects these updates, and an error from here would reveal the link's fields.
   if (link === undefined || holder?.isBlocked !== false || (ifCreator ?? link.creatorId) !== link.creatorId) {
     // A concurrent write, such as an unblock, can still make the shard accept them.
-    if (!isAliasUrl(url) || !recordsAliases(context.shards)) return;
+    if (!isAliasUrl(url)) return;
     const alias = { url, domain: splitCode(code).domain, owns: writerOf(options.actor).owns };
     const [error] = await aliasErrors(context, [alias], options);
     if (error === undefined) await recordAliases(context, [{ code, url }], options);
