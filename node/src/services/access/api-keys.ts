@@ -2,7 +2,6 @@
 // Creates, lists, expires and revokes API keys. Each key is one replicated record, changed by compare-and-set.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { features } from '@shortlink/common/features.ts';
-import { invitationLevel } from '@shortlink/common/levels.ts';
 import { roles } from '@shortlink/common/roles.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { hasFields, isCount, isFlag, isListOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
@@ -106,7 +105,7 @@ export class ApiKeys {
   constructor(dependencies: ServiceDependencies) {
     this.#dependencies = dependencies;
     const keysOf = (key: ApiKey): readonly string[] => union([key.holderId, this.#addressIdOf(key)]);
-    this.#store = new IndexedRecords(dependencies, jsonRecords('apiKey', isApiKey), keysOf, invitationLevel);
+    this.#store = new IndexedRecords(dependencies, jsonRecords('apiKey', isApiKey), keysOf);
     this.#cache = new RecordCache(this.#store, dependencies.clock);
   }
 

@@ -13,7 +13,7 @@ import { newRecordStore } from './records.ts';
 const options = { deadlineMs: Infinity };
 const type = jsonRecords('scimUser', isText);
 
-/** A record's value is its only key. `plain` writes like a release without the index. */
+/** A record's value is its only key. `plain` writes a record without its index entry. */
 function start() {
   const shards = new FakeShards(['8']);
   const dependencies = fakeDependencies(shards);
@@ -39,12 +39,10 @@ test('finds records by their current keys, and leaves no entry behind', async ()
   expect([await find('x'), await countEntries()]).toEqual([[], 0]);
 });
 
-test('finds the records of an earlier release before, while and after they are indexed', async () => {
-  const { shards, store, set, find, countEntries } = start();
-  shards.level = 6;
-  for (let i = 100; i < 250; i++) await set(`id${i}`, `key${i}`);
-  expect([await find('key249'), await countEntries()]).toEqual([['id249'], 0]);
-  shards.level = 7;
+test('finds records without entries while and after they are indexed', async () => {
+  const { store, plain, find, countEntries } = start();
+  for (let i = 100; i < 250; i++) await plain.put(`id${i}`, `key${i}`, options);
+  expect(await countEntries()).toBe(0);
   const scans = vi.spyOn(store, 'all');
   for (const i of [249, 248, 100]) expect(await find(`key${i}`)).toEqual([`id${i}`]);
   expect(scans).toHaveBeenCalledOnce();

@@ -4,13 +4,11 @@
 // Instead, an ID is added before its record gets the key and removed afterwards, and a lookup checks each record it finds.
 //
 // Records without entries exist after an upgrade, and after a restore or salvage, whose shards may differ in age. Lookups
-// then read all records, and each lookup indexes one page of them. A second pass covers the writes of nodes that had not
-// yet learned of the new feature level during the first.
+// then read all records, and each lookup indexes one page of them. A second pass covers the records that nodes with an
+// outdated map wrote without entries during the first.
 import { toHex, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { recordIndexLevel } from '@shortlink/common/levels.ts';
 import { hasFields, isCount, isListOf, isOptional, isText } from '@shortlink/common/shape.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { shortened } from '../../ports/deadline.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { linearizable } from '../shared/dependencies.ts';
@@ -52,20 +50,12 @@ export class IndexedRecords<T> {
   readonly list: RecordStore<T>['list'];
   readonly #dependencies: ServiceDependencies;
   readonly #kind: string;
-  readonly #level: number;
   readonly #keysOf: (value: T) => readonly string[];
   readonly #records: RecordStore<T>;
   readonly #entries: RecordStore<readonly string[]>;
   readonly #progress: RecordStore<Progress>;
 
-  /** @param level the feature level from which every node maintains the index */
-  constructor(
-    dependencies: ServiceDependencies,
-    type: RecordType<T>,
-    keysOf: (value: T) => readonly string[],
-    level = recordIndexLevel,
-  ) {
-    this.#level = level;
+  constructor(dependencies: ServiceDependencies, type: RecordType<T>, keysOf: (value: T) => readonly string[]) {
     this.#dependencies = dependencies;
     this.#kind = type.kind;
     this.#keysOf = keysOf;
@@ -119,12 +109,8 @@ export class IndexedRecords<T> {
     await this.#remove(obsolete, id, { deadlineMs });
   }
 
-  #hasIndex(): boolean {
-    return levelOf(currentMap(this.#dependencies.shards)) >= this.#level;
-  }
-
   #indexedKeys(value: T | undefined): readonly string[] {
-    return value === undefined || !this.#hasIndex() ? [] : this.#keysOf(value);
+    return value === undefined ? [] : this.#keysOf(value);
   }
 
   #entryId(key: string): string {
@@ -159,7 +145,6 @@ export class IndexedRecords<T> {
 
   /** Indexes the next page of records if a pass is due. Returns whether the first pass is complete. */
   async #advanceIndex(options: CallOptions): Promise<boolean> {
-    if (!this.#hasIndex()) return false;
     const { shards, clock } = this.#dependencies;
     const nowMs = Math.floor(clock.nowMs());
     const rebuilds = currentMap(shards).policy.rebuilt?.count ?? 0;

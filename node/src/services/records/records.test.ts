@@ -2,8 +2,7 @@
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { recordKindLevels } from '../../core/statemachine/rows/record-row.ts';
+import { beforeEach, expect, it, vi } from 'vitest';
 import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
 import { changeRecords } from './record-batches.ts';
 import { newRecordStore } from './records.ts';
@@ -78,19 +77,6 @@ it('rejects an oversized ID or value', async () => {
   await expect(keys.put('a'.repeat(513), '', options)).rejects.toMatchObject({ kind: 'invalid' });
   await expect(keys.put('a', 'v'.repeat(65_537), options)).rejects.toMatchObject({ kind: 'invalid' });
 });
-
-it.each([4, 5])(
-  'does not contact the shards if the cluster is below feature level %i, which the record kind requires',
-  async (level) => {
-    const spy = vi.spyOn(recordKindLevels, 'apiKey', 'get').mockReturnValue(level);
-    onTestFinished(() => spy.mockRestore());
-    shards.level = level - 1;
-    await expect(keys.put('a', '', options)).rejects.toMatchObject({ kind: 'preconditionFailed' });
-    expect(await keys.get('a', options)).toBeUndefined();
-    expect(await keys.list({ limit: 1 }, options)).toEqual({ records: [] });
-    expect(shards.calls).toEqual([]);
-  },
-);
 
 it('does not copy a cursor that is longer than any ID to every shard', async () => {
   for (const id of ['a'.repeat(limits.recordIdMaxBytes), 'b', 'z']) await keys.put(id, 'value', options);

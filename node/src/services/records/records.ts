@@ -6,14 +6,12 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { topicLimits } from '@shortlink/common/topic-limits.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { encodeCommand } from '../../core/statemachine/command-codec.ts';
 import { commandProblem } from '../../core/statemachine/commands/table.ts';
 import type { ReadOp, ReadResultOf, RecordEntry } from '../../core/statemachine/reads/reads.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
 import {
   recordKeyProblem,
-  recordKindLevels,
   recordKinds,
   recordRoutingKey,
   recordSuffix,
@@ -22,11 +20,9 @@ import type { RecordKind } from '../../core/statemachine/rows/record-row.ts';
 import { boundedName } from '../shared/bounded-name.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { MutationOptions, QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
-import { erasureReadType } from '../shared/erasure-read.ts';
 import { currentMap, retryMoved, shardOfKey } from '../shared/find-shard.ts';
 import { noDedup, requestDedup } from '../shared/idempotency-keys.ts';
 import { proposeCommand } from '../shared/propose-command.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { failureOf } from '../shared/result-errors.ts';
 
 export interface RecordType<T> {
@@ -45,7 +41,7 @@ interface RecordQuery {
   /** Ends the list before this ID, so that later shards are not read. */
   readonly before?: string | undefined;
   readonly limit: number;
-  /** See `erasureReadType`. */
+  /** Purges and revocations must also find expired records, because a correction of the time can bring them back. */
   readonly includesExpired?: boolean | undefined;
 }
 
@@ -73,10 +69,7 @@ export interface Updated<T, Value> {
   readonly revision: Revision;
 }
 
-/**
- * Stores the records of one kind. While the cluster is below the feature level that this kind requires, reads find
- * nothing and writes fail.
- */
+/** Stores the records of one kind. */
 export interface RecordStore<T> {
   get(id: string, options: QueryOptions): Promise<StoredRecord<T> | undefined>;
   /** Lists the records of all shards in ID order. */
@@ -105,7 +98,7 @@ export function newRecordStore<T>(dependencies: ServiceDependencies, type: Recor
     get: async (id, options) => {
       const map = currentMap(shards);
       const key = recordSuffix(type.kind, id);
-      if (levelOf(map) < recordKindLevels[type.kind] || recordKeyProblem(key) !== undefined) return undefined;
+      if (recordKeyProblem(key) !== undefined) return undefined;
       const [result] = await shards.read(shardOfKey(map, recordRoutingKey(key)), [{ type: 'record', key }], options);
       assert(result?.kind === 'records', 'a record read returns records');
       return result.records.map(decoded)[0];
@@ -165,7 +158,6 @@ async function readRecords(
   options: QueryOptions,
 ): Promise<readonly RecordEntry[]> {
   const map = currentMap(shards);
-  if (levelOf(map) < recordKindLevels[kind]) return [];
   const after = boundedName(cursor, limits.recordIdMaxBytes);
   const indexOf = (recordId: string): number => {
     const shard = shardOfKey(map, recordRoutingKey(recordSuffix(kind, recordId)));
@@ -175,7 +167,7 @@ async function readRecords(
   const readPage = async (shard: ShardId, last: string): Promise<ReadResultOf<'records'>> => {
     const gte = keyAfter(recordSuffix(kind, last));
     const operation: ReadOp = includesExpired
-      ? { type: erasureReadType(shards), gte, lt: Uint8Array.of(recordKinds[kind] + 1) }
+      ? { type: 'storedRecords', gte, lt: Uint8Array.of(recordKinds[kind] + 1) }
       : { type: 'records', gte, limit: Math.max(limit, scanMinRows) };
     const [page] = await shards.read(shard, [operation], options);
     assert(page?.kind === 'records', 'a record read returns records');
@@ -218,7 +210,6 @@ async function write(
   const fields = { type: 'writeRecord', dedup: noDedup, key, value, expiresAtMs, ifRevision } as const;
   const problem = commandProblem(fields);
   if (problem !== undefined) throw new ServiceError('invalid', problem);
-  await requireLevel(dependencies, { level: recordKindLevels[kind], feature: 'records' }, options);
   const dedup = requestDedup(dependencies, options, encodeCommand(fields));
   const result = await proposeCommand(dependencies.shards, { ...fields, dedup }, options);
   if (result.kind !== 'kv') throw failureOf(result);

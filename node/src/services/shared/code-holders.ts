@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads which link holds each of several codes, including links that were deleted or have expired.
 import { defined } from '@shortlink/common/assert.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ReadOpOf, ReadResult } from '../../core/statemachine/reads/reads.ts';
-import { specOfRead } from '../../core/statemachine/reads/table.ts';
 import { isRemoval } from '../../core/statemachine/rows/link-history.ts';
 import type { LinkVersion } from '../../core/statemachine/rows/link-history.ts';
 import type { DeadReason, Link } from '../../core/statemachine/rows/link.ts';
@@ -74,15 +72,13 @@ function withResult(known: Holder | undefined, result: ReadResult): Holder | und
   }
 }
 
-/** Omits the reads that the cluster's feature level does not support. */
 async function readAll(
   shards: Shards,
   operations: readonly CodeRead[],
   options: ReadOptions,
 ): Promise<readonly (readonly [code: string, result: ReadResult])[]> {
   const map = currentMap(shards);
-  const supported = operations.filter((operation) => specOfRead(operation).level <= levelOf(map));
-  const reads = [...Map.groupBy(supported, ({ code }) => shardOfCode(map, code))].flatMap(([shard, all]) =>
+  const reads = [...Map.groupBy(operations, ({ code }) => shardOfCode(map, code))].flatMap(([shard, all]) =>
     Array.from({ length: Math.ceil(all.length / codesPerRead) }, async (_, i) => {
       const some = all.slice(i * codesPerRead, (i + 1) * codesPerRead);
       const results = await shards.read(shard, some, options);
