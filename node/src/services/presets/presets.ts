@@ -2,14 +2,12 @@
 // Stores the UTM presets and the QR code design of each team, and those of everyone. A record's ID is the team's name,
 // or `*`, followed by a NUL and a key, so the records of one team are in one shard.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { hasFields, isCount, isFlag, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
 import { jsonRecords } from '../records/json-records.ts';
 import { newRecordStore } from '../records/records.ts';
 import type { RecordStore, StoredRecord } from '../records/records.ts';
 import type { QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
-import { requireLevel } from '../shared/require-level.ts';
 
 type UtmValues = Readonly<Partial<Record<'source' | 'medium' | 'campaign' | 'term' | 'content', string | undefined>>>;
 type UtmPreset = UtmValues & { readonly name: string };
@@ -54,12 +52,10 @@ const visibleTo = (team: string | undefined) => (team === undefined ? [undefined
 
 /** An undefined `team` stands for everyone. All methods throw ServiceError. */
 export class Presets {
-  readonly #dependencies: ServiceDependencies;
   readonly #presets: RecordStore<UtmPreset>;
   readonly #designs: RecordStore<QrDesign>;
 
   constructor(dependencies: ServiceDependencies) {
-    this.#dependencies = dependencies;
     this.#presets = newRecordStore(dependencies, jsonRecords('utmPreset', isPreset));
     this.#designs = newRecordStore(dependencies, jsonRecords('qrDesign', isDesign));
   }
@@ -77,7 +73,6 @@ export class Presets {
     preset: UtmPreset,
     { deadlineMs, actor, ifRevision }: WriteOptions & { readonly ifRevision?: Revision | undefined },
   ): Promise<StoredPreset> {
-    await this.#requireLevel(deadlineMs);
     const id = idOf(team, preset.name);
     const records = await this.#recordsOf(team, { deadlineMs, consistency: 'linearizable' });
     if (records.length >= maxPresets && !records.some((record) => record.id === id))
@@ -86,7 +81,6 @@ export class Presets {
   }
 
   async delete(team: string | undefined, name: string, { deadlineMs, actor }: WriteOptions): Promise<void> {
-    await this.#requireLevel(deadlineMs);
     if (!(await this.#presets.delete(idOf(team, name), { deadlineMs, actor })))
       throw new ServiceError('notFound', `the preset "${name}" does not exist`);
   }
@@ -104,9 +98,7 @@ export class Presets {
   }
 
   async putDesign(team: string | undefined, design: QrDesign, { deadlineMs, actor }: WriteOptions): Promise<void> {
-    await this.#requireLevel(deadlineMs);
-    if (design.domainLogo) await requireLevel(this.#dependencies, features.qrDomainLogos, { deadlineMs });
-    // Without the option, the record has the format that every level can store.
+    // The record omits the option unless it is set.
     await this.#designs.put(
       idOf(team),
       { ...design, domainLogo: design.domainLogo || undefined },
@@ -126,9 +118,5 @@ export class Presets {
     // Concurrent creates can exceed the limit slightly.
     const query = { after: idOf(team), before: `${team ?? everyone}\u0001`, limit: 2 * maxPresets };
     return (await this.#presets.list(query, options)).records;
-  }
-
-  async #requireLevel(deadlineMs: number): Promise<void> {
-    await requireLevel(this.#dependencies, features.presets, { deadlineMs });
   }
 }

@@ -93,20 +93,9 @@ test('a new team does not inherit the presets of a deleted team with the same na
   expect([await namesOf(ann), await ann.getQrDesign()]).toEqual([[], {}]);
 });
 
-test('below feature level 6, nothing is shared, and teams can still be deleted', async () => {
-  api.shards.level = 5;
-  await expect(admin.setUtmPreset({ name: 'a', body })).rejects.toThrow('require feature level 6');
-  await expect(admin.setQrDesign({ body: design })).rejects.toThrow('require feature level 6');
-  expect([await namesOf(admin), await admin.getQrDesign()]).toEqual([[], {}]);
-  await admin.deleteTeam({ name: 'ops' });
-});
-
-test('the logo of each domain is shared from feature level 11 on, and other designs keep their fields', async () => {
-  api.shards.level = 10;
+test('the logo of each domain is shared, and other designs keep their fields', async () => {
   await admin.setQrDesign({ body: { ...design, domainLogo: false } });
-  await expect(admin.setQrDesign({ body: { ...design, domainLogo: true } })).rejects.toThrow('feature level 11');
   expect(await admin.getQrDesign()).toStrictEqual({ design });
-  api.shards.level = 11;
   await admin.setQrDesign({ body: { ...design, domainLogo: true } });
   expect(await admin.getQrDesign()).toEqual({ design: { ...design, domainLogo: true } });
 });
