@@ -39,13 +39,11 @@ async function start(options: FixtureOptions = {}) {
 }
 
 describe('managed keys', () => {
-  it('need the admin scope, authentication and feature level 7, and never get the role admin', async () => {
-    const { createKey, shards } = await start();
+  it('need the admin scope and authentication, and never get the role admin', async () => {
+    const { createKey } = await start();
     await expect(createKey('', 'member', asApp)).rejects.toMatchObject({ code: status.PERMISSION_DENIED });
     for (const role of ['admin', 'custom', ''])
       await expect(createKey('', role)).rejects.toThrow('role must be one of');
-    shards.level = 6;
-    await expect(createKey()).rejects.toThrow('managed API keys');
     const open = await start({ authenticator: newAuthenticator(undefined) });
     await expect(open.createKey()).rejects.toThrow('authentication');
   });
@@ -120,7 +118,7 @@ describe('managed domains', () => {
   });
 
   it('keep an omitted site, and replace a declared one only when it differs', async () => {
-    const { sync, stored, audited, shards } = await start();
+    const { sync, stored, audited } = await start();
     const site = async () => (await stored())[0]?.site;
     for (const declared of [{ name, site: sampleSite }, { name, site: sampleSite }, { name }]) await sync(declared);
     expect(audited()).toMatchObject([{ details: { organization: 'Second' } }]);
@@ -132,8 +130,6 @@ describe('managed domains', () => {
     expect(await site()).toEqual({ accentColor: '#ff0000' });
     await sync({ name, site: {} });
     expect(await site()).toBeUndefined();
-    shards.level = 8;
-    await expect(sync({ name, site: sampleSite })).rejects.toThrow('level 9');
   });
 
   it('report once how many links a dropped alias strands', async () => {

@@ -3,9 +3,6 @@
 import type { DomainSite } from '@shortlink/common/domain-site.ts';
 import { defaultDomain, findDomain } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
-import { banLevel, domainHostLevel, redirectSettingLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
 import type { DomainCommand } from '../../core/cluster/meta-commands.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
@@ -14,9 +11,8 @@ import type { DestinationPolicy } from '../links/fields/allowed-urls.ts';
 import { checkHost } from '../links/fields/link-domains.ts';
 import { loopWarnings } from '../links/fields/own-path.ts';
 import { changeMap, readMap } from '../shared/call-admin.ts';
-import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
+import type { WriteOptions } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { checkDomain, checkNotOwnHosts, checkPrimaryHost, placeholderWarnings } from './check-domain.ts';
 import { usageOf } from './domain-links.ts';
 import type { DomainDependencies, DomainUsage } from './domain-links.ts';
@@ -77,20 +73,16 @@ export class DomainService {
     const host = checkHost(given, 'domain');
     const map = await readMap(this.#shards, options);
     const { links, isUnused } = await usageOf(this.#dependencies, ownerOf(host, map) ?? host, options);
-    return { links, retiresHosts: !isUnused && levelOf(map) >= domainHostLevel };
+    return { links, retiresHosts: !isUnused };
   }
 
   /** Adds a domain, or replaces its settings. An omitted primary host, restriction or switch is kept, as is the site. */
   async put(given: Domain, options: WriteOptions): Promise<SavedDomain> {
-    const domain = await withStorableSwitches(this.#dependencies, this.#check(given), options);
-    const isRestricted = [domain.creators, domain.reservedCodes].some((list) => list !== undefined && list.length > 0);
-    if (isRestricted) await requireLevel(this.#dependencies, features.domainRestrictions, options);
-    const isStorable = isRestricted || levelOf(this.#shards.map()) >= banLevel;
-    const stored = isStorable ? domain : { ...domain, creators: undefined, reservedCodes: undefined };
+    const domain = this.#check(given);
     const before = await this.list(options);
-    await this.#write(stored, options);
+    await this.#change({ type: 'putDomain', domain }, options);
     const map = await this.list(options);
-    const after = findDomain(map.domains, domain.name) ?? stored;
+    const after = findDomain(map.domains, domain.name) ?? domain;
     const warnings = [
       ...placeholderWarnings(given),
       ...loopWarnings(this.#destinations, [after.rootUrl, after.notFoundUrl]),
@@ -108,7 +100,6 @@ export class DomainService {
 
   /** Changes the host that short URLs show. The previous one keeps serving the domain. */
   async rename(given: string, host: string, options: WriteOptions): Promise<SavedDomain> {
-    await requireLevel(this.#dependencies, features.domainHosts, options);
     const { name, rootUrl, notFoundUrl } = await this.find(given, options);
     const wanted = checkPrimaryHost(host, name);
     checkNotOwnHosts(name, [wanted], this.#destinations);
@@ -134,7 +125,6 @@ export class DomainService {
     options: WriteOptions,
   ): Promise<DomainSite> {
     const changes = checkSite(site);
-    await requireLevel(this.#dependencies, features.domainSites, options);
     const { name } = await this.find(given, options);
     beforeWrite(name, changes);
     await this.#change({ type: 'updateDomainSite', name, changes }, options);
@@ -151,15 +141,13 @@ export class DomainService {
     // The hosts are retired before the links are counted, so that a failure or a concurrent create leaves them retired.
     await this.#change({ type: 'deleteDomain', name }, options);
     const { links, isUnused } = await usageOf(this.#dependencies, name, options);
-    if (isUnused && levelOf(this.#shards.map()) >= domainHostLevel)
-      await this.#change({ type: 'forgetDomain', name }, options);
+    if (isUnused) await this.#change({ type: 'forgetDomain', name }, options);
     return links;
   }
 
   /** Lets a former, retired or shared host serve other links. */
   async release(given: string, options: WriteOptions): Promise<ReleasedHost> {
     const host = checkHost(given, 'host');
-    await requireLevel(this.#dependencies, features.domainHosts, options);
     const map = await readMap(this.#shards, options);
     const domain = ownerOf(host, map) ?? (map.sharedHosts?.includes(host) === true ? defaultDomain : undefined);
     if (domain === undefined) return { host };
@@ -177,14 +165,13 @@ export class DomainService {
     onWrite: (domain: Domain) => void,
     options: WriteOptions,
   ): Promise<{ readonly rejected: readonly RejectedDomain[]; readonly warnings: readonly string[] }> {
-    await requireLevel(this.#dependencies, features.managedDomains, options);
     const before = await readMap(this.#shards, options);
     const written: string[] = [];
     const fileWarnings: string[] = [];
     const rejected = await syncDomains(declared, before.domains ?? [], {
       check: (domain) => ({ ...this.#check(domain), site: domain.site && checkSite(domain.site) }),
       write: async (domain) => {
-        await this.#write(domain, options);
+        await this.#change({ type: 'putDomain', domain }, options);
         written.push(domain.name);
         fileWarnings.push(...siteWarnings(domain.site).map((warning) => `${domain.name}: ${warning}`));
         onWrite(domain);
@@ -236,14 +223,7 @@ export class DomainService {
     return hostWarnings(this.#dependencies, change, publicHostOf(this.#publicUrl), options);
   }
 
-  async #write(domain: Domain, options: WriteOptions): Promise<void> {
-    if (domain.primaryHost !== undefined) await requireLevel(this.#dependencies, features.domainHosts, options);
-    if (domain.site !== undefined) await requireLevel(this.#dependencies, features.domainSites, options);
-    await this.#change({ type: 'putDomain', domain }, options);
-  }
-
   async #change(command: DomainCommand, options: WriteOptions): Promise<void> {
-    await requireLevel(this.#dependencies, features.domains, options);
     await changeMap(this.#shards, { type: 'changeDomains', command }, options);
   }
 }
@@ -253,17 +233,4 @@ function retirementWarnings({ retiredHosts = [] }: DomainMap, { name }: Domain):
   const hosts = retiredHosts.filter(({ domain }) => domain === name).map(({ host }) => host);
   if (hosts.length === 0) return [];
   return [`these hosts remain retired, and return 404 until you add them to the domain again: ${hosts.join(', ')}`];
-}
-
-/** Below their feature level the switches are off, so a request may turn them off, but the command must omit them. */
-async function withStorableSwitches(
-  dependencies: ServiceDependencies,
-  domain: Domain,
-  options: CallOptions,
-): Promise<Domain> {
-  const { caseInsensitive, previewPage, ...rest } = domain;
-  if (caseInsensitive !== true && previewPage !== true)
-    return levelOf(dependencies.shards.map()) < redirectSettingLevel ? rest : domain;
-  await requireLevel(dependencies, features.domainSwitches, options);
-  return domain;
 }

@@ -4,8 +4,6 @@
 // domain keeps that host afterwards, and reports a health problem if the host belongs to another domain.
 import { defaultDomain, domainLimits, findDomain } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { domainHostLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { CancelTimer } from '../../ports/clock.ts';
 import { callWithin } from '../../ports/deadline.ts';
@@ -66,7 +64,7 @@ export async function recordPublicHost(
 ): Promise<string | undefined> {
   const map = shards.map();
   const host = publicHostOf(publicUrl);
-  if (map === undefined || host === undefined || levelOf(map) < domainHostLevel) return undefined;
+  if (map === undefined || host === undefined) return undefined;
   const isShared = recordedHostOf(publicUrl) === undefined;
   const { primaryHost, formerHosts } = findDomain(map.domains, defaultDomain) ?? {};
   const recorded = (isShared ? map.sharedHosts : formerHosts) ?? [];
@@ -94,7 +92,7 @@ export async function takeDroppedHost(
   return `the links of the domain ${retired.domain} can now lead to other links on ${retired.host}, which links.publicUrl released`;
 }
 
-/** Keeps checking, because the feature level can rise and a captured host can be released at any time. */
+/** Keeps checking, because a captured host can be released at any time. */
 export function startPublicHostRecorder(
   shards: Shards,
   publicUrl: string,

@@ -35,7 +35,7 @@ export async function syncDomains(
     if (names.indexOf(domain.name) !== names.lastIndexOf(domain.name))
       throw new ServiceError('invalid', `${domain.name} is declared more than once`);
     const before = stored.find(({ name }) => name === domain.name);
-    // An omitted site is kept, because operators of earlier releases cannot declare one.
+    // An omitted site is kept, because it may have been set through the API.
     const site = domain.site === undefined ? before?.site : changedSite(undefined, domain.site);
     if (before !== undefined && settingsText(before) === settingsText({ ...domain, site })) return;
     // A write would keep an omitted primary host, so the domain's name clears it.

@@ -122,17 +122,11 @@ test('the CLI rejects adding a domain twice, and updates only the settings that 
   expect(exitCodes).toEqual([0, 3, 2, 2]);
 });
 
-test('case-insensitivity and preview pages need feature level 7, and are kept until they are turned off', async () => {
-  const { origin, put, shards } = await start();
+test('case-insensitivity and preview pages are kept until they are turned off', async () => {
+  const { origin, put } = await start();
   const update = async (...flags: string[]) =>
     runCli(['domain', 'update', 'default', ...flags], { SHORTLINK_API: origin, SHORTLINK_TOKEN: adminToken });
   const plain = { name: 'default', aliases: [] };
-  shards.level = 6;
-  for (const name of ['caseInsensitive', 'previewPage']) {
-    expect((await put('default', { [name]: true })).status).toBe(412);
-    expect((await put('default', { [name]: false })).body).toEqual(plain);
-  }
-  shards.level = 7;
   expect((await update('--case-insensitive', '--preview-page')).out).toContain('case-insensitive, preview-page');
   expect((await update('--preview-page', '--no-preview-page')).exitCode).toBe(2);
   await update('--no-preview-page');

@@ -42,12 +42,10 @@ test('concurrent changes of different settings are all kept, and an empty string
   expect((await call('PATCH', path, { logo: '' })).body).toEqual({ ...site, logo: undefined });
 });
 
-test('a change needs an administrator, an existing domain and feature level 9', async () => {
-  const { call, request, shards } = await start();
+test('a change needs an administrator and an existing domain', async () => {
+  const { call, request } = await start();
   expect((await request('PATCH', `/api/v1/${path}`, { body: site })).status).toBe(403);
   expect((await call('PATCH', 'domains/a.example/site', site)).status).toBe(404);
-  shards.level = 8;
-  expect((await call('PATCH', path, site)).status).toBe(412);
   expect((await call('GET', path)).body).toEqual({});
 });
 
