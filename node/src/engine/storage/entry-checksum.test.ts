@@ -4,7 +4,6 @@ import { defined } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
 import { SqliteIndex } from '../../adapters/search/sqlite-index.ts';
 import { createLink } from '../../core/statemachine/testing/commands.ts';
-import { creationOrderOf } from '../../services/search/creation-order.ts';
 import { LinkFeed } from '../../services/search/link-feed.ts';
 import { ReshardingCluster } from '../resharding/testing/resharding-cluster.ts';
 
@@ -16,7 +15,7 @@ async function clusterWith(codes: readonly string[]): Promise<ReshardingCluster>
 
 /** Updates the index with a new feed, as after a restart. */
 async function resume({ dependencies, map, chunks }: ReshardingCluster, index: SqliteIndex) {
-  const tools = { ...dependencies, index, order: creationOrderOf(map), historyMs: 0 };
+  const tools = { ...dependencies, index, historyMs: 0 };
   const feed = new LinkFeed(tools, defined(map.shards[0], 'shard'));
   await chunks.atRest(feed.applyChanges());
   const hasScanned = feed.isScanning;
@@ -43,7 +42,7 @@ it.each([
 it('an index may lack aliases until its scan is complete', async () => {
   const { dependencies, map, chunks } = await clusterWith(['a']);
   const index = new SqliteIndex(':memory:', 'test', 100);
-  const tools = { ...dependencies, index, order: creationOrderOf(map), historyMs: 0 };
+  const tools = { ...dependencies, index, historyMs: 0 };
   const feed = new LinkFeed(tools, defined(map.shards[0], 'shard'));
   await chunks.atRest(feed.applyChanges());
   expect(await chunks.atRest(feed.hasAllAliases())).toBe(false);

@@ -30,7 +30,7 @@ export interface IndexRequest {
   readonly filter: LinkFilter;
   /** Runs a `links` request once for each of these, instead of `filter`. The results are in `codes`. */
   readonly each?: readonly LinkFilter[] | undefined;
-  /** Requests a summary instead of hits. An index of release 0.6 ignores it. */
+  /** Requests a summary instead of hits. */
   readonly summarize?: SummaryFilter | undefined;
   /** Requests the `similarCodes` of each of these, instead of hits. The results are in `codes`. */
   readonly similarTo?: readonly string[] | undefined;

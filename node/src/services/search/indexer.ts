@@ -11,8 +11,7 @@ import type { ReadOptions } from '../../ports/shards.ts';
 import { retryMoved } from '../shared/find-shard.ts';
 import { asServiceError } from '../shared/result-errors.ts';
 import { ClickRanking } from './click-ranking.ts';
-import { creationOrderOf, datedBy } from './creation-order.ts';
-import type { CreationOrder } from './creation-order.ts';
+import { withOriginalTimes } from './creation-order.ts';
 import { readEvictedLinks, truncationMs } from './evicted-links.ts';
 import type { EvictedLinks } from './evicted-links.ts';
 import { FeedRunner } from './feed-runner.ts';
@@ -33,7 +32,6 @@ export interface IndexerDependencies extends LinkSource {
 
 interface OpenIndex {
   readonly index: SearchIndex;
-  readonly order: CreationOrder;
   readonly runners: Map<ShardId, FeedRunner>;
 }
 
@@ -80,10 +78,6 @@ export class Indexer {
   async #attempt(request: IndexRequest, waitMs: number, reading: ReadOptions): Promise<IndexResponse | undefined> {
     const map = this.#dependencies.shards.map();
     if (map === undefined || this.#isStopped) return undefined;
-    if (this.#open !== undefined && this.#open.order !== creationOrderOf(map)) {
-      this.#close();
-      this.#dependencies.storage.remove();
-    }
     this.#write((open) => this.#followShards(open), map);
     const open = this.#open;
     if (open === undefined) return undefined;
@@ -143,16 +137,15 @@ export class Indexer {
 
   #start(map: ClusterMap): OpenIndex {
     const { storage, historyMs, keepExpiredMs = 'default' } = this.#dependencies;
-    const order = creationOrderOf(map);
     const index = storage.open(
-      `cluster ${map.clusterId}, ${historyMs} ms of history, retention ${keepExpiredMs}, ${order} creation times`,
+      `cluster ${map.clusterId}, ${historyMs} ms of history, retention ${keepExpiredMs}, original creation times`,
     );
     this.#scheduleCommit();
-    return { index, order, runners: new Map() };
+    return { index, runners: new Map() };
   }
 
   /** Keeps one feed for each shard. After a split or merge, the old entries stay searchable while the new shards are scanned. */
-  #followShards({ index, order, runners }: OpenIndex): void {
+  #followShards({ index, runners }: OpenIndex): void {
     const { shards, clock, timers, storage, historyMs, keepExpiredMs } = this.#dependencies;
     const current = shards.map()?.shards ?? [];
     for (const [id, runner] of runners) {
@@ -165,7 +158,7 @@ export class Indexer {
     const added = current.filter(({ id }) => !runners.has(id));
     if (added.length > 0) index.keepProgress(current.map(({ id }) => id));
     for (const shard of added) {
-      const feed = new LinkFeed({ shards, clock, index, order, historyMs, keepExpiredMs }, shard);
+      const feed = new LinkFeed({ shards, clock, index, historyMs, keepExpiredMs }, shard);
       runners.set(shard.id, new FeedRunner(feed, { clock, timers, hasSpace, onFailure }));
     }
   }
@@ -204,12 +197,12 @@ export class Indexer {
 
 type Results = Omit<IndexResponse, 'complete'>;
 
-function resultsWith({ index, order }: OpenIndex, request: IndexRequest, evicted: EvictedLinks | undefined): Results {
+function resultsWith({ index }: OpenIndex, request: IndexRequest, evicted: EvictedLinks | undefined): Results {
   const { links = [], clicks = [], isComplete = false } = evicted ?? {};
   const lacksRemoved = index.isTrashFull && request.filter.statuses?.every(isLive) === false;
   const truncatedAtMs = isComplete ? undefined : truncationMs(index, request);
   const truncated = lacksRemoved || truncatedAtMs !== undefined || undefined;
-  return index.including(datedBy(order, links), () => {
+  return index.including(withOriginalTimes(links), () => {
     if (clicks.length > 0) index.setClicks(clicks);
     return { ...resultsOf(index, request), truncated, truncatedAtMs };
   });

@@ -7,9 +7,7 @@ import { assert } from '@shortlink/common/assert.ts';
 import { fromUtf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { entryChecksumLevel, expiredLinkLevel } from '@shortlink/common/levels.ts';
 import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
 import type { ChangedRow } from '../../core/statemachine/reads/reads.ts';
 import { namespaces } from '../../core/statemachine/rows/keys.ts';
@@ -17,14 +15,12 @@ import { recordIdOf, recordSuffix } from '../../core/statemachine/rows/record-ro
 import { readWithin } from '../../ports/deadline.ts';
 import type { CodeRange, IndexUpdate, SearchIndex, ShardProgress } from '../../ports/search-index.ts';
 import { withFormerUrls } from '../click-storage/former-urls.ts';
-import { datedBy } from './creation-order.ts';
-import type { CreationOrder } from './creation-order.ts';
+import { withOriginalTimes } from './creation-order.ts';
 import { readLinks, readRemoved, withStatus } from './read-links.ts';
 import type { LinkSource } from './read-links.ts';
 
 export interface FeedDependencies extends LinkSource {
   readonly index: SearchIndex;
-  readonly order: CreationOrder;
 }
 
 const timeoutMs = 10_000;
@@ -129,9 +125,8 @@ export class LinkFeed {
       readWithin(this.#dependencies.clock, timeoutMs),
     );
     assert(page?.kind === 'linkRange', 'a read of a link range returns links');
-    const keepsExpired = levelOf(shards.map()) >= expiredLinkLevel;
     const restorable = page.removed
-      .filter(({ reason, timeMs }) => (keepsExpired && reason === 'expired') || timeMs + historyMs > clock.nowMs())
+      .filter(({ reason, timeMs }) => reason === 'expired' || timeMs + historyMs > clock.nowMs())
       .map(({ code }) => code);
     const found = [
       ...(await withStatus(this.#dependencies, page.links, readWithin(this.#dependencies.clock, timeoutMs))),
@@ -149,16 +144,14 @@ export class LinkFeed {
 
   /** Returns the stored progress, unless the index may have changes that the shard lacks. */
   async #storedProgress(): Promise<ShardProgress | undefined> {
-    const { shards, index } = this.#dependencies;
-    const stored = index.progress(this.#shard);
-    if (stored === undefined || levelOf(shards.map()) < entryChecksumLevel) return stored;
+    const stored = this.#dependencies.index.progress(this.#shard);
+    if (stored === undefined) return undefined;
     const { checksum } = await this.#positionAt(stored.logIndex);
     return checksum !== undefined && checksum === stored.checksum ? stored : undefined;
   }
 
   async #positionAt(logIndex: number): Promise<Omit<ShardProgress, 'scanAfter'>> {
     const { shards, clock } = this.#dependencies;
-    if (levelOf(shards.map()) < entryChecksumLevel) return { logIndex, checksum: undefined };
     const read = { type: 'entryChecksum', index: logIndex } as const;
     const [result] = await shards.read(this.#shard, [read], readWithin(clock, timeoutMs));
     assert(result?.kind === 'entryChecksum', 'a read of a checksum returns one');
@@ -166,11 +159,11 @@ export class LinkFeed {
   }
 
   #update(update: Omit<IndexUpdate, 'shard'>): void {
-    const { shards, index, order } = this.#dependencies;
+    const { shards, index } = this.#dependencies;
     // A slow read from a shard that has since been split must not overwrite entries from the target shards.
     if (shards.map()?.shards.some(({ id }) => id === this.#shard) !== true)
       throw new ServiceError('unavailable', `shard ${this.#shard} has been split or merged`);
-    index.update({ shard: this.#shard, ...update, links: datedBy(order, update.links) });
+    index.update({ shard: this.#shard, ...update, links: withOriginalTimes(update.links) });
     this.#progress = update.progress;
     this.#checkedIndex = undefined;
   }

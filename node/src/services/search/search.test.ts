@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { entryChecksumLevel } from '@shortlink/common/levels.ts';
 import { linkStatuses } from '@shortlink/common/link-status.ts';
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -155,32 +154,11 @@ test("a link's status in search results follows each step of the link's lifecycl
   expect(await statusOf()).toBe('');
 });
 
-test.each<Partial<SearchQuery>>([
-  { statuses: ['active'] },
-  { domain: 'default' },
-  { includeTotal: true },
-  { byRelevance: true },
-])('the query %j needs feature level 5, because an older index would ignore the option', async (query) => {
-  const { find, shards } = setUp();
-  shards.level = 4;
-  await expect(find(query)).rejects.toThrow('feature level 5');
-  expect(await find()).toEqual({ codes: [], complete: true });
-});
-
 test('a search by relevance puts the link with that code first', async () => {
   const { create, find } = setUp();
   for (const code of ['menu', 'menu2']) await create(code);
   expect((await find({ text: 'menu' })).codes).toEqual(['menu2', 'menu']);
   expect((await find({ text: 'menu', byRelevance: true })).codes).toEqual(['menu', 'menu2']);
-});
-
-test('the index requests no checksums from nodes that may not know them', async () => {
-  const { create, find, shards } = setUp();
-  shards.level = entryChecksumLevel - 1;
-  const read = vi.spyOn(shards, 'read');
-  await create('a');
-  expect(await find()).toEqual({ codes: ['a'], complete: true });
-  expect(read.mock.calls.flatMap(([, reads]) => reads.map(({ type }) => type))).not.toContain('entryChecksum');
 });
 
 test('after log compaction, the index rescans the affected shard and keeps the links of other shards', async () => {
@@ -311,9 +289,8 @@ test('tags stay complete until a tagged link is evicted, and the newest links ar
   expect((await find()).codes).toEqual(['g', 'f']);
 });
 
-test('imported links are ordered by their creation date, as soon as every node orders them so', async () => {
+test('imported links are ordered by their creation date', async () => {
   const { create, find, shards, dependencies } = setUp();
-  shards.level = 7;
   await create('today');
   const policy = { destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() }, codeLength: 8 };
   for (const year of [2021, 1970]) {
@@ -321,9 +298,6 @@ test('imported links are ordered by their creation date, as soon as every node o
     const rows = [{ code: `y${year}`, url, createdAtMs: Date.UTC(year, 0) }];
     await newImportExportService(dependencies, policy).import(rows, { ...options, onConflict: 'skip' });
   }
-  expect((await find()).codes).toEqual(['y1970', 'y2021', 'today']);
-  await expect(find({ oldestFirst: true })).rejects.toMatchObject({ kind: 'preconditionFailed' });
-  shards.level = 8;
   expect((await find()).codes).toEqual(['today', 'y2021', 'y1970']);
   expect((await find({ oldestFirst: true })).codes).toEqual(['y1970', 'y2021', 'today']);
 });
@@ -360,7 +334,7 @@ test.each(['find', 'update'] as const)(
 );
 
 test('reports a distinct error for each reason that a search cannot run', async () => {
-  const { find, storage, dependencies, indexer, shards } = setUp();
+  const { find, storage, dependencies, indexer } = setUp();
   await expect(find({ cursor: 'e30' })).rejects.toMatchObject({ kind: 'invalid', field: 'cursor' });
   const disabled = newSearchService(dependencies, undefined);
   await expect(disabled.links({ limit: 1 }, options)).rejects.toMatchObject({ kind: 'searchDisabled' });
@@ -370,6 +344,4 @@ test('reports a distinct error for each reason that a search cannot run', async 
     throw new Error('read-only file system');
   });
   await expect(find()).rejects.toThrow('the search index on this node is unavailable');
-  shards.level = 3;
-  await expect(find()).rejects.toThrow('feature level 4');
 });

@@ -4,8 +4,6 @@
 // data even if the index is behind.
 import { defaultDomain, hostsOf, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
-import type { LevelRequirement } from '@shortlink/common/features.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { aliasUrl, isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { isLive, linkStatuses, liveStatuses } from '@shortlink/common/link-status.ts';
@@ -26,7 +24,6 @@ import { orWarning, tagFilter, urlFilter } from '../links/fields/link-filters.ts
 import { responseBytes, pageMaxBytes } from '../links/response-size.ts';
 import { fromBase64Url, toBase64Url } from '../shared/base64url.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { decodeIndexMessage, encodeIndexMessage, isHit } from './index-messages.ts';
 import type { IndexRequest, IndexResponse } from './index-messages.ts';
 import type { IndexRouter } from './index-router.ts';
@@ -75,7 +72,6 @@ export interface SearchPage {
 }
 
 export interface SearchSummary extends Pick<SummaryFilter, 'excludeBlocked'> {
-  /** Undefined if the index belongs to release 0.6. */
   readonly summary: LinkSummary | undefined;
   /** The filter with the values that links store. */
   readonly filter: LinkFilter;
@@ -124,7 +120,6 @@ export function newSearchService(
   const queryIndex = async (request: IndexRequest, options: SearchOptions): Promise<IndexResponse> => {
     if (router === undefined)
       throw new ServiceError('searchDisabled', 'search is disabled on this node; set search.enabled to true');
-    await requireLevel(dependencies, requirementOf(request), options);
     const { ifCreator } = options;
     const { creatorId = ifCreator } = request.filter;
     if (creatorId) orWarning(creatorId, checkCreatorId, options);
@@ -234,23 +229,6 @@ function filterConverter(
     const url = fields.url && orWarning(fields.url, urlFilter, options);
     return { ...fields, text, domain, url, tags: tags?.map((tag) => orWarning(tag, tagFilter, options)) };
   };
-}
-
-/** An index of release 0.3 ignores the fields that it does not know, and would return wrong results. */
-function requirementOf({
-  filter,
-  each,
-  byLastClick,
-  byRelevance,
-  oldestFirst,
-  countUpTo,
-}: IndexRequest): LevelRequirement {
-  if (byLastClick === true || filter.unusedSinceMs !== undefined) return features.lastClickSearch;
-  if (oldestFirst === true) return features.oldestFirst;
-  if (each !== undefined) return features.reuse;
-  return byRelevance === true || (filter.statuses ?? filter.domain ?? countUpTo) !== undefined
-    ? features.searchFilters
-    : features.search;
 }
 
 /**
