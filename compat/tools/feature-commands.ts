@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds the commands of feature levels 4 to 9 for make-effects.ts. The commands reuse a few codes and names, so that they
+// Builds the commands of feature levels 4 to 11 for make-effects.ts. The commands reuse a few codes and names, so that they
 // operate on the same rows.
 import { clickCommands } from './click-commands.ts';
 import type { Command, Release, Shard } from './released-machine.ts';
@@ -53,6 +53,7 @@ export function featureCommands(release: Release, shard: Shard, n: number): Comm
     { type: 'collectRecords', keys },
     ...expiryCommands(release, shard, n).map((command) => withExtension(release, command, n)),
     ...correctionCommands(release, n).map((command) => withExtension(release, command, n)),
+    ...aliasCommands(release, n).map((command) => withExtension(release, command, n)),
     ...clickCommands(release, shard, n),
     ...release.sample(release.seriesCommand, { numRuns: 2, seed: n }).map((one) => inFewSeries(one, n)),
   ];
@@ -127,6 +128,18 @@ function correctionCommands({ dedup, createLink }: Release, n: number): Command[
     { type: 'resetClicks', dedup: dedup(), code: pick(['f', 'e0', 'i1'], n), ifRevision: pick([undefined, 1], n >> 2) },
     createLink('declined', { generated: true, declined: true }),
     { type: 'correctTime', offsetMs: 10 * (n >> 3) },
+  ];
+}
+
+/** Returns the record of an alias, the alias with a code that the gateway generated, and the position of a scan. */
+function aliasCommands({ dedup, createLink, recordSuffix }: Release, n: number): Command[] {
+  const code = `alias00${n % 4}`;
+  const record = { type: 'writeRecord', expiresAtMs: undefined, ifRevision: undefined };
+  const value = pick([Uint8Array.of(1), Uint8Array.of(1), undefined], n);
+  return [
+    { ...record, dedup: dedup(), key: recordSuffix('linkAlias', `f ${code}`), value },
+    createLink(code, { generated: true, url: 'alias-of:f' }),
+    { ...record, dedup: dedup(), key: recordSuffix('aliasScan', 'position'), value: Uint8Array.of(n) },
   ];
 }
 

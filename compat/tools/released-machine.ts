@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Loads a release's state machine and test helpers. The module paths are those of release 0.9, and may differ in later
+// Loads a release's state machine and test helpers. The module paths are those of release 0.10, and may differ in later
 // releases.
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
