@@ -61,7 +61,7 @@ async function expectScimAccounts(cluster: TestCluster, data: string): Promise<v
   const node = cluster.node(0);
   await using provider = await startOidcProvider({ redirectUri: `${node.api}/api/v1/session:callback`, accounts });
   await node.terminate();
-  node.start(signInEnv(data, node.api, provider.issuer));
+  node.start(signInEnv(data, { publicUrl: node.api, issuer: provider.issuer }));
   await cluster.ready();
   for (const externalId of Object.keys(scimAccounts))
     for (const filter of [`userName eq "${externalId}@example.com"`, `externalId eq "${externalId}"`]) {
@@ -100,9 +100,9 @@ it.each(releasedVersions.filter((version) => levelOf(version) >= backupLevel))(
   'after a backup of release %s is restored, the cluster returns the recorded responses',
   options,
   async (version) => {
-    const { data, clockMs, answers, restored = [] } = unpackVolumes(version);
+    const { data, clockMs, answers, restored = [], restoredEnv } = unpackVolumes(version);
     onTestFinished(() => rmSync(data, { recursive: true }));
-    await using cluster = await restoreBackup(data, clockMs, shortlink);
+    await using cluster = await restoreBackup(data, clockMs, { env: restoredEnv });
     expect(restored).not.toEqual([]);
     // When release 0.3 restores a backup, it omits the cache definitions. The cache list that was recorded after that
     // restore is therefore wrong, so compare with the source cluster's list instead.

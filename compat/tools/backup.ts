@@ -6,7 +6,9 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { freeBasePort } from '../../e2e/harness/ports.ts';
+import { shortlink } from '../../e2e/harness/program.ts';
 import type { ExistingCluster, TestCluster } from '../../e2e/harness/test-cluster.ts';
+import type { Launch } from '../../e2e/harness/test-node.ts';
 import { clockEnv, openVolumes } from './open-volumes.ts';
 
 /** The directory of the backup store, next to the recorded volumes. */
@@ -28,8 +30,8 @@ function storeUrl(data: string): string {
 /**
  * Restores the backup in the directory `recorded` onto one new node, and starts that node. The backup is not modified.
  */
-export async function restoreBackup(recorded: string, clockMs: number, program: string): Promise<TestCluster> {
-  return openVolumes({ ...(await restore(backupSource(recorded), clockMs, program)), program }, clockMs);
+export async function restoreBackup(recorded: string, clockMs: number, launch: Launch): Promise<TestCluster> {
+  return openVolumes({ ...(await restore(backupSource(recorded), clockMs, launch.program)), ...launch }, clockMs);
 }
 
 /** Returns the flags that select the backup in the directory `recorded`. */
@@ -38,7 +40,11 @@ export function backupSource(recorded: string): string[] {
 }
 
 /** Restores a copy of `source` onto the volume of one new node. */
-export async function restore(source: readonly string[], clockMs: number, program: string): Promise<ExistingCluster> {
+export async function restore(
+  source: readonly string[],
+  clockMs: number,
+  program = shortlink,
+): Promise<ExistingCluster> {
   const data = mkdtempSync(join(tmpdir(), 'shortlink-restored-'));
   const basePort = await freeBasePort(1);
   const target = ['--data', data, '--nodes', '1', '--base-port', String(basePort)];

@@ -11,7 +11,7 @@ import { backupEnv, backupName } from './backup.ts';
 import { clusterOf, idOf, makeLeader, post } from './leaders.ts';
 import { authEnv, openVolumes } from './open-volumes.ts';
 import { send } from './questions.ts';
-import type { Query } from './questions.ts';
+import type { Query, SignInUrls } from './questions.ts';
 import { streamsReady } from './streams-ready.ts';
 import { writeAttention, writeBrandedReport, writeRenamedAccount } from './write-attention.ts';
 import {
@@ -34,6 +34,8 @@ import {
   writeUsers,
   writeWebhook,
 } from './write-ownership.ts';
+import { peopleAccounts, writePeople } from './write-people.ts';
+import { writeAliasRecords, writeLimitedReport, writeScriptRequests } from './write-tasks.ts';
 import { writeApiKeys, writeTokens } from './write-tokens.ts';
 
 /** The zero-based index of the node that leaves the cluster. Only the volumes of the other nodes are recorded. */
@@ -69,18 +71,21 @@ interface ShardChunks {
 }
 
 /** Forms a cluster, writes to it, splits a shard and creates a backup. Returns queries for the data in the backup. */
-export async function formWithBackup(location: ClusterLocation): Promise<readonly Query[]> {
+export async function formWithBackup(
+  location: ClusterLocation,
+): Promise<{ readonly queries: readonly Query[]; readonly signIn: SignInUrls }> {
   mkdirSync(location.data);
   const { data, basePort } = location;
   const publicUrl = `http://127.0.0.1:${basePort + 100}`;
   await using provider = await startOidcProvider({
     redirectUri: `${publicUrl}/api/v1/session:callback`,
-    accounts: { ...accounts, ...invitedAccounts },
+    accounts: { ...accounts, ...invitedAccounts, ...peopleAccounts },
   });
+  const signIn = { publicUrl, issuer: provider.issuer };
   const env = {
     ...backupEnv(data),
     ...authEnv(data),
-    ...signInEnv(data, publicUrl, provider.issuer),
+    ...signInEnv(data, signIn),
     SHORTLINK_CLICKS_FOLD_MS: '1000',
   };
   const cluster = await TestCluster.start({ ...location, nodes: nodeCount, shards: 2, set: settings, env });
@@ -94,6 +99,8 @@ export async function formWithBackup(location: ClusterLocation): Promise<readonl
     for (const write of [writeInvitations, writeImportUpdates, writeFormerPeople, writeHosts, writeAliasAndReset])
       queries.push(...(await write(node)));
     for (const write of [writeAttention, writeBrandedReport, writeRenamedAccount]) queries.push(...(await write(node)));
+    for (const write of [writeScriptRequests, writeAliasRecords, writeLimitedReport, writePeople])
+      queries.push(...(await write(node)));
     await writeScimUsers(node);
     await writeScimGroup(node);
     queries.push(...(await writeFormerDestination(node, 'v1-edited')));
@@ -107,7 +114,7 @@ export async function formWithBackup(location: ClusterLocation): Promise<readonl
     // Creating a team searches all shards for its links, which is too slow while chunk I/O is throttled.
     await send(node, { method: 'PUT', path: '/api/v1/teams/sales-3', body: { groups: ['sales'] } });
     await createBackup(node);
-    return queries;
+    return { queries, signIn };
   } finally {
     await cluster.stop();
   }

@@ -9,16 +9,24 @@ import { backupEnv, backupDirectory, restoreBackup } from './backup.ts';
 import { formWithBackup, killWhileJoint, killWhileMerging } from './killed-cluster.ts';
 import { openVolumes } from './open-volumes.ts';
 import { runQueries } from './questions.ts';
-import type { QueryResult, Query } from './questions.ts';
+import type { QueryResult, Query, SignInUrls } from './questions.ts';
 import { releasedTree } from './released-tree.ts';
 import { commitOf, isReleased } from './releases.ts';
 import { readVolume } from './volume-facts.ts';
 import type { ReplicaFacts } from './volume-facts.ts';
+import { signInEnv } from './write-ownership.ts';
 
 const attempts = 6;
 const volumes = ['node0', 'node1', 'node2'];
 /** Files to omit from a volume, because they are machine-specific or recreated at every start. */
 const excludedFiles = ['log', 'pid', 'cache', 'store/LOG*', 'store/OPTIONS-*', 'store/LOCK'];
+
+interface Recording {
+  readonly queries: readonly Query[];
+  /** The queries for the data in the backup. */
+  readonly backedUp: readonly Query[];
+  readonly signIn: SignInUrls;
+}
 
 const [version, out] = process.argv.slice(2);
 if (!isReleased(version) || out === undefined)
@@ -33,7 +41,7 @@ const scratch = mkdtempSync(join(tmpdir(), 'shortlink-compat-'));
 
 try {
   const formed = join(scratch, 'formed');
-  const backedUp = await formWithBackup({ program, data: formed, basePort });
+  const { queries: backedUp, signIn } = await formWithBackup({ program, data: formed, basePort });
   const formedStates = (await factsOf(formed)).flat().flatMap(({ caughtIn }) => caughtIn);
   if (!formedStates.includes('folded')) throw new Error('the volumes contain no folded clicks');
   const merging = join(scratch, 'merging');
@@ -51,7 +59,7 @@ try {
     },
   );
   const backups = { method: 'GET', path: '/api/v1/admin/backups' };
-  await keep(joint, out, [...queries, ...tokenQueries, ...backedUp, backups], backedUp);
+  await keep(joint, out, { queries: [...queries, ...tokenQueries, ...backedUp, backups], backedUp, signIn });
 } finally {
   rmSync(scratch, { recursive: true, force: true });
 }
@@ -80,12 +88,7 @@ async function factsOf(data: string): Promise<readonly (readonly ReplicaFacts[])
   return Promise.all(volumes.map(async (name) => readVolume(treePath, join(data, name))));
 }
 
-async function keep(
-  data: string,
-  directory: string,
-  queries: readonly Query[],
-  backedUp: readonly Query[],
-): Promise<void> {
+async function keep(data: string, directory: string, { queries, backedUp, signIn }: Recording): Promise<void> {
   const caught = await factsOf(data);
   for (const volume of volumes) {
     for (const path of globSync(excludedFiles, { cwd: join(data, volume) }))
@@ -95,29 +98,24 @@ async function keep(
   packDirectory(data, [...volumes, 'objects', backupDirectory], join(directory, 'data.tar.zst'));
   // Record the responses of the release itself.
   const clockMs = Date.now();
-  await using copy = await restoreBackup(data, clockMs, program);
+  const env = signInEnv(data, signIn);
+  await using copy = await restoreBackup(data, clockMs, { program, env });
   const restored = await runQueries({ nodes: copy.nodes, program }, backedUp);
   await using cluster = await openVolumes(
-    { data, nodes: volumes.length, basePort, program, env: backupEnv(data) },
+    { data, nodes: volumes.length, basePort, program, env: { ...env, ...backupEnv(data) } },
     clockMs,
   );
   const responses = await runQueries({ nodes: cluster.nodes, program }, queries);
-  const head = JSON.stringify({ commit, clockMs, nodes: volumes.length, caught }).slice(0, -1);
+  const head = JSON.stringify({ commit, clockMs, nodes: volumes.length, signIn, caught }).slice(0, -1);
+  // The queries use the keys. A stream position contains the stream's lineage, which is random in each restore.
   writeFileSync(
     join(directory, 'answers.json'),
-    `${head},"answers":${listOf(responses)},"restored":${listOf(restored, withoutPositions)}}\n`,
+    `${head},"answers":${listOf(responses, ['lastUsedAt'])},"restored":${listOf(restored, ['lastUsedAt', 'position'])}}\n`,
   );
 }
 
-/** Returns a JSON array with one element per line. */
-function listOf(responses: readonly QueryResult[], replacer?: typeof withoutPositions): string {
+/** Returns a JSON array with one element per line, and without the fields that are named in `omitted`. */
+function listOf(responses: readonly QueryResult[], omitted: readonly string[]): string {
+  const replacer = (name: string, value: unknown): unknown => (omitted.includes(name) ? undefined : value);
   return `[\n${responses.map((one) => JSON.stringify(one, replacer)).join(',\n')}\n]`;
-}
-
-/**
- * A JSON replacer that omits stream positions. A position contains the stream's lineage, which gets a new random value
- * in each restore.
- */
-function withoutPositions(name: string, value: unknown): unknown {
-  return name === 'position' ? undefined : value;
 }

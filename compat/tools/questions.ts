@@ -9,6 +9,8 @@ import { adminToken, asAdmin } from './admin-token.ts';
 
 /** A request to the HTTP API. If the path begins with `/streams/`, the request goes to the `live` listener instead. */
 export interface ApiRequest {
+  /** The name of the key or session in `headers`, such as `ivy: personal key`. */
+  readonly credential?: string;
   readonly method: string;
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
@@ -37,10 +39,17 @@ export interface QueryResult {
   readonly answer: unknown;
 }
 
+export interface SignInUrls {
+  readonly publicUrl: string;
+  readonly issuer: string;
+}
+
 /** The content of a release's `answers.json`. */
 export interface RecordedResponses {
   readonly clockMs: number;
   readonly nodes: number;
+  /** Set if the responses depend on the identity provider that was configured. */
+  readonly signIn?: SignInUrls;
   readonly answers: readonly QueryResult[];
   /** The responses that the release returned after it restored the recorded backup. Absent for releases before 0.3. */
   readonly restored?: readonly QueryResult[];
@@ -127,7 +136,7 @@ export async function send(node: TestNode, request: ApiRequest): Promise<unknown
   return body;
 }
 
-async function call({ api, live }: TestNode, { method, path, headers, body }: ApiRequest): Promise<ApiResponse> {
+export async function call({ api, live }: TestNode, { method, path, headers, body }: ApiRequest): Promise<ApiResponse> {
   // A token would take precedence over the session.
   const credentials = headers?.['cookie'] === undefined ? asAdmin : {};
   const response = await fetch(`${path.startsWith('/streams/') ? live : api}${path}`, {

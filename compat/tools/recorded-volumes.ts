@@ -6,6 +6,7 @@ import { unpackDirectory } from './archive.ts';
 import { backupEnv } from './backup.ts';
 import type { RecordedResponses } from './questions.ts';
 import type { ReleasedVersion } from './releases.ts';
+import { signInEnv } from './write-ownership.ts';
 
 /** Restores the default rate of chunk I/O. The recorded configuration limits it to 64 KiB/s, to prolong merges. */
 export const defaultChunkRate = { SHORTLINK_CHUNKS_BYTES_PER_SECOND: '33554432' } as const;
@@ -15,6 +16,8 @@ export interface RecordedVolumes extends RecordedResponses {
   readonly data: string;
   /** The environment variables that nodes need in order to run on these volumes. */
   readonly env: Readonly<Record<string, string>>;
+  /** Those for a node that is restored from the backup. */
+  readonly restoredEnv: Readonly<Record<string, string>>;
 }
 
 export function unpackVolumes(version: ReleasedVersion): RecordedVolumes {
@@ -22,5 +25,6 @@ export function unpackVolumes(version: ReleasedVersion): RecordedVolumes {
   const recorded = JSON.parse(readFileSync(join(directory, 'answers.json'), 'utf8')) as RecordedResponses;
   const data = mkdtempSync(join(tmpdir(), 'shortlink-released-'));
   unpackDirectory(join(directory, 'data.tar.zst'), data);
-  return { ...recorded, data, env: recorded.restored === undefined ? {} : backupEnv(data) };
+  const signIn = recorded.signIn === undefined ? {} : signInEnv(data, recorded.signIn);
+  return { ...recorded, data, env: { ...signIn, ...(recorded.restored && backupEnv(data)) }, restoredEnv: signIn };
 }

@@ -34,7 +34,7 @@ export async function writeAttention(node: TestNode): Promise<Query[]> {
   return [get('attention?limit=3'), get(`clicks:activity?code=q1-disabled&${periodAroundToday()}`)];
 }
 
-/** Writes a host that a domain has dropped, and a report on that domain whose URL can be copied again. */
+/** Writes hosts that a domain and the default domain have dropped, and a branded report whose URL can be copied again. */
 export async function writeBrandedReport(node: TestNode): Promise<Query[]> {
   const [domain, dropped, tag] = ['brand.example', 'dropped.example', 'branded'];
   await put(node, `domains/${domain}`, { aliases: [dropped] });

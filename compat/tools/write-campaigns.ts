@@ -26,7 +26,14 @@ export async function writeRestrictions(node: TestNode): Promise<Query[]> {
 export async function writeCampaign(node: TestNode): Promise<Query[]> {
   await put(node, 'utm-presets/Newsletter', { source: 'newsletter', medium: 'email' });
   const colors = { color: '#0a705a', background: '#ffffff', transparent: false };
-  await put(node, 'qr-design', { ...colors, pixels: 512, millimeters: 30, correction: 'M', logo: '' });
+  await put(node, 'qr-design', {
+    ...colors,
+    pixels: 512,
+    millimeters: 30,
+    correction: 'M',
+    logo: '',
+    domainLogo: true,
+  });
   await createLink(node, 'r1-tested', { rules: [{ percent: 30, url: `${url}b` }] });
   await createLink(node, 'r1-retained', { title: 'Expired', expiresAt: new Date(Date.now() + 10_000) });
   return [

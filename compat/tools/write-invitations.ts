@@ -6,6 +6,7 @@ import type { Api } from '@shortlink/client';
 import { SignInClient } from '../../e2e/harness/sign-in-client.ts';
 import type { TestNode } from '../../e2e/harness/test-node.ts';
 import { createLink, get, getLink, post, put } from './api-requests.ts';
+import { sessionHeaders } from './credentials.ts';
 import { send } from './questions.ts';
 import type { Query } from './questions.ts';
 
@@ -16,8 +17,8 @@ const keyHolders = ['kay', 'kim'];
 
 /** The invited people who later use single sign-on. Dan's address is not verified, so he gets a second entry. */
 export const invitedAccounts = {
-  vera: { name: 'Vera', email: 'vera@example.com', email_verified: true },
-  dan: { name: 'Dan', email: 'dan@example.com' },
+  vera: { name: 'Vera', email: 'vera@example.com', email_verified: true, groups: ['staff'] },
+  dan: { name: 'Dan', email: 'dan@example.com', groups: ['staff'] },
 };
 
 interface Invitation {
@@ -63,7 +64,7 @@ export async function writeInvitations(node: TestNode): Promise<Query[]> {
     const browser = new SignInClient(node.api);
     assert.equal(await browser.accept(token), 204);
     const key = await browser.createKey(`laptop of ${name}`);
-    const headers = { cookie: [...browser.cookies.values()].join('; '), 'x-shortlink-session': '1' };
+    const headers = sessionHeaders(browser.cookies.values());
     const code = `i1-${name}`;
     queries.push(await writeOwnLink(node, code, key.token), { ...getLink(code), headers }, get(`users/${userId}`));
   }

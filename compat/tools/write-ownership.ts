@@ -7,14 +7,14 @@ import { SignInClient } from '../../e2e/harness/sign-in-client.ts';
 import type { TestNode } from '../../e2e/harness/test-node.ts';
 import { createLink, get, getLink, post } from './api-requests.ts';
 import { send } from './questions.ts';
-import type { Query } from './questions.ts';
+import type { Query, SignInUrls } from './questions.ts';
 
 const url = 'https://example.com/';
 
 /** The accounts of the identity provider that `writeUsers` signs in. */
 export const accounts = {
   ann: { name: 'Ann', email: 'ann@example.com', groups: ['sales'] },
-  leo: { name: 'Leo', email: 'leo@example.com' },
+  leo: { name: 'Leo', email: 'leo@example.com', groups: ['staff'] },
 };
 
 /** Writes one round of teams, transfers, blocks and go links, and returns the requests that read it back. */
@@ -59,8 +59,8 @@ export async function writeWebhook(node: TestNode): Promise<Query[]> {
   return [get('webhooks')];
 }
 
-/** Returns the environment that configures single sign-on. */
-export function signInEnv(data: string, publicUrl: string, issuer: string): Record<string, string> {
+/** Returns the environment that configures single sign-on. A node contacts the provider only during a sign-in. */
+export function signInEnv(data: string, { publicUrl, issuer }: SignInUrls): Record<string, string> {
   const secretFile = join(data, 'client-secret');
   writeFileSync(secretFile, testClient.secret);
   return {
@@ -68,7 +68,7 @@ export function signInEnv(data: string, publicUrl: string, issuer: string): Reco
     SHORTLINK_OIDC_ISSUER: issuer,
     SHORTLINK_OIDC_CLIENT_ID: testClient.id,
     SHORTLINK_OIDC_CLIENT_SECRET_FILE: secretFile,
-    SHORTLINK_OIDC_DEFAULT_ROLE: 'member',
+    SHORTLINK_OIDC_ROLES: 'staff=member,sales=member,admins=admin',
   };
 }
 

@@ -46,7 +46,7 @@ export class ManagedData {
   /** @param regions the regions that get a key. The name of the first region is empty. */
   static async write(node: TestNode, adminToken: string, regions: readonly string[] = ['']): Promise<ManagedData> {
     const data = new ManagedData(adminToken);
-    await data.#call(node, async (service, options) => {
+    await call(node, adminToken, async (service, options) => {
       const { rejected } = await service.syncDomains(
         create(method.syncDomains.input, { domains: [{ ...domain, site }] }),
         options,
@@ -86,24 +86,31 @@ export class ManagedData {
     await expectPastCampaign(apiAs(this.#adminToken), this.#reportToken);
     await expectImportedLinks(apiAs(this.#adminToken));
     for (const { token } of this.#keys.values()) await apiAs(token).listDomains();
-    const { keys } = await this.#call(node, async (service, options) =>
+    const { keys } = await call(node, this.#adminToken, async (service, options) =>
       service.listKeys(create(method.listKeys.input), options),
     );
     const expected = regions.map((region) => this.#keys.get(region)?.id);
     assert.deepEqual(new Set(keys.map(({ id }) => id)), new Set(expected));
   }
+}
 
-  async #call<T>(
-    node: TestNode,
-    run: (service: ServiceClient<typeof ManagedService>, options: ClientCallOptions) => Promise<T>,
-  ): Promise<T> {
-    const client = new Client(node.grpc, credentials.createInsecure());
-    const metadata = new Metadata({ waitForReady: true });
-    metadata.set('authorization', `Bearer ${this.#adminToken}`);
-    try {
-      return await run(serviceClient(ManagedService, client), { metadata, deadline: Date.now() + timeoutMs });
-    } finally {
-      client.close();
-    }
+/** Creates a member's key as the operator of the first region does. */
+export async function createManagedKey(node: TestNode, adminToken: string, creatorId: string): Promise<Key> {
+  const request = create(method.createKey.input, { creatorId, settings: { role: 'member' } });
+  return call(node, adminToken, async (service, options) => service.createKey(request, options));
+}
+
+async function call<T>(
+  node: TestNode,
+  adminToken: string,
+  run: (service: ServiceClient<typeof ManagedService>, options: ClientCallOptions) => Promise<T>,
+): Promise<T> {
+  const client = new Client(node.grpc, credentials.createInsecure());
+  const metadata = new Metadata({ waitForReady: true });
+  metadata.set('authorization', `Bearer ${adminToken}`);
+  try {
+    return await run(serviceClient(ManagedService, client), { metadata, deadline: Date.now() + timeoutMs });
+  } finally {
+    client.close();
   }
 }
