@@ -42,7 +42,7 @@ test.each([
     expect(first.status).toBe(status);
     expect(JSON.stringify(first.body ?? '')).not.toContain('idempotency');
     expect((await send(pageToken)).body).toEqual(first.body);
-    // The api and admin tokens share idempotency keys with each other, as in release 0.1.
+    // The api and admin tokens share idempotency keys with each other.
     expect(JSON.stringify((await send(adminToken)).body)).toContain('idempotency');
   },
 );

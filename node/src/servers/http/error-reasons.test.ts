@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Older clients match the texts of these errors, so each reason must also follow from the message alone.
+// Clients distinguish these errors by their reason and field.
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Problem } from '../shared/error-body.ts';
 import { startApi } from '../testing/api-fixture.ts';

@@ -34,7 +34,7 @@ afterAll(async () => {
   await storeless.server.close();
 });
 
-/** Operations added after release 0.2 are tested in the test files of their handlers. */
+/** The other operations are tested in the test files of their handlers. */
 const operations = (): readonly Operation[] =>
   operationsIn(document).filter(({ operation }) => lenientOperations.has(String(operation['operationId'])));
 

@@ -8,7 +8,7 @@ import type { Backups } from '../../ports/backups.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import { problemResponse } from './error-body.ts';
 
-it('the error title for an unavailable shard is unchanged from released versions', () => {
+it('the title of an unavailable error names the shard by default', () => {
   expect(problemResponse(new ServiceError('unavailable', 'no quorum')).body.title).toBe('Shard unavailable');
 });
 

@@ -164,7 +164,7 @@ describe('idempotency', () => {
     expect(await links.createBatch(rows, withKey)).toEqual(outcomes);
   });
 
-  test('stored keys and fingerprints match those of released versions, so retries work across an upgrade', async () => {
+  test('stored keys and fingerprints match the recorded ones, so retries work across an upgrade', async () => {
     const remembered: Record<string, string> = {};
     const write = shards.write.bind(shards);
     shards.write = async (shard, commands, callOptions) => {

@@ -9,7 +9,6 @@ import { attributionLevel, newestLevel, recordLevel } from '@shortlink/common/le
 import { sha256 } from '../../adapters/system/sha256.ts';
 import { applyMetaCommand } from '../../core/cluster/apply-meta.ts';
 import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { emptyMetaState } from '../../core/cluster/meta-state.ts';
 import { annotateCommands } from '../../core/statemachine/annotate-commands.ts';
 import { applyEntry } from '../../core/statemachine/apply.ts';
@@ -18,7 +17,6 @@ import { encodeEntry } from '../../core/statemachine/entry-codec.ts';
 import { prepareCommands } from '../../core/statemachine/prepare.ts';
 import type { Changes } from '../../core/statemachine/reads/change-log.ts';
 import { executeRead } from '../../core/statemachine/reads/execute-read.ts';
-import { visitReadOf } from '../../core/statemachine/reads/link-reads.ts';
 import type { ReadOp, ReadResult } from '../../core/statemachine/reads/reads.ts';
 import { resolutionOf } from '../../core/statemachine/reads/resolution.ts';
 import type { LinkResolution } from '../../core/statemachine/reads/resolution.ts';
@@ -226,7 +224,7 @@ export class FakeShards implements Shards {
     codes: readonly string[],
     options: ReadOptions,
   ): Promise<readonly (LinkResolution | DeferredResolution)[]> {
-    const operations = codes.map((code) => visitReadOf(code, levelOf(this.map())));
+    const operations = codes.map((code) => ({ type: 'linkVisit', code }) as const);
     return (await this.read(shard, operations, options)).map(resolutionOf);
   }
 

@@ -2,7 +2,6 @@
 // Creates the services behind the APIs, and connects them to the other threads.
 import { createHash } from 'node:crypto';
 import type { MessagePort } from 'node:worker_threads';
-import type { LevelRequirement } from '@shortlink/common/features.ts';
 import { hmacSha256 } from '../../adapters/hmac.ts';
 import { GuardedHttpSender } from '../../adapters/outbound/guarded-http-sender.ts';
 import { newQueuedScrypt } from '../../adapters/system/queued-scrypt.ts';
@@ -16,7 +15,6 @@ import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { RemoteEngine } from '../../engine/client/remote-engine.ts';
 import { remoteSearch } from '../../engine/client/remote-search.ts';
 import type { Backups } from '../../ports/backups.ts';
-import { callWithin } from '../../ports/deadline.ts';
 import type { SearchEndpoint } from '../../ports/search-index.ts';
 import type { Shards } from '../../ports/shards.ts';
 import { ApiKeys } from '../../services/access/api-keys.ts';
@@ -72,7 +70,6 @@ import type { SeriesService } from '../../services/series/series.ts';
 import { SharedReports } from '../../services/shared-reports/shared-reports.ts';
 import type { ServiceDependencies } from '../../services/shared/dependencies.ts';
 import type { JobTools } from '../../services/shared/leader-jobs.ts';
-import { requireLevel } from '../../services/shared/require-level.ts';
 import { newLargeMessages } from '../../services/streams/large/large-messages.ts';
 import type { LargeMessages } from '../../services/streams/large/large-messages.ts';
 import { StreamJanitor } from '../../services/streams/maintenance/stream-janitor.ts';
@@ -148,7 +145,6 @@ export interface Services extends WebhookServices {
   readonly chunks: ChunkService;
   readonly maintenance: MaintenanceService;
   readonly backups: Backups;
-  readonly requireLevel: (requirement: LevelRequirement) => Promise<void>;
   /** Calls `listener` with the current cluster map and with every update. */
   readonly onMap: (listener: (map: ClusterMap) => void) => void;
 }
@@ -248,8 +244,6 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     admin: newAdminService(dependencies),
     maintenance: newMaintenanceService(maintenance),
     backups: ports.backups === undefined ? noBackups : connectBackups(ports.backups),
-    requireLevel: async (requirement) =>
-      requireLevel(dependencies, requirement, callWithin(systemClock, config.request.timeoutMs)),
     onMap: (listener) => engine.onMap(listener),
     chunks: newChunkService(shards, maintenance),
   };

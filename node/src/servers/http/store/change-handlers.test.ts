@@ -125,10 +125,3 @@ it('rejects a body that is not an array, is empty or is too long', async () => {
   for (const body of [{}, { parts: [] }, [], Array.from({ length: 101 }, () => ({ deleteKey: { key: 'a' } }))])
     expect(await change(body)).toMatchObject({ status: 422 });
 });
-
-it('transactions require feature level 3, which introduces streams', async () => {
-  api.shards.level = 2;
-  const response = await change([{ putKey: { key: 'a', value: '' } }]);
-  api.shards.level = 3;
-  expect(response).toMatchObject({ status: 412, body: { detail: expect.stringContaining('level 3') } });
-});

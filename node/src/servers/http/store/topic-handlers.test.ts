@@ -129,12 +129,6 @@ test.each([
   expect(await request(method, `/api/v1/topics/${path}`, { body })).toMatchObject({ status: 422, body: { field } });
 });
 
-test('topics require feature level 4', async () => {
-  const { api, shards } = await start();
-  shards.level = 3;
-  await expect(api.createTopic({ topic: 'new', body: { partitions: 1 } })).rejects.toThrow('level 4');
-});
-
 test('a grant can cover one consumer group, or all groups of a topic', async () => {
   const tokens = [
     ...testTokens.slice(0, 1),
