@@ -15,4 +15,13 @@ interface DeliberateDifference {
   readonly histories?: readonly (KnownDifference & { readonly example: string })[];
 }
 
-export const deliberateDifferences: readonly DeliberateDifference[] = [];
+export const deliberateDifferences: readonly DeliberateDifference[] = [
+  {
+    step: 'The operator no longer adapts to old images and feature levels',
+    interfaces: [
+      'conditions > conditions > DomainsSynced > LevelTooLow > was removed',
+      'objects > objects > StatefulSet links > pods > annotations > shortlink.dev/ports-pending > was removed',
+      'objects > labels and annotations > shortlink.dev/ports-pending > was removed',
+    ],
+  },
+];

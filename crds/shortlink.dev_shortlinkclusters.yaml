@@ -85,7 +85,7 @@ spec:
               message: cannot be removed or get another url unless status.objectStore shows that it is unused, because the cluster may have stored data there
             - rule: has(self.spec.region) || !has(oldSelf.spec.region) || !has(self.status) || !has(self.status.level) || !has(self.status.level.current) || self.status.level.current < 4
               fieldPath: .spec.region
-              message: cannot be removed at feature level 4, because the cluster has recorded the name
+              message: cannot be removed, because the cluster has recorded the name
             - rule: "!has(self.status) || !has(self.status.clusterID) || (has(self.spec.bootstrap) == has(oldSelf.spec.bootstrap) && (!has(self.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap || (has(self.spec.bootstrap.fromObjectStore) && [self.spec.bootstrap.fromObjectStore].all(f, !has(f.url) && !has(f.at) && !has(f.backup) && !has(f.copy) && !has(f.takeOver) && !has(f.clusterID) && f.mode == 'Copy' && !f.skipDamaged && !f.again))))"
               fieldPath: .spec.bootstrap
               message: cannot change once the cluster has formed, except that fromObjectStore can be reset to {}; for another value, delete the cluster and recreate it
@@ -293,7 +293,7 @@ spec:
                 backup:
                   type: object
                   description: >-
-                    Point-in-time restore, and backups to a second bucket. Requires `objectStore` and feature level 4.
+                    Point-in-time restore, and backups to a second bucket. Requires `objectStore`.
                   properties:
                     window:
                       type: string
@@ -377,7 +377,7 @@ spec:
                           message: must be at most 8760h
                     verifyRows:
                       type: boolean
-                      description: Whether scheduled verifications decode every row of every chunk, which takes much longer than comparing checksums. Requires release 0.7 or later.
+                      description: Whether scheduled verifications decode every row of every chunk, which takes much longer than comparing checksums.
                       default: false
                 bootstrap:
                   type: object
@@ -433,7 +433,7 @@ spec:
                           type: boolean
                           description: >-
                             If true, the restore proceeds even if the source cluster is still running, and stops that
-                            cluster's uploads and backups. Requires an image of release 0.7 or later.
+                            cluster's uploads and backups.
                         clusterID:
                           type: string
                           description: >-
@@ -497,7 +497,7 @@ spec:
                   type: object
                   description: >-
                     The region of these nodes in a multi-region cluster, which has one ShortLinkCluster in each region.
-                    Their names must differ. Requires feature level 4.
+                    Their names must differ.
                   required: [name]
                   x-kubernetes-validations:
                     - rule: '!self.leave || has(self.join)'
@@ -590,7 +590,7 @@ spec:
                       type: string
                       description: >-
                         With `Auto`, shards split by size and write load, and merge again when they are small and quiet.
-                        With `Manual`, only `kubectl shortlink shard` changes them. Requires feature level 4.
+                        With `Manual`, only `kubectl shortlink shard` changes them.
                       default: Manual
                       enum: [Manual, Auto]
                     splitSize:
@@ -883,7 +883,7 @@ spec:
                   properties:
                     publicUrl:
                       type: string
-                      description: Base URL of short links as visitors see it, such as `https://go.example.com`. The console uses it for short URLs and QR codes. Requires release 0.3 on the nodes.
+                      description: Base URL of short links as visitors see it, such as `https://go.example.com`. The console uses it for short URLs and QR codes.
                       maxLength: 512
                       pattern: ^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?(/[A-Za-z0-9._~/-]*)?$
                     ownHosts:
@@ -902,27 +902,27 @@ spec:
                     historyDays:
                       type: integer
                       format: int32
-                      description: Number of days for which earlier versions of a link and deleted links can be restored. 0 disables history. Requires release 0.3.
+                      description: Number of days for which earlier versions of a link and deleted links can be restored. 0 disables history.
                       default: 30
                       minimum: 0
                       maximum: 3650
                     keepExpiredDays:
                       type: integer
                       format: int32
-                      description: Number of days for which an expired link without expiredUrl keeps its fields, tags and clicks. 0 keeps it indefinitely. If unset, it is 0, except in some upgraded clusters. Requires release 0.5 or later.
+                      description: Number of days for which an expired link without expiredUrl keeps its fields, tags and clicks. 0 keeps it indefinitely. If unset, it is 0, except in some upgraded clusters.
                       minimum: 0
                       maximum: 36500
                     rejectOwnPath:
                       type: boolean
-                      description: Whether destinations under a `publicUrl` with a path are rejected to prevent redirect loops, instead of causing a warning. Requires release 0.8 or later.
+                      description: Whether destinations under a `publicUrl` with a path are rejected to prevent redirect loops, instead of causing a warning.
                       default: false
                     fetchTitles:
                       type: boolean
-                      description: Whether nodes request each destination that is entered in the console, to suggest its title. Requires release 0.5 or later.
+                      description: Whether nodes request each destination that is entered in the console, to suggest its title.
                       default: false
                     titleNetworks:
                       type: array
-                      description: Private networks from which titles may be fetched. Everyone who may create links can then read the titles of their pages. By default, only public addresses are allowed. Requires release 0.5 or later.
+                      description: Private networks from which titles may be fetched. Everyone who may create links can then read the titles of their pages. By default, only public addresses are allowed.
                       default: []
                       maxItems: 64
                       x-kubernetes-list-type: set
@@ -940,7 +940,7 @@ spec:
                       maximum: 64
                     unambiguousCodes:
                       type: boolean
-                      description: Whether generated codes omit the characters 0, o, 1 and l. Requires release 0.8 or later.
+                      description: Whether generated codes omit the characters 0, o, 1 and l.
                       default: false
                     reuseDeadCodes:
                       type: boolean
@@ -964,7 +964,7 @@ spec:
                         pattern: ^[a-z][a-z0-9+.-]*$
                     allowedDestinations:
                       type: array
-                      description: If not empty, new destinations must be on one of these hosts. Requires release 0.4 on the nodes.
+                      description: If not empty, new destinations must be on one of these hosts.
                       default: []
                       maxItems: 500
                       x-kubernetes-list-type: set
@@ -975,7 +975,7 @@ spec:
                         pattern: ^(\*\.)?[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}$
                     blockedDestinations:
                       type: array
-                      description: Hosts that are rejected as new destinations, even if allowedDestinations matches them. Requires release 0.4 on the nodes.
+                      description: Hosts that are rejected as new destinations, even if allowedDestinations matches them.
                       default: []
                       maxItems: 500
                       x-kubernetes-list-type: set
@@ -1020,7 +1020,7 @@ spec:
                         pattern: ^([*]|[a-z0-9]([-a-z0-9]*[a-z0-9])?)$
                 keyResources:
                   type: object
-                  description: Which ShortLinkAPIKey resources get a key. By default, none does. Requires feature level 7.
+                  description: Which ShortLinkAPIKey resources get a key. By default, none does.
                   properties:
                     namespaces:
                       type: array
@@ -1052,7 +1052,7 @@ spec:
                   type: array
                   description: >-
                     Domains that the operator creates or adopts, and whose settings it enforces. Other domains are left
-                    alone, and removing an entry leaves its domain in place. Requires feature level 7.
+                    alone, and removing an entry leaves its domain in place.
                   maxItems: 101
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [name]
@@ -1070,7 +1070,7 @@ spec:
                         type: string
                         description: >-
                           The host that short URLs show, instead of `name` or `spec.links.publicUrl`. Set it to rename the
-                          domain. Earlier values keep serving its links. Requires feature level 9.
+                          domain. Earlier values keep serving its links.
                         minLength: 1
                         maxLength: 128
                       aliases:
@@ -1118,7 +1118,7 @@ spec:
                         type: object
                         description: >-
                           The domain's visitor pages and app links. If it is omitted, the stored settings are kept, and can be
-                          edited in the console. Otherwise it replaces all of them. Requires feature level 9.
+                          edited in the console. Otherwise it replaces all of them.
                         properties:
                           organization:
                             type: string
@@ -1150,7 +1150,7 @@ spec:
                             maxLength: 128000
                 webhooks:
                   type: object
-                  description: Delivery of events to webhooks. Requires release 0.4 on the nodes.
+                  description: Delivery of events to webhooks.
                   default: {}
                   properties:
                     allowedNetworks:
@@ -1166,7 +1166,7 @@ spec:
                         pattern: ^((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(\.(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}(/(3[0-2]|[12]?[0-9]))?|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){7}|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,2})?::([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,3})?|[0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){3,5}::([0-9a-fA-F]{1,4})?)(/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$
                 search:
                   type: object
-                  description: The index behind link search, tag counts and the link list of the console. Requires release 0.3 on the nodes.
+                  description: The index behind link search, tag counts and the link list of the console.
                   default: {}
                   properties:
                     enabled:
@@ -1193,7 +1193,7 @@ spec:
                       maximum: 100000000
                 events:
                   type: object
-                  description: The audit log. Requires release 0.4 on the nodes, and feature level 5.
+                  description: The audit log.
                   default: {}
                   properties:
                     keepDays:
@@ -1205,7 +1205,7 @@ spec:
                       maximum: 3650
                 clicks:
                   type: object
-                  description: Click analytics. Requires release 0.3 on the nodes.
+                  description: Click analytics.
                   default: {}
                   properties:
                     enabled:
@@ -1213,7 +1213,7 @@ spec:
                       description: Whether nodes count clicks. If unset, counting is on, except in some upgraded clusters.
                     foldInterval:
                       type: string
-                      description: Longest interval between folds, which move committed clicks into the rows of their links. A longer one saves writes, but slows down statistics. Requires release 0.5.
+                      description: Longest interval between folds, which move committed clicks into the rows of their links. A longer one saves writes, but slows down statistics.
                       default: 1h
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
@@ -1222,7 +1222,7 @@ spec:
                           message: must be between 1s and 24h
                     ignoreNetworks:
                       type: array
-                      description: Networks whose visits are redirected but not counted. Behind an ingress controller, also set `spec.redirect.trustedProxies`. Requires release 0.8.
+                      description: Networks whose visits are redirected but not counted. Behind an ingress controller, also set `spec.redirect.trustedProxies`.
                       default: []
                       maxItems: 1000
                       x-kubernetes-list-type: set
@@ -1233,20 +1233,20 @@ spec:
                         pattern: ^((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(\.(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}(/(3[0-2]|[12]?[0-9]))?|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){7}|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,2})?::([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,3})?|[0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){3,5}::([0-9a-fA-F]{1,4})?)(/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$
                     ignoreParameter:
                       type: string
-                      description: The name of a query parameter, such as nocount. Visits that have it are redirected but not counted. Requires release 0.8.
+                      description: The name of a query parameter, such as nocount. Visits that have it are redirected but not counted.
                       default: ''
                       maxLength: 64
                       pattern: ^[A-Za-z0-9_.-]*$
                     keepDays:
                       type: integer
                       format: int32
-                      description: Number of days for which click counts and breakdowns are kept. 0 keeps them indefinitely. Requires release 0.4.
+                      description: Number of days for which click counts and breakdowns are kept. 0 keeps them indefinitely.
                       default: 0
                       minimum: 0
                       maximum: 36500
                     maxFlushInterval:
                       type: string
-                      description: Longest interval between commits of click counts under heavy traffic, and so the most that a crash loses. Requires release 0.4.
+                      description: Longest interval between commits of click counts under heavy traffic, and so the most that a crash loses.
                       default: 20s
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
@@ -1269,7 +1269,7 @@ spec:
                   type: array
                   description: >-
                     In-memory caches. If this field is set, the operator deletes caches that it does not list. One pod may
-                    have to hold all of them, so add their sizes to its memory. Requires feature level 4.
+                    have to hold all of them, so add their sizes to its memory.
                   maxItems: 64
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [name]
@@ -1308,7 +1308,7 @@ spec:
                   properties:
                     trustedProxies:
                       type: array
-                      description: Proxies, such as the pods of an ingress controller, whose X-Forwarded-For header identifies the visitor. Requires release 0.3 on the nodes.
+                      description: Proxies, such as the pods of an ingress controller, whose X-Forwarded-For header identifies the visitor.
                       default: []
                       maxItems: 1000
                       x-kubernetes-list-type: set
@@ -1319,7 +1319,7 @@ spec:
                         pattern: ^((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(\.(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}(/(3[0-2]|[12]?[0-9]))?|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){7}|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,2})?::([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,3})?|[0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){3,5}::([0-9a-fA-F]{1,4})?)(/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$
                     goLinkDomains:
                       type: array
-                      description: Domains on which lower-case codes match in any case, and unknown codes lead to a page that offers to create them. Also set `spec.api.publicUrl`. Requires release 0.4 on the nodes.
+                      description: Domains on which lower-case codes match in any case, and unknown codes lead to a page that offers to create them. Also set `spec.api.publicUrl`.
                       default: []
                       maxItems: 100
                       x-kubernetes-list-type: set
@@ -1330,60 +1330,60 @@ spec:
                         pattern: ^[A-Za-z0-9][A-Za-z0-9.-]*$
                     organization:
                       type: string
-                      description: Name shown on the pages that visitors see, such as the password form. Requires release 0.4 on the nodes.
+                      description: Name shown on the pages that visitors see, such as the password form.
                       maxLength: 100
                       pattern: ^[^\x00-\x1f\x7f-\x9f]*$
                     contactUrl:
                       type: string
-                      description: Target of a contact link on the pages that visitors see, such as `mailto:help@example.com`. Requires release 0.4 on the nodes.
+                      description: Target of a contact link on the pages that visitors see, such as `mailto:help@example.com`.
                       maxLength: 2000
                       pattern: ^(https?://|mailto:)[!-~]+$
                     logo:
                       type: string
-                      description: Logo on the pages that visitors see, as a data URL such as `data:image/png;base64,iVBOR`. Requires release 0.5 or later.
+                      description: Logo on the pages that visitors see, as a data URL such as `data:image/png;base64,iVBOR`.
                       maxLength: 65536
                       pattern: ^data:image/(png|jpeg|gif|webp|svg\+xml);base64,[A-Za-z0-9+/= \r\n]+$
                     accentColor:
                       type: string
-                      description: Color of buttons and links on the pages that visitors see, such as `"#1d5fd1"`. Requires release 0.5 or later.
+                      description: Color of buttons and links on the pages that visitors see, such as `"#1d5fd1"`.
                       maxLength: 7
                       pattern: ^#?([0-9A-Fa-f]{3}){1,2}$
                     texts:
                       type: string
-                      description: 'Replaces texts of the pages that visitors see, with one line such as `de.continue: Los` for each. Requires release 0.5 or later.'
+                      description: 'Replaces texts of the pages that visitors see, with one line such as `de.continue: Los` for each.'
                       maxLength: 16384
                     statusWithQuery:
                       type: boolean
-                      description: Whether `status` and `maxAgeSeconds` also apply to links whose only option is `forwardQuery`, instead of an uncached 302. Requires release 0.7 or later.
+                      description: Whether `status` and `maxAgeSeconds` also apply to links whose only option is `forwardQuery`, instead of an uncached 302.
                       default: false
                     hideScheduledLinks:
                       type: boolean
-                      description: Whether a link before its start time looks like an unknown code, instead of showing "Not available yet". Requires release 0.5 or later.
+                      description: Whether a link before its start time looks like an unknown code, instead of showing "Not available yet".
                       default: false
                     missesPerMinute:
                       type: integer
                       format: int32
-                      description: Maximum requests for unknown codes per minute from one /24 or /56 network, on each redirect thread. Above this limit, all requests from that network get 429. Behind a proxy, also set trustedProxies. 0 disables the limit. Requires release 0.3 on the nodes.
+                      description: Maximum requests for unknown codes per minute from one /24 or /56 network, on each redirect thread. Above this limit, all requests from that network get 429. Behind a proxy, also set trustedProxies. 0 disables the limit.
                       default: 0
                       minimum: 0
                       maximum: 1000000
                     noindex:
                       type: boolean
-                      description: 'Whether redirects have the header `X-Robots-Tag: noindex`. Requires release 0.8 or later.'
+                      description: 'Whether redirects have the header `X-Robots-Tag: noindex`.'
                       default: true
                     corsOrigin:
                       type: string
-                      description: Origin whose pages may fetch short links, such as `https://app.example.com`, or `*` for all. Requires release 0.8 or later.
+                      description: Origin whose pages may fetch short links, such as `https://app.example.com`, or `*` for all.
                       maxLength: 300
                       pattern: ^(\*|https?://[A-Za-z0-9][A-Za-z0-9.-]*(:[0-9]{1,5})?/?)$
                     countryHeader:
                       type: string
-                      description: Request header in which a CDN reports the visitor's country, such as `CF-IPCountry`. It is accepted only from `trustedProxies`, and takes precedence over `countryDatabase`. Requires release 0.8 or later.
+                      description: Request header in which a CDN reports the visitor's country, such as `CF-IPCountry`. It is accepted only from `trustedProxies`, and takes precedence over `countryDatabase`.
                       maxLength: 64
                       pattern: ^[A-Za-z0-9_-]+$
                     countryDatabase:
                       type: object
-                      description: An MMDB file that maps IP addresses to countries. Nodes reload it when it changes. Without it or `countryHeader`, countries are unknown. Requires release 0.3 on the nodes.
+                      description: An MMDB file that maps IP addresses to countries. Nodes reload it when it changes. Without it or `countryHeader`, countries are unknown.
                       required: [volume, file]
                       properties:
                         volume:
@@ -1405,7 +1405,7 @@ spec:
                       default: 302
                     serveWithoutQuorum:
                       type: boolean
-                      description: If true, pods stay ready while they can serve stale redirects, so that known links keep working through the Service when quorum is lost. A pod that is partitioned from the others then also keeps receiving requests. Changing this field restarts the pods. Requires release 0.3 on the nodes.
+                      description: If true, pods stay ready while they can serve stale redirects, so that known links keep working through the Service when quorum is lost. A pod that is partitioned from the others then also keeps receiving requests. Changing this field restarts the pods.
                     maxAgeSeconds:
                       type: integer
                       format: int32
@@ -1627,7 +1627,7 @@ spec:
                   description: >-
                     Target feature level. Auto raises the cluster to the next level one day after all nodes support it.
                     A number raises the cluster to exactly that level as soon as all nodes support it. The level is
-                    never lowered.
+                    never lowered, and the nodes raise it to their minimum even if this field is lower.
                   anyOf: [{ type: integer }, { type: string }]
                   x-kubernetes-int-or-string: true
                   minimum: 1
@@ -1645,7 +1645,7 @@ spec:
                   default: number
                 logSlowRequestsAfter:
                   type: string
-                  description: API requests that take at least this long are logged. With 0s, only server errors are. Requires release 0.7 or later.
+                  description: API requests that take at least this long are logged. With 0s, only server errors are.
                   default: 1s
                   maxLength: 20
                   pattern: ^([0-9]+(ms|s|m|h))+$
@@ -2073,7 +2073,7 @@ spec:
                           type: boolean
                           description: >-
                             Whether nodes serve Redis clients, on port 6379 and with TLS on port 6380. Changing it restarts
-                            the pods. Requires release 0.3 on the nodes.
+                            the pods.
                     publishLivePort:
                       type: boolean
                       description: Whether the Service `NAME-api` has the plain-text port 8084 for watches, streams and rooms. If unset, the port is published, but never added to an existing NodePort or LoadBalancer Service.
@@ -2123,8 +2123,7 @@ spec:
                       type: string
                       description: >-
                         Whether API clients must use TLS. Offered serves TLS on ports 8085 (HTTP) and 8086 (gRPC), and
-                        plaintext on 8081 and 8082. Required serves only the TLS ports. Requires release 0.2 on the
-                        nodes.
+                        plaintext on 8081 and 8082. Required serves only the TLS ports.
                       enum: [Offered, Required]
                       default: Offered
                     mode:
@@ -2200,7 +2199,7 @@ spec:
                   properties:
                     compatibility:
                       type: array
-                      description: APIs of other shorteners that the API port also serves. Also set `spec.links.publicUrl`. Requires release 0.6 on the nodes.
+                      description: APIs of other shorteners that the API port also serves. Also set `spec.links.publicUrl`.
                       default: []
                       maxItems: 2
                       x-kubernetes-list-type: set
@@ -2210,12 +2209,12 @@ spec:
                         enum: [yourls, shlink]
                     publicUrl:
                       type: string
-                      description: Base URL at which browsers reach the HTTP API, including any path prefix, such as `https://links.example.com`. Requires release 0.4 on the nodes.
+                      description: Base URL at which browsers reach the HTTP API, including any path prefix, such as `https://links.example.com`.
                       maxLength: 512
                       pattern: ^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?(/[A-Za-z0-9._~/-]*)?$
                 signIn:
                   type: object
-                  description: Invitations and browser sessions. Requires release 0.7 on the nodes.
+                  description: Invitations and browser sessions.
                   properties:
                     invitations:
                       type: boolean
@@ -2237,7 +2236,7 @@ spec:
                       maximum: 9600
                 oidc:
                   type: object
-                  description: Single sign-on through an OpenID Connect provider. Requires `api.publicUrl`, and release 0.4 on the nodes.
+                  description: Single sign-on through an OpenID Connect provider. Requires `api.publicUrl`.
                   required: [issuer, clientId]
                   properties:
                     issuer:
@@ -2318,7 +2317,7 @@ spec:
                       x-kubernetes-list-type: set
                       items:
                         type: string
-                        description: A group and its role, as `GROUP=ROLE`. A comma in the group, or the role auditor, requires release 0.5 on the nodes.
+                        description: A group and its role, as `GROUP=ROLE`.
                         maxLength: 300
                         pattern: '^[^,\s].*=(viewer|member|contributor|editor|auditor|admin)$'
                     defaultRole:

@@ -130,10 +130,10 @@ spec:
                   description: Appends the visitor's query parameters to the destination.
                 forwardPath:
                   type: boolean
-                  description: Appends the path that follows the code to the destination. Requires feature level 5.
+                  description: Appends the path that follows the code to the destination.
                 urlTemplate:
                   type: string
-                  description: The destination if a path follows the code. `{path}` is that path, and `{1}` to `{9}` are its segments. Requires feature level 5.
+                  description: The destination if a path follows the code. `{path}` is that path, and `{1}` to `{9}` are its segments.
                   maxLength: 8192
                 rules:
                   type: array
@@ -168,7 +168,7 @@ spec:
                           maxLength: 32
                       percent:
                         type: integer
-                        description: The share of the matching visits that the rule takes. The others continue to the next rule. Requires feature level 6.
+                        description: The share of the matching visits that the rule takes. The others continue to the next rule.
                         minimum: 1
                         maximum: 100
                       url:
@@ -177,7 +177,7 @@ spec:
                         maxLength: 8192
                 redirectStatus:
                   type: integer
-                  description: The HTTP status of the redirect. It cannot be combined with rules, forwardPath or a template. Requires feature level 7, or 8 with forwardQuery.
+                  description: The HTTP status of the redirect. It cannot be combined with rules, forwardPath or a template.
                   enum: [301, 302, 303, 307, 308]
                 deletionPolicy:
                   type: string

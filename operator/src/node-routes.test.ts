@@ -132,7 +132,7 @@ describe('a node whose pod has a TLS port', () => {
   });
 });
 
-it('a pod without a TLS port is contacted in plaintext, as release 0.1 requires', async () => {
+it('a pod without a TLS port is contacted in plaintext', async () => {
   const { received, target } = await startEavesdropper();
   await expect(connect(target, () => ({})).report('10.0.0.1:8082', signal)).rejects.toThrow('10.0.0.1:8082');
   expect(received[0]).toMatch(/^PRI \* HTTP\/2\.0/);

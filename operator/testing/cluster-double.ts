@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
+import { levelReleases, minimumLevel, newestLevel } from '@shortlink/common/levels.ts';
 import type { ShardListing } from '@shortlink/common/shard-listing.ts';
 import { fenceAnnotation, nodeContainer, tlsPorts } from '../src/desired/names.ts';
 import type {
@@ -35,10 +36,10 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
   readonly model = new ClusterModel();
   readonly resharding = new ReshardingModel();
   readonly scripted = new ScriptedRuntime();
-  /** The feature level that each older image supports, by image name. */
-  readonly oldImages = new Map<string, number>();
-  /** The version that nodes report, except for nodes that run release 0.1. */
-  version = '0.2.0';
+  /** The version and the highest feature level of each image of an earlier release, by image name. */
+  readonly oldImages = new Map<string, { readonly version: string; readonly level: number }>();
+  /** The version of every image that is not in `oldImages`. */
+  version = `${levelReleases[newestLevel]}.0`;
   problems: NodeReport['problems'] = [];
   /** Returns the problems that a pod's node reports. */
   problemsOf: (pod: Pod) => NodeReport['problems'] = () => this.problems;
@@ -118,7 +119,7 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     if (this.#isKnown(nodeId)) {
       const node = this.model.node(nodeId);
       node.supports = supports;
-      if (supports >= this.model.level.current) node.liveness = 'alive';
+      if (!this.#isRejected(pod)) node.liveness = 'alive';
     }
     const podIp = `10.0.0.${this.#nextIp++}`;
     for (const port of this.#grpcPorts(pod)) this.#addresses.set(`${podIp}:${port}`, uid);
@@ -133,8 +134,30 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     if (running === undefined || response.state !== 'running') return response;
     if (this.#isFenced(pod, running.nodeId) || this.#isUntrusted(running)) return { state: 'running', isReady: false };
     const isMember = this.#isKnown(running.nodeId) && this.model.shards.length > 0;
-    const isRejected = this.#levelOf(pod) < this.model.level.current;
-    return { state: 'running', isReady: response.isReady && isMember && !isRejected };
+    if (isMember) this.#raiseToMinimum();
+    const isTooLow = this.#hasMinimum(pod) && this.model.level.current < minimumLevel;
+    return { state: 'running', isReady: response.isReady && isMember && !this.#isRejected(pod) && !isTooLow };
+  }
+
+  #hasMinimum(pod: Pod): boolean {
+    return this.#levelOf(pod) > minimumLevel;
+  }
+
+  /** Returns whether the node lacks the cluster's level, or must wait for a running node that lacks the minimum. */
+  #isRejected(pod: Pod): boolean {
+    const { current } = this.model.level;
+    const hasOldPeer = [...this.#running.values()].some((peer) => this.#levelOf(peer.pod) < minimumLevel);
+    return this.#levelOf(pod) < current || (this.#hasMinimum(pod) && current < minimumLevel && hasOldPeer);
+  }
+
+  /** Nodes raise a cluster to their minimum level without an admin command, as soon as they have a quorum. */
+  #raiseToMinimum(): void {
+    const { level, shards } = this.model;
+    const running = [...this.#running.values()].filter(({ nodeId }) => this.#isKnown(nodeId));
+    if (level.current >= minimumLevel || !running.some(({ pod }) => this.#hasMinimum(pod) && !this.#isRejected(pod)))
+      return;
+    for (const { nodeId } of running) this.model.node(nodeId).liveness = 'alive';
+    if (this.model.hasQuorum(defined(shards[0], 'the meta group'))) level.current = minimumLevel;
   }
 
   /**
@@ -169,17 +192,16 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     return !this.model.forgotten.has(nodeId) && !this.#rejected.has(nodeId);
   }
 
-  /** Release 0.1 ignores the environment variables that open TLS ports. */
   #grpcPorts(pod: Pod): readonly number[] {
     const [{ env = [] } = {}] = pod.spec.containers.filter(({ name }) => name === nodeContainer);
     const valueOf = (name: string): unknown => env.find((variable) => variable.name === name)?.value;
-    const tls = this.#levelOf(pod) === 1 ? undefined : valueOf('SHORTLINK_GRPC_TLS_ADDRESS');
+    const tls = valueOf('SHORTLINK_GRPC_TLS_ADDRESS');
     const isPlainOpen = valueOf('SHORTLINK_GRPC_ADDRESS') === undefined;
     return [...(isPlainOpen ? [8082] : []), ...(tls === undefined ? [] : [8086])];
   }
 
-  #levelOf({ spec }: Pod): number {
-    return Math.min(...spec.containers.map(({ image }) => this.oldImages.get(image) ?? this.supportedLevel));
+  #levelOf(pod: Pod): number {
+    return this.oldImages.get(imageOf(pod))?.level ?? this.supportedLevel;
   }
 
   #isFenced({ metadata }: Pod, nodeId: string): boolean {
@@ -217,7 +239,7 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     const isMember = this.#isKnown(nodeId) && model.shards.length > 0;
     const region = model.regionOf({ region: regionOf(pod) });
     const isIsolated = this.isolated.has(region);
-    const isConnected = !isIsolated && !this.#untrusted.has(pod.metadata.uid ?? '');
+    const isConnected = !isIsolated && !this.#isRejected(pod) && !this.#untrusted.has(pod.metadata.uid ?? '');
     const wasMember = model.regions !== undefined && model.forgotten.has(nodeId);
     const meta = model.shards[0];
     const hasMeta = meta !== undefined && model.hasQuorum(meta) && meta.leader !== undefined;
@@ -225,7 +247,7 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     return {
       nodeId,
       name: pod.metadata.name,
-      version: this.#levelOf(pod) === 1 ? '0.1.0' : this.version,
+      version: this.oldImages.get(imageOf(pod))?.version ?? this.version,
       waitingFor: '',
       map: isMember || wasMember ? this.#map() : undefined,
       replicas: own.map(({ id }) => ({ shard: id, commitIndex: 10, appliedIndex: 10, isHealthy: true })),
@@ -351,6 +373,10 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     if (running === undefined || this.#fenced.has(uid)) throw new ClusterError(`${address}: connection refused`, false);
     return running;
   }
+}
+
+function imageOf({ spec }: Pod): string {
+  return spec.containers.find(({ name }) => name === nodeContainer)?.image ?? '';
 }
 
 function regionOf({ spec }: Pod): string {

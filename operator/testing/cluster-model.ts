@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert, defined } from '@shortlink/common/assert.ts';
+import { newestLevel } from '@shortlink/common/levels.ts';
 import type { CacheDefinition, RegionPolicy } from '../src/ports/cluster-api.ts';
 import { LevelModel } from './level-model.ts';
 
@@ -26,7 +27,7 @@ export interface ModelShard {
 
 const shardReplicas = 3;
 /** The feature level that nodes support unless a test overrides it. */
-export const usualLevel = 2;
+export const usualLevel = newestLevel;
 
 /** A model of members, replicas and leaders, reduced to what an operator can observe. It makes one change at a time. */
 export class ClusterModel {

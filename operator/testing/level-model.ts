@@ -19,13 +19,9 @@ export class LevelModel {
     this.current = Math.min(...nodes.map(({ supports }) => supports));
   }
 
-  /**
-   * Returns the leader's feature level report. Returns undefined if the leader runs release 0.1, which has no feature
-   * levels.
-   */
-  report(leader: LevelNode, nodes: readonly LevelNode[], nowMs: number): LevelReport | undefined {
+  /** Returns the leader's feature level report. */
+  report(leader: LevelNode, nodes: readonly LevelNode[], nowMs: number): LevelReport {
     const newest = leader.supports;
-    if (newest === 1) return undefined;
     const members = nodes
       .filter(({ liveness }) => liveness !== 'out')
       .map(({ id, liveness, supports }) => ({ nodeId: id, level: liveness === 'alive' ? supports : undefined }));

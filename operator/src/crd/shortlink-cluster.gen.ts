@@ -44,7 +44,7 @@ export interface ShortLinkClusterSpec {
    * it, it cannot be removed, and its URL cannot change.
    */
   readonly objectStore?: ObjectStoreSpec;
-  /** Point-in-time restore, and backups to a second bucket. Requires `objectStore` and feature level 4. */
+  /** Point-in-time restore, and backups to a second bucket. Requires `objectStore`. */
   readonly backup?: BackupSpec;
   /**
    * Source of the cluster's initial data. If unset, the cluster starts empty. It can change until the cluster has
@@ -56,7 +56,7 @@ export interface ShortLinkClusterSpec {
   readonly shards: ShardsSpec;
   /**
    * The region of these nodes in a multi-region cluster, which has one ShortLinkCluster in each region. Their names
-   * must differ. Requires feature level 4.
+   * must differ.
    */
   readonly region?: RegionSpec;
   /**
@@ -74,24 +74,24 @@ export interface ShortLinkClusterSpec {
   readonly links: LinksSpec;
   /** Which ShortLink resources may manage links in this cluster. */
   readonly linkResources?: LinkResourcesSpec;
-  /** Which ShortLinkAPIKey resources get a key. By default, none does. Requires feature level 7. */
+  /** Which ShortLinkAPIKey resources get a key. By default, none does. */
   readonly keyResources?: KeyResourcesSpec;
   /**
    * Domains that the operator creates or adopts, and whose settings it enforces. Other domains are left alone, and
-   * removing an entry leaves its domain in place. Requires feature level 7.
+   * removing an entry leaves its domain in place.
    */
   readonly domains?: readonly DomainsItemSpec[];
-  /** Delivery of events to webhooks. Requires release 0.4 on the nodes. */
+  /** Delivery of events to webhooks. */
   readonly webhooks: WebhooksSpec;
-  /** The index behind link search, tag counts and the link list of the console. Requires release 0.3 on the nodes. */
+  /** The index behind link search, tag counts and the link list of the console. */
   readonly search: SearchSpec;
-  /** The audit log. Requires release 0.4 on the nodes, and feature level 5. */
+  /** The audit log. */
   readonly events: EventsSpec;
-  /** Click analytics. Requires release 0.3 on the nodes. */
+  /** Click analytics. */
   readonly clicks: ClicksSpec;
   /**
    * In-memory caches. If this field is set, the operator deletes caches that it does not list. One pod may have to hold
-   * all of them, so add their sizes to its memory. Requires feature level 4.
+   * all of them, so add their sizes to its memory.
    */
   readonly caches?: readonly CachesItemSpec[];
   /** Redirect server settings. */
@@ -102,17 +102,15 @@ export interface ShortLinkClusterSpec {
   readonly shutdown: ShutdownSpec;
   /**
    * Target feature level. Auto raises the cluster to the next level one day after all nodes support it. A number raises
-   * the cluster to exactly that level as soon as all nodes support it. The level is never lowered.
+   * the cluster to exactly that level as soon as all nodes support it. The level is never lowered, and the nodes raise
+   * it to their minimum even if this field is lower.
    */
   readonly level: number | string;
   /** Minimum severity of the messages that nodes log. */
   readonly logLevel: 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent';
   /** Whether nodes log the severity as a number, or as a name that log collectors recognize. */
   readonly logLevelFormat: 'number' | 'name';
-  /**
-   * API requests that take at least this long are logged. With 0s, only server errors are. Requires release 0.7 or
-   * later.
-   */
+  /** API requests that take at least this long are logged. With 0s, only server errors are. */
   readonly logSlowRequestsAfter: string;
   /**
    * Compute resources of the node container. A node needs at least 512Mi of memory, and sizes its caches from the
@@ -144,9 +142,9 @@ export interface ShortLinkClusterSpec {
   readonly tls: TlsSpec;
   /** The HTTP API and the console. */
   readonly api?: ApiSpec;
-  /** Invitations and browser sessions. Requires release 0.7 on the nodes. */
+  /** Invitations and browser sessions. */
   readonly signIn?: SignInSpec;
-  /** Single sign-on through an OpenID Connect provider. Requires `api.publicUrl`, and release 0.4 on the nodes. */
+  /** Single sign-on through an OpenID Connect provider. Requires `api.publicUrl`. */
   readonly oidc?: OidcSpec;
   /** API authentication. */
   readonly apiTokens: ApiTokensSpec;
@@ -249,7 +247,7 @@ export interface ObjectStoreCredentialsSecretRefSpec {
   readonly name: string;
 }
 
-/** Point-in-time restore, and backups to a second bucket. Requires `objectStore` and feature level 4. */
+/** Point-in-time restore, and backups to a second bucket. Requires `objectStore`. */
 export interface BackupSpec {
   /**
    * How far back the cluster can be restored. 0s disables point-in-time restore. Defaults to 168h, or to as much as
@@ -285,7 +283,6 @@ export interface BackupSpec {
   readonly verifyInterval: string;
   /**
    * Whether scheduled verifications decode every row of every chunk, which takes much longer than comparing checksums.
-   * Requires release 0.7 or later.
    */
   readonly verifyRows: boolean;
 }
@@ -338,7 +335,7 @@ export interface BootstrapFromObjectStoreSpec {
   readonly copy?: boolean;
   /**
    * If true, the restore proceeds even if the source cluster is still running, and stops that cluster's uploads and
-   * backups. Requires an image of release 0.7 or later.
+   * backups.
    */
   readonly takeOver?: boolean;
   /** ID of the source cluster. Required only if `url` holds several clusters, or their backups. */
@@ -372,7 +369,7 @@ export interface ShardsSpec {
 
 /**
  * The region of these nodes in a multi-region cluster, which has one ShortLinkCluster in each region. Their names must
- * differ. Requires feature level 4.
+ * differ.
  */
 export interface RegionSpec {
   /** Name of the region. */
@@ -413,7 +410,7 @@ export interface RegionsSpec {
 export interface BalancingSpec {
   /**
    * With `Auto`, shards split by size and write load, and merge again when they are small and quiet. With `Manual`,
-   * only `kubectl shortlink shard` changes them. Requires feature level 4.
+   * only `kubectl shortlink shard` changes them.
    */
   readonly splits: 'Manual' | 'Auto';
   /** Size of chunks, or of hot rows without an object store, above which a shard splits. */
@@ -525,50 +522,41 @@ export interface RingSpec {
 export interface LinksSpec {
   /**
    * Base URL of short links as visitors see it, such as `https://go.example.com`. The console uses it for short URLs
-   * and QR codes. Requires release 0.3 on the nodes.
+   * and QR codes.
    */
   readonly publicUrl?: string;
   /** Host names of this service, as `HOST` or `HOST:PORT`. Links to them are rejected to prevent redirect loops. */
   readonly ownHosts: readonly string[];
-  /**
-   * Number of days for which earlier versions of a link and deleted links can be restored. 0 disables history. Requires
-   * release 0.3.
-   */
+  /** Number of days for which earlier versions of a link and deleted links can be restored. 0 disables history. */
   readonly historyDays: number;
   /**
    * Number of days for which an expired link without expiredUrl keeps its fields, tags and clicks. 0 keeps it
-   * indefinitely. If unset, it is 0, except in some upgraded clusters. Requires release 0.5 or later.
+   * indefinitely. If unset, it is 0, except in some upgraded clusters.
    */
   readonly keepExpiredDays?: number;
   /**
    * Whether destinations under a `publicUrl` with a path are rejected to prevent redirect loops, instead of causing a
-   * warning. Requires release 0.8 or later.
+   * warning.
    */
   readonly rejectOwnPath: boolean;
-  /**
-   * Whether nodes request each destination that is entered in the console, to suggest its title. Requires release 0.5
-   * or later.
-   */
+  /** Whether nodes request each destination that is entered in the console, to suggest its title. */
   readonly fetchTitles: boolean;
   /**
    * Private networks from which titles may be fetched. Everyone who may create links can then read the titles of their
-   * pages. By default, only public addresses are allowed. Requires release 0.5 or later.
+   * pages. By default, only public addresses are allowed.
    */
   readonly titleNetworks: readonly string[];
   /** Length of generated codes. */
   readonly codeLength: number;
-  /** Whether generated codes omit the characters 0, o, 1 and l. Requires release 0.8 or later. */
+  /** Whether generated codes omit the characters 0, o, 1 and l. */
   readonly unambiguousCodes: boolean;
   /** Whether the code of a deleted or expired link can be reused. Fixed when the cluster forms. */
   readonly reuseDeadCodes: boolean;
   /** Allowed URL schemes for link targets. */
   readonly schemes: readonly string[];
-  /** If not empty, new destinations must be on one of these hosts. Requires release 0.4 on the nodes. */
+  /** If not empty, new destinations must be on one of these hosts. */
   readonly allowedDestinations: readonly string[];
-  /**
-   * Hosts that are rejected as new destinations, even if allowedDestinations matches them. Requires release 0.4 on the
-   * nodes.
-   */
+  /** Hosts that are rejected as new destinations, even if allowedDestinations matches them. */
   readonly blockedDestinations: readonly string[];
   /** How long the response for an idempotency key is retained. */
   readonly idempotencyWindow: string;
@@ -585,7 +573,7 @@ export interface LinkResourcesSpec {
   readonly namespaces?: readonly string[];
 }
 
-/** Which ShortLinkAPIKey resources get a key. By default, none does. Requires feature level 7. */
+/** Which ShortLinkAPIKey resources get a key. By default, none does. */
 export interface KeyResourcesSpec {
   /** The namespaces that may have keys. Removing a namespace or a role revokes the affected keys. */
   readonly namespaces?: readonly KeyResourcesNamespacesItemSpec[];
@@ -605,7 +593,7 @@ export interface DomainsItemSpec {
   readonly name: string;
   /**
    * The host that short URLs show, instead of `name` or `spec.links.publicUrl`. Set it to rename the domain. Earlier
-   * values keep serving its links. Requires feature level 9.
+   * values keep serving its links.
    */
   readonly primaryHost?: string;
   /** Further hosts that serve the same links. */
@@ -624,14 +612,14 @@ export interface DomainsItemSpec {
   readonly previewPage?: boolean;
   /**
    * The domain's visitor pages and app links. If it is omitted, the stored settings are kept, and can be edited in the
-   * console. Otherwise it replaces all of them. Requires feature level 9.
+   * console. Otherwise it replaces all of them.
    */
   readonly site?: DomainsItemSiteSpec;
 }
 
 /**
  * The domain's visitor pages and app links. If it is omitted, the stored settings are kept, and can be edited in the
- * console. Otherwise it replaces all of them. Requires feature level 9.
+ * console. Otherwise it replaces all of them.
  */
 export interface DomainsItemSiteSpec {
   /** The name on visitor pages. With it, the domain inherits no logo, color or contact from `spec.redirect`. */
@@ -650,7 +638,7 @@ export interface DomainsItemSiteSpec {
   readonly assetLinks?: string;
 }
 
-/** Delivery of events to webhooks. Requires release 0.4 on the nodes. */
+/** Delivery of events to webhooks. */
 export interface WebhooksSpec {
   /**
    * Private networks to which webhooks may be sent, such as the address of a Service. By default, nodes send webhooks
@@ -659,7 +647,7 @@ export interface WebhooksSpec {
   readonly allowedNetworks: readonly string[];
 }
 
-/** The index behind link search, tag counts and the link list of the console. Requires release 0.3 on the nodes. */
+/** The index behind link search, tag counts and the link list of the console. */
 export interface SearchSpec {
   /** Whether nodes serve searches. The index uses no resources until the first search. */
   readonly enabled: boolean;
@@ -671,37 +659,31 @@ export interface SearchSpec {
   readonly maxLinks: number;
 }
 
-/** The audit log. Requires release 0.4 on the nodes, and feature level 5. */
+/** The audit log. */
 export interface EventsSpec {
   /** Number of days for which events are kept. 0 disables the audit log. */
   readonly keepDays: number;
 }
 
-/** Click analytics. Requires release 0.3 on the nodes. */
+/** Click analytics. */
 export interface ClicksSpec {
   /** Whether nodes count clicks. If unset, counting is on, except in some upgraded clusters. */
   readonly enabled?: boolean;
   /**
    * Longest interval between folds, which move committed clicks into the rows of their links. A longer one saves
-   * writes, but slows down statistics. Requires release 0.5.
+   * writes, but slows down statistics.
    */
   readonly foldInterval: string;
   /**
    * Networks whose visits are redirected but not counted. Behind an ingress controller, also set
-   * `spec.redirect.trustedProxies`. Requires release 0.8.
+   * `spec.redirect.trustedProxies`.
    */
   readonly ignoreNetworks: readonly string[];
-  /**
-   * The name of a query parameter, such as nocount. Visits that have it are redirected but not counted. Requires
-   * release 0.8.
-   */
+  /** The name of a query parameter, such as nocount. Visits that have it are redirected but not counted. */
   readonly ignoreParameter: string;
-  /** Number of days for which click counts and breakdowns are kept. 0 keeps them indefinitely. Requires release 0.4. */
+  /** Number of days for which click counts and breakdowns are kept. 0 keeps them indefinitely. */
   readonly keepDays: number;
-  /**
-   * Longest interval between commits of click counts under heavy traffic, and so the most that a crash loses. Requires
-   * release 0.4.
-   */
+  /** Longest interval between commits of click counts under heavy traffic, and so the most that a crash loses. */
   readonly maxFlushInterval: string;
   /**
    * Memory per redirect thread for visits that wait to be counted. Visits that do not fit are redirected but not
@@ -722,66 +704,47 @@ export interface CachesItemSpec {
 
 /** Redirect server settings. */
 export interface RedirectSpec {
-  /**
-   * Proxies, such as the pods of an ingress controller, whose X-Forwarded-For header identifies the visitor. Requires
-   * release 0.3 on the nodes.
-   */
+  /** Proxies, such as the pods of an ingress controller, whose X-Forwarded-For header identifies the visitor. */
   readonly trustedProxies: readonly string[];
   /**
    * Domains on which lower-case codes match in any case, and unknown codes lead to a page that offers to create them.
-   * Also set `spec.api.publicUrl`. Requires release 0.4 on the nodes.
+   * Also set `spec.api.publicUrl`.
    */
   readonly goLinkDomains: readonly string[];
-  /** Name shown on the pages that visitors see, such as the password form. Requires release 0.4 on the nodes. */
+  /** Name shown on the pages that visitors see, such as the password form. */
   readonly organization?: string;
-  /**
-   * Target of a contact link on the pages that visitors see, such as `mailto:help@example.com`. Requires release 0.4 on
-   * the nodes.
-   */
+  /** Target of a contact link on the pages that visitors see, such as `mailto:help@example.com`. */
   readonly contactUrl?: string;
-  /**
-   * Logo on the pages that visitors see, as a data URL such as `data:image/png;base64,iVBOR`. Requires release 0.5 or
-   * later.
-   */
+  /** Logo on the pages that visitors see, as a data URL such as `data:image/png;base64,iVBOR`. */
   readonly logo?: string;
-  /** Color of buttons and links on the pages that visitors see, such as `"#1d5fd1"`. Requires release 0.5 or later. */
+  /** Color of buttons and links on the pages that visitors see, such as `"#1d5fd1"`. */
   readonly accentColor?: string;
-  /**
-   * Replaces texts of the pages that visitors see, with one line such as `de.continue: Los` for each. Requires release
-   * 0.5 or later.
-   */
+  /** Replaces texts of the pages that visitors see, with one line such as `de.continue: Los` for each. */
   readonly texts?: string;
   /**
    * Whether `status` and `maxAgeSeconds` also apply to links whose only option is `forwardQuery`, instead of an
-   * uncached 302. Requires release 0.7 or later.
+   * uncached 302.
    */
   readonly statusWithQuery: boolean;
-  /**
-   * Whether a link before its start time looks like an unknown code, instead of showing "Not available yet". Requires
-   * release 0.5 or later.
-   */
+  /** Whether a link before its start time looks like an unknown code, instead of showing "Not available yet". */
   readonly hideScheduledLinks: boolean;
   /**
    * Maximum requests for unknown codes per minute from one /24 or /56 network, on each redirect thread. Above this
    * limit, all requests from that network get 429. Behind a proxy, also set trustedProxies. 0 disables the limit.
-   * Requires release 0.3 on the nodes.
    */
   readonly missesPerMinute: number;
-  /** Whether redirects have the header `X-Robots-Tag: noindex`. Requires release 0.8 or later. */
+  /** Whether redirects have the header `X-Robots-Tag: noindex`. */
   readonly noindex: boolean;
-  /**
-   * Origin whose pages may fetch short links, such as `https://app.example.com`, or `*` for all. Requires release 0.8
-   * or later.
-   */
+  /** Origin whose pages may fetch short links, such as `https://app.example.com`, or `*` for all. */
   readonly corsOrigin?: string;
   /**
    * Request header in which a CDN reports the visitor's country, such as `CF-IPCountry`. It is accepted only from
-   * `trustedProxies`, and takes precedence over `countryDatabase`. Requires release 0.8 or later.
+   * `trustedProxies`, and takes precedence over `countryDatabase`.
    */
   readonly countryHeader?: string;
   /**
    * An MMDB file that maps IP addresses to countries. Nodes reload it when it changes. Without it or `countryHeader`,
-   * countries are unknown. Requires release 0.3 on the nodes.
+   * countries are unknown.
    */
   readonly countryDatabase?: RedirectCountryDatabaseSpec;
   /** HTTP status of a redirect. Clients may cache 301 and 308 indefinitely, and then miss updates and deletions. */
@@ -789,7 +752,7 @@ export interface RedirectSpec {
   /**
    * If true, pods stay ready while they can serve stale redirects, so that known links keep working through the Service
    * when quorum is lost. A pod that is partitioned from the others then also keeps receiving requests. Changing this
-   * field restarts the pods. Requires release 0.3 on the nodes.
+   * field restarts the pods.
    */
   readonly serveWithoutQuorum?: boolean;
   /**
@@ -815,7 +778,7 @@ export interface RedirectSpec {
 
 /**
  * An MMDB file that maps IP addresses to countries. Nodes reload it when it changes. Without it or `countryHeader`,
- * countries are unknown. Requires release 0.3 on the nodes.
+ * countries are unknown.
  */
 export interface RedirectCountryDatabaseSpec {
   /**
@@ -1132,10 +1095,7 @@ export interface ServicesApiSpec {
    * IP family.
    */
   readonly ipFamilyPolicy?: 'SingleStack' | 'PreferDualStack' | 'RequireDualStack';
-  /**
-   * Whether nodes serve Redis clients, on port 6379 and with TLS on port 6380. Changing it restarts the pods. Requires
-   * release 0.3 on the nodes.
-   */
+  /** Whether nodes serve Redis clients, on port 6379 and with TLS on port 6380. Changing it restarts the pods. */
   readonly resp?: boolean;
 }
 
@@ -1158,7 +1118,7 @@ export interface NetworkPolicySpec {
 export interface TlsSpec {
   /**
    * Whether API clients must use TLS. Offered serves TLS on ports 8085 (HTTP) and 8086 (gRPC), and plaintext on 8081
-   * and 8082. Required serves only the TLS ports. Requires release 0.2 on the nodes.
+   * and 8082. Required serves only the TLS ports.
    */
   readonly api: 'Offered' | 'Required';
   /**
@@ -1213,19 +1173,13 @@ export interface TlsSecretRefSpec {
 
 /** The HTTP API and the console. */
 export interface ApiSpec {
-  /**
-   * APIs of other shorteners that the API port also serves. Also set `spec.links.publicUrl`. Requires release 0.6 on
-   * the nodes.
-   */
+  /** APIs of other shorteners that the API port also serves. Also set `spec.links.publicUrl`. */
   readonly compatibility: readonly ('yourls' | 'shlink')[];
-  /**
-   * Base URL at which browsers reach the HTTP API, including any path prefix, such as `https://links.example.com`.
-   * Requires release 0.4 on the nodes.
-   */
+  /** Base URL at which browsers reach the HTTP API, including any path prefix, such as `https://links.example.com`. */
   readonly publicUrl?: string;
 }
 
-/** Invitations and browser sessions. Requires release 0.7 on the nodes. */
+/** Invitations and browser sessions. */
 export interface SignInSpec {
   /**
    * Whether administrators can invite people. If false, invited people have no access until they use single sign-on.
@@ -1237,7 +1191,7 @@ export interface SignInSpec {
   readonly sessionHours: number;
 }
 
-/** Single sign-on through an OpenID Connect provider. Requires `api.publicUrl`, and release 0.4 on the nodes. */
+/** Single sign-on through an OpenID Connect provider. Requires `api.publicUrl`. */
 export interface OidcSpec {
   /** Issuer URL of the provider. It must use HTTPS, except on loopback. */
   readonly issuer: string;

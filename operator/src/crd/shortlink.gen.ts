@@ -34,19 +34,13 @@ export interface ShortLinkSpec {
   readonly disabled?: boolean;
   /** Appends the visitor's query parameters to the destination. */
   readonly forwardQuery?: boolean;
-  /** Appends the path that follows the code to the destination. Requires feature level 5. */
+  /** Appends the path that follows the code to the destination. */
   readonly forwardPath?: boolean;
-  /**
-   * The destination if a path follows the code. `{path}` is that path, and `{1}` to `{9}` are its segments. Requires
-   * feature level 5.
-   */
+  /** The destination if a path follows the code. `{path}` is that path, and `{1}` to `{9}` are its segments. */
   readonly urlTemplate?: string;
   /** Redirect rules. The first rule that matches the visitor replaces the destination. */
   readonly rules?: readonly RulesItemSpec[];
-  /**
-   * The HTTP status of the redirect. It cannot be combined with rules, forwardPath or a template. Requires feature
-   * level 7, or 8 with forwardQuery.
-   */
+  /** The HTTP status of the redirect. It cannot be combined with rules, forwardPath or a template. */
   readonly redirectStatus?: 301 | 302 | 303 | 307 | 308;
   /**
    * What happens to the link when this resource is deleted. Disable keeps the code for a resource with the same name.
@@ -74,10 +68,7 @@ export interface RulesItemSpec {
   readonly languages?: readonly string[];
   /** ISO 3166-1 alpha-2 codes. Quote `"NO"`, which YAML reads as false. */
   readonly countries?: readonly string[];
-  /**
-   * The share of the matching visits that the rule takes. The others continue to the next rule. Requires feature level
-   * 6.
-   */
+  /** The share of the matching visits that the rule takes. The others continue to the next rule. */
   readonly percent?: number;
   /** The destination for these visitors. */
   readonly url: string;

@@ -4,7 +4,6 @@ import { durationMs } from '../crd/duration.ts';
 import { nodeOptionValues } from '../crd/node-option-values.ts';
 import { wholeBytes } from '../crd/quantity.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
-import { hasLivePort, offersApiTls, requiresApiTls } from './api-tls.ts';
 import type { ClusterInput, PodInput, PodOverlay, RebuildInput } from './cluster-input.ts';
 import { withinLimits } from './container-resources.ts';
 import { objectNames } from './names.ts';
@@ -29,8 +28,6 @@ export function clusterInputOf(cluster: ShortLinkCluster, image: string): Cluste
     budgetMode: spec.disruptionBudget.mode,
     networkPolicy: spec.networkPolicy.enabled,
     peerCidrs: spec.region?.peerCIDRs,
-    offersTls: offersApiTls(cluster, image),
-    hasLive: hasLivePort(cluster, image),
     podMonitor: spec.monitoring.podMonitor.enabled ? spec.monitoring.podMonitor : undefined,
     rebuild: rebuildOf(spec.bootstrap),
     pod: podInputOf(cluster, image),
@@ -60,7 +57,7 @@ function podInputOf(cluster: ShortLinkCluster, image: string): PodInput {
     oidcSecret: clientSecretRef?.name,
     oidcCaSecret: caSecretRef?.name,
     tlsSecret: tlsSecretOf(cluster),
-    requiresTls: requiresApiTls(cluster, image) ? true : undefined,
+    requiresTls: spec.tls.api === 'Required' ? true : undefined,
     servesWithoutQuorum: spec.redirect.serveWithoutQuorum === true ? true : undefined,
     servesResp: spec.services.api.resp === true ? true : undefined,
     peerHost: spec.region?.peerHost,

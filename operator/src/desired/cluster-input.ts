@@ -154,10 +154,6 @@ export interface ClusterInput {
   readonly networkPolicy: boolean;
   /** The source address ranges of nodes in other regions. */
   readonly peerCidrs?: readonly string[] | undefined;
-  /** Whether new pods also serve the APIs over TLS. Old images do not support it. */
-  readonly offersTls: boolean;
-  /** Whether new pods have a port for watches and streams. */
-  readonly hasLive: boolean;
   /** Undefined if the spec does not enable a PodMonitor. */
   readonly podMonitor?: PodMonitorInput | undefined;
   /** Undefined when the cluster starts empty. */
@@ -168,7 +164,7 @@ export interface ClusterInput {
 }
 
 /** The part of the input that a rolling update changes. */
-export type TemplateInput = Pick<ClusterInput, 'pod' | 'hasLive' | 'offersTls'>;
+export type TemplateInput = Pick<ClusterInput, 'pod'>;
 
 /** The operator's own decisions and observations, which are not part of the spec. */
 export interface Facts {
@@ -186,6 +182,8 @@ export interface Facts {
   readonly previous?: TemplateInput | undefined;
   /** Whether missing pods must be created from `previous`. */
   readonly usesPrevious?: boolean | undefined;
+  /** The existing node.yaml, if it must not change. */
+  readonly frozenConfig?: string | undefined;
   /** The ConfigMap entries of abandoned updates, which are kept while a pod mounts them. */
   readonly retainedConfigs?: Readonly<Record<string, string>> | undefined;
   /** Whether the API Service already exists without a plaintext live port. */

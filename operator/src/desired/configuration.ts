@@ -30,7 +30,7 @@ export interface Secret extends KubeObject {
  */
 export function configMap(cluster: ClusterInput, facts: Facts): ConfigMap {
   const wanted = nodeConfig(cluster, facts);
-  const working = nodeConfig({ ...cluster, ...facts.previous }, facts);
+  const working = facts.frozenConfig ?? nodeConfig({ ...cluster, ...facts.previous }, facts);
   return {
     ...head(cluster, resources.configMap, objectNames(cluster.name).config, {
       annotations: { [initialReplicasAnnotation]: String(initialNodeCount(cluster, facts)) },

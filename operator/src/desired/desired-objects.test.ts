@@ -31,12 +31,7 @@ describe('the objects of a cluster', () => {
     ['one-replica', minimalCluster, { replicas: 1, initialReplicas: 1, formed: false }],
     ['suspended', { ...minimalCluster, suspend: true }, formedFacts],
     ['tls', withPod({ tlsSecret: 'links-nodes-tls' }), formedFacts],
-    ['api-tls', withPod({ tlsSecret: 'links-nodes-tls' }, { offersTls: true, hasLive: true }), formedFacts],
-    [
-      'api-tls-only',
-      withPod({ tlsSecret: 'links-nodes-tls', requiresTls: true }, { offersTls: true, hasLive: true }),
-      formedFacts,
-    ],
+    ['api-tls-only', withPod({ tlsSecret: 'links-nodes-tls', requiresTls: true }), formedFacts],
     ['rebuilt', rebuiltCluster, newFacts],
   ])('match testdata/%s.yaml', async (name, cluster, facts) => {
     await expect(render(cluster, facts)).toMatchFileSnapshot(join(import.meta.dirname, 'testdata', `${name}.yaml`));

@@ -16,11 +16,6 @@ export const podHashAnnotation = 'shortlink.dev/pod-hash';
 /** On a pod, the URL of the node's object store, if it has one. On the StatefulSet, the URL of a detached store. */
 export const objectStoreAnnotation = 'shortlink.dev/object-store';
 /**
- * Marks pods that were created without the ports added in release 0.2, because the operator could not rule out that
- * their image is release 0.1.
- */
-export const portsPendingAnnotation = 'shortlink.dev/ports-pending';
-/**
  * Annotations on the node certificate's Secret. They record the time at which the newest CA was added to the trust
  * bundle, and the time at which the certificate was issued.
  */
@@ -64,10 +59,7 @@ export const nodeContainer = 'node';
 /** Name of the init container that restores a volume. */
 export const rebuildContainer = 'rebuild';
 
-/**
- * The readiness probe path that also succeeds while a node can serve only stale redirects. Releases before 0.3 ignore
- * the query string.
- */
+/** The readiness probe path that also succeeds while a node can serve only stale redirects. */
 export const staleReadinessPath = '/readyz?allow=stale';
 
 export const ports = { redirect: 8080, api: 8081, grpc: 8082, peer: 8083, ops: 9090 } as const;
@@ -76,7 +68,7 @@ export const ports = { redirect: 8080, api: 8081, grpc: 8082, peer: 8083, ops: 9
  * would treat "grpc-tls" as plaintext gRPC.
  */
 export const tlsPorts = { 'tls-api': 8085, 'tls-grpc': 8086, 'tls-live': 8087 } as const;
-/** The port for watches and streams, which release 0.1 lacks. */
+/** The port for watches and streams. */
 export const livePort = 8084;
 /** The ports for Redis clients, if the spec enables them. */
 export const respPorts = { resp: 6379, 'tls-resp': 6380 } as const;

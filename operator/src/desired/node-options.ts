@@ -3,8 +3,8 @@
 import { bucketServiceOf } from '@shortlink/common/object-store-url.ts';
 import { formatList } from '@shortlink/common/option-values.ts';
 import { environmentName, environmentPrefix } from '@shortlink/common/options.ts';
-import { optionReleases } from '../crd/node-options.ts';
 import type { ClusterInput, Facts, OptionValue, PodInput } from './cluster-input.ts';
+import { fileOptions } from './file-options.ts';
 import { podHost, podName, ports } from './names.ts';
 import { paths } from './pod-volumes.ts';
 
@@ -27,33 +27,21 @@ export function initialNodeCount({ rebuild, pod }: ClusterInput, { initialReplic
   return rebuild === undefined ? Math.min(initialReplicas, initialNodesMax) : 1;
 }
 
-/**
- * Returns the content of node.yaml: the options that all nodes share, one per line. The file contains only options that
- * every release supports; `newerVariables` provides the rest.
- */
+/** Returns the content of node.yaml, with one option per line. `optionVariables` provides the other options. */
 export function nodeConfig(cluster: ClusterInput, facts: Facts): string {
   const { pod } = cluster;
   return Object.entries({ ...pod.options, ...ownOptions(pod), ...membershipOptions(cluster, facts) })
-    .filter(([name]) => !isNewer(name, pod))
+    .filter(([name]) => isInFile(name, pod))
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, value]) => `${name}: ${JSON.stringify(value)}\n`)
     .join('');
 }
 
-/** Returns whether the URL names a service that releases before 0.7 do not support. */
-export function isNewerStore(url: OptionValue | undefined): boolean {
-  const service = typeof url === 'string' ? bucketServiceOf(url) : undefined;
-  return service === 'gs' || service === 'azure';
-}
-
-/**
- * Returns whether an older release would reject the option. It must then stay out of node.yaml, which the pods that
- * still have an older image read whenever their containers restart.
- */
-function isNewer(name: string, { options }: PodInput): boolean {
-  return (
-    optionReleases[name] !== undefined || (name.startsWith('objectStore.') && isNewerStore(options['objectStore.url']))
-  );
+/** The options of a gs:// or azure:// store are variables, because existing pods have them in that form. */
+function isInFile(name: string, { options }: PodInput): boolean {
+  const url = options['objectStore.url'];
+  const service = name.startsWith('objectStore.') && typeof url === 'string' ? bucketServiceOf(url) : undefined;
+  return fileOptions.has(name) && service !== 'gs' && service !== 'azure';
 }
 
 interface Variable {
@@ -61,11 +49,11 @@ interface Variable {
   readonly value: string;
 }
 
-/** Returns a pod's environment variables for the options that release 0.1 would reject in node.yaml. */
-export function newerVariables(pod: PodInput): readonly Variable[] {
+/** Returns a pod's environment variables for the options that are not in node.yaml. */
+export function optionVariables(pod: PodInput): readonly Variable[] {
   const options = { ...pod.options, ...ownOptions(pod) };
   return variablesOf({
-    ...Object.fromEntries(Object.entries(options).filter(([name]) => isNewer(name, pod))),
+    ...Object.fromEntries(Object.entries(options).filter(([name]) => !isInFile(name, pod))),
     ...(pod.backupSecret === undefined ? {} : { 'backup.credentialsFile': paths.backup }),
   });
 }

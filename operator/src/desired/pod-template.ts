@@ -14,12 +14,11 @@ import {
   peerHost,
   podHashAnnotation,
   ports,
-  portsPendingAnnotation,
   rebuildContainer,
   selector,
   staleReadinessPath,
 } from './names.ts';
-import { newerVariables, variablesOf } from './node-options.ts';
+import { optionVariables, variablesOf } from './node-options.ts';
 import { podHash } from './pod-hash.ts';
 import { etcDirectory, mounted, paths } from './pod-volumes.ts';
 
@@ -81,7 +80,6 @@ export function podTemplate(cluster: ClusterInput, facts: Pick<Facts, 'formed'>)
         ...keptByArgoCd,
         ...inherited.annotations,
         ...overlay?.annotations,
-        ...(cluster.hasLive ? {} : { [portsPendingAnnotation]: 'true' }),
         ...(typeof storeUrl === 'string' && { [objectStoreAnnotation]: storeUrl }),
         [podHashAnnotation]: podHash(cluster.pod),
       },
@@ -212,7 +210,7 @@ function fixedSpec(cluster: ClusterInput): Fields {
         command: ['shortlink'],
         // Flags take precedence over environment variables and the configuration file.
         args: ['node', ...identityFlags(cluster)],
-        env: [podNameVariable, ...newerVariables(pod), ...variablesOf(portOptions(cluster))],
+        env: [podNameVariable, ...optionVariables(pod), ...variablesOf(portOptions(cluster))],
         ports: Object.entries(containerPorts(cluster)).map(([name, containerPort]) => ({
           name,
           containerPort,
@@ -227,13 +225,10 @@ function fixedSpec(cluster: ClusterInput): Fields {
 
 const podNameVariable = { name: 'POD_NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } };
 
-/**
- * Lets probes and clients reach pods over IPv6. It is an environment variable because release 0.1 lacks the option and
- * ignores unknown variables.
- */
+/** Lets probes and clients reach pods over IPv6. */
 const dualStackVariable = { name: environmentName(environmentPrefix, 'node.dualStack'), value: 'true' };
 
-/** Lets the nodes keep the replicas of a shard on different machines. Releases before 0.3 ignore it. */
+/** Lets the nodes keep the replicas of a shard on different machines. */
 const machineVariable = {
   name: environmentName(environmentPrefix, 'node.machine'),
   valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } },
@@ -241,7 +236,7 @@ const machineVariable = {
 
 /**
  * Passes the memory limit to the node, which cannot read it from its cgroup in a sandboxed runtime. Without a limit,
- * Kubernetes would substitute the memory of the whole machine. Releases before 0.5 ignore the variable.
+ * Kubernetes would substitute the memory of the whole machine.
  */
 function memoryVariables({ resources: { limits } }: PodInput): readonly Fields[] {
   if (!isFields(limits) || limits['memory'] === undefined) return [];
@@ -273,8 +268,8 @@ function rebuildSpec(cluster: ClusterInput, args: readonly string[]): Fields {
         imagePullPolicy: pod.imagePullPolicy,
         command: ['shortlink'],
         args,
-        // The UID makes a rejection permanent for this resource. Releases before 0.7 ignore it.
-        env: [podNameVariable, { name: 'RESTORE_RESOURCE_UID', value: cluster.uid }, ...newerVariables(pod)],
+        // The UID makes a rejection permanent for this resource.
+        env: [podNameVariable, { name: 'RESTORE_RESOURCE_UID', value: cluster.uid }, ...optionVariables(pod)],
         resources: withDefaultRequests(pod.resources),
         securityContext: restricted,
         volumeMounts: mounted(cluster).mounts,

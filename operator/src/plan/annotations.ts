@@ -19,7 +19,7 @@ export function planNodeRecords(observed: Observed, intent: Intent): PlanPart {
     const pod = podName(intent.name, claim.ordinal);
     if (foreignPods.some(({ name }) => name === pod)) return undefined;
     const node = nodeOf(observed, intent.name, claim.ordinal);
-    // Release 0.1 recorded no cluster ID on claims. If the node was drained, add the ID now so that the volume can be
+    // A claim can have a node ID without a cluster ID. If the node was drained, add that ID so that the volume can be
     // deleted. By draining the node, the user declared that its data is not needed.
     if (node === undefined)
       return claim.clusterId === undefined && intent.drainedPods.includes(pod) ? claim.nodeId : undefined;

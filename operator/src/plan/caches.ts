@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { cacheLevel } from '@shortlink/common/levels.ts';
 import type { CacheDefinition } from '../ports/cluster-api.ts';
 import type { Intent } from './intent.ts';
 import type { Observed } from './observed.ts';
@@ -8,8 +7,6 @@ import type { PlanPart, Step } from './step.ts';
 /** Makes the caches of the cluster match `spec.caches`, if that is set. */
 export function planCaches({ clusterState }: Observed, { caches: wanted }: Intent): PlanPart {
   if (clusterState === undefined || wanted === undefined) return { steps: [] };
-  if (wanted.length > 0 && (clusterState.level?.current ?? 0) < cacheLevel)
-    return { steps: [], waitingFor: `feature level ${cacheLevel}, which spec.caches requires` };
   const { caches: existing = [] } = clusterState;
   // A database number must be released before another cache can take it.
   const releases = existing.flatMap((cache): readonly Step[] => {

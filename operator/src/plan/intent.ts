@@ -15,10 +15,10 @@ export interface TlsIntent {
   readonly renewBeforeMs: number;
 }
 
-/** A field of the spec that older nodes ignore. */
+/** A field of the spec that nodes of the previous release ignore. */
 export interface NewerField {
   readonly field: string;
-  /** The first release that supports the field, such as `0.2`. */
+  /** The first release that supports the field, as `MAJOR.MINOR`. */
   readonly release: string;
 }
 
@@ -42,10 +42,10 @@ export interface Intent {
   readonly usesPreviousTemplate?: boolean | undefined;
   /** Why the pods must not get the desired template and configuration file, if there is a reason. */
   readonly templateRejection?: string | undefined;
+  /** Set while pods run a release that this operator does not support. It names the ways to upgrade. */
+  readonly releaseRejection?: string | undefined;
   /** The arguments with which pods restore their volume; undefined if the cluster starts empty. */
   readonly rebuildArguments?: readonly string[] | undefined;
-  /** Whether new pods get the ports that release 0.1 lacks. */
-  readonly hasAllPorts?: boolean | undefined;
   readonly volumeBytes: number;
   /** Undefined for the default storage class. */
   readonly storageClass?: string | undefined;
@@ -55,7 +55,7 @@ export interface Intent {
   readonly deletesVolumes: boolean;
   /** The pods whose nodes must leave the cluster. The pods themselves are kept. */
   readonly drainedPods: readonly string[];
-  /** The fields set in the spec that release 0.1 does not support. */
+  /** The fields set in the spec that the previous release does not support. */
   readonly newerFields: readonly NewerField[];
   /** The target feature level; undefined if the operator chooses it. */
   readonly level: number | undefined;

@@ -36,6 +36,7 @@ type Planner = (observed: Observed, intent: Intent) => PlanPart;
  * all pods to be healthy.
  */
 const nonDisruptive: readonly (readonly [Progress | undefined, Planner])[] = [
+  [undefined, rejectRelease],
   ['Updating', planCertificates],
   ['Updating', planPodObjects],
   [undefined, planBudget],
@@ -125,7 +126,7 @@ export function makePlan(observed: Observed, intent: Intent): Plan {
     progress: busy.find((one) => one !== 'Updating') ?? busy[0],
     unfinished: [...new Set([...busy, ...laterWork(observed, intent)])],
     waitingFor,
-    rejections: parts.flatMap(({ part }) => part.rejections ?? []),
+    rejections: [...new Set(parts.flatMap(({ part }) => part.rejections ?? []))],
     later: parts.find(({ part }) => part.later !== undefined)?.part.later,
     ...(parts.some(({ part }) => part.awaitsStoreCheck === true) && { awaitsStoreCheck: true }),
   };
@@ -225,6 +226,10 @@ function arrivalProgress(observed: Observed, { name, replicas }: Intent): Progre
     claimOf(observed, ordinal)?.nodeId === undefined && nodesNamed(observed, podName(name, ordinal)).length === 0;
   const hasSurplus = observed.pods.some(({ ordinal }) => ordinal >= running);
   return hasSurplus || Array.from({ length: running }, (_, i) => i).some(isNew) ? 'Scaling' : 'Recovering';
+}
+
+function rejectRelease(_observed: Observed, { releaseRejection }: Intent): PlanPart {
+  return { steps: [], rejections: releaseRejection === undefined ? [] : [releaseRejection] };
 }
 
 function awaitUnusedStore(_observed: Observed, { detachesStore, isSuspended }: Intent): PlanPart {

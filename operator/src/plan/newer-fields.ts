@@ -22,7 +22,7 @@ export function rejectNewerFields({ pods, clusterState }: Observed, { newerField
   return { steps: [], rejections };
 }
 
-/** Compares numerically, so that 0.9.1 is older than 0.10. */
+/** Compares the parts of a version as numbers, not as text. */
 export function isOlder(version: string, release: string): boolean {
   return version.localeCompare(release, 'en', { numeric: true }) < 0;
 }

@@ -35,8 +35,10 @@ export interface PodState extends ObjectVersion {
   readonly ordinal: number;
   /** The hash of the template from which the pod was created. */
   readonly templateHash: string;
+  /** The image of the node container. */
+  readonly image?: string | undefined;
   readonly createdMs?: number | undefined;
-  /** The URL of the node's object store. Operators before release 0.9 did not record it. */
+  /** The URL of the node's object store, if the pod has an annotation with it. */
   readonly objectStoreUrl?: string | undefined;
   /** The arguments of the init container that restores the volume, if the pod has one. */
   readonly rebuildArguments?: readonly string[] | undefined;
@@ -54,11 +56,6 @@ export interface PodState extends ObjectVersion {
   readonly lowMemoryLimit?: string | undefined;
   /** Whether the pod's node rejects the operator's admin token. */
   readonly rejectsToken?: boolean | undefined;
-  /**
-   * Whether the pod was created without the ports added in release 0.2. Such a pod must be replaced once its image is
-   * known to support these ports.
-   */
-  readonly hasPortsPending?: boolean | undefined;
   readonly isDeleting: boolean;
   /** True if the pod is terminating because its StatefulSet was deleted, as when the cluster is re-created. */
   readonly isLeftover?: boolean | undefined;
@@ -97,8 +94,6 @@ export interface PodState extends ObjectVersion {
   readonly isNewcomer?: boolean | undefined;
   /** Whether a service mesh has injected its proxy, which may reject connections from outside the mesh. */
   readonly isInMesh: boolean;
-  /** Whether the pod has no TLS ports, as with release 0.1, so that the operator calls its node in plaintext. */
-  readonly lacksTlsPorts?: boolean | undefined;
 }
 
 export interface ClaimState extends ObjectVersion {
@@ -121,7 +116,7 @@ export interface ClaimState extends ObjectVersion {
   readonly isDeleting: boolean;
   /** The ID of the ShortLink node whose data is on the volume; undefined until it is recorded. */
   readonly nodeId: string | undefined;
-  /** The ID of that node's cluster; undefined until it is recorded. Older operators did not record it. */
+  /** The ID of that node's cluster; undefined until it is recorded. A claim can have only a node ID. */
   readonly clusterId?: string | undefined;
   /** Whether the claim is deleted together with the cluster. */
   readonly isOwnedByCluster: boolean;
@@ -225,9 +220,9 @@ export interface ClusterState {
   /** Why the brake has suspended data movement; empty if it is off. */
   readonly brake: string;
   readonly chunks: { readonly total: number; readonly underReplicated: number; readonly moving: number };
-  /** Undefined if the meta group leader runs release 0.1. */
+  /** Undefined if the meta group leader reports no level. */
   readonly level: LevelReport | undefined;
-  /** Most severe first. Undefined if all responding nodes run release 0.6 or earlier. */
+  /** Most severe first. Undefined if no node reports the health of the cluster. */
   readonly problems?: readonly ClusterProblem[] | undefined;
   /**
    * Pods whose nodes report that they belong to another cluster, for example because the pod's volume is left over from

@@ -77,15 +77,11 @@ export function outdatedPods(observed: Observed, intent: Intent): readonly PodSt
     isReady && ordinal >= intent.replicas && rejections.length === 0;
   return observed.pods.filter(
     (pod) =>
-      !isCurrent(pod, intent) &&
+      pod.templateHash !== intent.templateHash &&
       pod.isLeftover !== true &&
       !isAboutToBeRemoved(pod) &&
       !hasLeft(observed, intent, pod.ordinal),
   );
-}
-
-function isCurrent({ templateHash, hasPortsPending = false }: PodState, intent: Intent): boolean {
-  return templateHash === intent.templateHash && !(hasPortsPending && intent.hasAllPorts === true);
 }
 
 /** Returns whether the next step of the rolling update replaces a broken pod. Other work may be waiting for that pod. */
@@ -191,7 +187,7 @@ export function planHoldReleases(observed: Observed, intent: Intent): PlanPart {
   const steps = (observed.clusterState?.nodes ?? []).flatMap((node): Step[] => {
     const ordinal = ordinalOf(intent.name, node.name);
     const pod = ordinal === undefined ? undefined : podOf(observed, ordinal);
-    const isBack = pod?.isReady === true && !pod.isDeleting && isCurrent(pod, intent);
+    const isBack = pod?.isReady === true && !pod.isDeleting && pod.templateHash === intent.templateHash;
     if (!node.isHeld || !isBack || node.liveness !== 'alive') return [];
     return [{ action: { kind: 'releaseNode', nodeId: node.id }, reason: `pod ${pod.name} is ready again` }];
   });

@@ -101,8 +101,7 @@ function scaleDownRejection(
 function shrink(observed: Observed, intent: Intent, { chunks }: ClusterState, ordinal: number): PlanPart {
   const name = podName(intent.name, ordinal);
   const { underReplicated, moving } = chunks;
-  // Wait only while chunks are being copied. If there are fewer nodes than `chunks.redundancy`, releases before 0.7
-  // report chunks as under-replicated permanently.
+  // Wait only while chunks are being copied, because the remaining nodes may be unable to hold every copy.
   if (underReplicated > 0 && moving > 0)
     return { steps: [], waitingFor: `${counted(underReplicated, 'chunk')} to be fully replicated on other nodes` };
   const problem = disruptionProblem(observed, intent, ordinal);

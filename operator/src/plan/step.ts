@@ -43,14 +43,14 @@ export type Action =
   | Exclude<ClusterCommand, { readonly kind: 'holdNode' }>;
 
 /** The public names of two actions whose internal names differ. */
-const releasedNames: Partial<Record<Action['kind'], string>> = { annotatePod: 'tellPod', markNodeOut: 'hastenNode' };
+const publicNames: Partial<Record<Action['kind'], string>> = { annotatePod: 'tellPod', markNodeOut: 'hastenNode' };
 
 /**
  * Returns an action's public name, which appears in events, `status.plan.step` and the JSON of `kubectl shortlink
  * plan`. It must never change.
  */
 export function actionName(kind: Action['kind']): string {
-  return releasedNames[kind] ?? kind;
+  return publicNames[kind] ?? kind;
 }
 
 export interface Step {

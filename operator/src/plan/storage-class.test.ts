@@ -58,10 +58,10 @@ it.each([3, 4])('keeps all %i volumes while the state of the object store is unk
   const intent = { ...fast, replicas, hasObjectStore: true };
   const healthy = changing(replicas);
   const { problems: _, ...clusterState } = healthy.clusterState ?? expect.unreachable();
-  const older = { ...healthy, clusterState };
+  const silent = { ...healthy, clusterState };
   const mixed = changing(replicas, { problems: [{ reason: 'NodeUnknown', message: 'no report', nodes: [] }] });
-  expect(plan(older, intent)).toMatchObject({ steps: [], rejections: [expect.stringContaining('release 0.7')] });
-  expect(plan(mixed, intent)).toMatchObject({ steps: [], waitingFor: expect.stringContaining('NodeUnknown') });
+  for (const observed of [silent, mixed])
+    expect(plan(observed, intent)).toMatchObject({ steps: [], waitingFor: expect.stringContaining('NodeUnknown') });
   expect(plan(healthy, intent).steps).not.toEqual([]);
-  for (const observed of [older, mixed]) expect(plan(observed, { ...fast, replicas }).steps).not.toEqual([]);
+  for (const observed of [silent, mixed]) expect(plan(observed, { ...fast, replicas }).steps).not.toEqual([]);
 });

@@ -34,8 +34,6 @@ export function planStorageClass(observed: Observed, intent: Intent): PlanPart {
   if (storageClass !== undefined && storageClasses.length > 0 && !storageClasses.includes(storageClass))
     return rejected(`StorageClass ${storageClass} does not exist; create it`);
   if (clusterState === undefined) return waiting(claim, 'a node to report the cluster state');
-  if (intent.hasObjectStore === true && clusterState.problems === undefined)
-    return rejected('nodes before release 0.7 cannot confirm that the object store is usable; change spec.image');
   const problem =
     unreadyPod(observed, intent, [claim.ordinal]) ??
     disruptionProblem(observed, intent, claim.ordinal) ??
@@ -62,12 +60,13 @@ function replaceVolume(observed: Observed, intent: Intent, clusterState: Cluster
 }
 
 function chunksProblem(
-  { chunks: { moving }, problems = [] }: ClusterState,
+  { chunks: { moving }, problems }: ClusterState,
   { hasObjectStore = false }: Intent,
 ): string | undefined {
   // If the store has lost its objects, a volume may hold the last copy of a chunk.
-  const store = problems.find(({ reason }) => storeStates.has(reason));
-  if (hasObjectStore && store !== undefined) return `the object store to be usable (${store.reason})`;
+  const reasons: readonly HealthReason[] = problems?.map(({ reason }) => reason) ?? ['NodeUnknown'];
+  const state = reasons.find((reason) => storeStates.has(reason));
+  if (hasObjectStore && state !== undefined) return `the object store to be usable (${state})`;
   return moving === 0 ? undefined : `${counted(moving, 'chunk')} to be copied`;
 }
 

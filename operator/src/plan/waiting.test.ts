@@ -60,7 +60,6 @@ test.each<[string, Observed, Partial<Intent>]>([
   ['quorum to be restored', observe(3, { ...silent, quorumLoss }), {}],
   ['pod links-2 to terminate', observe(3, { pods: [pod(0), pod(1), pod(2, { isDeleting: true })] }), {}],
   ['before pod links-3 is removed', observe(4, {}, { ...nodes(), shards: [shard(0, undefined)] }), {}],
-  ['which spec.caches requires', observe(3), { caches: [cache] }],
 ])('waits for "%s"', (text, observed, intent) => {
   const planned = plan(observed, intent);
   expect([actions(planned), planned.waitingFor]).toEqual([[], expect.stringContaining(text)]);

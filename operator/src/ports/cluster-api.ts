@@ -9,11 +9,11 @@ export interface NodeReport {
   /** Undefined while the node is not a member. */
   readonly nodeId: string | undefined;
   readonly name: string;
-  /** The node's program version; empty if it is too old to report one. */
+  /** The node's program version. */
   readonly version: string;
   /** What the node is waiting for; empty if it is serving. */
   readonly waitingFor: string;
-  /** Read it with `obstacleOf`, because older nodes do not report it. */
+  /** Why the node will not become ready without an administrator's action. */
   readonly obstacle?: { readonly reason: string; readonly message: string } | undefined;
   /** Undefined before the cluster has formed. */
   readonly map: ClusterMapReport | undefined;
@@ -32,7 +32,7 @@ export interface NodeReport {
   readonly joinProblem?: JoinProblem | undefined;
   /** Members to which the node has no connection. */
   readonly unreachableNodeIds?: readonly string[] | undefined;
-  /** The health problems of the whole cluster. Undefined from release 0.6 and earlier. */
+  /** The health problems of the whole cluster. Undefined unless the node reports them. */
   readonly problems?: readonly ClusterProblem[] | undefined;
 }
 
@@ -107,7 +107,7 @@ export interface RingReport {
   readonly brake: string;
   readonly nodes: readonly RingNode[];
   readonly chunks: { readonly total: number; readonly underReplicated: number; readonly moving: number };
-  /** Undefined if the meta group leader runs release 0.1. */
+  /** Undefined if the meta group leader reports no level. */
   readonly level: LevelReport | undefined;
   /** The replication lag of each read replica. */
   readonly readers?: readonly { readonly nodeId: string; readonly lagMs: number }[] | undefined;

@@ -19,7 +19,7 @@ export interface LinkFields {
 export interface StoredLink extends LinkFields {
   /** Ends in `@DOMAIN` unless the link belongs to the default domain. */
   readonly code: string;
-  /** Empty if the node does not know its public URL, or runs an early release. */
+  /** Empty if the node does not know its public URL. */
   readonly shortUrl?: string;
   readonly creatorId: string;
   readonly revision: bigint;
@@ -33,7 +33,7 @@ export interface StoredLink extends LinkFields {
 
 /** The link operations of one node. Calls throw LinkRejectedError, or ClusterError if a retry may succeed. */
 export interface LinkApi {
-  /** Returns undefined if the link does not exist or was deleted, and below feature level 6 if it has expired. */
+  /** Returns undefined if the link does not exist or was deleted. */
   get(code: string, signal: AbortSignal): Promise<StoredLink | undefined>;
   /** Nodes cannot create a disabled link, so the result is pending if `fields.disabled` is set. */
   create(code: string, creatorId: string, fields: LinkFields, signal: AbortSignal): Promise<StoredLink>;

@@ -11,7 +11,6 @@ import { Scene } from './testing/scene.ts';
 
 const never = new AbortController().signal;
 const namespace = 'default';
-const released = 'shortlink/node:0.1.0';
 
 async function podsOf({ kubectl }: Scene): Promise<readonly PodObject[]> {
   return (await kubectl.list(pods, { namespace }, never)).items;
@@ -36,23 +35,6 @@ describe('the operator', () => {
     expect(status?.caBundle).not.toContain('PRIVATE KEY');
   });
 
-  it('contacts 0.1 nodes in plaintext, and switches to TLS once they are upgraded', async () => {
-    const scene = new Scene();
-    scene.nodes.oldImages.set(released, 1);
-    const reported = async (): Promise<string | undefined> => {
-      const { status } = await scene.settle();
-      return status?.conditions?.find(({ type }) => type === 'CertificatesValid')?.message;
-    };
-    await scene.want({ image: released });
-    expect(await reported()).toContain(
-      'admin token in plain text to links-0, links-1, links-2, which have no ports for TLS',
-    );
-    expect(await requestedTls(scene)).toEqual([8082, 8082, 8082]);
-    await scene.want({ image: 'shortlink/node:0.2.0' });
-    expect(await reported()).not.toContain('plain text');
-    expect(await requestedTls(scene)).toEqual([8086, 8086, 8086]);
-  });
-
   it('replaces pods one at a time when TLS becomes required', async () => {
     const scene = new Scene();
     await scene.want({});
@@ -65,25 +47,6 @@ describe('the operator', () => {
     const all = (await podsOf(scene)).flatMap(({ spec }) => spec?.containers?.[0]?.ports?.map(({ name }) => name));
     expect(new Set(all)).toEqual(new Set(['redirect', 'peer', 'ops', 'tls-api', 'tls-grpc', 'tls-live']));
   });
-
-  it.each([released, 'registry:5000/node@sha256:0123'])(
-    'with the image %s, reports that spec.tls.api has no effect on nodes of release 0.1',
-    async (image) => {
-      const scene = new Scene();
-      for (const one of [released, image]) scene.nodes.oldImages.set(one, 1);
-      await scene.want({ image: released });
-      await scene.settle();
-      await scene.want({ image });
-      await scene.settle();
-      await scene.want({ tls: { api: 'Required' } });
-      const { status } = await scene.settle();
-      expect(await requestedTls(scene)).toEqual([8082, 8082, 8082]);
-      const degraded = status?.conditions?.find(({ type }) => type === 'Degraded');
-      expect(degraded?.message).toContain(
-        'spec.tls.api needs release 0.2 or later, and has no effect on links-0 (0.1.0)',
-      );
-    },
-  );
 });
 
 function isAlive({ liveness }: { readonly liveness: string }): boolean {

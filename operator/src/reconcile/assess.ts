@@ -24,7 +24,7 @@ import { observe } from './observe/observe.ts';
 import { findQuorumLoss, newestMap } from './observe/quorum-loss.ts';
 import type { ClusterView } from './observe/view-cluster.ts';
 import type { Warnings } from './observe/warnings.ts';
-import { unsupportedStore } from './unsupported-store.ts';
+import { unsupportedRelease } from './unsupported-release.ts';
 import { dueUpload } from './uploads/uploads.ts';
 import type { DueUpload } from './uploads/uploads.ts';
 import { workingTemplate } from './working-template.ts';
@@ -84,18 +84,16 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
     nowMs,
   });
   const evictions = formed ? evictionPolicy(found, { name: metadata.name, replicas: spec.replicas }) : undefined;
-  // The ports of new pods depend on the feature level. Use the level that the nodes report, because the stored status
-  // is one reconciliation behind.
-  const level = view.state?.level;
-  const current = level === undefined ? cluster : { ...cluster, status: { ...status, level } };
   const evidence = { ...found, statefulSet: cached.statefulSet, responses: view.responses, uploads: input.uploads };
   const { detachedUrl } = decideStore(cluster, evidence);
   const detaches = detachedUrl !== undefined;
-  const effective = detaches ? withoutStore(current) : current;
+  const effective = detaches ? withoutStore(cluster) : cluster;
   const specInput = clusterInputOf(effective, image);
   const clusterInput = detaches ? detachedInput(specInput, detachedUrl, formed) : specInput;
-  const { record, isRolledOut = false, ...rollout } = workingTemplate(current, clusterInput, found);
-  const wanted = desiredState({ ...input, cluster, input: clusterInput, health: { formed, evictions, ...rollout } });
+  const { record, isRolledOut = false, ...rollout } = workingTemplate(cluster, clusterInput, found);
+  const unsupported = unsupportedRelease(cluster, clusterInput.pod, evidence);
+  const health = { formed, evictions, ...rollout };
+  const wanted = desiredState({ ...input, cluster, input: clusterInput, health, unsupported });
   const objectStore = decideStore(cluster, { ...evidence, isRolledOut }).status;
   const quorumLoss = findQuorumLoss(cluster, view, found.claims);
   const detachment = findDetachment(
@@ -114,7 +112,7 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
   };
   const { initialNodeCount, templateHash } = wanted;
   const wrongStore = storeRejection(cluster, objectStore);
-  const rejection = wrongStore ?? unsupportedStore(cluster, wanted, cached.pods);
+  const wrongRelease = unsupported?.keepsTemplate === true ? unsupported.rejection : undefined;
   // A detached store that has proved to be used returns only once the change is reverted.
   const lacksStore = wrongStore !== undefined && found.pods.some(({ objectStoreUrl }) => objectStoreUrl === undefined);
   const due = lacksStore ? undefined : dueUpload(effective, nowMs);
@@ -124,10 +122,10 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
     usesPreviousTemplate: rollout.usesPrevious,
     detachesStore: detaches,
     uncheckedStore: uncheckedStore(effective, objectStore),
-    templateRejection: detaches ? undefined : rejection,
+    templateRejection: (detaches ? undefined : wrongStore) ?? wrongRelease,
+    releaseRejection: unsupported?.rejection,
     rebuildArguments: rebuildArguments(wanted.input),
     claimDeclaration: claimMetadata(wanted.input).annotations?.[declaredAnnotation],
-    hasAllPorts: wanted.input.hasLive,
     uploadReason: due?.because,
     tls: input.secrets.tls,
   };

@@ -1,18 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-import { cacheLevel } from '@shortlink/common/levels.ts';
 import { describe, expect, it } from 'vitest';
 import { Scene } from './testing/scene.ts';
 
-const image = 'shortlink/node:0.3.0';
 const mib = 2 ** 20;
 
 describe('spec.caches', () => {
   it('setting the field creates, updates and deletes caches, but unsetting it changes nothing', async () => {
     const scene = new Scene();
     const { model } = scene.nodes;
-    scene.nodes.oldImages.set(image, cacheLevel);
     const cachesAfter = async (caches: readonly object[] | undefined) => {
-      await scene.want({ image, caches });
+      await scene.want({ caches });
       await scene.settle();
       return [...model.caches.values()].map(({ name, sizeBytes, database }) => [name, sizeBytes / mib, database]);
     };

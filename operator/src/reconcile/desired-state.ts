@@ -18,6 +18,7 @@ import type { Applier } from '../runtime/writes/applier.ts';
 import type { SecretsRead } from './certificates/read-secrets.ts';
 import type { CachedObjects, Caches } from './kube/caches.ts';
 import type { ConfigMapObject, ServiceObject, StatefulSetObject } from './kube/kube-views.ts';
+import type { UnsupportedRelease } from './unsupported-release.ts';
 
 /** A cluster's desired objects, and the names of those that are outdated. */
 export interface DesiredState {
@@ -37,6 +38,7 @@ interface DesiredStateInput {
   readonly cluster: ShortLinkCluster;
   readonly input: ClusterInput;
   readonly health: Pick<Facts, 'formed' | 'evictions' | 'previous' | 'usesPrevious'>;
+  readonly unsupported: UnsupportedRelease | undefined;
   readonly caches: Caches;
   readonly cached: CachedObjects;
   readonly secrets: SecretsRead;
@@ -48,6 +50,7 @@ export function desiredState({
   cluster,
   input,
   health,
+  unsupported,
   caches,
   cached,
   secrets,
@@ -58,7 +61,10 @@ export function desiredState({
   const inCache = ({ resource, object }: DesiredObject) =>
     caches.get(resource, { namespace, name: object.metadata.name });
   const set: StatefulSetObject | undefined = caches.get(resources.statefulSet, { namespace, name });
-  const config = caches.get(resources.configMap, { namespace, name: objectNames(name).config });
+  const config: ConfigMapObject | undefined = caches.get(resources.configMap, {
+    namespace,
+    name: objectNames(name).config,
+  });
   const api: ServiceObject | undefined = caches.get(resources.service, {
     namespace,
     name: objectNames(name).apiService,
@@ -68,6 +74,7 @@ export function desiredState({
     replicas: set?.spec?.replicas ?? cluster.spec.replicas,
     initialReplicas: settledInitialReplicas(config) ?? cluster.spec.replicas,
     ...health,
+    frozenConfig: unsupported && config?.data?.['node.yaml'],
     retainedConfigs: retainedConfigs(config, cached.pods, templateHash),
     apiLacksLivePort: api?.spec?.ports?.every((port) => port.name !== 'live'),
     servesPodMonitors: caches.absence(resources.podMonitor) === undefined,
@@ -78,8 +85,12 @@ export function desiredState({
   const request = certificateRequest(cluster, input, secrets);
   const objects = new Map([...secret, ...request.wanted, ...present].map((desired) => [nameOf(desired), desired]));
   const missing = secrets.tokens === undefined ? secret.map(nameOf) : [];
+  // A pod also mounts the entry for its own template, which would override a frozen node.yaml.
+  const keepsConfigMap = config !== undefined && unsupported?.keepsImage === true;
   // A missing StatefulSet is created by the step that sets the number of pods.
-  const applied = present.filter(({ resource }) => resource !== resources.statefulSet || set !== undefined);
+  const applied = present
+    .filter(({ resource }) => resource !== resources.statefulSet || set !== undefined)
+    .filter(({ resource }) => resource !== resources.configMap || !keepsConfigMap);
   const isOutdated = ({ object }: DesiredObject, found: KubeObject | undefined): boolean =>
     applier.reasonToApply(object, found) !== undefined;
   const changed = [

@@ -12,7 +12,6 @@ const blocked = { status: 429 };
 
 async function running(spec: Parameters<Scene['want']>[0] = {}) {
   const scene = new Scene();
-  scene.nodes.version = '0.3.0';
   await scene.want(spec);
   await scene.settle();
   const report = scene.nodes.report.bind(scene.nodes);

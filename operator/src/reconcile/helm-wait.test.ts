@@ -62,8 +62,8 @@ it('fails on a missing image outside a rolling update', async () => {
 });
 
 it('does not wait for a feature level, but still fails on a rejected change', async () => {
-  expect(await upgrade({ caches: [{ name: 'sessions' }] })).toBe('Current 3/3');
-  expect((await scene.cluster()).status?.plan?.waitingFor).toContain('feature level');
+  expect(await upgrade({ level: 99 })).toBe('Current 3/3');
+  expect((await scene.cluster()).status?.level?.message).toContain('Level 99 needs');
   expect(await upgrade({ replicas: 1 })).toBe('Failed 3/1');
 });
 

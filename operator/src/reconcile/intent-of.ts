@@ -19,7 +19,7 @@ export function intentOf(
     | 'templateRejection'
     | 'rebuildArguments'
     | 'claimDeclaration'
-    | 'hasAllPorts'
+    | 'releaseRejection'
     | 'uploadReason'
     | 'tls'
   >,
@@ -50,18 +50,11 @@ export function intentOf(
   };
 }
 
-/** Returns the spec fields that are set to non-default values and that nodes of older releases would ignore. */
+/** Returns the spec fields that are set to non-default values and that nodes of the previous release would ignore. */
 function newerFields(cluster: ShortLinkCluster): NewerField[] {
   const values = nodeOptionValues(cluster);
-  const ofOptions = Object.entries(nodeOptions).flatMap(([field, option]) => {
+  return Object.entries(nodeOptions).flatMap(([field, option]) => {
     const release = optionReleases[option];
     return release === undefined || values[option] === undefined ? [] : [{ field, release }];
   });
-  const { tls, redirect } = cluster.spec;
-  return [
-    ...ofOptions,
-    ...(cluster.spec.services.api.resp === true ? [{ field: 'spec.services.api.resp', release: '0.3' }] : []),
-    ...(tls.api === 'Required' ? [{ field: 'spec.tls.api', release: '0.2' }] : []),
-    ...(redirect.serveWithoutQuorum === true ? [{ field: 'spec.redirect.serveWithoutQuorum', release: '0.3' }] : []),
-  ];
 }

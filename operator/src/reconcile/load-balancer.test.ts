@@ -65,7 +65,7 @@ it('publishLivePort adds the live port to an existing LoadBalancer, and unsettin
     );
     return api?.spec?.ports?.some(({ name }) => name === 'live');
   };
-  // With publishLivePort set to false, the Service is the same as in release 0.1.
+  // With publishLivePort set to false, the Service is created without the port.
   expect(await hasLivePort({ publishLivePort: false })).toBe(false);
   expect(await hasLivePort({})).toBe(false);
   expect(await hasLivePort({ publishLivePort: true })).toBe(true);

@@ -72,7 +72,7 @@ function secretTargets(
       object: authority,
       declared: declaredMetadata(spec.inheritedMetadata, { annotations: keptByArgoCd }),
       own: { ...keptByArgoCd, ...image },
-      // Releases before 0.7 made the cluster the owner of its CA.
+      // An existing Secret may be owned by the cluster, and would then be deleted with it.
       formerOwner: metadata.uid,
     },
     { resource, object: spec.tls.mode === 'Managed' ? nodes : undefined, declared },

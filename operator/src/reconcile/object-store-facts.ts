@@ -67,14 +67,14 @@ function recoveredStatus({ spec }: ShortLinkCluster, { statefulSet, pods }: Stor
     statefulSet?.metadata.annotations?.[objectStoreAnnotation] ??
     template[objectStoreAnnotation] ??
     pods.find(hasStore)?.objectStoreUrl;
-  // Operators before release 0.9 annotated neither the template nor the pods, and allowed no change.
+  // A StatefulSet without the annotation dates from a time when the store could not be changed.
   if (recorded === undefined) {
     const url = spec.objectStore?.url ?? '';
     return { url, used: url !== '' && statefulSet !== undefined };
   }
-  const isFromEarlierRelease = (pod: PodState): boolean =>
+  const hasUnrecordedStore = (pod: PodState): boolean =>
     objectStoreAnnotation in template && pod.templateHash === template[podHashAnnotation] && !hasStore(pod);
-  return { url: recorded, used: pods.some(isFromEarlierRelease) };
+  return { url: recorded, used: pods.some(hasUnrecordedStore) };
 }
 
 function usedUrl(cluster: ShortLinkCluster, evidence: StoreEvidence, acceptedUrl: string): string | undefined {
@@ -131,7 +131,7 @@ function hasStore({ objectStoreUrl }: PodState): boolean {
   return objectStoreUrl !== undefined;
 }
 
-/** Release 0.6 and earlier report no problems, so their nodes count as having passed. */
+/** A node that reports no health counts as having passed, because it may have written to the store. */
 function hasPassedCheck(report: NodeReport): boolean {
   return reasonsOf(report).every((reason) => reason !== 'ObjectStoreUnchecked' && reason !== 'NodeUnknown');
 }

@@ -23,7 +23,6 @@ const rejecting: Fault = () => {
 
 async function running(spec: Parameters<Scene['want']>[0] = {}) {
   const scene = new Scene();
-  scene.nodes.version = '0.3.0';
   await scene.want(spec);
   await scene.settle();
   const report = scene.nodes.report.bind(scene.nodes);
@@ -89,7 +88,12 @@ describe('the status in an outage', () => {
 
   it('advises recreating the cluster from the object store after a salvage', async () => {
     const { suffer: injectFaults } = await running();
-    const salvaged: Fault = (report) => ({ ...leaderless(report), waitingFor: 'nothing: this cluster was salvaged' });
+    const obstacle = { reason: 'salvaged', message: 'this cluster was salvaged' };
+    const salvaged: Fault = (report) => ({
+      ...leaderless(report),
+      waitingFor: `nothing: ${obstacle.message}`,
+      obstacle,
+    });
     const { conditions } = await injectFaults(empty, empty, salvaged);
     expect(conditions['Degraded']?.message).toContain('re-create it with bootstrap.fromObjectStore');
   });

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { domainHostLevel, domainSiteLevel, managedLevel } from '@shortlink/common/levels.ts';
 import { expect, it, vi } from 'vitest';
 import { Scene } from './testing/scene.ts';
 
@@ -17,7 +16,6 @@ it(
   { tags: ['slow'] },
   async () => {
     const scene = new Scene();
-    scene.nodes.supportedLevel = managedLevel;
     expect(await apply(scene, { domains: [brand] })).toEqual(['Healthy', 'Synced']);
     expect(await apply(scene, { domains: [brand, { name: 'a/b' }] })).toEqual([
       'Stalled: domain rejected',
@@ -34,21 +32,9 @@ it(
 
 it('dropping an alias records one warning event', async () => {
   const scene = new Scene();
-  scene.nodes.supportedLevel = managedLevel;
   await apply(scene, { domains: [brand] });
   expect(await apply(scene, { domains: [{ ...brand, aliases: [] }] })).toEqual(['Healthy', 'Synced']);
   expect(scene.operator.reported.filter((reason) => reason === 'LinksStranded')).toHaveLength(1);
-});
-
-it.each([
-  [managedLevel, brand],
-  [domainHostLevel, { ...brand, primaryHost: 'new.example' }],
-  [domainSiteLevel, { ...brand, site: { organization: 'Brand' } }],
-])('spec.domains waits for feature level %i without calling the nodes', async (level, domain) => {
-  const scene = new Scene();
-  scene.nodes.supportedLevel = level - 1;
-  expect(await apply(scene, { domains: [domain] })).toEqual(['Serving: domains not synced', 'LevelTooLow']);
-  expect(scene.nodes.managedDomains).toEqual([]);
 });
 
 it(
@@ -56,7 +42,6 @@ it(
   { tags: ['slow'] },
   async () => {
     const scene = new Scene();
-    scene.nodes.supportedLevel = managedLevel;
     await scene.want({ domains: Array.from({ length: 100 }, (_, i) => ({ name: `a/${i}` })) });
     const { status } = await scene.settle();
     const message = status?.conditions?.find(({ type }) => type === 'DomainsSynced')?.message;
@@ -66,7 +51,6 @@ it(
 
 it('the condition names a creator who matches no person', async () => {
   const scene = new Scene();
-  scene.nodes.supportedLevel = managedLevel;
   vi.spyOn(scene.nodes, 'syncDomains').mockResolvedValue({ rejected: [], warnings: [], creatorWarnings: ['no match'] });
   await scene.want({ domains: [brand] });
   const { status } = await scene.settle();

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Makes a cluster's managed domains match `spec.domains`. This is not a step of the plan, because only the nodes can
 // normalize and compare domains, and because a rejected domain must not delay the repair of a cluster.
-import { domainHostLevel, domainSiteLevel, managedLevel, releaseFor } from '@shortlink/common/levels.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
 import { ClusterError } from '../ports/cluster-api.ts';
-import type { ClusterApi, DeclaredDomain } from '../ports/cluster-api.ts';
+import type { ClusterApi } from '../ports/cluster-api.ts';
 import { KubeError } from '../ports/kube-api.ts';
 import type { ClusterView } from './observe/view-cluster.ts';
 import type { ClusterEvent } from './status/event-table.ts';
@@ -36,17 +35,12 @@ export async function syncDomains(
 async function attempt(
   cluster: ShortLinkCluster,
   { clusterApi, publish }: Ports,
-  { address, state }: ClusterView,
+  { address }: ClusterView,
   signal: AbortSignal,
 ): Promise<Verdict> {
   const { domains = [], paused } = cluster.spec;
   if (paused) return pending(cluster, 'reconciliation is paused');
-  if (address === undefined || state?.level === undefined) return pending(cluster, 'no node reports the cluster state');
-  const level = Math.max(managedLevel, ...domains.map(requiredLevel));
-  if (state.level.current < level) {
-    const message = `spec.domains requires feature level ${level}, and ${releaseFor(level)} on the nodes`;
-    return verdict('DomainsSynced', 'LevelTooLow', message);
-  }
+  if (address === undefined) return pending(cluster, 'no node reports the cluster state');
   try {
     const { rejected, warnings, creatorWarnings = [] } = await clusterApi.syncDomains(address, domains, signal);
     for (const note of warnings)
@@ -68,12 +62,6 @@ async function attempt(
     if (!(error instanceof ClusterError || error instanceof KubeError)) throw error;
     return pending(cluster, `the request failed: ${error.message}`);
   }
-}
-
-/** Nodes of earlier releases would ignore a site or a primary host. */
-function requiredLevel({ site, primaryHost }: DeclaredDomain): number {
-  if (site !== undefined) return domainSiteLevel;
-  return primaryHost === undefined ? managedLevel : domainHostLevel;
 }
 
 /** A failure does not change what is known about the current spec. */

@@ -29,7 +29,7 @@ export function workingTemplate(
   input: ClusterInput,
   found: Found,
 ): WorkingTemplate {
-  const { pod, hasLive, offersTls } = input;
+  const { pod } = input;
   const wanted = podHash(pod);
   // The pod of a removed node is neither updated nor ready.
   const leaving = { name: input.name, replicas: spec.replicas, drainedPods: spec.drainedNodes };
@@ -42,10 +42,12 @@ export function workingTemplate(
   const stored = parseRecord(status?.workingTemplate);
   if (isRolledOut && found.clusterState !== undefined) {
     const maxLevel = found.clusterState.level?.possible ?? 1;
-    const working: TemplateRecord = { template: { pod, hasLive, offersTls }, maxLevel };
+    const working: TemplateRecord = { template: { pod }, maxLevel };
     return { record: canonicalJson(working), isRolledOut };
   }
-  if (stored === undefined || (status?.level?.current ?? 1) > stored.maxLevel) return { record: undefined };
+  // The status is one reconciliation behind the nodes.
+  const level = (found.clusterState?.level ?? status?.level)?.current ?? 1;
+  if (stored === undefined || level > stored.maxLevel) return { record: undefined };
   const record = status?.workingTemplate;
   const previous = podHash(stored.template.pod);
   if (previous === wanted) return { record };

@@ -4,7 +4,7 @@ import { isTrue } from '../../reconcile/kube/kube-views.ts';
 import type { PodObject } from '../../reconcile/kube/kube-views.ts';
 import { timeText } from '../../reconcile/kube/time-text.ts';
 import { isDown } from '../../reconcile/status/ready-pods.ts';
-import { defaultLeaseName, leaseLabels, leases, readLease } from '../../runtime/leader/lease.ts';
+import { leaseLabels, leases, readLease } from '../../runtime/leader/lease.ts';
 import { isForbidden } from '../session/failures.ts';
 import type { Session } from '../session/session.ts';
 
@@ -41,10 +41,7 @@ async function lastRenewal({ kube }: Session, signal: AbortSignal): Promise<numb
     .map(([label, value]) => `${label}=${value}`)
     .join(',');
   try {
-    const labelled = await kube.list(leases, { labelSelector }, signal);
-    // Operators of release 0.1 do not label their Lease.
-    const { items } =
-      labelled.items.length > 0 ? labelled : await kube.list(leases, { name: defaultLeaseName }, signal);
+    const { items } = await kube.list(leases, { labelSelector }, signal);
     const times = items.map((lease) => Date.parse(readLease(lease).renewTime)).filter((ms) => !Number.isNaN(ms));
     return times.length === 0 ? undefined : Math.max(...times);
   } catch (error) {
@@ -68,8 +65,7 @@ export async function leaseSilentSince(session: Session, signal: AbortSignal): P
 function unreportedChange({ status }: ShortLinkCluster, pods: readonly PodObject[]): number | undefined {
   const ready = pods.filter((pod) => isTrue(pod.status?.conditions, 'Ready'));
   const serving = ready.filter(({ metadata }) => !isDown(metadata.name, status?.nodes));
-  // Operators before 0.5 also count the pods of nodes that are down.
-  if (pods.length === 0 || [ready.length, serving.length].includes(status?.readyReplicas ?? 0)) return undefined;
+  if (pods.length === 0 || serving.length === (status?.readyReplicas ?? 0)) return undefined;
   const times = pods.flatMap(({ metadata, status: own }) => {
     const change = own?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime;
     return [metadata.deletionTimestamp, change].map((text) => Date.parse(text ?? ''));

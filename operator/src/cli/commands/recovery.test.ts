@@ -13,7 +13,6 @@ const withBackups = { objectStore: { url: 's3://bucket/links' }, backup: { url: 
 
 async function running(spec: Parameters<Scene['want']>[0] = {}) {
   const scene = new Scene();
-  scene.nodes.version = '0.3.0';
   await scene.want(spec);
   await scene.settle();
   return { scene, rig: new PluginRig(scene) };

@@ -142,8 +142,6 @@ describe('report', () => {
     // The report must include the objects that held the secrets, or the check above would prove nothing.
     expect(text).toContain('reason: Seeded');
     expect(text).toContain('HARMLESS');
-    // Scripts depend on this released field name.
-    expect(text).toContain('storeProblem: ');
     expect(text.match(/\[removed\]/g)?.length).toBeGreaterThan(50);
   });
 

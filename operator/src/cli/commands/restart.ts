@@ -33,8 +33,7 @@ export const restartCommand = (connect: Connect) =>
     args: [clusterArgument],
     flags: {
       wait: { kind: 'bool', default: false, help: 'Wait until every pod has been replaced and is ready.' },
-      // `--wait-timeout` is a separate flag because the default of `--timeout` must stay at 60 s for compatibility, and
-      // restarting a single pod can already take 60 s.
+      // `--timeout` defaults to 60 s, which restarting a single pod can already take.
       'wait-timeout': { ...kubeFlags.timeout, default: 3_600_000, help: 'Timeout for --wait.' },
       ...kubeFlags,
       ...outputFlags,

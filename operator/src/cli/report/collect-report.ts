@@ -4,7 +4,6 @@ import { isFields } from '../../crd/schema.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { clusterLabel, selectorText } from '../../desired/names.ts';
 import { resources } from '../../desired/resources.ts';
-import type { NodeReport } from '../../ports/cluster-api.ts';
 import type { KubeObject } from '../../ports/kube-api.ts';
 import { keyOfObject, keyText } from '../../ports/resource-key.ts';
 import type { PodObject } from '../../reconcile/kube/kube-views.ts';
@@ -78,7 +77,7 @@ export async function collectReport(
     const address = nodeAddress(pod);
     if (address === undefined) continue;
     const report = await reader.read(`node ${pod.metadata.name}`, async () => clusterApi.report(address, signal));
-    if (report !== undefined) addObject(`nodes/${pod.metadata.name}.yaml`, nodeView(report));
+    if (report !== undefined) addObject(`nodes/${pod.metadata.name}.yaml`, report);
   }
   for (const [path, text] of await collectLogs(reader, found, logs)) files.set(path, redactor.text(text));
   const all = [...known.warnings, ...reader.warnings].map((warning) => redactor.rendered(warning));
@@ -90,13 +89,6 @@ async function keyResources(reader: TolerantReader, cluster: ShortLinkCluster): 
   const found: KubeObject[] = [];
   for (const { name } of cluster.spec.keyResources?.namespaces ?? []) found.push(...(await reader.list(apiKeys, name)));
   return found.filter((key) => keyText(clusterKeyOf(key as ClusterResource)) === keyText(keyOfObject(cluster)));
-}
-
-/** Returns a node's report with the field names that earlier releases wrote, for compatibility. */
-function nodeView({ ring, ...report }: NodeReport): unknown {
-  if (ring === undefined) return report;
-  const nodes = ring.nodes.map(({ objectStoreProblem: storeProblem, ...node }) => ({ ...node, storeProblem }));
-  return { ...report, ring: { ...ring, nodes } };
 }
 
 /** Returns the fields of a Kubernetes Node that affect pods and volumes. The full object has hundreds of lines. */

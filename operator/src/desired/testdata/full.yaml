@@ -277,7 +277,6 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: Prune=false
         example.com/note: hello
-        shortlink.dev/ports-pending: 'true'
         shortlink.dev/object-store: s3://bucket/prefix
         shortlink.dev/pod-hash: 0c1e671e14c4c73d
     spec:
@@ -331,6 +330,18 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: SHORTLINK_LIVE_ADDRESS
+              value: 0.0.0.0:8084
+            - name: SHORTLINK_API_TLS_ADDRESS
+              value: 0.0.0.0:8085
+            - name: SHORTLINK_GRPC_TLS_ADDRESS
+              value: 0.0.0.0:8086
+            - name: SHORTLINK_LIVE_TLS_ADDRESS
+              value: 0.0.0.0:8087
+            - name: SHORTLINK_TLS_API_CERT_FILE
+              value: /etc/shortlink/tls/tls.crt
+            - name: SHORTLINK_TLS_API_KEY_FILE
+              value: /etc/shortlink/tls/tls.key
           resources:
             requests:
               cpu: '2'
@@ -412,6 +423,18 @@ spec:
               protocol: TCP
             - name: ops
               containerPort: 9090
+              protocol: TCP
+            - name: live
+              containerPort: 8084
+              protocol: TCP
+            - name: tls-api
+              containerPort: 8085
+              protocol: TCP
+            - name: tls-grpc
+              containerPort: 8086
+              protocol: TCP
+            - name: tls-live
+              containerPort: 8087
               protocol: TCP
         - name: shipper
           image: logs:1

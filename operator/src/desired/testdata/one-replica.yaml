@@ -271,7 +271,6 @@ spec:
       annotations:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: Prune=false
-        shortlink.dev/ports-pending: 'true'
         shortlink.dev/object-store: s3://bucket/prefix
         shortlink.dev/pod-hash: e831af26f44640dd
     spec:
@@ -313,6 +312,8 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: SHORTLINK_LIVE_ADDRESS
+              value: 0.0.0.0:8084
           resources:
             requests:
               cpu: 250m
@@ -387,6 +388,9 @@ spec:
               protocol: TCP
             - name: ops
               containerPort: 9090
+              protocol: TCP
+            - name: live
+              containerPort: 8084
               protocol: TCP
       serviceAccountName: links-nodes
       automountServiceAccountToken: false

@@ -330,7 +330,6 @@ spec:
       annotations:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: Prune=false
-        shortlink.dev/ports-pending: 'true'
         shortlink.dev/object-store: s3://bucket/prefix
         shortlink.dev/pod-hash: a5ea20772b407b2f
     spec:
@@ -372,6 +371,18 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: SHORTLINK_LIVE_ADDRESS
+              value: 0.0.0.0:8084
+            - name: SHORTLINK_API_TLS_ADDRESS
+              value: 0.0.0.0:8085
+            - name: SHORTLINK_GRPC_TLS_ADDRESS
+              value: 0.0.0.0:8086
+            - name: SHORTLINK_LIVE_TLS_ADDRESS
+              value: 0.0.0.0:8087
+            - name: SHORTLINK_TLS_API_CERT_FILE
+              value: /etc/shortlink/tls/tls.crt
+            - name: SHORTLINK_TLS_API_KEY_FILE
+              value: /etc/shortlink/tls/tls.key
           resources:
             requests:
               cpu: 250m
@@ -449,6 +460,18 @@ spec:
               protocol: TCP
             - name: ops
               containerPort: 9090
+              protocol: TCP
+            - name: live
+              containerPort: 8084
+              protocol: TCP
+            - name: tls-api
+              containerPort: 8085
+              protocol: TCP
+            - name: tls-grpc
+              containerPort: 8086
+              protocol: TCP
+            - name: tls-live
+              containerPort: 8087
               protocol: TCP
       serviceAccountName: links-nodes
       automountServiceAccountToken: false

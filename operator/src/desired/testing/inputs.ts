@@ -30,8 +30,6 @@ export const minimalCluster: ClusterInput = {
   services: { redirect: { type: 'ClusterIP' }, api: { type: 'ClusterIP' } },
   budgetMode: 'Adaptive',
   networkPolicy: true,
-  offersTls: false,
-  hasLive: false,
   pod: minimalPod,
 };
 

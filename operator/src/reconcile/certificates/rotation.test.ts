@@ -110,7 +110,7 @@ class Rotation {
       authority: this.#states.authority(authority, cluster),
       nodes: this.#states.certificate(nodes, cluster),
     };
-    this.verdict = certificatesVerdict({ certificates: seen, nowMs, pods: [] }, tls);
+    this.verdict = certificatesVerdict({ certificates: seen, nowMs }, tls);
     const { steps, waitingFor } = planCertificates({ certificates: seen, nowMs }, { tls });
     const action = steps[0]?.action;
     if (action === undefined) return waitingFor === undefined;

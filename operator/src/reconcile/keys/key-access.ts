@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which keys a cluster allows, and maps keys to their ShortLinkAPIKey resources.
-import { managedLevel } from '@shortlink/common/levels.ts';
 import type { ShortLinkAPIKey } from '../../crd/shortlink-api-key.gen.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import type { ObjectKey } from '../../ports/kube-api.ts';
@@ -19,9 +18,4 @@ export function resourceKeyOf(creatorId: string): ObjectKey {
 
 export function allowedRoles({ spec }: ShortLinkCluster, namespace: string | undefined): readonly string[] {
   return spec.keyResources?.namespaces?.find(({ name }) => name === namespace)?.roles ?? [];
-}
-
-/** Below this level, a cluster has no managed keys, and its nodes may lack the calls. */
-export function supportsKeys({ status }: ShortLinkCluster): boolean {
-  return (status?.level?.current ?? 0) >= managedLevel;
 }

@@ -64,14 +64,6 @@ describe('a ShortLinkAPIKey', () => {
     await rig.settle(10 * minuteMs);
     expect(await rig.keyOf(token)).toMatchObject({ role: 'member' });
   });
-
-  it('waits for feature level 7 without calling the nodes, and can be deleted meanwhile', async () => {
-    rig.faults.down = new Set(allPods);
-    await rig.allow(roles, {}, { level: { current: 6 } });
-    expect((await rig.apply())?.message).toContain('below feature level 7');
-    await rig.remove();
-    expect(rig.get()).toBeUndefined();
-  });
 });
 
 describe('the Secret', () => {

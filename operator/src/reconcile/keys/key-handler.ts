@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Handles ShortLinkAPIKey resources. It checks that the cluster allows the namespace and the role, syncs the key through a
 // ready node, and revokes keys that are no longer declared or allowed.
-import { managedLevel, releaseFor } from '@shortlink/common/levels.ts';
 import type { ShortLinkAPIKey } from '../../crd/shortlink-api-key.gen.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import type { Digest } from '../../ports/digest.ts';
@@ -13,7 +12,7 @@ import { ReadyNodes } from '../resources/ready-nodes.ts';
 import { clusterText, findCluster, unavailable } from '../resources/resource-kind.ts';
 import type { ResourceHandler, ResourceKind, Subject, Unavailable } from '../resources/resource-kind.ts';
 import type { ReconcilerParts } from '../resources/resource-reconciler.ts';
-import { allowedRoles, creatorOf, supportsKeys } from './key-access.ts';
+import { allowedRoles, creatorOf } from './key-access.ts';
 import { apiUrlOf, KeySecret } from './key-secret.ts';
 import { recheckMs } from './key-status.ts';
 import type { KeyOutcome } from './key-status.ts';
@@ -29,7 +28,6 @@ export const keyKind: ResourceKind = {
   hasSweep: true,
   clusterInputs: (cluster) => ({
     allowed: cluster.spec.keyResources,
-    level: cluster.status?.level?.current,
     url: apiUrlOf(cluster),
     authorities: cluster.status?.caBundle,
   }),
@@ -57,10 +55,6 @@ export class KeyHandler implements ResourceHandler<ShortLinkAPIKey, KeyOutcome> 
     const roles = allowedRoles(cluster, resource.metadata.namespace);
     if (!roles.includes(resource.spec.role)) return this.#reject(subject, roles, signal);
     if (cluster.status?.clusterID === undefined) return unavailable(`${clusterText(cluster)} has not formed yet`);
-    if (!supportsKeys(cluster))
-      return unavailable(
-        `${clusterText(cluster)} is below feature level ${managedLevel}, which requires ${releaseFor(managedLevel)}`,
-      );
     await setFinalizer(true);
     const secret = new KeySecret(this.#parts, resource, cluster);
     const onIssued = (id: string): void =>
@@ -75,7 +69,7 @@ export class KeyHandler implements ResourceHandler<ShortLinkAPIKey, KeyOutcome> 
 
   async sweep(clusterKey: ObjectKey, signal: AbortSignal): Promise<ReconcileResult> {
     const cluster = findCluster(this.#parts.caches, clusterKey);
-    if (cluster === undefined || !supportsKeys(cluster)) return {};
+    if (cluster?.status?.clusterID === undefined) return {};
     const parts = { ...this.#parts, sha256: this.#tools.sha256 };
     const failure = await this.#onNode(cluster, async (keys) => sweepKeys({ ...parts, keys }, clusterKey, signal));
     return { requeueAfterMs: failure === undefined ? sweepIntervalMs : recheckMs.ClusterUnavailable };
@@ -113,7 +107,7 @@ export class KeyHandler implements ResourceHandler<ShortLinkAPIKey, KeyOutcome> 
     signal: AbortSignal,
   ): Promise<Unavailable | undefined> {
     // If the cluster is being restored or re-created, the sweep revokes the keys once it has formed.
-    if (!supportsKeys(cluster)) return undefined;
+    if (cluster.status?.clusterID === undefined) return undefined;
     const failure = await this.#onNode(cluster, async (keys) => {
       for (const { id, role } of await keys.list(creatorOf(resource), signal)) {
         if (roles.includes(role)) continue;

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { managedLevel } from '@shortlink/common/levels.ts';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { startGrpc } from '../../../../node/src/servers/grpc/testing/grpc-fixture.ts';
 import { secretText } from '../certificates/secret-states.ts';
@@ -27,7 +26,7 @@ afterEach(async () => {
 
 async function startRestored(roles = ['viewer', 'member']): Promise<void> {
   const keyResources = { namespaces: [{ name: 'web', roles }] };
-  await rig.kubectl.applyCluster({ keyResources }, managedLevel, { clusterID: 'two' }, restoredKey);
+  await rig.kubectl.applyCluster({ keyResources }, { clusterID: 'two' }, restoredKey);
   await rig.settle();
 }
 

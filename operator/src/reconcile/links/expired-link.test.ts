@@ -57,12 +57,4 @@ describe('a ShortLink whose link has expired', () => {
     await remove('docs');
     expect(await latest()).toEqual(before);
   });
-
-  it('can be deleted below feature level 6, where the link cannot be changed', async () => {
-    rig.node.shards.level = 5;
-    await expire();
-    expect(await apply('docs', { title: 'new' })).toMatchObject({ reason: 'CodeGone' });
-    await remove('docs');
-    expect(rig.kubectl.get('docs')).toBeUndefined();
-  });
 });

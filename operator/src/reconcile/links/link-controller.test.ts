@@ -75,7 +75,6 @@ describe('a ShortLink', () => {
   });
 
   it('sets a redirect status, also on a new disabled link, and exchanges it for another option', async () => {
-    await rig.kubectl.applyCluster({}, 7);
     expect(await apply('docs', { redirectStatus: 301, disabled: true })).toMatchObject({ reason: 'Synced' });
     expect(await stored()).toMatchObject({ redirectStatus: 301, disabled: true });
     expect(await apply('docs', { redirectStatus: 301, forwardPath: true })).toMatchObject({ reason: 'Invalid' });
@@ -129,17 +128,8 @@ describe('a ShortLink', () => {
     expect(await stored()).toMatchObject({ url });
   });
 
-  it('reports an error and creates no link if a field needs a higher feature level', async () => {
-    await rig.kubectl.applyCluster({}, 4);
-    expect((await apply('docs', { forwardPath: true }))?.message).toContain('forwardPath requires feature level 5');
-    await expect(stored()).rejects.toThrow('not found');
-  });
-
-  it('syncs the percentage of a rule from feature level 6 on', async () => {
+  it('syncs the percentage of a rule', async () => {
     const split = (percent: number) => ({ rules: [{ percent, url }] });
-    await rig.kubectl.applyCluster({}, 5);
-    expect((await apply('docs', split(10)))?.message).toContain('spec.rules[].percent requires feature level 6');
-    await rig.kubectl.applyCluster({}, 6);
     for (const percent of [20, 30]) {
       expect(await apply('docs', split(percent))).toMatchObject({ reason: 'Synced' });
       expect(await stored()).toMatchObject(split(percent));
@@ -310,7 +300,7 @@ describe('ownership of a link', () => {
 
   it("is denied if the code is beneath another owner's go link", async () => {
     await apply('jira', { code: 'jira', forwardPath: true }, 'platform');
-    expect((await apply('ticket', { code: 'jira/ABC-1' }))?.message).toContain('beneath jira');
+    expect((await apply('ticket', { code: 'jira/ABC-1' }))?.message).toContain('would divert its visitors');
     expect(await apply('ticket', { code: 'jira/ABC-1' }, 'platform')).toMatchObject({ reason: 'Synced' });
   });
 
@@ -320,18 +310,6 @@ describe('ownership of a link', () => {
     expect(await apply('copy', { code: 'wiki.' })).toMatchObject(denied);
     expect(await apply('copy', { code: 'wiki.' }, 'platform')).toMatchObject({ reason: 'Synced' });
   });
-
-  it.each(['Jira', 'Jira/ABC-1'])(
-    'is denied for the code %s on a go-link domain if the go link "jira" has another owner',
-    async (code) => {
-      await rig.kubectl.applyCluster({ redirect: { goLinkDomains: ['Default'] } });
-      await apply('jira', { code: 'jira', forwardPath: true }, 'platform');
-      expect((await apply('ticket', { code }))?.message).toContain('beneath jira');
-      await rig.kubectl.applyCluster();
-      await rig.settle(60_000);
-      expect(rig.kubectl.ready('ticket')).toMatchObject({ reason: 'Synced' });
-    },
-  );
 
   it('does not allow a ShortLink to recreate a link that was deleted through the API', async () => {
     await apply('docs');

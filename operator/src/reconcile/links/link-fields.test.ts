@@ -18,6 +18,6 @@ const plain = {
 it.each(['%s', ':splat'])('a template with %s matches the one that a node has converted', (placeholder) => {
   const desired = { ...plain, urlTemplate: url + placeholder };
   expect(changedFields(desired, { ...plain, urlTemplate: `${url}{path}` })).toEqual({});
-  // Nodes before release 0.5 store it as it is.
+  // An existing link may have it in this form.
   expect(changedFields(desired, desired)).toEqual({});
 });

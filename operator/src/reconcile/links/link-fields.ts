@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares a ShortLink's spec with its link. Nodes normalize what they store, so both sides are normalized first.
 import { canonicalJson } from '@shortlink/common/canonical-json.ts';
-import { attributesOf, normalizeAttribute, requiredLevelOf } from '@shortlink/common/link-attributes.ts';
+import { normalizeAttribute } from '@shortlink/common/link-attributes.ts';
 import { normalizeRule } from '@shortlink/common/redirect-rules.ts';
 import { normalizeTemplate, withOwnPlaceholders } from '@shortlink/common/url-template.ts';
 import type { ShortLinkSpec } from '../../crd/shortlink.gen.ts';
@@ -20,13 +20,6 @@ export function changedFields(desired: LinkFields, stored: LinkFields): Partial<
   const [want, have] = [normalized(desired), normalized(stored)];
   const differs = (name: string): boolean => canonicalJson(want[name]) !== canonicalJson(have[name]);
   return Object.fromEntries(Object.entries(desired).filter(([name]) => differs(name)));
-}
-
-/** Returns why a cluster at this feature level cannot store the fields. Older nodes would silently ignore them. */
-export function levelProblem(fields: LinkFields, level: number): string | undefined {
-  const required = requiredLevelOf(attributesOf(fields) ?? {});
-  if (required === undefined || required.level <= level) return undefined;
-  return `spec.${required.field} requires feature level ${required.level}, but the cluster is at ${level}`;
 }
 
 function normalized(fields: LinkFields): Readonly<Record<string, unknown>> {

@@ -10,7 +10,7 @@ import { nodeContainer, podName } from '../../desired/names.ts';
 import { paths } from '../../desired/pod-volumes.ts';
 import { LinkRejectedError } from '../../ports/link-api.ts';
 import type { LinkApi, StoredLink } from '../../ports/link-api.ts';
-import { changedFields, desiredFields, levelProblem } from './link-fields.ts';
+import { changedFields, desiredFields } from './link-fields.ts';
 import type { LinkOutcome } from './link-status.ts';
 
 export interface Sync {
@@ -31,8 +31,6 @@ const creatorPrefix = 'k8s:';
 export async function syncLink(sync: Sync, signal: AbortSignal): Promise<LinkOutcome> {
   const { links, resource } = sync;
   const fields = desiredFields(resource.spec);
-  const level = sync.cluster.status?.level?.current;
-  const problem = level === undefined ? undefined : levelProblem(fields, level);
   let link = await links.get(codeOf(resource), signal);
   // If the cluster reuses codes, a create replaces an expired link. Otherwise, `createLink` returns that link.
   if (link?.isExpired === true) link = undefined;
@@ -40,7 +38,6 @@ export async function syncLink(sync: Sync, signal: AbortSignal): Promise<LinkOut
   const isNew = link === undefined;
   try {
     if (link === undefined) {
-      if (problem !== undefined) return { reason: 'Invalid', message: problem };
       const created = await createLink(sync, signal);
       if ('reason' in created) return created;
       link = created;
@@ -48,7 +45,6 @@ export async function syncLink(sync: Sync, signal: AbortSignal): Promise<LinkOut
     await sync.onOwned();
     const { code, shortUrl } = link;
     if (link.blocked) return { reason: 'Blocked', message: 'an administrator has blocked the link', code, shortUrl };
-    if (problem !== undefined) return { reason: 'Invalid', message: problem, code, shortUrl };
     const changes = changedFields(fields, link);
     const names = Object.keys(changes);
     if (names.length > 0 || link.isPending) await links.update(link, changes, signal);
@@ -83,9 +79,6 @@ export function isRace({ kind }: LinkRejectedError): boolean {
 async function createLink(sync: Sync, signal: AbortSignal): Promise<StoredLink | LinkOutcome> {
   const { links, resource, onOwned } = sync;
   const code = codeOf(resource);
-  const parent = await foreignTemplate(sync, signal);
-  if (parent !== undefined)
-    return { reason: 'Conflict', message: `the code is beneath ${parent}, a go link of another owner` };
   await onOwned();
   try {
     return await links.create(code, creatorOf(resource), desiredFields(resource.spec), signal);
@@ -102,26 +95,6 @@ async function createLink(sync: Sync, signal: AbortSignal): Promise<StoredLink |
 function codeGone({ cluster, resource }: Sync, cause: string): LinkOutcome {
   const command = commandInPod(cluster, 'link', 'restore', codeOf(resource));
   return { reason: 'CodeGone', message: `${cause}; use another code, or restore the link: ${command}` };
-}
-
-/**
- * Returns the code of a go link from outside the resource's namespace whose visitors the new link would capture. Nodes
- * of release 0.4 do not check this for the operator. Later ones do, along with their other rules for codes.
- */
-async function foreignTemplate(
-  { links, resource: { metadata, spec }, cluster }: Sync,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  const [segment = ''] = spec.code.split('/');
-  // On a go-link domain, even `Jira` would capture visitors of `jira`.
-  const ignoresCase = cluster.spec.redirect.goLinkDomains.some((name) => hostOf(name) === hostOf(spec.domain));
-  for (const path of new Set([segment, ignoresCase ? segment.toLowerCase() : segment])) {
-    if (path === spec.code) continue;
-    const link = await links.get(joinCode(path, spec.domain), signal);
-    if (link === undefined || link.isExpired || (!link.forwardPath && link.urlTemplate === '')) continue;
-    if (!link.creatorId.startsWith(`${creatorPrefix}${metadata.namespace}/`)) return link.code;
-  }
-  return undefined;
 }
 
 /** Nodes accept a domain's name in any case, in Unicode and as a URL. */

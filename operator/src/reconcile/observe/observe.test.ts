@@ -152,14 +152,6 @@ describe('the observed state', () => {
     },
   );
 
-  it('explains that an image is too old for the URL of a store', () => {
-    const message =
-      'shortlink: backup.url: not an object store URL: use file:///FOLDER, s3://BUCKET or s3://BUCKET/PREFIX\nmore';
-    const state = { terminated: { reason: 'Error', exitCode: 2, message } };
-    const { pods } = seen({ pods: [pod('links-0', { containerStatuses: [{ name: 'node', state }] })] });
-    expect(pods[0]?.problem).toContain('need release 0.7 or later: change spec.image');
-  });
-
   it('includes what each node is waiting for', () => {
     const waits = new Map([['links-1', 'a member that lets this node join']]);
     const { pods } = seen({ pods: [pod('links-0', {}), pod('links-1', {})] }, waits);

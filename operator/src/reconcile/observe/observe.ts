@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
-import { isUnknownStoreError, obstacleOf } from '@shortlink/common/older-nodes.ts';
 import { quantityBytes } from '../../crd/quantity.ts';
 import {
   declaredAnnotation,
@@ -8,7 +7,6 @@ import {
   nodeContainer,
   objectStoreAnnotation,
   podHashAnnotation,
-  portsPendingAnnotation,
   rebuildContainer,
   staleReadinessPath,
   targetClassAnnotation,
@@ -31,7 +29,6 @@ import type {
 import { isTrue, mountedSecret } from '../kube/kube-views.ts';
 import { lowMemoryLimit } from './memory-limit.ts';
 import { hasUnusableImage, missingImage } from './missing-image.ts';
-import { hasTlsPorts } from './query-nodes.ts';
 import type { ClusterView } from './view-cluster.ts';
 import type { Warnings } from './warnings.ts';
 
@@ -136,7 +133,6 @@ function podState(
     isReady: isProbeReady && (!servesWithoutQuorum || waitingFor === ''),
     servesWithoutQuorum,
     rejectsToken: view.rejectingPods.includes(name),
-    hasPortsPending: annotations?.[portsPendingAnnotation] === 'true',
     isDeleting,
     isLeftover: isDeleting && hasOtherOwner(pod, statefulSet),
     isEmpty: isEmpty(report),
@@ -153,7 +149,6 @@ function podState(
     unreadySinceMs: unreadySinceMs(pod),
     ...(joins === true && { isNewcomer: isNewcomer(report, claim) }),
     isInMesh: containersOf(pod).some((container) => meshProxies.has(container.name)),
-    lacksTlsPorts: !hasTlsPorts(pod),
   };
 }
 
@@ -161,7 +156,7 @@ function templateFacts(
   pod: PodObject,
 ): Pick<
   PodState,
-  'templateHash' | 'objectStoreUrl' | 'rebuildArguments' | 'tokenSecret' | 'tlsSecret' | 'lowMemoryLimit'
+  'templateHash' | 'image' | 'objectStoreUrl' | 'rebuildArguments' | 'tokenSecret' | 'tlsSecret' | 'lowMemoryLimit'
 > {
   const { metadata, spec } = pod;
   return {
@@ -169,6 +164,7 @@ function templateFacts(
     tlsSecret: mountedSecret(pod, 'tls'),
     lowMemoryLimit: lowMemoryLimit(pod),
     templateHash: metadata.annotations?.[podHashAnnotation] ?? '',
+    image: spec?.containers?.find(({ name }) => name === nodeContainer)?.image,
     objectStoreUrl: metadata.annotations?.[objectStoreAnnotation],
     rebuildArguments: spec?.initContainers?.find(({ name }) => name === rebuildContainer)?.args,
   };
@@ -176,7 +172,7 @@ function templateFacts(
 
 /** A join problem is reported in `waitsFor` instead. */
 function obstacleText(report: NodeReport | undefined): string | undefined {
-  return report === undefined || report.joinProblem !== undefined ? undefined : obstacleOf(report)?.message;
+  return report === undefined || report.joinProblem !== undefined ? undefined : report.obstacle?.message;
 }
 
 function isEmpty(report: NodeReport | undefined): boolean {
@@ -293,7 +289,6 @@ const firstSignalExitCode = 129;
  */
 function exitMessage({ message = '', exitCode = 0 }: TerminationView): string | undefined {
   if (exitCode >= firstSignalExitCode) return undefined;
-  if (isUnknownStoreError(message)) return 'gs:// and azure:// URLs need release 0.7 or later: change spec.image';
   const isLogRecord = (line: string): boolean => line.startsWith('{') || line.endsWith('}');
   const isStackTrace = (line: string): boolean => /^(at .*(:\d+|\))|Node\.js v[\d.]+)$/.test(line);
   return message

@@ -6,10 +6,7 @@ import { ClusterError } from '../../ports/cluster-api.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import type { BackupReport } from '../../ports/recovery-api.ts';
 
-/**
- * Reports that are needed only for the status. Each is undefined if no node provides it, for example because the nodes
- * run an earlier release.
- */
+/** Reports that are needed only for the status. Each is undefined if no node provides it. */
 export interface Details {
   readonly uploads?: readonly UploadReport[] | undefined;
   readonly backups?: BackupReport | undefined;

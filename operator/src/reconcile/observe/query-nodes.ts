@@ -44,7 +44,7 @@ export async function queryNodes(
 
 /**
  * Returns the address of the pod's admin service, or undefined if the pod is not running. It uses the TLS port unless
- * the pod has none, as with release 0.1.
+ * the pod has none.
  */
 export function nodeAddress(pod: PodObject): string | undefined {
   const { metadata, status } = pod;
@@ -54,7 +54,7 @@ export function nodeAddress(pod: PodObject): string | undefined {
   return `${host}:${hasTlsPorts(pod) ? tlsPorts['tls-grpc'] : ports.grpc}`;
 }
 
-export function hasTlsPorts({ spec }: PodObject): boolean {
+function hasTlsPorts({ spec }: PodObject): boolean {
   const container = spec?.containers?.find(({ name }) => name === nodeContainer);
   return container?.ports?.some(({ name }) => name === ('tls-grpc' satisfies keyof typeof tlsPorts)) === true;
 }

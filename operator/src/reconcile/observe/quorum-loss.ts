@@ -2,7 +2,6 @@
 // Diagnoses a loss of quorum. The cluster cannot report the loss itself, because only the meta group leader reports
 // which nodes are alive. Instead, the operator takes the newest cluster map that any node remembers, and compares the
 // voters in that map with the nodes that respond.
-import { obstacleOf } from '@shortlink/common/older-nodes.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { claimName } from '../../desired/names.ts';
 import { ordinalOf } from '../../plan/nodes-of-pods.ts';
@@ -21,7 +20,7 @@ export function findQuorumLoss(
   if (spec.suspend || view.rejectingPods.length > 0) return undefined;
   const map = newestMap(view.responses, view.state?.clusterId ?? status?.clusterID);
   const isSalvaged = view.responses.some(
-    ({ report }) => report.map?.clusterId === map?.clusterId && obstacleOf(report)?.reason === 'salvaged',
+    ({ report }) => report.map?.clusterId === map?.clusterId && report.obstacle?.reason === 'salvaged',
   );
   const local = map && localMembers(cluster, map);
   // Consider only shards whose voters are all in this region, because nodes in other regions are not queried.

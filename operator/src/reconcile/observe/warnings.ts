@@ -136,8 +136,8 @@ export class WarningReader {
   }
 
   /**
-   * Returns an empty list if the request fails or times out, for example because the operator has only the permissions
-   * of an older release. Reconciliation does not depend on events.
+   * Returns an empty list if the request fails or times out, for example because the operator may not list events.
+   * Reconciliation does not depend on events.
    */
   async #list(namespace: string | undefined, uid: string, signal: AbortSignal): Promise<readonly EventObject[]> {
     try {

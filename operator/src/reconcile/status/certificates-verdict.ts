@@ -12,10 +12,10 @@ const type = 'CertificatesValid';
  * Computes the CertificatesValid condition: whether the node certificate is valid, when it expires, and who renews it.
  */
 export function certificatesVerdict(
-  observed: Pick<Observed, 'certificates' | 'nowMs' | 'pods'>,
+  observed: Pick<Observed, 'certificates' | 'nowMs'>,
   tls: TlsIntent | undefined,
 ): Verdict {
-  const { certificates, nowMs, pods } = observed;
+  const { certificates, nowMs } = observed;
   if (certificates === undefined || tls === undefined)
     return verdict(
       type,
@@ -33,23 +33,11 @@ export function certificatesVerdict(
   if (nodes.kind === 'damaged')
     return verdict(type, 'SecretDamaged', `Secret ${nodesSecret} cannot be used: ${nodes.problem}.`);
   if (nodes.kind !== 'whole') return verdict(type, 'SecretMissing', `Secret ${nodesSecret} does not exist yet.`);
-  const found =
-    mode === 'Managed' && authority.kind === 'whole' && authority.content.notBeforeMs > nowMs
-      ? notYetValid(
-          `The CA in Secret ${authoritySecret}`,
-          authority.content.notBeforeMs,
-          `delete Secret ${authoritySecret}`,
-        )
-      : ofCertificate(nodes.content, tls, nowMs);
-  const plain = pods
-    .filter(({ lacksTlsPorts }) => lacksTlsPorts === true)
-    .toSorted((a, b) => a.ordinal - b.ordinal)
-    .map(({ name }) => name);
-  if (plain.length === 0) return found;
-  const restart =
-    'upgrade to release 0.2 or later and raise the feature level, then run `kubectl shortlink restart` if this message remains';
-  const text = `The operator sends the admin token in plain text to ${plain.join(', ')}, which have no ports for TLS, watches or streams; ${restart}.`;
-  return { ...found, message: `${found.message} ${text}` };
+  if (mode === 'Managed' && authority.kind === 'whole' && authority.content.notBeforeMs > nowMs) {
+    const remedy = `delete Secret ${authoritySecret}`;
+    return notYetValid(`The CA in Secret ${authoritySecret}`, authority.content.notBeforeMs, remedy);
+  }
+  return ofCertificate(nodes.content, tls, nowMs);
 }
 
 function ofCertificate(

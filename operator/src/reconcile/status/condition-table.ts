@@ -70,8 +70,8 @@ export const conditionTable = {
         'Fix the cause in the message, such as a missing permission, a quota or an admission webhook. A conflict with another operator resolves automatically, unless two installations watch the same namespace.',
       ),
       Refused: on(
-        'The operator rejected a spec change that would reduce redundancy or cannot succeed, or did not delete a volume that may belong to another cluster. Unrelated work continues.',
-        'Follow the message, or revert the change. See [scaling down](../operations/scaling.md#scale-down-is-rejected-or-stuck), [volume expansion](../operations/scaling.md#expand-volumes), [storage classes](../operations/scaling.md#change-the-storage-class) and [volumes from another cluster](../operations/restore-kubernetes.md#volumes-from-another-cluster).',
+        'The operator rejected a spec change that would reduce redundancy or cannot succeed, did not delete a volume that may belong to another cluster, or found pods of a release that it does not support. Unrelated work continues.',
+        'Follow the message, or revert the change. See [scaling down](../operations/scaling.md#scale-down-is-rejected-or-stuck), [volume expansion](../operations/scaling.md#expand-volumes), [unsupported releases](../operations/kubernetes.md#nodes-of-an-unsupported-release), [storage classes](../operations/scaling.md#change-the-storage-class) and [volumes from another cluster](../operations/restore-kubernetes.md#volumes-from-another-cluster).',
       ),
       OtherCluster: on(
         'The pods belong to different clusters, for example after a restore that left old volumes in place. The status describes the cluster in which most pods reach a leader.',
@@ -299,8 +299,8 @@ export const conditionTable = {
         'Increase `spec.replicas` in that region, or correct the list. The list is applied once all homes have enough nodes.',
       ),
       LevelTooLow: off(
-        'The feature level of the cluster is below 4.',
-        'Upgrade the first region, and [raise the level](../operations/upgrade.md#feature-levels).',
+        'A pod cannot join, because its release does not fit the feature level of the cluster.',
+        'Follow the message. See [feature levels](../operations/upgrade.md#feature-levels).',
       ),
       JoinRejected: off('The cluster rejects a pod for another reason.', 'Follow the message.'),
       RegionUnavailable: off(
@@ -336,7 +336,6 @@ export const conditionTable = {
         'The domains in the message were left unchanged. The others are up to date.',
         'Correct their entries.',
       ),
-      LevelTooLow: off('The feature level is too low.', 'Complete the [upgrade](../operations/upgrade.md).'),
       Pending: unknown('The current spec has not been applied yet.', 'If this persists, see `Ready`.'),
     },
   },

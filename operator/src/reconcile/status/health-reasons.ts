@@ -12,7 +12,7 @@ const conditionOfWork: Readonly<Record<Work, string>> = {
   retention: 'JobsHealthy',
 };
 
-/** UploadsHealthy was released with other names for these states. */
+/** UploadsHealthy has its own names for these states. */
 const uploadReasons: Partial<Record<HealthReason, string>> = { ObjectStoreFailing: 'Failing', UploadsBehind: 'Behind' };
 
 /** Returns how a state appears in a condition, or undefined if it does not affect that condition. */

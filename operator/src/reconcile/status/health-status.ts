@@ -11,10 +11,7 @@ import { verdict } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
 
 function problemsOf({ clusterState }: Observed): readonly ClusterProblem[] {
-  const message =
-    clusterState === undefined
-      ? 'No node reports the health of the cluster'
-      : 'Release 0.6 and earlier report no health';
+  const message = 'No node reports the health of the cluster';
   return clusterState?.problems ?? [{ reason: 'NodeUnknown', message, nodes: [] }];
 }
 

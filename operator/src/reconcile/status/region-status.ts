@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Computes `status.regions` and the RegionsHealthy condition, which reports misconfigurations between regions.
-import { features, requiresLevel } from '@shortlink/common/features.ts';
-import { regionLevel } from '@shortlink/common/levels.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import type { ShortLinkCluster, ShortLinkClusterStatus } from '../../crd/shortlink-cluster.gen.ts';
 import { ordinalOf } from '../../plan/nodes-of-pods.ts';
@@ -34,9 +32,7 @@ export function regionsVerdict(cluster: ShortLinkCluster, { clusterState, detach
   if (region === undefined && clusterState?.regions === undefined) return undefined;
   if (detachment !== undefined) return detachmentVerdict(cluster, detachment);
   if (clusterState === undefined) return verdict(type, 'NoAnswer', 'No node reports the state of the regions.');
-  const { regions, level } = clusterState;
-  if ((level?.current ?? 0) < regionLevel)
-    return verdict(type, 'LevelTooLow', `See status.level: ${requiresLevel(features.regions)}.`);
+  const { regions } = clusterState;
   if (regions === undefined) return verdict(type, 'NoAnswer', 'No node reports its region yet.');
   return nameVerdict(cluster, regions) ?? sizeVerdict(cluster, regions) ?? livenessVerdict(regions);
 }

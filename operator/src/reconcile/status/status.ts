@@ -126,7 +126,7 @@ function clusterStatus(clusterState: ClusterState, fenced: readonly string[], li
   };
 }
 
-/** Returns the oldest version, comparing numerically so that 0.9.0 is older than 0.10.0. */
+/** Returns the oldest version, comparing the parts as numbers. */
 function oldest(versions: readonly string[]): string | undefined {
   return versions.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }))[0];
 }

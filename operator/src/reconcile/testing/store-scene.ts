@@ -46,11 +46,8 @@ export class StoreScene extends RollbackScene {
   /** Adds the nodes of another region, which have written to `url`, and makes the resource join them. */
   async joinCluster(url: string, spec: object): Promise<void> {
     const { nodes } = this.scene;
-    nodes.supportedLevel = 4;
-    nodes.version = '0.3.0';
     nodes.model.regions = { homes: ['eu'], readers: 2 };
-    for (const ordinal of [0, 1, 2]) nodes.model.join(`links-eu-${ordinal}`, 4, 'eu');
-    nodes.model.level.current = 4;
+    for (const ordinal of [0, 1, 2]) nodes.model.join(`links-eu-${ordinal}`, nodes.supportedLevel, 'eu');
     this.#write(url);
     await this.scene.want({ tls: { mode: 'Disabled' }, region: { name: 'us', join: [firstRegionAddress] }, ...spec });
   }

@@ -27,8 +27,6 @@ export class TwoRegions {
   /** Creates the first region. */
   static async start(first: Spec = { region: { name: 'eu' } }, seed = 1): Promise<TwoRegions> {
     const scene = new Scene(seed);
-    scene.nodes.supportedLevel = 4;
-    scene.nodes.version = '0.3.0';
     await scene.want({ tls, ...first });
     await scene.settle();
     return new TwoRegions(scene);

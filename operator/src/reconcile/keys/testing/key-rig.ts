@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { managedLevel } from '@shortlink/common/levels.ts';
 import { SystemRandom } from '../../../../../node/src/adapters/system/system-random.ts';
 import type { ApiKey } from '../../../../../node/src/services/access/api-keys.ts';
 import { jsonRecords } from '../../../../../node/src/services/records/json-records.ts';
@@ -32,7 +31,7 @@ export async function startKeyRig(restored?: { readonly port: number }) {
   /** Applies the cluster. A role list allows the namespace `web`. */
   const allow = async (roles: readonly string[], spec: object = {}, status: object = {}): Promise<void> => {
     const keyResources = { namespaces: roles.length === 0 ? [] : [{ name: namespace, roles }] };
-    await rig.kubectl.applyCluster({ keyResources, ...spec }, managedLevel, { caBundle: 'first CA', ...status });
+    await rig.kubectl.applyCluster({ keyResources, ...spec }, { caBundle: 'first CA', ...status });
     await settle();
   };
   await allow(['viewer', 'member']);

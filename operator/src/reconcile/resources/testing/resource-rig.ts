@@ -119,12 +119,12 @@ class KubectlForLinks {
     }
   }
 
-  async applyCluster(spec: object = {}, level = 5, status: object = {}, metadata = clusterKey): Promise<void> {
+  async applyCluster(spec: object = {}, status: object = {}, metadata = clusterKey): Promise<void> {
     const head = { apiVersion: clusters.apiVersion, kind: clusters.kind, metadata };
     const base = { storage: { size: '1Gi' }, links: { publicUrl: 'https://go.example.com/' } };
     const cluster = { ...head, spec: { ...base, linkResources: { namespaces: ['web'] }, ...spec } };
     const stored = await this.#double.connect().apply(clusters, cluster, { fieldManager: 'test', force: true }, never);
-    this.#client.updateStatus(clusters, stored, { clusterID: 'one', level: { current: level }, ...status });
+    this.#client.updateStatus(clusters, stored, { clusterID: 'one', ...status });
   }
 
   async apply(name: string, spec: object = {}, namespace = 'web'): Promise<void> {

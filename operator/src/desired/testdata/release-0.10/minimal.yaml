@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
----
+# The objects that the operator of release 0.10.0 builds for its minimal fixture. Do not edit.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: links-nodes
-  namespace: web
+  namespace: default
   labels:
     shortlink.dev/cluster: links
     app.kubernetes.io/component: node
@@ -24,7 +24,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: links-config
-  namespace: web
+  namespace: default
   labels:
     shortlink.dev/cluster: links
     app.kubernetes.io/component: node
@@ -46,13 +46,13 @@ data:
     auth.adminTokenFile: "/etc/shortlink/tokens/token"
     auth.tokensFile: "/etc/shortlink/tokens/tokens"
     cluster.initialNodes: []
-    cluster.join: ["links-0.links-nodes.web.svc:8083","links-1.links-nodes.web.svc:8083","links-2.links-nodes.web.svc:8083"]
+    cluster.join: ["links-0.links-nodes.default.svc:8083","links-1.links-nodes.default.svc:8083","links-2.links-nodes.default.svc:8083"]
     cluster.removalNoticeMs: 15000
     grpc.address: "0.0.0.0:8082"
     node.fenceFile: "/etc/shortlink/pod/fenced"
     node.zoneFile: "/etc/shortlink/pod/zone"
     objectStore.credentialsFile: "/etc/shortlink/object-store"
-    objectStore.endpoint: "http://s3.example:9000"
+    objectStore.endpoint: "http://s3.example.com:7070"
     objectStore.region: "eu-central-1"
     objectStore.url: "s3://bucket/prefix"
     ops.address: "0.0.0.0:9090"
@@ -68,7 +68,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: links-nodes
-  namespace: web
+  namespace: default
   labels:
     shortlink.dev/cluster: links
     app.kubernetes.io/component: node
@@ -131,7 +131,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: links-redirect
-  namespace: web
+  namespace: default
   labels:
     shortlink.dev/cluster: links
     app.kubernetes.io/component: node
@@ -160,7 +160,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: links-api
-  namespace: web
+  namespace: default
   labels:
     shortlink.dev/cluster: links
     app.kubernetes.io/component: node
@@ -211,7 +211,7 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: links
-  namespace: web
+  namespace: default
   labels:
     shortlink.dev/cluster: links
     app.kubernetes.io/component: node
@@ -237,7 +237,7 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: links-nodes
-  namespace: web
+  namespace: default
   labels:
     shortlink.dev/cluster: links
     app.kubernetes.io/component: node
@@ -292,7 +292,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: links
-  namespace: web
+  namespace: default
   labels:
     shortlink.dev/cluster: links
     app.kubernetes.io/component: node
@@ -331,7 +331,7 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: Prune=false
         shortlink.dev/object-store: s3://bucket/prefix
-        shortlink.dev/pod-hash: a5ea20772b407b2f
+        shortlink.dev/pod-hash: 364489fca225f2ef
     spec:
       securityContext:
         runAsNonRoot: true
@@ -435,15 +435,15 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
-          image: shortlink/node:1.0.0
-          imagePullPolicy: IfNotPresent
+          image: shortlink/node:0.10.0
+          imagePullPolicy: Never
           command:
             - shortlink
           args:
             - node
             - --config=/etc/shortlink/config/node.yaml
             - --node.name=$(POD_NAME)
-            - --peer.advertise=$(POD_NAME).links-nodes.web.svc:8083
+            - --peer.advertise=$(POD_NAME).links-nodes.default.svc:8083
             - --data.dir=/data
           ports:
             - name: redirect
@@ -489,7 +489,7 @@ spec:
                   name: links-config
                   optional: true
                   items:
-                    - key: node-a5ea20772b407b2f.yaml
+                    - key: node-364489fca225f2ef.yaml
                       path: node.yaml
         - name: pod
           downwardAPI:
@@ -507,7 +507,7 @@ spec:
             defaultMode: 288
         - name: object-store
           secret:
-            secretName: bucket-keys
+            secretName: bucket
             defaultMode: 288
         - name: tls
           secret:
