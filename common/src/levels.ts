@@ -351,11 +351,22 @@ export function nodesBelow(wanted: number, behind: readonly BehindNode[], names:
     .join(', ');
 }
 
+/** The two ways to upgrade from a release that does not support `minimumLevel`. */
+const upgradePaths: string =
+  `either upgrade all nodes to release ${levelReleases[minimumLevel]} first, ` +
+  'or stop all nodes and start them with this release';
+
+/** What a node waits for while its cluster is below the minimum level. */
+export const belowMinimum: string = `the cluster to reach feature level ${minimumLevel}; if nodes of an older release are running, ${upgradePaths}`;
+
 /**
- * Returns why a node that supports levels up to `supported` cannot join a cluster at `level`, or undefined if it can.
+ * Returns why a node that supports levels up to `supported` cannot be part of a cluster at `level`, or undefined if it
+ * can.
  */
 export function levelRejection(level: number, supported: number): string | undefined {
-  if (supported >= level) return undefined;
+  if (supported >= Math.max(level, minimumLevel)) return undefined;
+  if (level < minimumLevel)
+    return `a node that supports only feature level ${supported} cannot run beside this release: ${upgradePaths}`;
   return (
     `the cluster is at feature level ${level}, but this node supports only level ${supported}: ` +
     `upgrade it to ${releaseFor(level)}`

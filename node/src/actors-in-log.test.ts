@@ -5,7 +5,7 @@ import { Client, credentials } from '@grpc/grpc-js';
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { actorLevel, newestLevel } from '@shortlink/common/levels.ts';
+import { minimumLevel, newestLevel } from '@shortlink/common/levels.ts';
 import { AdminService, HoldNodeRequestSchema, TakeOperatorEpochRequestSchema } from '@shortlink/proto/admin.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { KvService, PutRequestSchema } from '@shortlink/proto/kv.ts';
@@ -18,7 +18,6 @@ import {
 } from '@shortlink/proto/streams.ts';
 import { expect, it, onTestFinished } from 'vitest';
 import { sha256 } from './adapters/system/sha256.ts';
-import { levelOf } from './core/cluster/cluster-map.ts';
 import { decodeJson } from './core/cluster/map-codec.ts';
 import type { MetaCommand } from './core/cluster/meta-commands.ts';
 import { actorAt } from './core/statemachine/commands/base/actors.ts';
@@ -153,16 +152,6 @@ it('records the token name of each write in the replicated log, even if a follow
   expect(commands.slice(-1).map((command) => [command.type, ...actorsIn(command)])).toEqual([['atomicChange', 'root']]);
 });
 
-it('records no actor if the feature level is too low', async () => {
-  const cluster = await formedCluster(3, { supportedLevel: actorLevel - 1 });
-  await levelOfShard(cluster, actorLevel - 1);
-  const [leader, contacted] = rolesIn(cluster);
-  await settled(cluster, writeAll(await serve(defined(contacted, 'follower'))));
-  const commands = commandsIn(defined(leader, 'leader'));
-  expect(commands.length).toBeGreaterThan(4);
-  expect(commands.flatMap(actorsIn).filter((name) => name !== undefined)).toEqual([]);
-});
-
 it('records the actor when the parts of a large message are appended and when they are freed', async () => {
   const cluster = await formedCluster(3);
   await levelOfShard(cluster, newestLevel);
@@ -214,57 +203,45 @@ function namedMetaCommandsIn(engine: Engine): readonly string[] {
     .flatMap(({ type, actor }) => (actor === undefined ? [] : `${type} ${actor}`));
 }
 
-it.each([
-  [actorLevel, ['takeOperatorEpoch', 'order', 'takeOperatorEpoch', 'order', 'setNodeState', 'setNodeState']],
-  [actorLevel - 1, []],
-])(
-  "at feature level %d, the meta group's log records the administrator for these commands: %j",
-  async (supportedLevel, named) => {
-    const cluster = await formedCluster(4, { supportedLevel });
-    await cluster.until('all nodes to reach the feature level', () =>
-      cluster.engines.every(({ volume }) => levelOf(volume.map) === supportedLevel),
-    );
-    const engine = defined(
-      cluster.engines.find(({ replicas }) => replicas.byShard.has(metaShardId)),
-      'member',
-    );
-    const { request, client } = await serve(engine);
-    const admin = serviceClient(AdminService, client);
-    const nodeId = defined(cluster.engines.find((other) => other !== engine)?.nodeId, 'id');
-    const administer = async (): Promise<readonly number[]> => {
-      const { operatorEpoch } = await admin.takeOperatorEpoch(create(TakeOperatorEpochRequestSchema), asAdmin);
-      await admin.holdNode(create(HoldNodeRequestSchema, { nodeId, operatorEpoch, durationMs: 60_000n }), asAdmin);
-      return [
-        await request('POST', 'admin/operator:takeEpoch', adminToken),
-        await request('POST', `admin/nodes/${nodeId}:release`, adminToken, {
-          operatorEpoch: Number(operatorEpoch) + 1,
-        }),
-        await request('POST', `admin/nodes/${nodeId}:remove`, adminToken),
-        await request('POST', `admin/nodes/${nodeId}:cancelRemove`, adminToken),
-      ];
-    };
-    expect(await settled(cluster, administer())).toEqual([200, 202, 202, 202]);
-    await cluster.run(5);
-    expect(namedMetaCommandsIn(engine)).toEqual(named.map((type) => `${type} root`));
-  },
-);
+it("the meta group's log records the administrator of each command", async () => {
+  const cluster = await formedCluster(4);
+  const named = ['takeOperatorEpoch', 'order', 'takeOperatorEpoch', 'order', 'setNodeState', 'setNodeState'];
+  const engine = defined(
+    cluster.engines.find(({ replicas }) => replicas.byShard.has(metaShardId)),
+    'member',
+  );
+  const { request, client } = await serve(engine);
+  const admin = serviceClient(AdminService, client);
+  const nodeId = defined(cluster.engines.find((other) => other !== engine)?.nodeId, 'id');
+  const administer = async (): Promise<readonly number[]> => {
+    const { operatorEpoch } = await admin.takeOperatorEpoch(create(TakeOperatorEpochRequestSchema), asAdmin);
+    await admin.holdNode(create(HoldNodeRequestSchema, { nodeId, operatorEpoch, durationMs: 60_000n }), asAdmin);
+    return [
+      await request('POST', 'admin/operator:takeEpoch', adminToken),
+      await request('POST', `admin/nodes/${nodeId}:release`, adminToken, {
+        operatorEpoch: Number(operatorEpoch) + 1,
+      }),
+      await request('POST', `admin/nodes/${nodeId}:remove`, adminToken),
+      await request('POST', `admin/nodes/${nodeId}:cancelRemove`, adminToken),
+    ];
+  };
+  expect(await settled(cluster, administer())).toEqual([200, 202, 202, 202]);
+  await cluster.run(5);
+  expect(namedMetaCommandsIn(engine)).toEqual(named.map((type) => `${type} root`));
+});
 
-it('when the feature level is raised to the first level that supports actors, records who raised it', async () => {
+it('records who raised the feature level', async () => {
   const levelSoakMs = 3_600_000;
-  const cluster = await formedCluster(3, { supportedLevel: actorLevel - 1, levelSoakMs });
-  await levelOfShard(cluster, actorLevel - 1);
-  // Take the operator epoch, because a cluster with an operator does not raise its feature level automatically.
-  const { promise, resolve } = Promise.withResolvers<unknown>();
-  cluster.engines[0]?.admin({ type: 'takeOperatorEpoch', actor: 'early' }, resolve);
-  await settled(cluster, promise);
+  const cluster = await formedCluster(3, { supportedLevel: minimumLevel, levelSoakMs });
+  await levelOfShard(cluster, minimumLevel);
   for (const i of [0, 1, 2]) {
     await cluster.stop(i);
-    cluster.start(i, { supportedLevel: actorLevel, levelSoakMs });
+    cluster.start(i, { supportedLevel: newestLevel, levelSoakMs });
     await cluster.run(60);
   }
   const engine = defined(cluster.engines[0], 'node');
   const { request } = await serve(engine);
-  expect(await settled(cluster, request('POST', 'admin/level:raise', adminToken, { level: actorLevel }))).toBe(202);
+  expect(await settled(cluster, request('POST', 'admin/level:raise', adminToken, { level: newestLevel }))).toBe(202);
   await cluster.run(5);
   expect(namedMetaCommandsIn(engine)).toEqual(['raiseLevel root']);
 });

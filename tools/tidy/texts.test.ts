@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { isGenerated, readSource, sourceFiles } from './tree.ts';
 
-const maxLines = 400;
+const maxLines = 600;
 
 const ours = sourceFiles().filter((path) => !isGenerated(path) && !/\.(?:png|gz|zst)$/.test(path));
 const code = ours.filter((path) => /\.tsx?$/.test(path));

@@ -7,7 +7,7 @@ const host = 'services/caches/cache-host.ts';
 
 function withFaults(...faults: readonly FaultName[]): Mutation {
   const light = { clients: 1, thinkMs: 5000, chunks: undefined, chunkFaults: [], faultsFromStart: false };
-  return { profile: (profile) => ({ ...profile, ...light, faults, hasCacheUsers: true, isUpgraded: false }) };
+  return { profile: (profile) => ({ ...profile, ...light, faults, hasCacheUsers: true }) };
 }
 
 export const cacheMutants: readonly Mutant[] = [

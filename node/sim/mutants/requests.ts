@@ -17,7 +17,7 @@ export const requestMutants: readonly Mutant[] = [
       },
     ],
     // Without leases, every redirect needs the leader's confirmation.
-    mutation: { profile: popularLinks({ isUpgraded: true, delayUs: { least: 20_000, most: 60_000 } }) },
+    mutation: { profile: popularLinks({ hasLeases: false, delayUs: { least: 20_000, most: 60_000 } }) },
   },
   {
     name: 'a leader serves reads until it steps down',
@@ -25,7 +25,7 @@ export const requestMutants: readonly Mutant[] = [
       'TiKV #964, SOFAJRaft #34: a new leader may be elected before the old leader detects that it lost its quorum',
     breaks: 'linearizability',
     source: [{ file: 'engine/host/replica.ts', from: 'vouchedReads: true,', to: "readOnlyOption: 'leaseBased'," }],
-    mutation: { profile: popularLinks({ isUpgraded: true }) },
+    mutation: { profile: popularLinks({ hasLeases: false }) },
   },
   {
     name: 'the ids of forwarded requests start at 1 after each restart',

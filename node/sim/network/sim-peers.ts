@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId } from '@shortlink/common/ids.ts';
-import { newestLevel } from '@shortlink/common/levels.ts';
 import type { PeerFrame, Peers, SnapshotSource } from '../../src/ports/peers.ts';
 import type { Endpoint } from './endpoint.ts';
 import { callOverNetwork } from './network-call.ts';
@@ -58,10 +57,6 @@ export class SimPeers implements Peers {
   }
 
   /** All simulated nodes run the current version. */
-  supportedLevelOf(to: NodeId): number | undefined {
-    return this.isConnected(to) ? newestLevel : undefined;
-  }
-
   isConnected(to: NodeId): boolean {
     return this.#stream(to) !== undefined;
   }

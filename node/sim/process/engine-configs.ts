@@ -23,6 +23,7 @@ export interface ClusterShape {
   readonly compactBytes?: number | undefined;
   readonly ring?: RingSettings | undefined;
   readonly maxHotBytes?: number | undefined;
+  readonly hasLeases?: boolean | undefined;
   readonly hasEvents?: boolean | undefined;
   readonly hasProductionTicks?: boolean | undefined;
 }
@@ -48,6 +49,7 @@ export function engineConfig({
   maxHotBytes,
   hasProductionTicks = false,
   hasEvents = false,
+  hasLeases = true,
 }: ClusterShape): EngineConfig {
   return {
     name,
@@ -61,7 +63,7 @@ export function engineConfig({
     reuseDeadCodes: false,
     idempotencyWindowMs: 600_000,
     clockMaxJumpMs: 10_000,
-    hasLeases: true,
+    hasLeases,
     raft: {
       electionTicks: options['raft.electionTicks'].default,
       heartbeatTicks: options['raft.heartbeatTicks'].default,

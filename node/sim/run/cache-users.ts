@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { cacheLimits } from '@shortlink/common/cache-limits.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { cacheLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../src/core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../src/core/cluster/cluster-map.ts';
 import type { CacheArgs, CacheReply } from '../../src/ports/cache-peers.ts';
 import { callWithin } from '../../src/ports/deadline.ts';
@@ -70,10 +68,10 @@ export class CacheUsers {
     for (; !this.#isStopped; await world.sleep(random.int(thinkUs))) {
       const { process } = node;
       const map = newestMap();
-      if (process === undefined || levelOf(map) < cacheLevel) continue;
+      if (process === undefined || map === undefined) continue;
       if (!this.#threads.has(process)) this.#threads.set(process, startCacheThread(world, process));
       const command = { type: 'putCache', cache: { name: cache, sizeBytes: cacheLimits.minBytes } } as const;
-      if (map?.caches === undefined) void this.#threads.get(process)?.node.directory.propose(command);
+      if (map.caches === undefined) void this.#threads.get(process)?.node.directory.propose(command);
       const operation = random.chance(0.5) ? random.pick(operations)() : this.#read(node);
       await operation.catch((error: unknown) => violations.add('responses', `a cache client failed: ${String(error)}`));
     }

@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { clickLevel, recordLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../src/core/cluster/cluster-map.ts';
 import { partitionOf } from '../../src/core/statemachine/rows/click-records.ts';
 import { seriesRoutingKey } from '../../src/core/statemachine/rows/series-row.ts';
 import { overviewSeries } from '../../src/services/click-storage/click-series.ts';
@@ -29,7 +27,7 @@ const clients = 2;
 const thinkMaxUs = 500_000;
 /** These are spread over the key space, so that the series are in different shards. */
 const prefixes = ['B', 'b', 'k', 's'];
-/** Each process has its own referrer, and a day keeps 50 of them below `clickLevel`. */
+/** Each process has its own referrer, and a day keeps a limited number of them. */
 const processesPerSeries = 40;
 /** Visits fall within an hour around midnight. */
 const fromMs = Date.UTC(2020, 0, 1, 23, 30);
@@ -100,7 +98,7 @@ export class ClickUsers {
       await world.sleep(random.int(thinkMaxUs));
       if (this.#isStopped) return;
       await callNode(this.#options, random.pick(nodes), async (gateway) => {
-        if (this.#isStopped || levelOf(gateway.tools.shards.map()) < recordLevel) return;
+        if (this.#isStopped || gateway.tools.shards.map() === undefined) return;
         if (this.#ledgers.size === 0 || random.chance(0.6)) return this.#visit(gateway, random);
         const ledger = random.pick([...this.#ledgers.values()]);
         if (random.chance(0.85)) await this.#read(gateway, ledger);
@@ -134,7 +132,7 @@ export class ClickUsers {
   }
 
   #fold({ tools }: Gateway, series: string): void {
-    if (levelOf(tools.shards.map()) < clickLevel) return;
+    if (tools.shards.map() === undefined) return;
     const shard = shardOfKey(currentMap(tools.shards), seriesRoutingKey(series));
     const partitions = [...new Set([series, ...this.#ledgers.keys()].map(partitionOf))];
     void foldPartitions({ ...tools, keepDays: 0, pace: async () => {} }, shard, partitions).catch(asServiceError);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reports which stage a simulated cluster has reached.
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { ShardMachine } from '../../src/engine/machines/shard-machine.ts';
 import { hotRowsOf } from '../checkers/hot-tier.ts';
 import type { Cluster } from './cluster.ts';
 
@@ -13,13 +12,6 @@ export function isServing(cluster: Cluster): boolean {
   if (members.length === 0 || !members.every((node) => node.process?.engine.health().ready === true)) return false;
   return [metaShardId, ...map.shards.map(({ id }) => id)].every((shard) =>
     cluster.replicasOf(shard).some((replica) => replica.isLeader),
-  );
-}
-
-/** Returns true if all shards have reached the feature level that enables read leases. */
-export function hasLeases(cluster: Cluster): boolean {
-  return (cluster.newestMap()?.shards ?? []).every(({ id }) =>
-    cluster.replicasOf(id).every(({ machine }) => machine.hasLeases),
   );
 }
 
@@ -63,10 +55,4 @@ export function describeCluster(cluster: Cluster): string {
       return `\n${name} ${engine.nodeId} at ${process.clock.nowMs()} waits for ${engine.health().waitingFor ?? 'nothing'}, map ${engine.volume.map?.epoch}: ${replicas.join(', ')}`;
     })
     .join('');
-}
-
-export function haveShardsReached(cluster: Cluster, level: number): boolean {
-  const isRaised = (shard: number): boolean =>
-    cluster.replicasOf(shard).some(({ machine }) => machine instanceof ShardMachine && machine.level >= level);
-  return cluster.newestMap()?.shards.every(({ id }) => isRaised(id)) ?? false;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ClusterId } from '@shortlink/common/ids.ts';
-import { firstLevel } from '@shortlink/common/levels.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
 import { options as nodeOptions } from '../../src/config/options.ts';
 import type { ClusterMap } from '../../src/core/cluster/cluster-map.ts';
 import type { ChunkEvent } from '../../src/engine/cold/base/chunk-context.ts';
@@ -121,7 +121,7 @@ export class Cluster {
       };
       const config = profile.regions === undefined ? usual : { ...usual, ...regional };
       const firstStart =
-        before === undefined && profile.isUpgraded && founders.includes(name) ? { supportedLevel: firstLevel } : {};
+        before === undefined && profile.isUpgraded && founders.includes(name) ? { supportedLevel: minimumLevel } : {};
       const machine = { platter: successor?.platters[i], isSuccessor: successor !== undefined };
       return new SimNode({ world, network: this.network, config, firstStart, hooks, ...machine });
     });

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { recordLevel } from '@shortlink/common/levels.ts';
 import { bucketMs, resolutions } from '@shortlink/common/series.ts';
-import { levelOf } from '../../src/core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../src/core/cluster/cluster-map.ts';
 import { asServiceError } from '../../src/services/shared/result-errors.ts';
 import { CountLedger, sumsOf } from '../checkers/count-ledger.ts';
@@ -101,7 +99,7 @@ export class CounterUsers {
       await world.sleep(random.int(thinkMaxUs));
       if (this.#isStopped) return;
       const node = random.pick(nodes);
-      if (levelOf(node.process?.engine.volume.map) < recordLevel) continue;
+      if (node.process?.engine.volume.map === undefined) continue;
       await callNode(this.#options, node, async (gateway) => {
         if (!this.#processes.includes(gateway)) this.#processes.push(gateway);
         const process = this.#processes.indexOf(gateway);

@@ -13,8 +13,6 @@ import { rejectionText } from './rejections.ts';
 
 export interface EventUsersOptions extends Connections {
   readonly nodes: readonly SimNode[];
-  /** True once every shard records events. */
-  readonly isAudited: () => boolean;
   readonly isWanted: boolean;
 }
 
@@ -95,12 +93,12 @@ export class EventUsers {
   }
 
   async #repeat(name: string, work: (random: SimRandom) => Promise<void>): Promise<void> {
-    const { world, isAudited } = this.#options;
+    const { world } = this.#options;
     const random = world.random(name);
     this.#running++;
     while (!this.#isStopped) {
       await world.sleep(random.int(thinkMaxUs));
-      if (isAudited()) await work(random);
+      await work(random);
     }
     this.#running--;
   }

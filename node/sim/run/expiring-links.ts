@@ -84,7 +84,7 @@ export class ExpiringLinks {
     };
     const url = 'https://example.com/changed';
     const changed = await call(async ({ links, deadlineMs }) => links.update(code, { url }, { deadlineMs }));
-    // Only a change after the expiry proves that the shard's feature level keeps expired links.
+    // Only a change after the expiry proves that the expired link was kept.
     if (typeof changed !== 'object' || changed.updatedAtMs < (changed.expiresAtMs ?? 0)) return;
     // These visits fill the caches, which the revival must then invalidate.
     await visitAll();

@@ -2,8 +2,6 @@
 // Simulates an administrator who transfers and blocks links, one change at a time. Meanwhile, the owners watch their
 // own links.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { teamLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../src/core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../src/core/cluster/cluster-map.ts';
 import type { WatchEvent } from '../../src/services/watch/watch.ts';
 import type { Gateway } from '../process/gateway.ts';
@@ -92,7 +90,7 @@ export class LinkOwners {
     for (let n = 0; !this.#isStopped; n++) {
       await world.sleep(random.int(500_000));
       const map = newestMap();
-      if (map === undefined || levelOf(map) < teamLevel) continue;
+      if (map === undefined) continue;
       const code = `${random.pick(['a', 'h', 'r', 'z'])}owned${n}`;
       const owner = random.pick(owners);
       const created = await this.#retry(random, async (gateway) =>

@@ -34,6 +34,7 @@ export function productionProfileOf(random: SimRandom): Profile {
     popularity: { links: 2, editEveryUs: 5_000_000, visitEveryUs: 1_000_000 },
     ring,
     hasSplits: random.split('splits').chance(0.4),
+    hasLeases: true,
     hasProductionTicks: true,
     callTimeoutMs: options['request.timeoutMs'].default,
     chunks: drawn.chunks && withRareChunks(drawn.chunks, random),

@@ -111,6 +111,8 @@ export interface Profile {
    * level.
    */
   readonly isUpgraded: boolean;
+  /** If false, a quorum confirms every redirect. */
+  readonly hasLeases: boolean;
   /** True if housekeeping runs at production intervals. Brief runs need shorter intervals. */
   readonly hasProductionTicks: boolean;
   /** The time limit of clients' requests. */
@@ -186,9 +188,8 @@ export function profileOf(random: SimRandom): Profile {
     hasStaleReaders: random.split('stale readers').chance(0.5),
     hasCacheUsers: random.split('cache users').chance(0.25),
     ring: random.pick([usualRing, fastRing, fastRing]),
-    // Runs with streams are upgraded less often. Streams need a newer feature level, and an upgrade often finishes too
-    // late to exercise them.
-    isUpgraded: random.split('upgrade').chance(hasStreams ? 0.15 : 0.5),
+    isUpgraded: random.split('upgrade').chance(0.3),
+    hasLeases: random.split('leases').chance(0.8),
     hasProductionTicks: false,
     callTimeoutMs: 3_000,
     isScrubbed: random.split('scrub').chance(0.4),
@@ -211,6 +212,7 @@ export function withBroadCoverage(profile: Profile, random: SimRandom): Profile 
     founders: 3,
     spares: 2,
     initialShards: 2,
+    hasLeases: true,
     compactEntries: 10,
     faults: [...new Set([...nodeFaultNames, ...profile.faults])],
     chunkFaults: chunkFaultNames,
@@ -238,7 +240,7 @@ export function withRegions(profile: Profile, random: SimRandom): Profile {
     regions: { roundTripUs: own.pick([80_000, 250_000, 300_000]), hasTwoHomes },
     faults: [...faults, ...regionFaultNames],
     faultsFromStart: false,
-    isUpgraded: false,
+    hasLeases: true,
     isRebuilt: false,
   };
 }

@@ -28,7 +28,7 @@ it.each(cases)(
   { tags: ['slow'] },
   async ({ fault, survivor, seed }) => {
     const world = new World({ seed });
-    const layout = { founders: 4, spares: 0, initialShards: 1, isUpgraded: false, chunks: undefined };
+    const layout = { founders: 4, spares: 0, initialShards: 1, hasLeases: true, chunks: undefined };
     const profile = { ...productionProfileOf(world.random('profile')), ...layout };
     const violations = new Violations(() => {});
     const cluster = new Cluster({ world, profile, violations, mutation: {} });

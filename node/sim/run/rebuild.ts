@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
-import { backupLevel, historyTokenLevel } from '@shortlink/common/levels.ts';
 import { checkpointPrefix, sequenceOfName } from '../../src/core/backup/backup-names.ts';
-import { levelOf, shardOf } from '../../src/core/cluster/cluster-map.ts';
+import { shardOf } from '../../src/core/cluster/cluster-map.ts';
 import { rebuildCluster } from '../../src/engine/recovery/restore/rebuild-cluster.ts';
 import { FakeDisk, FakePlatter } from '../disk/disk.ts';
 import { simulatedObjects } from '../process/process-objects.ts';
@@ -46,13 +45,12 @@ export async function loseAndRebuild(
   const random = world.random('rebuild');
   const { violations, profile } = options;
   const { checkpointEveryMs } = defined(profile.chunks, 'the chunk settings').settings;
-  if (profile.isRolledBack && levelOf(cluster.newestMap()) >= historyTokenLevel)
-    await rollBackVolumes(cluster, options, workload);
+  if (profile.isRolledBack) await rollBackVolumes(cluster, options, workload);
   // Use several rounds, because a checkpoint references parts of earlier checkpoints.
   for (let round = 0; round < lastRounds; round++) await backUpNewLinks(cluster, workload, checkpointEveryMs);
   let backup: string | undefined;
   try {
-    if (cluster.backups !== undefined && levelOf(cluster.newestMap()) >= backupLevel)
+    if (cluster.backups !== undefined)
       backup = await makeBackups(cluster, async () => backUpNewLinks(cluster, workload, checkpointEveryMs));
   } catch (error) {
     violations.add('rebuild', String(error));

@@ -29,7 +29,7 @@ const slow = { tags: ['slow'], timeout: 300_000 };
  */
 async function startRegions(regions: RegionProfile, chunks?: Profile['chunks']) {
   const world = new World({ seed: 1 });
-  const layout = { founders: 3, spares: 3, initialShards: 1, isUpgraded: false, compactEntries: 10_000 };
+  const layout = { founders: 3, spares: 3, initialShards: 1, hasLeases: true, compactEntries: 10_000 };
   const faultFree = { delayUs: { least: 50, most: 500 }, snapshotCutChance: 0, hasFlakyStore: false };
   const profile = { ...productionProfileOf(world.random('profile')), ...layout, ...faultFree, regions, chunks };
   const violations = new Violations(() => {});

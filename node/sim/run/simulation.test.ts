@@ -67,7 +67,7 @@ describe('a simulation', { timeout: 600_000 }, () => {
     const profileOf = (random: SimRandom): Profile => {
       const chunks = chunkProfileOf(random.split('with a window'));
       const window = { lengthMs: 5_000, graceMs: 20_000, sweepEveryMs: 5_000 };
-      const ending = { isUpgraded: false, isRebuilt: true, isBackedUp: true };
+      const ending = { isRebuilt: true, isBackedUp: true };
       return {
         ...productionProfileOf(random),
         ...ending,

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { eventLevel, importUpdateLevel, recordLevel } from '@shortlink/common/levels.ts';
 import type { ChunkEvent } from '../../src/engine/cold/base/chunk-context.ts';
 import { storedRowsOf } from '../checkers/hot-tier.ts';
 import { checkLinearizability } from '../checkers/linearizability.ts';
@@ -13,15 +12,7 @@ import { acceptEverything } from './acceptance.ts';
 import { AckWriter } from './ack-writer.ts';
 import { CacheUsers } from './cache-users.ts';
 import { ClickUsers } from './click-users.ts';
-import {
-  describeCluster,
-  hasLeases,
-  haveShardsReached,
-  hotReplicas,
-  isCold,
-  isConverged,
-  isServing,
-} from './cluster-state.ts';
+import { describeCluster, hotReplicas, isCold, isConverged, isServing } from './cluster-state.ts';
 import { Cluster } from './cluster.ts';
 import type { ClusterOptions } from './cluster.ts';
 import { CounterUsers } from './counter-users.ts';
@@ -222,8 +213,7 @@ function usersOf(
   const streams = new StreamUsers({ ...connections, coverage, newestMap, isWanted: profile.hasStreams });
   const counters = new CounterUsers({ ...connections, newestMap, isWanted: profile.hasCounters });
   const clicks = new ClickUsers({ ...connections, newestMap, isWanted: profile.hasCounters });
-  const isAudited = (): boolean => haveShardsReached(cluster, eventLevel);
-  const audit = new EventUsers({ ...connections, isAudited, isWanted: profile.hasEvents });
+  const audit = new EventUsers({ ...connections, isWanted: profile.hasEvents });
   const owners = new LinkOwners({ ...connections, newestMap, isWanted: profile.hasLinkOwners });
   const purgers = new Purgers({ cluster, violations, isWanted: profile.hasSplits });
   const users = [
@@ -237,8 +227,6 @@ function usersOf(
       popularity,
       workload,
       firstProcess: firstVisitor,
-      hasHistory: () => haveShardsReached(cluster, recordLevel),
-      hasImportUpdates: () => haveShardsReached(cluster, importUpdateLevel),
     }),
     new ExpiringLinks({ cluster, violations, isWanted: profile.hasExpiringLinks }),
     new CacheUsers({ ...connections, newestMap, isWanted: profile.hasCacheUsers }),
@@ -254,11 +242,11 @@ function usersOf(
 
 async function play(
   run: Run,
-  { faultsFromStart, isUpgraded, isScrubbed, isRebuilt, isSalvaged, hasSplits, regions, chunks }: Profile,
+  { faultsFromStart, isScrubbed, isRebuilt, isSalvaged, hasSplits, regions, chunks }: Profile,
 ): Promise<void> {
   const { world, cluster, users, streams, watchers, faults, options } = run;
   for (const node of cluster.founders) node.start();
-  const isFormed = (): boolean => isServing(cluster) && (isUpgraded || hasLeases(cluster));
+  const isFormed = (): boolean => isServing(cluster);
   if (!faultsFromStart) await reach(run, 'formation', formationUs, isFormed);
   const hasRegions = (): boolean => regions === undefined || isPlaced(cluster, regions);
   if (regions !== undefined) {

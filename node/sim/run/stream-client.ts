@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { utf8 } from '@shortlink/common/bytes.ts';
-import { ServiceError } from '@shortlink/common/errors.ts';
 import type { StreamResult } from '../../src/core/statemachine/results/stream-result.ts';
 import type { StreamSettings } from '../../src/core/statemachine/rows/stream-head.ts';
 import { keepAll } from '../../src/core/statemachine/rows/stream-retention.ts';
@@ -172,15 +171,9 @@ export class StreamClient {
     const { world } = this.#connections;
     const node = random.pick(this.#nodes.filter(({ lastNodeId }) => lastNodeId !== undefined));
     world.note('stream', `${this.name} ${node.name} ${what}`);
-    const result = await callNode(this.#connections, node, async ({ streams, deadlineMs }) => {
-      try {
-        return await operation(streams, deadlineMs);
-      } catch (error) {
-        // This node has not yet learned that the feature level supports streams.
-        if (error instanceof ServiceError && error.kind === 'preconditionFailed') return undefined;
-        throw error;
-      }
-    });
+    const result = await callNode(this.#connections, node, async ({ streams, deadlineMs }) =>
+      operation(streams, deadlineMs),
+    );
     if (result !== undefined) this.#connections.coverage.streamVerdict(result.verdict);
     world.note('stream response', `${this.name} ${what} ${JSON.stringify(result)}`);
     return result;

@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { streamLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../src/core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../src/core/cluster/cluster-map.ts';
 import type { Retention } from '../../src/core/statemachine/rows/stream-retention.ts';
 import type { Observation } from '../checkers/stream-checker.ts';
@@ -81,7 +79,6 @@ export class StreamUsers {
 
   /** Starts the final appends, which may be lost when the machines are destroyed. */
   writeLast(): void {
-    if (levelOf(this.#options.newestMap()) < streamLevel) return;
     this.#secured = this.#clients.map(({ checker }) => checker.observe());
     void this.#appendToAll('last words');
   }
@@ -104,7 +101,7 @@ export class StreamUsers {
   async #write(client: StreamClient, stream: Stream | undefined): Promise<void> {
     const { world, newestMap } = this.#options;
     const { keeps, writers = [] } = stream ?? {};
-    while (levelOf(newestMap()) < streamLevel && !client.isStopped) await world.sleep(1_000_000);
+    while (newestMap() === undefined && !client.isStopped) await world.sleep(1_000_000);
     if (client.isStopped) return;
     this.#running++;
     if (keeps !== undefined) await client.limit(keeps, world.random(`limit of ${client.name}`));

@@ -22,9 +22,6 @@ export interface VisitorsOptions {
   readonly gatewayOf: (node: SimNode) => Gateway | undefined;
   readonly history: History;
   readonly workload: Pick<Workload, 'edit'>;
-  /** Whether every shard records link history. */
-  readonly hasHistory: () => boolean;
-  readonly hasImportUpdates: () => boolean;
   /** The process number of the first editor in the operation history. Visitors are numbered after the editors. */
   readonly firstProcess: number;
 }
@@ -69,7 +66,7 @@ export class Visitors {
   }
 
   async #edit(editor: number): Promise<void> {
-    const { world, workload, firstProcess, popularity, hasHistory, hasImportUpdates } = this.#options;
+    const { world, workload, firstProcess, popularity } = this.#options;
     const random = world.random(`editor ${editor}`);
     const edit = async (change: OperationInput): Promise<boolean> => {
       if (change.f !== 'create') await world.sleep(random.int(2 * popularity.editEveryUs));
@@ -81,13 +78,11 @@ export class Visitors {
       let isKnown = await edit({ f: 'create', key, value });
       this.#codes[editor] = key;
       for (let changes = 0; isKnown && changes < changesPerLink; changes++) {
-        // Choose the URL once per update, so that retries send the same request even if the feature level rises in
-        // between.
-        const suffix = hasHistory() && changes % 3 === 1 ? '/titled' : '';
+        const suffix = changes % 3 === 1 ? '/titled' : '';
         const update = { f: 'update', key, value: `https://example.com/${key}/${changes}${suffix}` } as const;
-        if (hasHistory() && random.chance(undoChance)) {
+        if (random.chance(undoChance)) {
           const temporaryChange = random.pick<OperationInput>([update, { f: 'delete', key }]);
-          const byImport = hasImportUpdates() && changes % 2 === 1;
+          const byImport = changes % 2 === 1;
           isKnown = (await edit(temporaryChange)) && (await edit({ f: 'restore', key, value, byImport }));
         } else {
           isKnown = await edit(update);

@@ -10,7 +10,7 @@ const settings: Partial<Profile> = {
   faults: ['wrong date', 'correct the time', 'correct the time', 'crash in a turn', 'transfer leadership'],
   faultEveryUs: 800_000,
   faultsFromStart: false,
-  isUpgraded: false,
+  hasLeases: true,
   hasEvents: true,
   hasCounters: true,
   hasExpiringLinks: false,

@@ -69,15 +69,11 @@ export async function runSeed(
   };
 }
 
-/**
- * Enables splits and makes upgrades rarer. Splits require a newer feature level, and a run with an upgrade usually
- * reaches that level too late to test them. Most runs with chunks divide them, in rounds as frequent as in production.
- */
+/** Enables splits. Most runs with chunks divide them, in rounds as frequent as in production. */
 function withSplits(profile: Profile, random: SimRandom): Profile {
-  const isUpgraded = profile.isUpgraded && random.split('few upgrades').chance(0.3);
   const chunks =
     profile.chunks && random.split('divisions').chance(0.8) ? dividedChunks(profile.chunks) : profile.chunks;
-  return { ...profile, hasSplits: true, isUpgraded, chunks };
+  return { ...profile, hasSplits: true, chunks };
 }
 
 function describe(report: SimulationReport, { simulatedUs, events, faults, operations }: SeedTotals): string {

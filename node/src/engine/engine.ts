@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { levelOf } from '../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../core/cluster/cluster-map.ts';
 import type { LeaseMessage } from '../core/lease/lease-message.ts';
 import type { AdminRequest, AdminResponse } from '../ports/admin.ts';
@@ -225,8 +227,11 @@ export class Engine implements EngineApi, PeerHandler {
     this.#inBackground(this.#admin.reply(request).then(respond));
   }
 
+  /** Withholds a map below the minimum feature level, so that the other threads neither serve requests nor run jobs. */
   onMap(listener: (map: ClusterMap) => void): void {
-    this.#maps.onMap(listener);
+    this.#maps.onMap((map) => {
+      if (levelOf(map) >= minimumLevel) listener(map);
+    });
   }
 
   onFrame(from: NodeId, frame: PeerFrame): void {

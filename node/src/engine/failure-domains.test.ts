@@ -1,20 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-import { machineLevel } from '@shortlink/common/levels.ts';
 import { expect, it } from 'vitest';
 import { engineAt, formedCluster } from './testing/engine-client.ts';
 
-it("once all nodes are upgraded, the cluster spreads each group's voters across machines", async () => {
-  const cluster = await formedCluster(5, { supportedLevel: machineLevel - 1, levelSoakMs: 1000, initialShards: 4 });
+it("once the nodes name their machines, the cluster spreads each group's voters across machines", async () => {
+  const cluster = await formedCluster(5, { initialShards: 4 });
   const map = () => engineAt(cluster, 0).volume.map ?? expect.fail('no map');
-  const upgrade = async (i: number): Promise<void> => {
+  const restart = async (i: number): Promise<void> => {
     await cluster.stop(i);
-    cluster.start(i, { supportedLevel: machineLevel, machine: `m${i % 3}` });
+    cluster.start(i, { machine: `m${i % 3}` });
     await cluster.run(40);
   };
-  for (const i of [0, 1, 2, 3]) await upgrade(i);
-  expect(JSON.stringify(map())).not.toContain('machine');
-
-  await upgrade(4);
+  for (const i of [0, 1, 2, 3, 4]) await restart(i);
   const machineOf = (id: string) => map().nodes.find((node) => node.id === id)?.machine ?? '';
   const groups = () => [map().meta, ...map().shards.map(({ replicas }) => replicas)];
   const isSpread = () =>

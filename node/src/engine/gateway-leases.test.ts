@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
-import { gatewayLeaseLevel } from '@shortlink/common/levels.ts';
 import { expect, it, vi } from 'vitest';
 import { leaseLengthMs } from '../core/lease/lease-times.ts';
 import type { EngineConfig } from './contract/engine-config.ts';
@@ -45,19 +44,16 @@ async function gatewayCluster(config: Partial<EngineConfig> = {}) {
   return { cluster, gateway, replicas, update, transfer, ...thread };
 }
 
-it.each([gatewayLeaseLevel - 1, gatewayLeaseLevel])(
-  'at level %i, a node without a replica needs a quorum round only for an unknown code',
-  async (supportedLevel) => {
-    const { replicas, follow, cached } = await gatewayCluster({ supportedLevel });
-    const spies = replicas.map(({ raw }) => vi.spyOn(raw, 'readIndex'));
-    const rounds = (): number => spies.flatMap(({ mock }) => mock.calls).length;
-    for (let i = 0; i < 10; i++) expect(await follow('a')).toBe(old);
-    expect(rounds()).toBe(0);
-    expect(await follow('unknown')).toBe('notFound');
-    expect(rounds()).toBe(1);
-    expect(cached('a')).toBe(supportedLevel === gatewayLeaseLevel ? old : undefined);
-  },
-);
+it('a node without a replica needs a quorum round only for an unknown code', async () => {
+  const { replicas, follow, cached } = await gatewayCluster();
+  const spies = replicas.map(({ raw }) => vi.spyOn(raw, 'readIndex'));
+  const rounds = (): number => spies.flatMap(({ mock }) => mock.calls).length;
+  for (let i = 0; i < 10; i++) expect(await follow('a')).toBe(old);
+  expect(rounds()).toBe(0);
+  expect(await follow('unknown')).toBe('notFound');
+  expect(rounds()).toBe(1);
+  expect(cached('a')).toBe(old);
+});
 
 it('a node with leases disabled caches no links of other nodes', async () => {
   const { follow, cached } = await gatewayCluster({ hasLeases: false });

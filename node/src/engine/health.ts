@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Obstacle } from '@shortlink/common/error-reasons.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { firstLevel, leaseLevel } from '@shortlink/common/levels.ts';
+import { belowMinimum, minimumLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../core/cluster/cluster-map.ts';
 import type { ShardInfo } from '../core/cluster/cluster-map.ts';
 import { regionOfNode, withoutReaders, writingRegion } from '../core/cluster/regions.ts';
@@ -42,7 +42,7 @@ export function healthCheck(deps: HealthDeps): () => EngineHealth {
     if (outside !== undefined) return outside;
     const unreachable = requiredShards(deps).filter((shard) => !isReachable(deps, shard.id));
     const [first] = unreachable;
-    const behind = wasReady || first !== undefined ? undefined : shardAtFirstLevel(deps);
+    const behind = wasReady || first !== undefined ? undefined : shardBelowMinimum(deps);
     if (behind !== undefined)
       return { ready: false, waitingFor: `shard ${behind.id} to reach feature level ${levelOf(deps.volume.map)}` };
     wasReady ||= first === undefined;
@@ -71,20 +71,19 @@ function requiredShards({ volume: { map, nodeId } }: HealthDeps): readonly Shard
 }
 
 /**
- * Finds a shard whose local replica has not adopted the cluster's feature level yet. The shards of a new or restored
- * cluster start at the first level, at which links have no history, for example.
+ * Finds a shard that still rejects writes because its local replica is below the minimum feature level. The shards of a
+ * new cluster start there too.
  */
-function shardAtFirstLevel(deps: HealthDeps): ShardInfo | undefined {
-  if (levelOf(deps.volume.map) === firstLevel) return undefined;
+function shardBelowMinimum(deps: HealthDeps): ShardInfo | undefined {
   return requiredShards(deps).find(({ id }) => {
     const replica = deps.replicas.byShard.get(id);
-    return replica?.canRead === true && replica.machine instanceof ShardMachine && replica.machine.level === firstLevel;
+    return replica?.canRead === true && replica.machine instanceof ShardMachine && replica.machine.level < minimumLevel;
   });
 }
 
 function canReadStale({ replicas, peers, volume, quorumLoss, config }: HealthDeps, shard: ShardInfo): boolean {
   const { staleMaxMs, tickMs } = config;
-  if (staleMaxMs === undefined || levelOf(volume.map) < leaseLevel) return false;
+  if (staleMaxMs === undefined || levelOf(volume.map) < minimumLevel) return false;
   const replica = replicas.byShard.get(shard.id);
   if (replica?.canRead === true) return replica.leases.ageMs <= staleMaxMs;
   // The replicas on other nodes have been stale for at least as long as the shard has had no leader.
@@ -97,6 +96,7 @@ function withoutMembership({ formation, volume, self }: HealthDeps): EngineHealt
   const { waitingFor, obstacle } = formation;
   if (waitingFor !== undefined) return { ready: false, waitingFor, obstacle };
   if (volume.map === undefined) return { ready: false, waitingFor: 'the first cluster map' };
+  if (levelOf(volume.map) < minimumLevel) return { ready: false, waitingFor: belowMinimum };
   const { regionProblem } = self;
   if (regionProblem !== undefined) return blockedBy({ reason: 'wrongRegion', message: regionProblem.message });
   const own = volume.map.nodes.find((node) => node.id === volume.nodeId);

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
-import { streamLevel } from '@shortlink/common/levels.ts';
 import { expect, it } from 'vitest';
-import { levelOf } from '../core/cluster/cluster-map.ts';
 import { generationKey, namespaces } from '../core/statemachine/rows/keys.ts';
 import type { Engine } from './engine.ts';
 import { engineAt, formedCluster } from './testing/engine-client.ts';
@@ -16,8 +14,6 @@ const create = { contentType: 'video/mp4', ttlSeconds: undefined, expiresAtMs: u
 
 async function clusterWithStreams(): Promise<TestCluster> {
   const cluster = await formedCluster(3);
-  const hasStreams = ({ volume: { map } }: Engine): boolean => map !== undefined && levelOf(map) >= streamLevel;
-  await cluster.until('the feature level for streams', () => cluster.engines.every(hasStreams));
   return cluster;
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { formationLevel, newClusterMs, newestLevel, signedTokenLevel } from '@shortlink/common/levels.ts';
+import { minimumLevel, newestLevel } from '@shortlink/common/levels.ts';
 import { describe, expect, it } from 'vitest';
 import { levelMembers } from '../core/cluster/apply-level.ts';
 import type { ClusterEvent } from '../core/cluster/cluster-event.ts';
@@ -15,8 +15,8 @@ import { ShardMachine } from './machines/shard-machine.ts';
 import { create, formedCluster, read, write } from './testing/engine-client.ts';
 import { TestCluster } from './testing/test-cluster.ts';
 
-/** Settings of a node that supports only level 1, like release 0.1. */
-const old: Partial<EngineConfig> = { supportedLevel: 1 };
+/** Settings of a node that supports only the minimum level. */
+const old: Partial<EngineConfig> = { supportedLevel: minimumLevel };
 const soakMs = 5_000;
 const dayMs = 24 * 3_600_000;
 
@@ -74,74 +74,57 @@ describe('the feature level of a cluster', () => {
 
   it('rises only after all nodes have supported a higher level for the soak time', async () => {
     const cluster = await oldCluster();
-    for (const i of [0, 1]) await replace(cluster, i, { supportedLevel: 2, levelSoakMs: soakMs });
+    for (const i of [0, 1]) await replace(cluster, i, { supportedLevel: newestLevel, levelSoakMs: soakMs });
     await cluster.run(200);
-    expect(levelsOf(cluster)).toEqual([1, 1, 1]);
-    await replace(cluster, 2, { supportedLevel: 2, levelSoakMs: soakMs });
-    await cluster.until('the higher level', () => levelsOf(cluster).every((level) => level === 2));
+    expect(levelsOf(cluster)).toEqual(Array(3).fill(minimumLevel));
+    await replace(cluster, 2, { supportedLevel: newestLevel, levelSoakMs: soakMs });
+    await cluster.until('the higher level', () => levelsOf(cluster).every((level) => level === newestLevel));
     await cluster.until('all shards reach the expected level', () =>
-      shardLevels(cluster).every((level) => level === 2),
+      shardLevels(cluster).every((level) => level === newestLevel),
     );
     expect(await read(cluster, leaderOf(cluster), 'kept')).toMatchObject({ kind: 'link' });
     const raised = leaderOf(cluster)
       .ring.view()
-      ?.state.events.find(({ kind }: ClusterEvent) => kind === 'levelRaised');
-    expect(raised?.reason).toMatch(/^to 2: all nodes have supported it for \d+ ms$/);
-  });
-
-  it('must support signed tokens before token keys are added to the cluster map', async () => {
-    const cluster = await oldCluster(0);
-    const keys = (): unknown =>
-      cluster.engines.map(({ volume }) => volume.map?.nodes.map(({ tokenKey }) => tokenKey).toSorted());
-    const raise = async (supportedLevel: number): Promise<void> => {
-      for (const i of [0, 1, 2]) await replace(cluster, i, { supportedLevel, levelSoakMs: 0, tokenKey: `key ${i}` });
-      await cluster.until('all nodes reach the expected level', () =>
-        levelsOf(cluster).every((level) => level === supportedLevel),
-      );
-      await cluster.run(200);
-    };
-    await raise(signedTokenLevel - 1);
-    expect(await sendAdmin(cluster, { type: 'denyTokens', ids: [], nowMs: 0 })).toMatchObject({ type: 'unavailable' });
-    expect(keys()).toEqual(Array(3).fill(Array(3).fill(undefined)));
-    await raise(signedTokenLevel);
-    expect(keys()).toEqual([0, 1, 2].map(() => ['key 0', 'key 1', 'key 2']));
+      ?.state.events.findLast(({ kind }: ClusterEvent) => kind === 'levelRaised');
+    expect(raised?.reason).toMatch(/^to 12: all nodes have supported it for \d+ ms$/);
   });
 
   it('is raised only on request once an operator controls the cluster', async () => {
     const cluster = await oldCluster(0);
     expect(await sendAdmin(cluster, { type: 'takeOperatorEpoch' })).toMatchObject({ type: 'operatorEpoch' });
-    for (const i of [0, 1, 2]) await replace(cluster, i, { supportedLevel: 2, levelSoakMs: 0 });
+    for (const i of [0, 1, 2]) await replace(cluster, i, { supportedLevel: newestLevel, levelSoakMs: 0 });
     await cluster.run(200);
-    expect(levelsOf(cluster)).toEqual([1, 1, 1]);
-    expect(await sendAdmin(cluster, { type: 'raiseLevel', to: 2 })).toEqual({ type: 'accepted' });
-    await cluster.until('the higher level', () => levelsOf(cluster).every((level) => level === 2));
+    expect(levelsOf(cluster)).toEqual(Array(3).fill(minimumLevel));
+    expect(await sendAdmin(cluster, { type: 'raiseLevel', to: newestLevel })).toEqual({ type: 'accepted' });
+    await cluster.until('the higher level', () => levelsOf(cluster).every((level) => level === newestLevel));
   });
 
   it('is not raised while a node does not support the new level, and the error names that node', async () => {
     const cluster = await oldCluster();
-    for (const i of [0, 1]) await replace(cluster, i, { supportedLevel: 2, levelSoakMs: soakMs });
-    const response = await sendAdmin(cluster, { type: 'raiseLevel', to: 2 });
+    for (const i of [0, 1]) await replace(cluster, i, { supportedLevel: newestLevel, levelSoakMs: soakMs });
+    const response = await sendAdmin(cluster, { type: 'raiseLevel', to: newestLevel });
     expect(response).toEqual({
       type: 'refused',
-      message: 'level 2 requires release 0.2 or later on every node that is not OUT; waiting for: n2 (level 1)',
+      message: 'level 12 requires release 0.11 or later on every node that is not OUT; waiting for: n2 (level 11)',
     });
-    expect(await sendAdmin(cluster, { type: 'raiseLevel', to: 3 })).toMatchObject({ type: 'refused' });
+    expect(await sendAdmin(cluster, { type: 'raiseLevel', to: newestLevel + 1 })).toMatchObject({ type: 'refused' });
   });
 
   it('is not raised while a node is unresponsive, and the request fails with a retryable error', async () => {
     const cluster = await oldCluster(60_000);
-    for (const i of [0, 1, 2]) await replace(cluster, i, { supportedLevel: 2, levelSoakMs: 60_000 });
+    for (const i of [0, 1, 2]) await replace(cluster, i, { supportedLevel: newestLevel, levelSoakMs: 60_000 });
     const offline = cluster.engines[2]?.nodeId ?? expect.fail('no node');
     await cluster.stop(2);
     for (const engine of cluster.engines.slice(0, 2)) engine.onDisconnect(offline);
     await cluster.run(60);
-    expect(await sendAdmin(cluster, { type: 'raiseLevel', to: 2 })).toEqual({
+    expect(await sendAdmin(cluster, { type: 'raiseLevel', to: newestLevel })).toEqual({
       type: 'unavailable',
-      message: 'level 2 requires release 0.2 or later on every node that is not OUT; waiting for: n2 (not responding)',
+      message:
+        'level 12 requires release 0.11 or later on every node that is not OUT; waiting for: n2 (not responding)',
     });
     await cluster.stop(1);
     await cluster.run(60);
-    expect(await sendAdmin(cluster, { type: 'raiseLevel', to: 2 })).toEqual({
+    expect(await sendAdmin(cluster, { type: 'raiseLevel', to: newestLevel })).toEqual({
       type: 'unavailable',
       message: 'the meta group has no leader at the moment; try again',
     });
@@ -154,7 +137,7 @@ describe('the feature level of a cluster', () => {
     await cluster.run(60);
     expect(late.volume.clusterId).toBeUndefined();
     expect(late.health().waitingFor).toContain(
-      `the cluster is at feature level ${newestLevel}, but this node supports only level 1`,
+      `the cluster is at feature level ${newestLevel}, but this node supports only level ${minimumLevel}`,
     );
   });
 });
@@ -180,7 +163,7 @@ describe('a new cluster', () => {
 });
 
 describe('a new cluster with initial nodes of an earlier release', () => {
-  const previous = formationLevel - 1;
+  const previous = minimumLevel;
 
   it('stops at the level that all of them support', async () => {
     const cluster = new TestCluster(3, { levelSoakMs: dayMs });
@@ -189,50 +172,6 @@ describe('a new cluster with initial nodes of an earlier release', () => {
     await cluster.until('the common level', () => levelsOf(cluster).every((level) => level === previous));
     await cluster.run(50);
     expect(levelsOf(cluster)).toEqual([previous, previous, previous]);
-  });
-
-  /** Stops all nodes as soon as any node has the first cluster map. */
-  async function stoppedAtFormation(
-    founders: Partial<EngineConfig> = { supportedLevel: previous },
-  ): Promise<TestCluster> {
-    const cluster = new TestCluster(3, { ...founders, levelSoakMs: dayMs });
-    await cluster.until('the first map', () => cluster.engines.some(({ volume }) => volume.map !== undefined));
-    expect(levelsOf(cluster)).toEqual([1, 1, 1]);
-    for (const i of [0, 1, 2]) await cluster.stop(i);
-    return cluster;
-  }
-
-  /**
-   * Starts all nodes with the current release and waits until the feature level can be raised. Returns each node's
-   * feature level a few seconds later.
-   */
-  async function levelsAfterStart(cluster: TestCluster): Promise<number[]> {
-    for (const i of [0, 1, 2]) cluster.start(i, { supportedLevel: newestLevel });
-    await cluster.until('heartbeats from all nodes', () =>
-      cluster.engines.some(({ ring }) => ring.report()?.level?.possible === newestLevel),
-    );
-    await cluster.run(50);
-    return levelsOf(cluster);
-  }
-
-  it('has its feature level raised without the soak time, even after a restart', async () => {
-    expect(await levelsAfterStart(await stoppedAtFormation())).toEqual(Array(3).fill(previous));
-  });
-
-  it('stays at level 1 if release 0.1 formed it, so that a rollback remains possible', async () => {
-    const cluster = await stoppedAtFormation(old);
-    expect(await levelsAfterStart(cluster)).toEqual([1, 1, 1]);
-    expect(leaderOf(cluster).volume.map?.policy).toStrictEqual({ shardReplicas: 3, reuseDeadCodes: false });
-  });
-
-  it("skips the soak time only for feature levels that the cluster's first release supports", async () => {
-    expect(await levelsAfterStart(await stoppedAtFormation({ supportedLevel: 2 }))).toEqual([2, 2, 2]);
-  });
-
-  it('no longer skips the soak time once it is a minute old', async () => {
-    const cluster = await stoppedAtFormation();
-    await cluster.pass(newClusterMs);
-    expect(await levelsAfterStart(cluster)).toEqual([1, 1, 1]);
   });
 });
 
@@ -244,7 +183,7 @@ describe('a log entry that raises the feature level', () => {
     weight: 100,
     addresses: { peer: 'late:1', redirect: '', api: '', grpc: '' },
   };
-  const join: MetaCommand = { type: 'putNode', node: late, supportedLevel: 1 };
+  const join: MetaCommand = { type: 'putNode', node: late, supportedLevel: minimumLevel };
 
   /** Proposes a command to the meta group. Returns an array that collects the responses. */
   function propose(leader: Engine, command: MetaCommand): readonly ForwardStatus[] {
@@ -256,20 +195,22 @@ describe('a log entry that raises the feature level', () => {
     return responses;
   }
 
-  /** Returns the versions of all entries in the meta group's log. Release 0.1 must be able to read this log. */
-  function versionsOf(leader: Engine): ReadonlySet<unknown> {
+  /** Returns the levels to which the entries in the meta group's log raise the cluster. */
+  function raisesIn(leader: Engine): readonly number[] {
     const log = leader.replicas.byShard.get(metaShardId)?.log ?? expect.fail('no meta group');
     const entries = log.entries(log.firstIndex(), log.lastIndex() + 1, Number.MAX_SAFE_INTEGER);
     if (typeof entries === 'string') return expect.fail(entries);
-    const written = entries.filter(({ type, data }) => type === 'normal' && data.length > 0);
-    return new Set(written.map(({ data }) => (decodeJson(data) as { readonly version: unknown }).version));
+    return entries
+      .filter(({ type, data }) => type === 'normal' && data.length > 0)
+      .flatMap(({ data }) => (decodeJson(data) as { readonly commands: readonly MetaCommand[] }).commands)
+      .flatMap((command) => (command.type === 'raiseLevel' ? [command.to] : []));
   }
 
   async function leaderOfOldCluster(): Promise<{ cluster: TestCluster; leader: Engine; raise: MetaCommand }> {
     const cluster = await oldCluster();
     const leader = leaderOf(cluster);
     const map = leader.volume.map ?? expect.fail('no map');
-    return { cluster, leader, raise: { type: 'raiseLevel', to: 2, members: levelMembers(map) } };
+    return { cluster, leader, raise: { type: 'raiseLevel', to: newestLevel, members: levelMembers(map) } };
   }
 
   it('is not written while a node is being added to the cluster map', async () => {
@@ -282,7 +223,7 @@ describe('a log entry that raises the feature level', () => {
     cluster.network.heal(leader.nodeId);
     await cluster.until('both responses', () => joined.length > 0 && raised.length > 0);
     expect([joined, raised]).toEqual([['ok'], ['unavailable']]);
-    expect(versionsOf(leader)).toEqual(new Set([2]));
+    expect(raisesIn(leader)).toEqual([minimumLevel]);
   });
 
   it('is not batched with another command', async () => {
@@ -290,7 +231,7 @@ describe('a log entry that raises the feature level', () => {
     const [joined, raised] = [propose(leader, join), propose(leader, raise)];
     await cluster.until('both responses', () => joined.length > 0 && raised.length > 0);
     expect([joined, raised]).toEqual([['ok'], ['unavailable']]);
-    expect(versionsOf(leader)).toEqual(new Set([2]));
+    expect(raisesIn(leader)).toEqual([minimumLevel]);
   });
 
   it('is not written for a level that this release does not support', async () => {
@@ -298,17 +239,6 @@ describe('a log entry that raises the feature level', () => {
     const raised = propose(leader, { ...raise, to: newestLevel + 1 } as MetaCommand);
     await cluster.until('a response', () => raised.length > 0);
     expect(raised).toEqual(['refused']);
-    expect(versionsOf(leader)).toEqual(new Set([2]));
+    expect(raisesIn(leader)).toEqual([minimumLevel]);
   });
-});
-
-it('a cluster with stream shards does not form until every initial node supports streams', async () => {
-  const cluster = new TestCluster(3, { initialShards: { links: 1, streams: 1 } });
-  await cluster.stop(2);
-  cluster.start(2, old);
-  await cluster.run(50);
-  expect(cluster.engines[0]?.health().waitingFor).toBe('release 0.2 or later on n2, which shards.streams requires');
-  await cluster.stop(2);
-  cluster.start(2);
-  await cluster.until('formation', () => cluster.engines.every((engine) => engine.health().ready));
 });

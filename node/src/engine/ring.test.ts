@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { machineLevel } from '@shortlink/common/levels.ts';
 import { describe, expect, it, vi } from 'vitest';
 import type { MetaCommand } from '../core/cluster/meta-commands.ts';
 import type { AdminRequest, AdminResponse } from '../ports/admin.ts';
@@ -124,7 +123,7 @@ describe('the limit on automatic repair (the brake)', () => {
   it.each(['a', 'b'])(
     'permits repair if two of the five nodes fail because they both run on machine %s',
     async (lost) => {
-      const fleet = await RingFleet.of(5, { initialShards: 3, supportedLevel: machineLevel });
+      const fleet = await RingFleet.of(5, { initialShards: 3 });
       const { cluster } = fleet;
       await write(cluster, fleet.leader, create('0kept', 'https://kept.example/'));
       for (const [i, machine] of ['a', 'a', 'b', 'b', 'c'].entries()) {
@@ -212,7 +211,7 @@ describe('a node that restarts with a different weight or zone', () => {
     const again = cluster.start(index, { weight: 300, zone: 'b' });
     await cluster.until('the ring update', () => fleet.map.ringEpoch === 2, outTicks);
     expect(fleet.node(again)).toMatchObject({ weight: 300, zone: 'b', isOut: false });
-    expect(fleet.kinds()).toEqual(['formed', 'nodeChanged']);
+    expect(fleet.kinds()).toEqual(['formed', 'levelRaised', 'nodeChanged']);
   });
 });
 
@@ -279,7 +278,13 @@ describe('any node', () => {
     const after = await sendAdmin(fleet, through, { type: 'ring' });
     if (after.type !== 'ring') expect.fail(after.type);
     expect(after.report.nodes.find(({ id }) => id === victim.nodeId)?.state).toBe('OUT');
-    expect(after.report.events.map(({ kind }) => kind)).toEqual(['formed', 'operatorEpoch', 'held', 'nodeOut']);
+    expect(after.report.events.map(({ kind }) => kind)).toEqual([
+      'formed',
+      'levelRaised',
+      'operatorEpoch',
+      'held',
+      'nodeOut',
+    ]);
     expect(after.report.lastChange?.movedShare).toBeGreaterThan(0.15);
     expect(after.report.lastChange?.movedShare).toBeLessThan(after.report.lastChange?.bound ?? 0);
   });

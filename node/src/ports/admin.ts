@@ -32,10 +32,7 @@ type AdminAction =
   | { readonly type: 'ring' }
   /** Returns the node state that a salvage needs. If `survivors` is set, the node first leaves Raft permanently. */
   | { readonly type: 'salvage'; readonly survivors?: readonly NodeId[] | undefined }
-  /**
-   * Reads the cluster map linearizably. Below feature level `cacheLevel`, some nodes may not support this read, so the
-   * local map is returned instead. With `shouldAdopt`, the node's threads receive the map before the response.
-   */
+  /** Reads the cluster map linearizably. With `shouldAdopt`, the node's threads receive the map before the response. */
   | { readonly type: 'readMap'; readonly shouldAdopt?: boolean }
   | { readonly type: 'changeCaches'; readonly command: CacheCommand }
   | { readonly type: 'changeBans'; readonly command: BanCommand }

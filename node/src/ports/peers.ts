@@ -84,7 +84,6 @@ export interface NodeHeartbeat extends NodeStorageStatus {
   readonly supportedLevel: number;
   /** How long the node keeps events. Undefined or 0 if it records none. */
   readonly eventsKeepMs?: number | undefined;
-  /** Undefined from release 0.6 and earlier. */
   readonly problems?: readonly HealthProblem[] | undefined;
 }
 
@@ -147,8 +146,6 @@ export interface Peers {
   flush(): Promise<void> | undefined;
   sendSnapshot(to: NodeId, source: SnapshotSource): void;
   isConnected(to: NodeId): boolean;
-  /** Returns the highest feature level that a node supports, or undefined while it is not connected. */
-  supportedLevelOf(to: NodeId): number | undefined;
   /**
    * Sends a request to an address that need not belong to a known peer, for formation and joining. Rejects on timeout.
    */

@@ -33,9 +33,8 @@ export interface RingNode {
   readonly chunkProblem: string | undefined;
   /** Explains why the node cannot export its chunks to the object store. */
   readonly storeProblem: string | undefined;
-  /** How long the node keeps events, or 0. Also undefined if the leader runs release 0.3 or earlier. */
+  /** How long the node keeps events, or 0. */
   readonly eventsKeepMs?: number | undefined;
-  /** Also undefined if the node or the leader runs release 0.6 or earlier. */
   readonly problems?: readonly { readonly reason: string; readonly message: string }[] | undefined;
 }
 
@@ -75,14 +74,13 @@ export interface RingReport {
   readonly regions?: readonly RegionReport[] | undefined;
   /** Omits shards whose leader has not responded recently. */
   readonly readers?: readonly ReaderLag[] | undefined;
-  /** Undefined when the leader runs release 0.1. */
-  readonly level?: LevelReport | undefined;
+  readonly level: LevelReport;
   /**
    * `movedShare` is the fraction of chunk copies that the last ring change moves, estimated from a sample. `bound` is
    * the largest fraction that adding or removing one node should move.
    */
   readonly lastChange: { readonly movedShare: number; readonly bound: number } | undefined;
-  /** Of the latest split or merge. Undefined below `divisionLevel`, or if the leader runs release 0.5 or earlier. */
+  /** Of the latest split or merge. Undefined if none is recorded. */
   readonly reshardingTimes?: ReshardingTimes | undefined;
   /** Oldest first. */
   readonly events: readonly ClusterEvent[];

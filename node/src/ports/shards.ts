@@ -30,8 +30,7 @@ export interface ReadOptions extends CallOptions {
    */
   readonly onAge?: ((ageMs: number) => void) | undefined;
   /**
-   * If true, the read returns the result `cold` instead of waiting for a chunk lookup. Stale reads, and nodes that run
-   * an older release, ignore this option.
+   * If true, the read returns the result `cold` instead of waiting for a chunk lookup. Stale reads ignore this option.
    */
   readonly isHot?: boolean | undefined;
   /** If set, only the replica on the given node may serve the read. */

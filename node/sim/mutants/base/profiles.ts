@@ -24,7 +24,7 @@ export function busyShard(faults: readonly FaultName[], more: Partial<Profile> =
     popularity: hardlyVisited,
     chunks: undefined,
     chunkFaults: [],
-    isUpgraded: false,
+    hasLeases: true,
     ...more,
   });
 }

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { status } from '@grpc/grpc-js';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
+import type { NodeId } from '@shortlink/common/ids.ts';
 import type { Clock, Timers } from '../../ports/clock.ts';
 import { shortened } from './first-message.ts';
-import { decodeHello, encodeHello, rejectionOf, senderOf } from './hello.ts';
-import type { Self, Sender } from './hello.ts';
+import { decodeHello, encodeHello, rejectionOf } from './hello.ts';
+import type { Self } from './hello.ts';
 import type { LinkTable } from './link-table.ts';
 import { PeerLink } from './peer-link.ts';
 import type { PeersObserver } from './peers-observer.ts';
@@ -63,7 +64,7 @@ export class Acceptor {
         reject(outcome.rejection, outcome.caller);
         return;
       }
-      link = new PeerLink(outcome, call, hangUp);
+      link = new PeerLink(outcome.peer, call, hangUp);
       links.up(link);
     });
     call.on('end', () => {
@@ -76,7 +77,7 @@ export class Acceptor {
   #handshake(
     call: ServerDuplexStream<Buffer, Buffer>,
     bytes: Buffer,
-  ): { rejection: string; caller: string | undefined } | Sender {
+  ): { rejection: string; caller: string | undefined } | { peer: NodeId } {
     const { self } = this.#options;
     const hello = decodeHello(bytes);
     const rejection = rejectionOf(hello, self);
@@ -89,7 +90,7 @@ export class Acceptor {
       return { rejection: `wrong connection direction: node ${self.nodeId} must dial node ${peer}`, caller: peer };
     this.#rejections.accepted(peer);
     call.write(encodeHello(clusterId, self, peer));
-    return senderOf(hello);
+    return { peer };
   }
 
   #logRejection(caller: string, rejection: string): void {

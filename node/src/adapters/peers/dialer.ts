@@ -7,7 +7,7 @@ import type { Random } from '../../ports/random.ts';
 import type { Channels } from './channels.ts';
 import { connectionFailure } from './connection-failure.ts';
 import { exchangeMethod } from './exchange-call.ts';
-import { decodeHello, encodeHello, rejectionOf, senderOf } from './hello.ts';
+import { decodeHello, encodeHello, rejectionOf } from './hello.ts';
 import type { Self } from './hello.ts';
 import type { LinkTable } from './link-table.ts';
 import { PeerLink } from './peer-link.ts';
@@ -139,7 +139,7 @@ class Attempt {
       this.over(rejection ?? `expected node ${peer} at this address, but reached node ${hello?.fromNodeId}`);
       return;
     }
-    this.#link = new PeerLink(senderOf(hello), stream, (reason) => this.over(reason));
+    this.#link = new PeerLink(peer, stream, (reason) => this.over(reason));
     this.#events.established();
     links.up(this.#link);
   }

@@ -3,6 +3,7 @@
 import { promises } from 'node:dns';
 import type { LookupAddress } from 'node:dns';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
@@ -38,7 +39,13 @@ function stream(address: string): RawStream {
   return opened;
 }
 
-const valid = { clusterId: 'c', fromNodeId: 'node-a', toNodeId: 'node-b', protocolVersion };
+const valid = {
+  clusterId: 'c',
+  fromNodeId: 'node-a',
+  toNodeId: 'node-b',
+  protocolVersion,
+  supportedLevel: minimumLevel,
+};
 
 it.each([
   ['a different cluster ID', { ...valid, clusterId: 'other' }, 'belongs to cluster c, node node-a to cluster other'],
@@ -61,28 +68,16 @@ it.each([
 });
 
 it.each([
-  [
-    'rejects a caller that supports only level 1',
-    {},
-    'the cluster is at feature level 2, but this node supports only level 1',
-  ],
-  ['accepts a caller that supports level 2', { supportedLevel: 2 }, undefined],
-])('in a cluster at feature level 2, %s', async (_what, more, words) => {
-  const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b, level: 2 });
-  const caller = stream(b.address).hello({ ...valid, ...more });
+  { level: 12, supportedLevel: 11, words: 'the cluster is at feature level 12, but this node supports only level 11' },
+  { level: 10, supportedLevel: 10, words: 'either upgrade all nodes to release 0.10 first, or stop all nodes' },
+  { level: 1, supportedLevel: 0, words: 'a node that supports only feature level 1 cannot run beside this release' },
+  { level: 10, supportedLevel: 11, words: undefined },
+  { level: 12, supportedLevel: 12, words: undefined },
+])('checks a caller that supports level $supportedLevel, at level $level', async ({ level, supportedLevel, words }) => {
+  const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b, level });
+  const caller = stream(b.address).hello({ ...valid, supportedLevel });
   await fixture.until(() => (words === undefined ? b.peers.isConnected('node-a') : caller.ended !== undefined));
   if (words !== undefined) expect(caller.ended).toContain(words);
-});
-
-it.each([
-  [{}, 1],
-  [{ supportedLevel: 2 }, 2],
-])("if a caller's hello contains %j, its supported feature level is %d", async (more, level) => {
-  const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b });
-  expect(b.peers.supportedLevelOf('node-a')).toBeUndefined();
-  stream(b.address).hello({ ...valid, ...more });
-  await fixture.until(() => b.peers.isConnected('node-a'));
-  expect(b.peers.supportedLevelOf('node-a')).toBe(level);
 });
 
 it('connects to a peer whose DNS name does not resolve at first, as happens with a new pod', async () => {

@@ -198,10 +198,6 @@ class GrpcTransport implements Peers {
     return this.#links.get(to) !== undefined;
   }
 
-  supportedLevelOf(to: NodeId): number | undefined {
-    return this.#links.get(to)?.supportedLevel;
-  }
-
   call(address: string, requestBytes: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
     return this.#formationClient.send(address, requestBytes, timeoutMs);
   }

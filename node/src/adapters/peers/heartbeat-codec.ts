@@ -4,7 +4,6 @@ import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import { knownProblem } from '@shortlink/common/health-states.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
-import { firstLevel } from '@shortlink/common/levels.ts';
 import { shorten } from '@shortlink/common/shorten.ts';
 import type { NodeHeartbeat, Shortage } from '../../ports/peers.ts';
 import { WireError } from './wire-reader.ts';
@@ -51,8 +50,7 @@ export function readNodeHeartbeat(reader: WireReader): NodeHeartbeat {
   let [chunksHeld, chunkBytes] = [0, 0];
   let diskFreeBytes: number | undefined;
   let [chunkProblem, objectStoreProblem]: (string | undefined)[] = [];
-  // Release 0.1 does not send this field.
-  let supportedLevel = firstLevel;
+  let supportedLevel = 0;
   let shortage: Shortage | undefined;
   let eventsKeepMs: number | undefined;
   let reportsProblems = false;

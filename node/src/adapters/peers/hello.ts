@@ -37,16 +37,6 @@ export function decodeHello(bytes: Uint8Array): Hello | undefined {
   }
 }
 
-export interface Sender {
-  readonly peer: NodeId;
-  readonly supportedLevel: number;
-}
-
-/** Release 0.1 sends no feature level, so the first level is assumed. */
-export function senderOf({ fromNodeId, supportedLevel }: Hello): Sender {
-  return { peer: fromNodeId, supportedLevel: Math.max(firstLevel, supportedLevel) };
-}
-
 /**
  * Returns the reason for rejecting the sender of a hello, or undefined to accept the sender. Both nodes log the reason.
  */
@@ -62,7 +52,7 @@ export function rejectionOf(hello: Hello | undefined, self: Self): string | unde
       `node ${nodeId} supports protocol versions ${oldestProtocolVersion} to ${protocolVersion}, but node ` +
       `${hello.fromNodeId} uses version ${hello.protocolVersion}`
     );
-  const tooOld = levelRejection(self.level(), senderOf(hello).supportedLevel);
+  const tooOld = levelRejection(self.level(), Math.max(firstLevel, hello.supportedLevel));
   if (tooOld !== undefined) return `rejected node ${hello.fromNodeId}: ${tooOld}`;
   const selfTooOld = levelRejection(hello.clusterLevel, newestLevel);
   if (selfTooOld !== undefined) return selfTooOld;

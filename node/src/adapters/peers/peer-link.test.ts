@@ -4,11 +4,7 @@ import { PeerLink } from './peer-link.ts';
 
 function newLink() {
   const waiting: (() => void)[] = [];
-  const link = new PeerLink(
-    { peer: 'b', supportedLevel: 1 },
-    { write: (_, written) => waiting.push(written) > 0 },
-    () => {},
-  );
+  const link = new PeerLink('b', { write: (_, written) => waiting.push(written) > 0 }, () => {});
   return { link, send: () => link.write(Buffer.of(1)), leaveOne: () => waiting.shift()?.() };
 }
 

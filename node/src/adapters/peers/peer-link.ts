@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes to a peer's stream and tracks how much data is still queued.
 import type { NodeId } from '@shortlink/common/ids.ts';
-import type { Sender } from './hello.ts';
 
 /** The method that gRPC client and server streams have in common. */
 export interface ByteStream {
@@ -11,7 +10,6 @@ export interface ByteStream {
 /** An open stream to a peer. */
 export class PeerLink {
   readonly peer: NodeId;
-  readonly supportedLevel: number;
   readonly #stream: ByteStream;
   readonly #hangUp: (reason: string) => void;
   #pendingBytes = 0;
@@ -20,9 +18,8 @@ export class PeerLink {
   #closed = false;
 
   /** @param hangUp closes the stream with a reason for the peer, and removes it from the `LinkTable` */
-  constructor({ peer, supportedLevel }: Sender, stream: ByteStream, hangUp: (reason: string) => void) {
+  constructor(peer: NodeId, stream: ByteStream, hangUp: (reason: string) => void) {
     this.peer = peer;
-    this.supportedLevel = supportedLevel;
     this.#stream = stream;
     this.#hangUp = hangUp;
   }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId } from '@shortlink/common/ids.ts';
-import { channelLevel } from '@shortlink/common/levels.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { channelServices } from '../../ports/node-channel.ts';
@@ -19,7 +18,7 @@ export type FromRelay =
   | { readonly type: 'packet'; readonly node: NodeId; readonly payload: Uint8Array };
 
 export interface RelayOptions {
-  readonly peers: Pick<Peers, 'send' | 'supportedLevelOf'>;
+  readonly peers: Pick<Peers, 'send' | 'isConnected'>;
   readonly clock: Pick<Clock, 'nowMs'>;
   readonly map: () => Pick<ClusterMap, 'epoch' | 'nodes'> | undefined;
 }
@@ -32,7 +31,7 @@ export interface RelayOptions {
 export class Relay {
   readonly #options: RelayOptions;
   readonly #threadsByService = new Map<number, Channel<FromRelay, ToRelay>>();
-  /** The connected cluster members whose release supports node channels. */
+  /** The connected cluster members. */
   readonly #connected = new Set<NodeId>();
 
   constructor(options: RelayOptions) {
@@ -53,7 +52,9 @@ export class Relay {
    */
   tick(): void {
     if (this.#threadsByService.size === 0) return;
-    const members = (this.#options.map()?.nodes ?? []).map(({ id }) => id).filter((id) => this.#hasChannels(id));
+    const members = (this.#options.map()?.nodes ?? [])
+      .map(({ id }) => id)
+      .filter((id) => this.#options.peers.isConnected(id));
     for (const node of this.#connected) if (!members.includes(node)) this.onDisconnect(node);
     for (const node of members) {
       if (this.#connected.has(node)) continue;
@@ -77,7 +78,6 @@ export class Relay {
 
   #send(node: NodeId, packet: ChannelPacket): void {
     const { peers, clock, map } = this.#options;
-    if (!this.#hasChannels(node)) return;
     peers.send(node, {
       raft: [],
       requests: [],
@@ -86,10 +86,6 @@ export class Relay {
       clockMs: clock.nowMs(),
       mapEpoch: map()?.epoch ?? 0,
     });
-  }
-
-  #hasChannels(node: NodeId): boolean {
-    return (this.#options.peers.supportedLevelOf(node) ?? 0) >= channelLevel;
   }
 
   #broadcast(event: FromRelay): void {

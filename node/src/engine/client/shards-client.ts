@@ -7,7 +7,6 @@ import type { ShardId } from '@shortlink/common/ids.ts';
 import { isReplaced, levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { encodeCommand } from '../../core/statemachine/command-codec.ts';
-import { withActorsForLevel } from '../../core/statemachine/commands/base/actors.ts';
 import { isMaintenance } from '../../core/statemachine/commands/table.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import type { Changes } from '../../core/statemachine/reads/change-log.ts';
@@ -130,7 +129,7 @@ export class ShardsClient implements Shards {
   }
 
   async #write(shard: ShardId, commands: readonly Command[], call: Call): Promise<readonly CommandResult[]> {
-    const payload = encodeList(withActorsForLevel(levelOf(this.#map), commands), encodeCommand);
+    const payload = encodeList(commands, encodeCommand);
     const isAboutShard = (): boolean => commands.every(isMaintenance);
     for (let attempt = 0; ; attempt++) {
       const newer = this.#mapWithout(shard, isAboutShard);

@@ -2,23 +2,11 @@
 // Handles admin requests, such as reporting status, removing a node, transferring leadership and raising the feature
 // level. Most requests are validated here and then proposed to the meta group.
 import { metaShardId } from '@shortlink/common/ids.ts';
-import {
-  actorLevel,
-  banLevel,
-  cacheLevel,
-  domainLevel,
-  nodesBelow,
-  releaseFor,
-  signedTokenLevel,
-} from '@shortlink/common/levels.ts';
-import { banLevelError } from '../../core/cluster/apply-bans.ts';
-import { cacheLevelError } from '../../core/cluster/apply-caches.ts';
-import { domainLevelError } from '../../core/cluster/apply-domains.ts';
+import { minimumLevel, nodesBelow, releaseFor } from '@shortlink/common/levels.ts';
 import { validateRegionChange } from '../../core/cluster/apply-regions.ts';
-import { signedTokenLevelError } from '../../core/cluster/apply-revocations.ts';
 import { levelOf, liveShards } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
-import { isHistoryToken, noHistoryToken } from '../../core/cluster/history-token.ts';
+import { isHistoryToken } from '../../core/cluster/history-token.ts';
 import type { AdvanceHistory } from '../../core/cluster/history-token.ts';
 import { decodeMap, readShape } from '../../core/cluster/map-codec.ts';
 import type { MetaCommand, MetaResult } from '../../core/cluster/meta-commands.ts';
@@ -115,11 +103,9 @@ export class Admin {
       case 'readMap':
         return request.shouldAdopt === true ? this.#adoptMap() : this.#readMap();
       case 'changeCaches':
-        return this.#proposeAt(cacheLevel, cacheLevelError, { ...request.command, actor });
       case 'changeBans':
-        return this.#proposeAt(banLevel, banLevelError, { ...request.command, actor });
       case 'changeDomains':
-        return this.#proposeAt(domainLevel, domainLevelError, { ...request.command, actor });
+        return this.#propose({ ...request.command, actor });
       case 'setRegions':
       case 'setShardHome':
         return this.#changeRegions(request);
@@ -134,8 +120,6 @@ export class Admin {
           readMap: async () => this.#readMap(),
           propose: async (command) => this.#propose({ ...command, actor }),
         });
-      case 'denyTokens':
-        return this.#proposeAt(signedTokenLevel, signedTokenLevelError, request);
       case 'order':
         return this.#executeOperatorCommand(request);
       case 'removeNode':
@@ -157,6 +141,7 @@ export class Admin {
         return this.#reshardings.cancel(request);
       case 'successionProgress':
         return this.#reshardings.progress();
+      case 'denyTokens':
       case 'cleanUpShard':
         return this.#propose(request);
       case 'readHistoryToken':
@@ -172,7 +157,6 @@ export class Admin {
     const [current, ring] = await Promise.all([this.#readMap(), this.#fetchRingReport()]);
     if (current.type !== 'map') return current;
     if (ring === undefined) return noLeader;
-    // This also checks the feature level, because replicas on older releases cannot apply these commands.
     const invalid = validateRegionChange(current.map, request.type === 'setRegions' ? request : {});
     const message = invalid ?? lostShardObjection(current.map, request, ring);
     if (message !== undefined) return { type: 'refused', message };
@@ -203,14 +187,10 @@ export class Admin {
     return toAdminResponse(await this.#send(command));
   }
 
-  /**
-   * Proposes a command. The `actor` field is omitted while the feature level is below `actorLevel`. For a `raiseLevel`
-   * command, the target level is compared instead of the current level.
-   */
   async #send(command: MetaCommand): Promise<MetaResult | NoResult> {
     const { volume, member } = this.#deps;
-    const level = command.type === 'raiseLevel' ? command.to : levelOf(volume.map);
-    const result = await member.driver.submit(level < actorLevel ? { ...command, actor: undefined } : command);
+    if (levelOf(volume.map) < minimumLevel) return 'unavailable';
+    const result = await member.driver.submit(command);
     if (typeof result === 'string' || !result.ok) return result;
     // Fetch the new map before returning. The leader responds before the new map reaches this node, and the caller's
     // next request must see the change.
@@ -225,8 +205,6 @@ export class Admin {
   }
 
   async #readMap(): Promise<AdminResponse> {
-    const known = this.#deps.volume.map;
-    if (known !== undefined && levelOf(known) < cacheLevel) return { type: 'map', map: known };
     const bytes = await this.#readMeta(Uint8Array.of(readModes.linearizable));
     const map = bytes === undefined ? undefined : decodeMap(bytes);
     return map === undefined ? noLeader : { type: 'map', map };
@@ -238,9 +216,8 @@ export class Admin {
 
   async #readHistoryToken(): Promise<AdminResponse> {
     const bytes = await this.#readMeta(Uint8Array.of(readModes.linearizable, historyTokenRead));
-    if (bytes === undefined) return noLeader;
-    // A node of an earlier release returns the map instead. Its cluster cannot have issued a token.
-    return { type: 'historyToken', token: readShape(bytes, isHistoryToken) ?? noHistoryToken };
+    const token = bytes && readShape(bytes, isHistoryToken);
+    return token === undefined ? noLeader : { type: 'historyToken', token };
   }
 
   async #advanceHistory(command: AdvanceHistory): Promise<AdminResponse> {
@@ -248,11 +225,6 @@ export class Admin {
     return typeof result === 'object' && result.ok && result.historyToken !== undefined
       ? { type: 'historyToken', token: result.historyToken }
       : toAdminResponse(result);
-  }
-
-  /** Proposes a command only if the cluster has reached `level`, because replicas on older releases cannot apply it. */
-  async #proposeAt(level: number, message: string, command: MetaCommand): Promise<AdminResponse> {
-    return levelOf(this.#deps.volume.map) < level ? { type: 'unavailable', message } : this.#propose(command);
   }
 
   async #ring(): Promise<AdminResponse> {
@@ -290,8 +262,6 @@ export class Admin {
     const report = await this.#fetchRingReport();
     if (report === undefined || volume.map === undefined) return noLeader;
     const { level } = report;
-    if (level === undefined)
-      return { type: 'refused', message: 'the leader of the meta group runs release 0.1; upgrade all nodes first' };
     if (to <= level.current) return { type: 'accepted' };
     if (to > level.possible) return whyNotRaised(to, level, volume.map);
     // Take the members from the leader's report, because the leader checked their levels. A newer map may list other

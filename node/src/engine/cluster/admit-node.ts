@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { levelRejection } from '@shortlink/common/levels.ts';
+import { belowMinimum, levelRejection, minimumLevel } from '@shortlink/common/levels.ts';
 import { validateNodeRegion } from '../../core/cluster/apply-nodes.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { NodeDescription } from '../../core/cluster/cluster-map.ts';
@@ -25,24 +25,22 @@ export async function admitNode(
   supportedLevel: number,
   { config, volume, peers, driver }: AdmissionDeps,
 ): Promise<FormationResponse> {
-  const tooOld = levelRejection(levelOf(volume.map), supportedLevel);
+  if (volume.map === undefined) return { kind: 'refused', message: 'the cluster has not formed yet' };
+  const level = levelOf(volume.map);
+  const tooOld = level < minimumLevel ? belowMinimum : levelRejection(level, supportedLevel);
   if (tooOld !== undefined) return { kind: 'refused', message: tooOld };
-  const objection = volume.map && validateNodeRegion(volume.map, node);
+  const objection = validateNodeRegion(volume.map, node);
   if (objection !== undefined) return { kind: 'refused', ...objection };
   const taken = nameConflict(node, volume, peers);
   if (taken !== undefined) return { kind: 'refused', reason: 'NameTaken', message: taken };
-  // If this node has no map yet, the new node's region was not validated above. Reject the request, because replicas on
-  // older releases would apply the command without checking the region.
-  if (volume.map === undefined && node.region !== undefined)
-    return { kind: 'refused', message: 'the cluster has not formed yet' };
   // Initial and restored nodes register their region only after they start. If a new node joined before that
   // registration, the join would create a second region with the same name.
   const { region } = config;
-  if (region !== undefined && node.region === region && volume.map && !regionNames(volume.map).includes(region))
+  if (region !== undefined && node.region === region && !regionNames(volume.map).includes(region))
     return { kind: 'refused', message: `the members have not registered region ${region} yet` };
   const result = await driver.propose({ type: 'putNode', node, supportedLevel });
-  const map = volume.map;
-  if (result?.ok !== true || map === undefined)
+  const { map } = volume;
+  if (result?.ok !== true)
     return {
       kind: 'refused',
       message: result?.ok === false ? result.message : 'the meta group has no leader, or is busy with another change',

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { reshardingLevel } from '@shortlink/common/levels.ts';
 import { isEven } from '../../core/balance/key-sample.ts';
 import type { ShardTrend } from '../../core/balance/load-history.ts';
 import { reshardCandidates } from '../../core/balance/reshard-plan.ts';
 import type { ReshardCandidate } from '../../core/balance/reshard-plan.ts';
-import { findShard, levelOf } from '../../core/cluster/cluster-map.ts';
+import { findShard } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { areHomesHealthy } from '../../core/cluster/liveness.ts';
 import type { ReshardingPlan } from '../../core/cluster/meta-commands.ts';
@@ -85,11 +84,7 @@ export class AutoResharder {
     const { ring, balancing, clock } = this.#options;
     const view = ring.view();
     const nowMs = clock.monotonicMs();
-    const isStable =
-      view !== undefined &&
-      levelOf(view.map) >= reshardingLevel &&
-      !ring.isAnyHeld() &&
-      areHomesHealthy(view.map, view.liveness);
+    const isStable = view !== undefined && !ring.isAnyHeld() && areHomesHealthy(view.map, view.liveness);
     // After a split or merge is cancelled or abandoned, wait a whole window before starting another.
     const wasAbandoned = this.#running?.from.some((id) => view?.map.shards.some((shard) => shard.id === id));
     this.#running = view?.map.succession;

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Previews and executes `shortlink clock confirm` and `shortlink clock correct`. Every step can be repeated.
-import { features, levelTooLow } from '@shortlink/common/features.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { clockLevel } from '@shortlink/common/levels.ts';
 import { applyClockCommand } from '../../core/cluster/apply-clock.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { whyImpossible } from '../../core/cluster/impossible-time.ts';
 import type { ClockCommand, MetaCommand } from '../../core/cluster/meta-commands.ts';
@@ -35,8 +32,6 @@ export async function handleClockRequest(
   const calls = new ShardCalls(router);
   const before = await readMap();
   if (before.type !== 'map') return before;
-  const level = levelOf(before.map);
-  if (level < clockLevel) return { type: 'refused', message: levelTooLow(features.clockCommands, level) };
   const shardTimeMs = await settledTimeMs(calls, before.map);
   if (shardTimeMs instanceof StepError) return { type: 'unavailable', message: shardTimeMs.message };
   if (request.type === 'confirmClock') return propose({ type: request.type, shardTimeMs });

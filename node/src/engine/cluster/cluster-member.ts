@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
-import { aliasRecordLevel, expiredLinkLevel, firstLevel, recordLevel } from '@shortlink/common/levels.ts';
-import type { MetaCommand } from '../../core/cluster/meta-commands.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { FormationGuard } from '../../ports/formation-guard.ts';
 import type { Peers } from '../../ports/peers.ts';
@@ -145,16 +145,21 @@ export class ClusterMember {
     const steps = [
       this.formation.attempt(),
       this.#peerAddresses.attempt(),
-      this.#keeper.attempt(),
-      this.#levelKeeper.attempt(),
-      this.#timeKeeper.attempt(),
-      this.#cacheKeeper.attempt(),
-      this.driver.attempt(),
-      this.#reshardings.attempt(),
       this.#initialize(),
+      this.#levelKeeper.attempt(),
     ];
     this.#mapWatch.refresh();
-    await Promise.all([...steps, this.#mapWatch.announce()]);
+    // Below the minimum level, nothing else may change, so that a rollback to an older release remains possible.
+    if (levelOf(this.#volume.map) >= minimumLevel)
+      steps.push(
+        this.#keeper.attempt(),
+        this.#timeKeeper.attempt(),
+        this.#cacheKeeper.attempt(),
+        this.driver.attempt(),
+        this.#reshardings.attempt(),
+        this.#mapWatch.announce(),
+      );
+    await Promise.all(steps);
   }
 
   /** Fetches the cluster map from a node that has a newer one. */
@@ -171,18 +176,20 @@ export class ClusterMember {
     const isDue = record !== undefined && this.#volume.map === undefined && this.#replicas.leads(metaShardId);
     if (this.#isInitializing || !isDue) return;
     this.#isInitializing = true;
-    const formedForLevel = this.#supportedLevel > firstLevel ? this.#supportedLevel : undefined;
-    const countsClicks = this.#supportedLevel >= recordLevel ? true : undefined;
-    const level = Math.min(record.level ?? 0, this.#supportedLevel);
-    const keepsExpiredLinks = level >= expiredLinkLevel ? true : undefined;
-    const aliasRecordRebuilds = level >= aliasRecordLevel ? 0 : undefined;
-    const policy = { ...record.policy, formedForLevel, countsClicks, keepsExpiredLinks, aliasRecordRebuilds };
-    const commands: MetaCommand[] = [{ type: 'initialize', record: { ...record, policy } }];
-    if (record.level !== undefined) {
-      const members = record.founders.map(({ id }) => id);
-      commands.push({ type: 'raiseLevel', to: level, members, reason: 'the cluster is new' });
-    }
-    await this.driver.propose(...commands);
+    const formedForLevel = this.#supportedLevel;
+    const policy = {
+      ...record.policy,
+      formedForLevel,
+      countsClicks: true,
+      keepsExpiredLinks: true,
+      aliasRecordRebuilds: 0,
+    } as const;
+    // A volume may hold the promise of an interrupted formation at any level.
+    const to = Math.min(Math.max(record.level ?? 0, minimumLevel), this.#supportedLevel);
+    await this.driver.propose(
+      { type: 'initialize', record: { ...record, policy } },
+      { type: 'raiseLevel', to, members: record.founders.map(({ id }) => id), reason: 'the cluster is new' },
+    );
     this.#isInitializing = false;
   }
 }

@@ -23,7 +23,6 @@ export function delayedPeers(peers: Peers, { oneWayMs, timers, isRemote }: PeerD
     flush: () => peers.flush(),
     sendSnapshot: (to, source) => peers.sendSnapshot(to, source),
     isConnected: (to) => peers.isConnected(to),
-    supportedLevelOf: (to) => peers.supportedLevelOf(to),
     call: async (address, request, timeoutMs) => peers.call(address, request, timeoutMs),
     close: async () => peers.close(),
   };

@@ -17,7 +17,7 @@ export interface MemberAddress {
   readonly address: string;
 }
 
-/** These requests are rare, so they are encoded as readable JSON. Older nodes ignore unknown fields. */
+/** These requests are rare, so they are encoded as readable JSON. Receivers ignore unknown fields. */
 export type FormationRequest =
   /** `member` describes the sender, if it is a cluster member that is locating its peers. */
   | { readonly kind: 'hello'; readonly name: string; readonly member?: MemberAddress | undefined }
@@ -28,21 +28,14 @@ export type FormationRequest =
   | { readonly kind: 'promise'; readonly record: FormationRecord }
   /** Starts the cluster, after every initial node has promised. */
   | { readonly kind: 'start'; readonly clusterId: ClusterId }
-  /** `supportedLevel` is the new node's highest feature level. Release 0.1 does not send it. */
   | ({ readonly kind: 'join' } & Joining)
-  /**
-   * A join request from a node that has a region. This is a separate kind because a receiver on an older release would
-   * ignore a region in `join`, and would make the new node a voter.
-   */
+  /** A join request from a node that has a region. */
   | ({ readonly kind: 'joinRegion'; readonly region: string } & Joining);
 
 interface Joining {
   readonly node: NodeDescription;
+  /** The new node's highest feature level. If it is absent, the node is below the minimum level. */
   readonly supportedLevel?: number | undefined;
-  /**
-   * Sent separately from `node`, because only the receiver knows whether the feature level allows a machine name in the
-   * map.
-   */
   readonly machine?: string | undefined;
 }
 
@@ -65,6 +58,8 @@ export type FormationResponse =
       readonly kind: 'member';
       readonly node: NodeDescription;
       readonly clusterId: ClusterId;
+      /** If this is absent, the member may or may not support the minimum level. */
+      readonly supportedLevel?: number | undefined;
       /** Other members whose addresses differ from those in the map. */
       readonly moved?: readonly MemberAddress[] | undefined;
       /** The receiver's map, if the sender of `hello` claims to be a member but is not in that map. */
@@ -101,6 +96,7 @@ const isResponse = isVariant<'kind', FormationResponse>('kind', {
   member: hasFields<FieldsOf<FormationResponse, 'member'>>({
     node: isNodeDescription,
     clusterId: isText,
+    supportedLevel: isOptional(isCount),
     moved: isOptional(isListOf(isMemberAddress)),
     map: isOptional(isClusterMap),
   }),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Obstacle } from '@shortlink/common/error-reasons.ts';
-import { firstLevel, formationLevel, levelRejection, releaseFor, streamLevel } from '@shortlink/common/levels.ts';
+import { belowMinimum, firstLevel, levelRejection, minimumLevel, releaseFor } from '@shortlink/common/levels.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ClusterPolicy, NodeDescription } from '../../core/cluster/cluster-map.ts';
 import type { InitialShards } from '../../core/cluster/initial-splits.ts';
@@ -15,7 +15,6 @@ import type { EngineObserver } from '../contract/engine-observer.ts';
 import { mintClusterId } from './cluster-ids.ts';
 import { callNode, readRequest } from './formation-messages.ts';
 import type { FormationRequest, FormationResponse, MemberAddress } from './formation-messages.ts';
-import { withMachine } from './own-description.ts';
 import type { Volume } from './volume.ts';
 
 interface Rejection {
@@ -128,10 +127,8 @@ export class Formation {
         if (volume.clusterId === undefined)
           return { kind: 'refused', message: `node ${this.#options.self().name} is not a member yet` };
         const node = request.kind === 'join' ? request.node : { ...request.node, region: request.region };
-        return this.#options.admit(
-          withMachine(node, request.machine, volume.map),
-          request.supportedLevel ?? firstLevel,
-        );
+        const { machine, supportedLevel = firstLevel } = request;
+        return this.#options.admit(machine === undefined ? node : { ...node, machine }, supportedLevel);
       }
       default:
         return { kind: 'refused', message: 'unknown formation request; the nodes run different versions' };
@@ -144,7 +141,7 @@ export class Formation {
     const { clusterId, map } = volume;
     if (clusterId !== undefined) {
       const isRemoved = sender?.clusterId === clusterId && map?.nodes.every(({ id }) => id !== sender.nodeId) === true;
-      return { kind: 'member', node, clusterId, moved: moved(), map: isRemoved ? map : undefined };
+      return { kind: 'member', node, clusterId, supportedLevel, moved: moved(), map: isRemoved ? map : undefined };
     }
     if (volume.promise !== undefined)
       return { kind: 'promised', node, clusterId: volume.promise.clusterId, supportedLevel };
@@ -153,6 +150,7 @@ export class Formation {
 
   /** A node may promise only if its own `cluster.initialNodes` lists it. Being on another node's list is not enough. */
   #mayPromise(record: FormationRecord): boolean {
+    if ((record.level ?? firstLevel) < minimumLevel) return false;
     return this.#isInitial() && record.founders.some((founder) => founder.id === this.#options.volume.nodeId);
   }
 
@@ -196,7 +194,7 @@ export class Formation {
       this.#waitingFor = `unreachable initial nodes: ${missing.map((node) => `${node.name} (${node.address})`).join(', ')}`;
       return;
     }
-    const rejection = this.#regionConflict(responses) ?? (await this.#checkObjectStore());
+    const rejection = outdatedNodes(responses) ?? this.#regionConflict(responses) ?? (await this.#checkObjectStore());
     if (rejection !== undefined) {
       this.#waitingFor = rejection;
       return;
@@ -244,18 +242,7 @@ export class Formation {
     );
     const peers = states.map(({ node }) => node);
     const level = Math.min(this.#options.supportedLevel, ...states.map((state) => state.supportedLevel ?? firstLevel));
-    const record = {
-      ...(this.#reusable(peers) ?? this.#newRecord(peers)),
-      level: level >= formationLevel ? level : undefined,
-    };
-    const needed = typeof record.initialShards === 'number' ? firstLevel : streamLevel;
-    const old = states
-      .filter(({ supportedLevel = firstLevel }) => supportedLevel < needed)
-      .map(({ node }) => node.name);
-    if (old.length > 0) {
-      this.#waitingFor = `${releaseFor(needed)} on ${old.join(', ')}, which shards.streams requires`;
-      return;
-    }
+    const record = { ...(this.#reusable(peers) ?? this.#newRecord(peers)), level };
     volume.promiseTo(record);
     const replies = await Promise.all(others.map((node) => this.#call(node.address, { kind: 'promise', record })));
     const allPromised = replies.every(
@@ -293,7 +280,7 @@ export class Formation {
   }
 
   async #join(addresses: readonly string[]): Promise<void> {
-    const { volume, self, peers, onJoined, observer, supportedLevel, machine, region } = this.#options;
+    const { volume, self, onJoined, observer, supportedLevel, machine, region } = this.#options;
     const node = self();
     const others = addresses.filter((address) => address !== node.addresses.peer);
     const waiting = `a member to accept this node’s join request: ${others.join(', ')}`;
@@ -306,7 +293,7 @@ export class Formation {
     const request: FormationRequest =
       region === undefined ? { kind: 'join', ...joining } : { kind: 'joinRegion', region, ...joining };
     for (const address of others) {
-      const response = await callNode(peers, address, request, (cause) => failures.push(cause));
+      const response = await this.#askToJoin(address, request, (cause) => failures.push(cause));
       if (response?.kind === 'refused') rejection = response;
       if (response?.kind !== 'joined') continue;
       const tooNew = levelRejection(levelOf(response.map), supportedLevel);
@@ -323,9 +310,40 @@ export class Formation {
     if (region !== undefined) this.#problem = joinProblem(rejection, failures);
   }
 
+  /**
+   * Sends a join request, unless the cluster is below the minimum feature level. A member that does not state its own
+   * level would admit this node regardless, so its map is checked first. It returns the map to an unknown member.
+   */
+  async #askToJoin(
+    address: string,
+    request: FormationRequest,
+    onFailure: (cause: string) => void,
+  ): Promise<FormationResponse | undefined> {
+    const { peers, self } = this.#options;
+    const { name, addresses } = self();
+    const greeting = await callNode(peers, address, { kind: 'hello', name }, onFailure);
+    if (greeting === undefined) return undefined;
+    if (greeting.kind === 'member' && greeting.supportedLevel === undefined) {
+      const member = { clusterId: greeting.clusterId, nodeId: 'unknown', address: addresses.peer };
+      const response = await callNode(peers, address, { kind: 'hello', name, member }, onFailure);
+      if (response?.kind !== 'member') return undefined;
+      if (levelOf(response.map) < minimumLevel) return { kind: 'refused', message: belowMinimum };
+    }
+    return callNode(peers, address, request, onFailure);
+  }
+
   async #call(address: string, request: FormationRequest): Promise<FormationResponse | undefined> {
     return callNode(this.#options.peers, address, request);
   }
+}
+
+/** Names the initial nodes that do not support the minimum feature level, if there are any. */
+function outdatedNodes(responses: readonly (FormationResponse | undefined)[]): string | undefined {
+  const names = responses
+    .filter((response) => response?.kind === 'empty' || response?.kind === 'promised')
+    .filter(({ supportedLevel = firstLevel }) => supportedLevel < minimumLevel)
+    .map(({ node }) => node.name);
+  return names.length === 0 ? undefined : `${releaseFor(minimumLevel)} on ${names.join(', ')}`;
 }
 
 /**

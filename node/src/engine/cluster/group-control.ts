@@ -28,10 +28,7 @@ import type { Respond } from '../wire/respond.ts';
 import type { RingWatch } from './ring-watch.ts';
 
 interface ObserveCommand {
-  /**
-   * Requests a report that includes everything committed before the command arrived. Release 0.1 ignores this flag and
-   * reports immediately.
-   */
+  /** Requests a report that includes everything committed before the command arrived. */
   readonly needsQuorum?: boolean | undefined;
 }
 
@@ -39,8 +36,8 @@ const quorumTimeoutMs = 2_000;
 
 interface ConfChangeCommand {
   readonly changes: readonly ConfChangeSingle[];
-  /** The configuration for which the changes were planned. Release 0.1 neither sends nor checks it. */
-  readonly observed: ConfState | undefined;
+  /** The configuration for which the changes were planned. */
+  readonly observed: ConfState;
 }
 
 /** The control commands that the meta group leader sends to the leaders of other groups. */
@@ -89,7 +86,7 @@ export class GroupControl {
       case 'confChange': {
         // Reject a command that was planned for another configuration. This check cannot race with another change,
         // because Raft rejects a change while an earlier one is unapplied (P-I11).
-        if (command.observed !== undefined && !equivalentConfStates(command.observed, replica.fullStatus().confState)) {
+        if (!equivalentConfStates(command.observed, replica.fullStatus().confState)) {
           return respond('refused', errorPayload('the group has changed since the command was planned'));
         }
         const outcome = replica.raw.proposeConfChange(confChangeV2(command.changes));
@@ -128,7 +125,7 @@ const isGroupCommand = isVariant<'type', GroupCommand>('type', {
   observe: hasFields<ObserveCommand>({ needsQuorum: isOptional(isFlag) }),
   ring: hasFields<object>({}),
   confChange: hasFields<ConfChangeCommand>({
-    observed: isOptional(isConfState),
+    observed: isConfState,
     changes: isListOf(
       hasFields<ConfChangeSingle>({
         type: isOneOf('addNode', 'removeNode', 'updateNode', 'addLearnerNode'),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { signedTokenLevel } from '@shortlink/common/levels.ts';
+import { newestLevel } from '@shortlink/common/levels.ts';
 import { expect, it, vi } from 'vitest';
 import { testBalancing } from '../../core/balance/testing/settings.ts';
 import { decodeJson, encodeJson } from '../../core/cluster/map-codec.ts';
@@ -161,12 +161,12 @@ it('does not request a quorum check while there is nothing to remove', async () 
 
 it.each([
   [{ type: 'denyTokens', ids: ['aaaaaaaaaaaaaaaa.1.2.aaaaaaaaaaaa'], nowMs: 0 }, 3],
-  [{ type: 'putNode', node: nodeInfo('n2'), supportedLevel: signedTokenLevel }, 0],
+  [{ type: 'putNode', node: nodeInfo('n2'), supportedLevel: newestLevel }, 0],
 ] as const)(
   "a new cluster map interrupts the driver's round only if the membership has changed (case %#)",
   async (command, count) => {
     const groups = growing();
-    groups.state = run(groups.state, { type: 'raiseLevel', to: signedTokenLevel, members: ['n0', 'n1'] });
+    groups.state = run(groups.state, { type: 'raiseLevel', to: newestLevel, members: ['n0', 'n1'] });
     const { epoch } = groups.map;
     const driven = new Driven(groups);
     driven.onObserve = () => void (groups.state = run(groups.state, command));

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { machineLevel, regionLevel, signedTokenLevel } from '@shortlink/common/levels.ts';
 import { validateNodeRegion } from '../../core/cluster/apply-nodes.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
-import type { ClusterMap, NodeDescription } from '../../core/cluster/cluster-map.ts';
+import type { NodeDescription } from '../../core/cluster/cluster-map.ts';
 import type { JoinProblem } from '../../ports/admin.ts';
 import type { EngineConfig } from '../contract/engine-config.ts';
 import type { Volume } from './volume.ts';
@@ -27,16 +25,11 @@ export class OwnDescription {
     // Until this node has discovered its zone, keep the zone that the map lists. Reporting an empty zone would cause
     // chunks to move to other nodes.
     const zone = this.#zone ?? zoneOf(this.#volume) ?? '';
-    const description = withMachine(
-      { id: this.#volume.nodeId, name, zone, weight, addresses },
-      machine,
-      this.#volume.map,
-    );
+    const basics = { id: this.#volume.nodeId, name, zone, weight, addresses };
+    // The first map lists the initial nodes without the other fields. A joining node sends them separately, or later.
+    if (this.#volume.map === undefined) return basics;
     const region = this.#region();
-    const placed = region === undefined ? description : { ...description, region };
-    // Omit `tokenKey` while the feature level is below `signedTokenLevel`. Older nodes do not know the field, so their
-    // maps would diverge.
-    return levelOf(this.#volume.map) < signedTokenLevel ? placed : { ...placed, tokenKey };
+    return { ...basics, ...(machine !== undefined && { machine }), ...(region !== undefined && { region }), tokenKey };
   }
 
   /** Set if this member's configured region differs from its region in the map. */
@@ -49,7 +42,6 @@ export class OwnDescription {
 
   #region(): string | undefined {
     const { map, nodeId } = this.#volume;
-    if (levelOf(map) < regionLevel) return undefined;
     const listed = map?.nodes.find((node) => node.id === nodeId)?.region;
     return this.regionProblem === undefined ? (this.#config.region ?? listed) : listed;
   }
@@ -63,16 +55,4 @@ export class OwnDescription {
 export function zoneOf({ map, nodeId }: Pick<Volume, 'map' | 'nodeId'>): string | undefined {
   const zone = map?.nodes.find((node) => node.id === nodeId)?.zone;
   return zone === '' ? undefined : zone;
-}
-
-/**
- * Adds the machine name to a description if the feature level allows it. Older nodes ignore the name and would compute
- * a different ring.
- */
-export function withMachine(
-  node: NodeDescription,
-  machine: string | undefined,
-  map: ClusterMap | undefined,
-): NodeDescription {
-  return machine === undefined || levelOf(map) < machineLevel ? node : { ...node, machine };
 }

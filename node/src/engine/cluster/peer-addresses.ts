@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId } from '@shortlink/common/ids.ts';
+import { firstLevel, minimumLevel } from '@shortlink/common/levels.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { Peers } from '../../ports/peers.ts';
 import type { EngineConfig } from '../contract/engine-config.ts';
@@ -94,6 +95,22 @@ export class PeerAddresses {
   async onReported({ clusterId, nodeId, address }: MemberAddress): Promise<void> {
     if (clusterId !== this.#options.volume.clusterId || address === this.#addressOf(nodeId)) return;
     await this.#locate(nodeId, [address]);
+  }
+
+  /**
+   * Returns the names of the members that respond, but may not support the minimum feature level. The handshake rejects
+   * such a node, so a connected member is never among them.
+   */
+  async outdatedMembers(): Promise<readonly string[]> {
+    const { peers, volume } = this.#options;
+    const missing = [...this.#listed].filter(([id]) => id !== volume.nodeId && !peers.isConnected(id));
+    const responses = await Promise.all(
+      missing.map(async ([id, listed]) => this.#memberAt(this.#found.get(id) ?? listed, false)),
+    );
+    return responses
+      .filter((member) => member !== undefined)
+      .filter(({ supportedLevel = firstLevel }) => supportedLevel < minimumLevel)
+      .map(({ node }) => node.name);
   }
 
   /** Probes all known addresses for `nodes`, and announces this node's address to the nodes that respond. */

@@ -46,7 +46,7 @@ const hasLists = hasFields({
   leaderNodeId: isText,
   nodes: isListOf(hasFields({ id: isText, state: isText, problems: isOptional(isListOf(isProblem)) })),
   chunks: hasFields({ total: isCount }),
-  level: isOptional(hasFields({ current: isCount, behind: isListOf(hasFields({ nodeId: isText })) })),
+  level: hasFields({ current: isCount, behind: isListOf(hasFields({ nodeId: isText })) }),
   regions: isOptional(isListOf(hasFields({ name: isText, operatorEpoch: isCount }))),
   reshardingTimes: isOptional(hasFields({ id: isCount, stalledMs: isCount })),
   events: isListOf(hasFields({ kind: isText })),

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { compareBytes } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { reshardingLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { isEven } from '../../core/balance/key-sample.ts';
 import type { Cut, KeySpan } from '../../core/balance/key-sample.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
 import { readShape } from '../../core/cluster/map-codec.ts';
 import { validateResharding } from '../../core/cluster/resharding-steps.ts';
@@ -35,7 +33,7 @@ export class ShardInspector {
     this.#calls = new ShardCalls(router);
   }
 
-  /** Omits shards whose leader does not respond, or runs an earlier release. */
+  /** Omits shards whose leader does not respond. */
   async loads(shards: readonly ShardInfo[]): Promise<readonly LoadReport[]> {
     const payload = encodeGroupCommand({ type: 'load' });
     const replies = await Promise.all(
@@ -71,7 +69,7 @@ export class ShardInspector {
   async chooseCut(map: ClusterMap | undefined, id: ShardId, force: boolean): Promise<AdminResponse> {
     if (map === undefined) return { type: 'unavailable', message: 'the cluster has not formed yet' };
     const shard = map.shards.find((one) => one.id === id);
-    if (shard === undefined || levelOf(map) < reshardingLevel || map.succession !== undefined) {
+    if (shard === undefined || map.succession !== undefined) {
       const objection = validateResharding(map, { kind: 'split', shard: id, at: new Uint8Array(0) });
       return { type: 'refused', message: objection ?? `shard ${id} not found` };
     }

@@ -14,6 +14,7 @@ import { newRecordStore } from '../../services/records/records.ts';
 import type { ChunkClusterOptions } from '../cold/testing/chunk-cluster.ts';
 import { rebuildContext, rebuildInMemory } from '../recovery/restore/testing/rebuild-in-memory.ts';
 import { linearizable, ReshardingCluster, splitAt, timeout } from '../resharding/testing/resharding-cluster.ts';
+import { lowerLevel } from '../testing/lower-level.ts';
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -268,18 +269,13 @@ it.each([
   }
 });
 
-it.each([
-  { supportedLevel: 10, behindDays: 56 * 365, subjects: ['before', 'during', 'request', 'after'] },
-  { supportedLevel: 10, behindDays: 10, subjects: ['before', 'during', 'request', 'after'] },
-  { supportedLevel: 9, behindDays: 56 * 365, subjects: ['before', 'after'], missedAt: 'after' },
-])('at level $supportedLevel, $subjects outlast a wrong correction by $behindDays days', async (row) => {
-  const config = { ...hot.config, supportedLevel: row.supportedLevel };
-  const cluster = await ReshardingCluster.start({ ...hot, config });
+it.each([56 * 365, 10])('events outlast a wrong correction by %d days', async (behindDays) => {
+  const cluster = await ReshardingCluster.start(hot);
   const rightMs = 3 * yearMs;
   await setClocks(cluster, rightMs);
   await cluster.admin({ type: 'confirmClock' });
   await cluster.write(createLink('before'));
-  await setClocks(cluster, rightMs - row.behindDays * dayMs);
+  await setClocks(cluster, rightMs - behindDays * dayMs);
   await cluster.admin({ type: 'correctClock', force: true });
   await run(cluster);
   await cluster.write(createLink('during'));
@@ -290,9 +286,9 @@ it.each([
   await cluster.write(createLink('after'));
   await run(cluster);
   let cursor: string | undefined;
-  for (const subject of row.subjects) {
+  for (const subject of ['before', 'during', 'request', 'after']) {
     const page = await events(cluster, { limit: 1, cursor });
-    expect(page).toMatchObject({ subjects: [subject], missed: subject === row.missedAt });
+    expect(page).toMatchObject({ subjects: [subject], missed: false });
     ({ cursor } = page);
   }
   await setClocks(cluster, rightMs + 2 * dayMs);
@@ -325,7 +321,6 @@ it.each([
   { gapDays: [2, 8], config: {}, expires: false },
   { gapDays: [3, -1], config: {}, expires: false },
   { gapDays: [2.5], config: { holdLinksAfterMs: 0 }, expires: false },
-  { gapDays: [2.5], config: { supportedLevel: 9 }, expires: false },
 ])('after gaps of $gapDays days with $config, links expire: $expires', async ({ gapDays, config, expires }) => {
   const cluster = await ReshardingCluster.start({
     ...hot,
@@ -373,18 +368,16 @@ it('a node names its own wrong clock, and the others stay healthy', async () => 
   expect(chunks.nodes.map(({ engine }) => engine.member.problems.all)).toEqual([[], [], [skewed]]);
 });
 
-it('below feature level 9, shard time that is ahead is reported, and can be corrected after the upgrade', async () => {
-  const cluster = await ReshardingCluster.start({ config: { supportedLevel: 8 } });
+it('shard time that was ahead before the map had a clock can be corrected', async () => {
+  const cluster = await ReshardingCluster.start({});
   await misdate(cluster, 'a');
-  expect(cluster.map.clock).toBeUndefined();
-  expect(reasons(cluster)).toEqual(['ShardTimeAhead']);
-  expect(await cluster.admin({ type: 'correctClock' })).toMatchObject({
-    message: expect.stringContaining('--raise 9'),
-  });
-  await cluster.chunks.cluster.stop(0);
-  cluster.chunks.cluster.start(0, { supportedLevel: 9 });
+  const { cluster: engines } = cluster.chunks;
+  await engines.stop(0);
+  await lowerLevel(defined(engines.platters[0], 'a volume'), 8, { clock: undefined });
+  engines.start(0);
   cluster.chunks.restarted(0);
-  await cluster.chunks.until('level 9', () => cluster.node.engine.volume.map?.level === 9);
+  await cluster.chunks.until('readiness', () => cluster.node.engine.health().ready);
+  expect(reasons(cluster)).toEqual(['ShardTimeAhead']);
   expect(await cluster.admin({ type: 'correctClock' })).toEqual(accepted);
   expect(reasons(cluster)).toEqual([]);
 });

@@ -2,8 +2,6 @@
 import { problemIf } from '@shortlink/common/health-states.ts';
 import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { clockLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { whyImpossible } from '../../core/cluster/impossible-time.ts';
 import { holdMs, isFuture, recordEveryMs, retentionHeldAtMs } from '../../core/cluster/retention-hold.ts';
@@ -45,7 +43,7 @@ export class TimeKeeper {
       if (isLowered) this.#options.observer.log('info', 'cluster time corrected', { ...map?.clock?.correction });
       this.#seen = { recordedMs, atMs: clock.monotonicMs() };
     }
-    if (this.#isBusy || levelOf(map) < clockLevel || !replicas.leads(metaShardId)) return;
+    if (this.#isBusy || map === undefined || !replicas.leads(metaShardId)) return;
     if (readNowMs() - (recordedMs ?? 0) < (hold === undefined ? recordEveryMs.normal : recordEveryMs.held)) return;
     this.#isBusy = true;
     try {

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
-import { gatewayLeaseLevel } from '@shortlink/common/levels.ts';
 import { isReplaced } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { firstGatewaySlot } from '../contract/lease-board.ts';
@@ -62,6 +61,6 @@ export class GatewayLeases {
   #mayHold(shard: ShardId): boolean {
     const { hasLeases, replicas, map } = this.#options;
     if (!hasLeases || this.#isLeaving || replicas.departure !== undefined) return false;
-    return replicas.level >= gatewayLeaseLevel && !replicas.byShard.has(shard) && !isReplaced(map(), shard);
+    return !replicas.byShard.has(shard) && !isReplaced(map(), shard);
   }
 }

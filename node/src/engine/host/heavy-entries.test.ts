@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
-import { streamLevel } from '@shortlink/common/levels.ts';
 import { expect, it, vi } from 'vitest';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { encodeCommand } from '../../core/statemachine/command-codec.ts';
 import { actorsOf } from '../../core/statemachine/commands/base/actors.ts';
 import { namespaces } from '../../core/statemachine/rows/keys.ts';
@@ -20,8 +18,6 @@ const replicaOf = ({ host }: Engine): Replica => defined(host.replicasByShard.ge
 
 async function clusterWithBatch(): Promise<{ cluster: TestCluster; leader: Engine; follower: Engine }> {
   const cluster = await formedCluster(3);
-  const hasStreams = ({ volume: { map } }: Engine): boolean => map !== undefined && levelOf(map) >= streamLevel;
-  await cluster.until('the feature level allows streams', () => cluster.engines.every(hasStreams));
   const withRole = (isLeader: boolean): Engine =>
     defined(
       cluster.engines.find((engine) => replicaOf(engine).isLeader === isLeader),

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { quietGroupLevel } from '@shortlink/common/levels.ts';
 import type { HardState, Message } from '../../core/raft/model/types.ts';
 import type { CancelTimer, Clock, Timers } from '../../ports/clock.ts';
 import type { KvEngine, WriteBatch } from '../../ports/kv-engine.ts';
@@ -101,7 +100,7 @@ export class Host implements TurnPhases {
       observer,
       stampMs: clockGuard.trustedNowMs(replicas.clusterSize),
       nowMs: clock.monotonicMs(),
-      announceQuiet: replicas.level >= quietGroupLevel ? this.#announceQuiet : undefined,
+      announceQuiet: this.#announceQuiet,
       stepLater: (replica, delayMs) => this.#activateLater(replica, delayMs),
     };
     const work = newTurnWork();

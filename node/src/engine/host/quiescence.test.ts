@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
-import { quietGroupLevel } from '@shortlink/common/levels.ts';
 import { expect, it } from 'vitest';
 import type { PeerFrame } from '../../ports/peers.ts';
 import type { Engine } from '../engine.ts';
@@ -10,8 +9,8 @@ import type { Replica } from './replica.ts';
 const shard = 1;
 const replicaOn = (engine: Engine): Replica => defined(engine.replicas.byShard.get(shard), 'a replica');
 
-async function idleCluster(supportedLevel = quietGroupLevel) {
-  const cluster = await formedCluster(3, { supportedLevel });
+async function idleCluster() {
+  const cluster = await formedCluster(3);
   await cluster.run(20);
   const leader = defined(
     cluster.engines.find(({ replicas }) => replicas.leads(shard)),
@@ -29,11 +28,8 @@ async function idleCluster(supportedLevel = quietGroupLevel) {
   return { cluster, leader, followers, wire };
 }
 
-it.each([
-  { level: quietGroupLevel, messages: 6, hasQuietGroups: true },
-  { level: quietGroupLevel - 1, messages: 60, hasQuietGroups: false },
-])('at level $level, an idle leader sends $messages Raft messages in 30 ticks', async ({ level, ...expected }) => {
-  const { cluster, followers, wire } = await idleCluster(level);
+it('an idle leader sends 6 Raft messages in 30 ticks', async () => {
+  const { cluster, followers, wire } = await idleCluster();
   for (let tick = 0; tick < 30; tick++) {
     await cluster.run(1);
     expect(followers.map((engine) => replicaOn(engine).raw.silentTicks)).toEqual([0, 0]);
@@ -41,15 +37,15 @@ it.each([
   expect({
     messages: wire.frames.flatMap(({ raft }) => raft).filter((one) => one.shard === shard).length,
     hasQuietGroups: wire.frames.some(({ quietGroups }) => quietGroups !== undefined),
-  }).toEqual(expected);
+  }).toEqual({ messages: 6, hasQuietGroups: true });
 });
 
 it.each([0, 3, 6, 9])(
   'a leader that fails after %i more ticks is replaced as fast as with all heartbeats',
   { tags: ['integration'] },
   async (ticks) => {
-    const failoverMs = async (level: number, failure: string): Promise<number> => {
-      const { cluster, leader, followers, wire } = await idleCluster(level);
+    const failoverMs = async (failure: string): Promise<number> => {
+      const { cluster, leader, followers, wire } = await idleCluster();
       for (const [i, engine] of followers.entries()) replicaOn(engine).raw.overrideElectionTimeout(12 + 3 * i);
       await cluster.run(ticks);
       if (failure === 'hang') wire.drops = () => true;
@@ -59,11 +55,9 @@ it.each([0, 3, 6, 9])(
       await cluster.until('a new leader', () => followers.some(({ replicas }) => replicas.leads(shard)));
       return cluster.nowMs - startMs;
     };
-    for (const level of [quietGroupLevel - 1, quietGroupLevel]) {
-      expect(await failoverMs(level, 'hang')).toBe(1200);
-      expect(await failoverMs(level, 'crash')).toBe(300);
-      expect(await failoverMs(level, 'divergence')).toBeLessThanOrEqual(1200);
-    }
+    expect(await failoverMs('hang')).toBe(1200);
+    expect(await failoverMs('crash')).toBe(300);
+    expect(await failoverMs('divergence')).toBeLessThanOrEqual(1200);
   },
 );
 

@@ -216,8 +216,8 @@ export class Replica {
   }
 
   /** Returns true if this replica leads a quiet group, and has omitted the heartbeats that were due. */
-  tick(nowMs: number, ticks: number, hasQuietGroups: boolean): boolean {
-    const mayOmit = hasQuietGroups && this.isLeader && !this.isMeta && this.quiescence.check();
+  tick(nowMs: number, ticks: number): boolean {
+    const mayOmit = this.isLeader && !this.isMeta && this.quiescence.check();
     this.acknowledgements.tick();
     for (const follower of this.snapshotPauses.tick(ticks)) this.raw.reportSnapshot(follower, 'failed');
     // A sole voter has no other leader to wait for. Earlier leases stay safe, because their wait starts with the term

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
-import { firstLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { Message } from '../../core/raft/model/types.ts';
 import { ReplicaLocations } from './replica-locations.ts';
@@ -16,8 +14,6 @@ export class Replicas {
   readonly locations = new ReplicaLocations();
   /** The epoch of the current cluster map, or 0 before the first map. */
   mapEpoch = 0;
-  /** The feature level of the current map. */
-  level: number = firstLevel;
   /** The number of nodes in the current map. */
   clusterSize = 1;
   /** Set once the node has left Raft for a salvage: see `Departure`. Its replicas are never stepped again. */
@@ -35,7 +31,6 @@ export class Replicas {
   /** Updates the replica locations and peer addresses from the map. */
   useMap(map: ClusterMap): void {
     this.mapEpoch = map.epoch;
-    this.level = levelOf(map);
     this.clusterSize = map.nodes.length;
     this.sourceShards = map.succession?.from ?? [];
     this.locations.useMap(map);

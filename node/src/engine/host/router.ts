@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { firstLevel, newestLevel, releaseFor } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { nodeName } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
@@ -15,7 +14,6 @@ import type { Random } from '../../ports/random.ts';
 import type { SearchEndpoint } from '../../ports/search-index.ts';
 import type { EngineEvent, EngineObserver } from '../contract/engine-observer.ts';
 import type { NoResult } from '../wire/admin-response.ts';
-import { levelOfRead } from '../wire/read-level.ts';
 import { errorPayload } from '../wire/respond.ts';
 import type { Respond } from '../wire/respond.ts';
 import { readModes } from '../wire/shard-payload.ts';
@@ -66,7 +64,7 @@ export interface RouterOptions {
   readonly random: Random;
   readonly observer: EngineObserver;
   readonly map: () => ClusterMap | undefined;
-  readonly peers: Pick<Peers, 'isConnected' | 'supportedLevelOf'>;
+  readonly peers: Pick<Peers, 'isConnected'>;
   /** Identifies the nodes that traffic should avoid, even if they are connected. */
   readonly ring: { isSilent(node: NodeId): boolean };
   readonly quorumLoss: Pick<QuorumLossDetector, 'has'>;
@@ -351,27 +349,14 @@ export class Router {
     });
   }
 
-  /** Returns the reason why the request cannot be sent to the node, or undefined if it can. */
-  #reasonNotToSend(node: NodeId, { kind, shard, payload }: RoutedRequest): string | undefined {
-    const { peers, map } = this.#options;
-    // A request to a disconnected node would be lost, and the client would wait until the deadline.
-    if (!peers.isConnected(node))
-      return `the shard’s leader, node ${nodeName(map(), node)}, is unreachable from this node`;
-    const supported = peers.supportedLevelOf(node) ?? firstLevel;
-    if (kind !== 'read' || shard === metaShardId || supported >= newestLevel) return undefined;
-    const needed = levelOfRead(payload);
-    return needed > supported
-      ? `this read requires ${releaseFor(needed)} on node ${node}, which hosts the shard`
-      : undefined;
-  }
-
   #forward(node: NodeId, request: RoutedRequest, respond: Respond): void {
     if (request.hops >= limits.forwardMaxHops)
       return this.#reject(request, 'the request was forwarded too many times during a leader change', respond);
-    const reason = this.#reasonNotToSend(node, request);
-    if (reason !== undefined) {
+    // A request to a disconnected node would be lost, and the client would wait until the deadline.
+    if (!this.#options.peers.isConnected(node)) {
       this.#leaderByShard.delete(request.shard);
-      return this.#reject(request, reason, respond);
+      const name = nodeName(this.#options.map(), node);
+      return this.#reject(request, `the shard’s leader, node ${name}, is unreachable from this node`, respond);
     }
     const { kind, shard, payload, timeoutMs } = request;
     const forwarded: Omit<ForwardRequest, 'id'> = { kind, shard, payload, timeoutMs, hops: request.hops + 1 };

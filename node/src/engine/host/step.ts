@@ -13,8 +13,8 @@ export interface StepContext {
   readonly stampMs: number | undefined;
   readonly nowMs: number;
   readonly observer: EngineObserver;
-  /** Notifies the followers of a quiet group. Undefined while a node may not support that. */
-  readonly announceQuiet: ((replica: Replica) => void) | undefined;
+  /** Notifies the followers of a quiet group. */
+  readonly announceQuiet: (replica: Replica) => void;
   /** Steps the replica again after a delay. */
   readonly stepLater: (replica: Replica, delayMs: number) => void;
 }
@@ -33,7 +33,7 @@ export function stepReplica(replica: Replica, context: StepContext): void {
   if (replica.ticksPending > 0) {
     const ticks = replica.ticksPending;
     replica.ticksPending = 0;
-    if (replica.tick(context.nowMs, ticks, context.announceQuiet !== undefined)) context.announceQuiet?.(replica);
+    if (replica.tick(context.nowMs, ticks)) context.announceQuiet(replica);
   }
   replica.lead = raw.basicStatus().lead;
   replica.meter.setLeading(replica.isLeader, context.nowMs);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { areLinksHeld, retentionHeldAtMs, timeOffsetMs } from '../../core/cluster/retention-hold.ts';
 import { findExpired } from '../../core/statemachine/collect.ts';
@@ -43,6 +44,7 @@ export class ShardHousekeeping {
   }
 
   isUrgent(state: ShardState): boolean {
+    if (this.#options.level() < minimumLevel) return false;
     if (this.#handOver(state, 0).length > 0) return true;
     if (servingStateOf(state) !== 'open') return false;
     return this.#sweep.isBusy || this.#recordSweep.isBusy || this.#adoptMap(state).length > 0;
@@ -63,11 +65,13 @@ export class ShardHousekeeping {
   }
 
   due(state: ShardState, clockMs: number, collects: boolean): readonly Command[] {
+    if (this.#options.level() < minimumLevel) return [];
     // The level is raised first, so that a shard neither opens nor collects links at an outdated level.
     const first = this.#adoptMap(state);
     const steps = this.#handOver(state, clockMs);
     if (steps.length > 0) return [...first, ...steps];
     if (servingStateOf(state) !== 'open') return [];
+    if (state.level < minimumLevel) return first;
     const { reader, scope, stateHashIntervalEntries, hasObjectStore } = this.#options;
     const { heldAtMs: nowMs = clockMs, expiresLinks } = this.hold(state, clockMs);
     const expiry = { nowMs: expiresLinks ? clockMs : nowMs, limit: collectLimit };

@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
-import { attributionLevel, leaseLevel, recordLevel, unambiguousCodeLevel } from '@shortlink/common/levels.ts';
+import {
+  attributionLevel,
+  leaseLevel,
+  minimumLevel,
+  recordLevel,
+  unambiguousCodeLevel,
+} from '@shortlink/common/levels.ts';
 import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
 import { eventExtensionMs } from '../../core/cluster/event-age.ts';
 import type { ShardSize } from '../../core/cluster/shard-load.ts';
@@ -189,8 +195,9 @@ export class ShardMachine implements Machine {
     }
     const requested = requests.map((request, i) => {
       const commands = decodeRequest(request, decodeCommand);
-      if (typeof commands !== 'string') return commands;
-      reject(i, 'refused', commands);
+      if (typeof commands === 'string') reject(i, 'refused', commands);
+      else if (this.#mustAwaitLevel(commands)) reject(i, 'unavailable', 'the shard is raising its feature level');
+      else return commands;
       return [];
     });
     const { commands, counts } = prepareRequests(this.#withinCapacity(requested, reject), context, reject);
@@ -201,6 +208,14 @@ export class ShardMachine implements Machine {
     const mutations = commands.reduce((sum, command) => sum + mutationsOf(command), 0);
     const affectsLinks = requested.map((list) => flattenCommands(list).some(({ type }) => type.endsWith('Link')));
     return { data: encodeEntry(content), counts, affectsLinks, mutations, routingKeys: commands.flatMap(writtenKeys) };
+  }
+
+  /**
+   * An open shard accepts no other write until it has reached the minimum feature level. A shard that is closed, or is
+   * being filled, rejects clients' writes anyway, and must accept the steps of its split or merge.
+   */
+  #mustAwaitLevel([first]: readonly Command[]): boolean {
+    return this.level < minimumLevel && this.isOpen && first?.type !== 'raiseLevel';
   }
 
   #annotated(commands: readonly Command[], nowMs: number): readonly Command[] {

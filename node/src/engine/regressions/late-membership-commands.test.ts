@@ -17,7 +17,7 @@ async function threeVoters() {
     replica.machine.confState.voters.find((id) => id !== replica.lead),
     'follower',
   );
-  async function sendChange(change: ConfChangeSingle, observed: ConfState | undefined): Promise<string | undefined> {
+  async function sendChange(change: ConfChangeSingle, observed: ConfState): Promise<string | undefined> {
     const responses: string[] = [];
     const payload = encodeGroupCommand({ type: 'confChange', changes: [change], observed });
     const request = { kind: 'control', shard: 1, payload, timeoutMs: 5_000, hops: 0 } as const;
@@ -40,9 +40,9 @@ it.each(['addLearnerNode', 'removeNode'] as const)(
   },
 );
 
-it('if a delayed command from release 0.1 demotes a voter, that replica is promoted again', async () => {
+it('if a command demotes a voter, that replica is promoted again', async () => {
   const { cluster, replica, follower, sendChange } = await threeVoters();
-  expect(await sendChange({ type: 'addLearnerNode', nodeId: follower }, undefined)).toBe('ok');
+  expect(await sendChange({ type: 'addLearnerNode', nodeId: follower }, replica.machine.confState)).toBe('ok');
   await cluster.until('a learner', () => replica.machine.confState.learners.includes(follower));
   await cluster.until('a voter', () => replica.machine.confState.voters.includes(follower));
   expect(replica.machine.confState.voters).toHaveLength(3);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
+import { newestLevel } from '@shortlink/common/levels.ts';
 import { describe, expect, it, vi } from 'vitest';
 import { maxEvents } from '../../core/cluster/cluster-event.ts';
 import { encodeJson } from '../../core/cluster/map-codec.ts';
@@ -64,7 +65,7 @@ describe('a node whose name was taken over by a replacement', () => {
   const successorOf = ({ self }: Engine): MetaCommand => ({
     type: 'putNode',
     node: { ...nodeInfo('new'), name: self.current.name },
-    supportedLevel: 1,
+    supportedLevel: newestLevel,
   });
 
   it('can come back with a different address without causing the replacement to be drained', async () => {
@@ -129,7 +130,7 @@ describe('a node that was removed', () => {
   it('can be admitted again', async () => {
     const { fleet, idle } = await withIdleNode();
     await remove(fleet, idle);
-    const admitted: MetaCommand = { type: 'putNode', node: idle.self.current, supportedLevel: 1 };
+    const admitted: MetaCommand = { type: 'putNode', node: idle.self.current, supportedLevel: newestLevel };
     expect(await race(fleet, 'already applied', other, admitted)).toBe('ok');
     expect(stateOf(fleet, idle.nodeId)).toBe('active');
   });

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
-import { newestLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { PeerFrame, PeerHandler, Peers, SnapshotSink, SnapshotSource } from '../../ports/peers.ts';
 
@@ -76,7 +75,6 @@ export class DirectNetwork {
         this.#queue.push(() => this.#copy(reach(to), self(), source));
       },
       isConnected: (to) => reach(to) !== undefined,
-      supportedLevelOf: (to) => reach(to) && newestLevel,
       call: async (address, request) => {
         const handler = this.#addresses.get(address);
         if (handler === undefined) throw new Error(`no node listens at ${address}`);

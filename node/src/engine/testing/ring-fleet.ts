@@ -12,8 +12,7 @@ import type { TestCluster } from './test-cluster.ts';
 
 /** A node becomes SUSPECT after ten ticks without a heartbeat. */
 const ring = { suspectAfterMs: 1_000, downAfterMs: 3_000, outAfterMs: 6_000, brakePercent: 34 };
-/** The nodes support only feature level 1, so the level is never raised and all cluster events come from the ring. */
-const fastRingConfig: Partial<EngineConfig> = { ring, supportedLevel: 1 };
+const fastRingConfig: Partial<EngineConfig> = { ring };
 export const outTicks = 200;
 
 /** A cluster in which a test can stop and start nodes. */

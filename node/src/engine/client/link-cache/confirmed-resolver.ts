@@ -80,7 +80,6 @@ export class ConfirmedResolver {
   }
 }
 
-/** A read through a view never leaves this node, so it does not depend on the feature level. */
 function readOf({ code }: RequestedCode): ReadOp {
   return { type: 'linkVisit', code };
 }

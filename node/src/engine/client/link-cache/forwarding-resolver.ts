@@ -4,8 +4,6 @@
 // A quorum confirms only the links that no lease covers, such as nonexistent ones.
 import { concatBytes } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { regionLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { decodeReadResult, encodeReadOp } from '../../../core/statemachine/reads/read-codec.ts';
 import type { ReadOp, ReadResult } from '../../../core/statemachine/reads/reads.ts';
@@ -94,7 +92,7 @@ export class ForwardingResolver {
     const nowMs = clock.monotonicMs();
     const timeoutMs = Math.min(forwardTimeoutMs, deadlineMs - nowMs);
     const isPaused = nowMs < (this.#pausedUntilMs.get(shard) ?? nowMs);
-    if (levelOf(map()) < regionLevel || isPaused || timeoutMs < 1) return undefined;
+    if (isPaused || timeoutMs < 1) return undefined;
     const operations = codes.map((code): ReadOp => ({ type: 'link', code }));
     const payload = concatBytes(Uint8Array.of(readModes.lease), encodeList(operations, encodeReadOp));
     const reply = await new Promise<Uint8Array | undefined>((resolve) => {
