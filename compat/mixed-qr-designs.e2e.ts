@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { connect } from '@shortlink/client';
-import { isUnknownField } from '@shortlink/client/errors.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
 import { expectText, field, press } from '../e2e/console/testing/steps.ts';
@@ -55,6 +54,6 @@ it(
     await expectText(branded, 'require feature level 11');
     expect(await released.getQrDesign()).toEqual(stored);
     const body = { ...defined(stored.design, 'the design'), domainLogo: true };
-    await expect(released.setQrDesign({ body })).rejects.toSatisfy((error) => isUnknownField(error, 'domainLogo'));
+    await expect(released.setQrDesign({ body })).rejects.toMatchObject({ field: 'domainLogo' });
   },
 );

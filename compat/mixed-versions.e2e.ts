@@ -175,7 +175,7 @@ it(
     await api.transferLeadership({ id: 1, body: { toNodeId } });
     await api.createLink({ body: { url: 'https://example.com/', code: 'a', title: 'Waits for level 4' } });
     await api.purgeLink({ body: { code: 'a' } });
-    expect((await api.getCluster()).audit?.state).toBe('belowLevel');
+    expect((await api.getCluster()).audit.state).toBe('belowLevel');
     await expect(api.listEvents()).rejects.toThrow('require feature level 5');
     await expectEqualStateHashes(cluster);
   },

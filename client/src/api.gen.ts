@@ -441,7 +441,7 @@ export interface Methods {
     readonly tag?: string | undefined;
     /** Only reports of this campaign. */
     readonly utmCampaign?: string | undefined;
-    /** Also return the tokens of the reports that the caller created and may still share. Requires feature level 10. */
+    /** Also return the tokens of the reports that the caller created and may still share. */
     readonly includeTokens?: boolean | undefined;
     /** Maximum page size. */
     readonly limit?: number | undefined;
@@ -457,7 +457,7 @@ export interface Methods {
     /** Only links of this owner. */
     readonly creatorId?: string | undefined;
   }, options?: CallOptions) => Promise<ReportDomains>;
-  /** Change the tag, owner, domain or sender of a shared report. The URL and the expiry stay the same. The caller must be permitted to create the resulting report. Needs feature level 9. */
+  /** Change the tag, owner, domain or sender of a shared report. The URL and the expiry stay the same. The caller must be permitted to create the resulting report. */
   readonly updateSharedReport: (input: {
     /** The report ID. */
     readonly id: string;
@@ -1070,13 +1070,13 @@ export interface Methods {
   }, options?: CallOptions) => Promise<void>;
   /** List shards with their size and load. */
   readonly listShards: (input?: Record<string, never>, options?: CallOptions) => Promise<ShardListing>;
-  /** Split a shard. Requires feature level 4. Watches of the shard’s keys reset when the split completes. */
+  /** Split a shard. Watches of the shard’s keys reset when the split completes. */
   readonly splitShard: (input: {
     /** The shard ID. */
     readonly id: number;
     readonly body: Loose<Split>;
   }, options?: CallOptions) => Promise<ReshardingStarted>;
-  /** Merge two adjacent shards. Requires feature level 4. Watches of the shards’ keys reset when the merge completes. */
+  /** Merge two adjacent shards. Watches of the shards’ keys reset when the merge completes. */
   readonly mergeShards: (input: {
     /** The shard ID. */
     readonly id: number;
@@ -1227,7 +1227,7 @@ export type AttentionKind = "unknownCode" | "turnedAway" | "deadDestination" | "
 
 export interface AttentionList {
   readonly entries: ReadonlyArray<AttentionEntry>;
-  /** Confirms that parameter. Omitted by release 0.9 and earlier. */
+  /** Confirms that parameter. */
   readonly view?: string;
   /** How many more entries view=fixable has. Only for callers who may change all links. */
   readonly otherOwners?: number;
@@ -1246,7 +1246,7 @@ export interface AuditEvent {
   readonly actor?: string;
   /** What the actor authenticated with, such as `key:ID`, `key:ID/signed:ID` or `user:ID/session:ID`. */
   readonly credential?: string;
-  /** How the person signed in, if `credential` is their session. Recorded from feature level 9. */
+  /** How the person signed in, if `credential` is their session. */
   readonly signInMethod?: "oidc" | "invitation";
   /** The code of the link, or the request that was made. */
   readonly subject: string;
@@ -1285,8 +1285,8 @@ export interface Availability {
   /** How many more nodes can fail before any group loses its quorum. */
   readonly failuresTolerated: number;
   readonly unreachableNodes: number;
-  /** Shards that reject writes because their disks are full or their uploads are behind. Absent before release 0.5. */
-  readonly fullShards?: number;
+  /** Shards that reject writes because their disks are full or their uploads are behind. */
+  readonly fullShards: number;
   /** The severity of the worst problem with uploads, checkpoints, backups, click commits or retention. */
   readonly health?: "healthy" | "critical" | "warning" | "unknown";
   /** Why a node holds clicks in memory instead of committing them. */
@@ -1328,7 +1328,7 @@ export interface BackupList {
 }
 
 export interface BackupStatus {
-  /** Length of the retention window; 0 if it is disabled or the feature level is too low. */
+  /** Length of the retention window; 0 if it is disabled. */
   readonly windowMs: number;
   /** The earliest time that the cluster can be restored to. */
   readonly earliest?: string;
@@ -1831,12 +1831,10 @@ export interface Cluster {
   readonly replicas: ReadonlyArray<ReplicaStatus>;
   /** Null while the meta group leader is unreachable. */
   readonly ring: Ring | null;
-  /** Whether backup.url is set on this node. Omitted by release 0.7 and earlier. */
-  readonly hasBackupStore?: boolean;
-  /** Omitted by release 0.3 and earlier. */
-  readonly audit?: AuditStatus;
-  /** Omitted by release 0.6 and earlier. */
-  readonly health?: Health;
+  /** Whether backup.url is set on this node. */
+  readonly hasBackupStore: boolean;
+  readonly audit: AuditStatus;
+  readonly health: Health;
 }
 
 export interface CollectOrder {
@@ -2906,7 +2904,7 @@ export interface MatchingLinks {
   readonly dryRun?: boolean;
   /** With `dryRun`, reports what unblocking would do once this ban is lifted. */
   readonly asIfLifted?: boolean;
-  /** Also unblock the links in `unconfirmed`. The default is false, unless the feature level is too low to record the causes of blocks. */
+  /** Also unblock the links in `unconfirmed`. The default is false. */
   readonly includeUnconfirmed?: boolean;
   /** The cursor returned with the previous page. */
   readonly cursor?: string;
@@ -3072,7 +3070,7 @@ export interface NewQrDesign {
   readonly correction: "L" | "M" | "Q" | "H";
   /** A square PNG image in base64, or empty. */
   readonly logo: string;
-  /** If logo is empty, each code has the logo of its link’s domain. Requires feature level 11. */
+  /** If logo is empty, each code has the logo of its link’s domain. */
   readonly domainLogo?: boolean;
 }
 
@@ -3086,15 +3084,15 @@ export interface NewSharedReport {
   readonly code?: string;
   /** The report covers the links that have this tag when it is read. */
   readonly tag?: string;
-  /** The report covers this utm_campaign, in any case. Needs feature level 7. */
+  /** The report covers this utm_campaign, in any case. */
   readonly utmCampaign?: string;
-  /** The report covers all links that creatorId, domain or both select when it is read. Needs feature level 9. */
+  /** The report covers all links that creatorId, domain or both select when it is read. */
   readonly allLinks?: boolean;
-  /** Only links on this domain, given by any of its hosts or as default. The limit follows a rename. Needs feature level 11. */
+  /** Only links on this domain, given by any of its hosts or as default. The limit follows a rename. */
   readonly domain?: string;
-  /** The heading of the page. Needs feature level 7. */
+  /** The heading of the page. */
   readonly title?: string;
-  /** The page has the name, logo and color of this domain, which must be default or have one of the links. Otherwise it has those of the domain that has all of the links, or else of the default domain. Needs feature level 10. */
+  /** The page has the name, logo and color of this domain, which must be default or have one of the links. Otherwise it has those of the domain that has all of the links, or else of the default domain. */
   readonly brandDomain?: string;
   /** The period and filters that the page opens with, such as `days=90`. They are returned with the token, and restrict nothing. */
   readonly view?: string;
@@ -3281,7 +3279,7 @@ export interface QrDesign {
   readonly correction: "L" | "M" | "Q" | "H";
   /** A square PNG image in base64, or empty. */
   readonly logo: string;
-  /** If logo is empty, each code has the logo of its link’s domain. Requires feature level 11. */
+  /** If logo is empty, each code has the logo of its link’s domain. */
   readonly domainLogo?: boolean;
 }
 
@@ -3384,7 +3382,7 @@ export interface ReportDomains {
     readonly name: string;
     readonly links: number;
   }>;
-  /** Whether the feature level allows a report to be limited to a domain. */
+  /** Always true: a report can be limited to a domain. */
   readonly canLimit: boolean;
 }
 
@@ -3526,9 +3524,9 @@ export interface SearchPage {
   readonly truncated?: boolean;
   /** With truncated, the live links that may be missing were created at or before this time. */
   readonly truncatedAt?: string;
-  /** Confirms that the filter was applied. Omitted by release 0.8 and earlier. */
+  /** Confirms that the filter was applied. */
   readonly unusedSince?: string;
-  /** Confirms that parameter. Omitted by release 0.9 and earlier. */
+  /** Confirms that parameter. */
   readonly omitNew?: boolean;
   /** With unusedSince, why links that may be unused were omitted. complete is then false. */
   readonly unusedCaveat?: string;
@@ -3597,7 +3595,7 @@ export interface SessionList {
     readonly current: boolean;
     readonly browser?: string;
     readonly os?: string;
-    /** When the session began. Recorded from feature level 8. */
+    /** When the session began. */
     readonly createdAt?: string;
     readonly expiresAt: string;
   }>;
@@ -3618,8 +3616,8 @@ export interface Shard {
 export interface ShardChunks {
   readonly shard: number;
   readonly chunkSetVersion: number;
-  /** Whether the object store has the manifests that a restore needs to find all retired generations. Absent before release 0.5. */
-  readonly isPublished?: boolean;
+  /** Whether the object store has the manifests that a restore needs to find all retired generations. */
+  readonly isPublished: boolean;
   /** Newest first; the first is the active generation. */
   readonly generations: ReadonlyArray<Generation>;
   readonly chunkCount: number;
@@ -3732,7 +3730,7 @@ export interface SharedReportChanges {
   readonly tag?: string;
   /** Replaces the owner of the links, as after a transfer. A report of several links then covers all matching links of this owner. */
   readonly creatorId?: string;
-  /** Limits the report to this domain, and drops the chosen brand of another. Null removes the limit. Needs feature level 11. */
+  /** Limits the report to this domain, and drops the chosen brand of another. Null removes the limit. */
   readonly domain?: string | null;
   /** Makes the caller the sender, on whose access the report depends. This resumes a suspended report. */
   readonly takeOver?: boolean;

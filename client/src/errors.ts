@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { reasonOf } from './older-nodes.gen.ts';
 
 /** An error response from the API or from a proxy. */
 export class ShortlinkError extends Error {
@@ -33,7 +32,7 @@ export class ShortlinkError extends Error {
     super(message);
     this.status = details.status;
     this.kind = details.kind;
-    this.reason = reasonOf({ reason: details.reason, message });
+    this.reason = details.reason;
     this.field = details.field;
     this.isRetryable = details.isRetryable;
     this.requestId = details.requestId;
@@ -53,16 +52,18 @@ export function responseErrorOf(error: unknown): ResponseError | undefined {
   return [error, cause].find((one): one is ResponseError => one instanceof Error && 'field' in one && 'reason' in one);
 }
 
-/** Whether a node rejected this field or parameter because it runs a release that lacks it. */
-export function isUnknownField(error: unknown, field: string): boolean {
-  const response = responseErrorOf(error);
-  return response?.reason === 'unknownField' && response.field === field;
-}
-
 /** The client's errors have a status, and those of the CLI have it in their cause. */
 export function hasStatus(error: unknown, wanted: number): boolean {
   const { status, cause } = error as { readonly status?: number; readonly cause?: { readonly status?: number } };
   return (status ?? cause?.status) === wanted;
+}
+
+/** Returns undefined if the caller lacks the permission. */
+export async function ifPermitted<T>(request: Promise<T>): Promise<T | undefined> {
+  return request.catch((error: unknown) => {
+    if (hasStatus(error, 403)) return undefined;
+    throw error;
+  });
 }
 
 /** Whether retrying cannot help. */

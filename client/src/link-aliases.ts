@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Adds, lists and transfers the aliases of a link.
-import type { Link, LinkTransfer, Methods } from './api.gen.ts';
+import type { Link, Methods } from './api.gen.ts';
 import { defaultDomain, joinCode, splitCode } from './codes.ts';
-import { isUnknownField } from './errors.ts';
 import { aliasedPath, aliasUrl, isAliasUrl } from './link-aliases.gen.ts';
 
 type Target = Pick<Link, 'code' | 'creatorId'>;
@@ -43,14 +42,6 @@ export async function remainingAliases(
     : [...warnings, 'any aliases with other owners keep them, but search could not list them all'];
 }
 
-/** Nodes before release 0.8 reject `withAliases`, and have no aliases. */
-export async function transferWithoutAliases(api: Methods, body: LinkTransfer): Promise<Link> {
-  return api.transferLink({ body: { ...body, withAliases: false } }).catch(async (error: unknown) => {
-    if (isUnknownField(error, 'withAliases')) return api.transferLink({ body });
-    throw error;
-  });
-}
-
 /** The undo returns only what the transfer moved, and not the aliases that the recipient already owned. */
 export async function transferWithUndo(
   api: Methods,
@@ -62,7 +53,7 @@ export async function transferWithUndo(
   const back = { creatorId: from, ifCreatorId: to };
   const undo = async (): Promise<undefined> => {
     const isAlias = isAliasUrl(link.url);
-    if (!isAlias) await transferWithoutAliases(api, { ...back, code });
+    if (!isAlias) await api.transferLink({ body: { ...back, code, withAliases: false } });
     // Without `withAliases: false`, a node accepts an alias that another undo of the selection has already returned.
     for (const alias of isAlias ? [code] : (link.transferredAliases ?? []))
       await api.transferLink({ body: { ...back, code: alias } });

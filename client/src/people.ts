@@ -2,21 +2,14 @@
 import { allPages } from './all-pages.ts';
 import { apiMethods } from './api-client.ts';
 import type { Holdings, MergeResult, Methods, User } from './api.gen.ts';
-import { isUnknownField } from './errors.ts';
 import { warningOf } from './response-warning.ts';
 import type { Transport } from './transport.ts';
 
 export { creatorIdOf as ownerIdOf } from './user-ids.gen.ts';
 
-/** Returns everyone by name, including those who have only an address key. Nodes before release 0.7 omit those. */
+/** Returns everyone by name, including those who have only an address key. */
 export async function allPeople(api: Methods, options?: { signal: AbortSignal }): Promise<readonly User[]> {
-  const pages = await allPages(async (cursor) => {
-    const query = { cursor, limit: 1000 };
-    return api.listUsers({ ...query, addressKeys: true }, options).catch(async (error: unknown) => {
-      if (isUnknownField(error, 'addressKeys')) return api.listUsers(query, options);
-      throw error;
-    });
-  });
+  const pages = await allPages(async (cursor) => api.listUsers({ cursor, limit: 1000, addressKeys: true }, options));
   return pages.flatMap(({ users }) => users).toSorted((a, b) => a.name.localeCompare(b.name));
 }
 

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { allPages } from './all-pages.ts';
 import type { CreatedSharedReport, Methods, ReportDomains, SharedReport } from './api.gen.ts';
-import { isUnknownField } from './errors.ts';
-
-type NewReport = Parameters<Methods['createSharedReport']>[0]['body'];
 
 interface ReportQuery extends Readonly<Partial<Record<'code' | 'tag' | 'utmCampaign', string | undefined>>> {
   readonly includeTokens?: boolean | undefined;
@@ -20,16 +17,6 @@ export async function allSharedReports(
   return pages.flatMap(({ reports }) => reports);
 }
 
-/** Creates a report. The result has its view even if the node cannot store that, as before release 0.9. */
-export async function shareReport(api: Methods, { view, ...body }: NewReport): Promise<CreatedSharedReport> {
-  if (!view) return api.createSharedReport({ body });
-  const report = await api.createSharedReport({ body: { ...body, view } }).catch(async (error: unknown) => {
-    if (!isUnknownField(error, 'view')) throw error;
-    return api.createSharedReport({ body });
-  });
-  return { ...report, view };
-}
-
 /** Returns the URL for readers. `consoleUrl` is used if the node has no `api.publicUrl`. */
 export function reportUrl(
   { token, url, view }: Pick<CreatedSharedReport, 'token' | 'url' | 'view'>,
@@ -41,7 +28,7 @@ export function reportUrl(
 
 /**
  * Returns the domains of the reports that have links on several, by report ID. It only describes the reports, so after a
- * failure, as on a node without search or of an earlier release, it returns what it has found.
+ * failure, as on a node without search, it returns what it has found.
  */
 export async function spannedDomains(
   api: Methods,

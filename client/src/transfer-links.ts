@@ -2,15 +2,13 @@
 // Transfers all live and expired links of one owner, and reports the others.
 // Each link moves atomically, so an interrupted run can simply be repeated.
 import type { Link, MatchingLink, Methods, TrashPage } from './api.gen.ts';
-import { isUnknownField } from './errors.ts';
-import { transferWithoutAliases } from './link-aliases.ts';
 import { examplesMax } from './link-examples.ts';
 
 export interface TransferProgress {
   readonly transferred: number;
   /** The codes of the links that stay with their owner because they are blocked. */
   readonly blocked: readonly string[];
-  /** The codes that stay in the owner's trash: deleted links, and expired ones below feature level 6. */
+  /** The codes that stay in the owner's trash: deleted links, and expired ones that are no longer kept. */
   readonly removed: readonly string[];
 }
 
@@ -37,7 +35,7 @@ export async function transferLinks(
     if (blocked === true) return void progress.blocked.push(code);
     try {
       // The owner's aliases are in the list too.
-      await transferWithoutAliases(api, { code, creatorId: to, ifCreatorId: from });
+      await api.transferLink({ body: { code, creatorId: to, ifCreatorId: from, withAliases: false } });
       progress.transferred++;
       onTransferred?.(code);
     } catch (error) {
@@ -91,16 +89,8 @@ async function* pagesOf(api: Methods, creatorId: string): AsyncGenerator<readonl
   } while (cursor !== undefined);
   // The trash comes last, so that it includes the links that were removed in the meantime.
   do {
-    const page: TrashPage = await wholeTrash(api, { ...query, cursor });
+    const page: TrashPage = await api.listTrash({ ...query, cursor, includeRetained: true });
     yield page.links.filter(isOwn);
     cursor = page.nextCursor;
   } while (cursor !== undefined);
-}
-
-/** A node of release 0.4 rejects `includeRetained`. */
-async function wholeTrash(api: Methods, query: Parameters<Methods['listTrash']>[0]): Promise<TrashPage> {
-  return api.listTrash({ ...query, includeRetained: true }).catch(async (error: unknown) => {
-    if (isUnknownField(error, 'includeRetained')) return api.listTrash(query);
-    throw error;
-  });
 }

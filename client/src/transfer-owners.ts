@@ -2,9 +2,8 @@
 // Transfers the links of some creator IDs, such as those of one person. A shared report covers the links of one owner, so
 // it loses them unless it moves too. Repeating a transfer continues it.
 import type { Methods, SharedReport } from './api.gen.ts';
-import { hasStatus } from './errors.ts';
+import { hasStatus, ifPermitted } from './errors.ts';
 import { remainingAliases } from './link-aliases.ts';
-import { ifPermitted } from './owner-directory.ts';
 import { allSharedReports } from './shared-reports.ts';
 import { previewTransfer, transferLinks } from './transfer-links.ts';
 import type { TransferAll, TransferPreview, TransferProgress } from './transfer-links.ts';

@@ -4,7 +4,6 @@
 // deadline. Writes carry an idempotency key or producer headers, so retries are safe. Watches and streams use a node's
 // live port, which is configured, discovered through a redirect, or served under the same URL by a proxy.
 import { forwardAbort, sleep, untilAborted } from './abort.ts';
-import { ackProblem } from './ack.ts';
 import { baseUrl, liveUrl, watchPath } from './addresses.ts';
 import { apiMethods } from './api-client.ts';
 import type { Methods } from './api.gen.ts';
@@ -251,8 +250,6 @@ export class Transport {
     if (isRedirect(response)) throw await redirectError(response);
     if (!response.ok) throw await errorOf(response);
     if (response.headers.get('content-type')?.startsWith('text/html') === true) throw await webPageError(response);
-    const problem = ackProblem(headers, response);
-    if (problem !== undefined) throw new UsageError(problem);
     return response;
   }
 

@@ -7,10 +7,7 @@ import { ServiceError } from './errors.ts';
  */
 export type AckLevel = 'quorum' | 'all' | 'none' | number;
 
-/**
- * The name of the HTTP header and of the gRPC metadata key. A successful response echoes the level, so that clients can
- * detect older nodes, which ignore the header.
- */
+/** The name of the HTTP header and of the gRPC metadata key. A successful response echoes the level. */
 export const ackHeader = 'x-shortlink-ack';
 
 export function parseAckLevel(text: string): AckLevel | undefined {

@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // The reasons why click statistics may not be exact, with the texts that the API reference and the CLI show.
-// The CLI of release 0.4 cannot explain further caveats, so a new one must apply only to parameters that it never sends.
 
 export const caveatTexts = {
   utcBreakdowns:
-    'bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period',
+    'in an upgraded cluster, older bots, previews, QR scans and breakdowns are stored per UTC day, so they include some hours outside the period',
   roundedOffset:
-    'clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone',
-  filterIncomplete:
-    'visits are not included if they are from before feature level 6, or lack a detail that a filter needs',
+    'in an upgraded cluster, older clicks are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone',
+  filterIncomplete: 'visits are not included if they lack a detail that a filter needs',
   totalsUnfiltered: 'filters apply only to the period, so the all-time totals include all visits',
   destinationAssumed:
-    'clicks from before feature level 7 did not record their destination, nor those before level 8 the UTM values that a rule inherits, so they are selected by the current URL of their link',
+    'some clicks did not record their destination, or the UTM values that a rule inherits, so they are selected by the current URL of their link',
   retention: 'the period starts before the oldest day that clicks.keepDays retains',
   linksOmitted:
     'some matching links are not included, because the selection is too large or the search index is incomplete',

@@ -12,5 +12,5 @@ export function isLive(status: LinkStatus): boolean {
   return status !== 'expired' && status !== 'deleted';
 }
 
-/** The creator ID of an expired link that still redirects, but whose owner an earlier release did not keep. */
+/** The creator ID of an expired link that still redirects, but whose stored row has no owner. */
 export const unownedCreatorId = 'unowned';

@@ -13,7 +13,7 @@ export interface CheckedNode {
   readonly name: string;
   /** `alive`, or a word that describes the node's failure. */
   readonly liveness: string;
-  /** The IDs of the nodes that this node cannot reach. Early releases report none, so one side's report suffices. */
+  /** The IDs of the nodes that this node cannot reach. One side's report suffices. */
   readonly disconnectedFrom?: readonly string[] | undefined;
 }
 

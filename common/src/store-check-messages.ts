@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The messages of an object store check that failed after the store had accepted its first request. A health problem
-// has no field for that, so the operator recognizes a slow store by these messages, also on nodes of earlier releases.
+// has no field for that, so the operator recognizes a slow store by these messages.
 
 export const unfinishedCheck = 'the safety check could not finish';
 export const leftoverTestObjects = 'the safety check cannot remove its test objects';

@@ -9,7 +9,7 @@ const site = useSite({ authentication: true, set: ['events.keepDays=30'] });
 
 test('shows, filters and exports the audit log', async () => {
   const { api } = site;
-  await eventually('the audit log to be enabled', async () => (await api.getCluster()).audit?.state === 'on');
+  await eventually('the audit log to be enabled', async () => (await api.getCluster()).audit.state === 'on');
   for (const code of ['docs', 'spam']) await api.createLink({ body: { code, url: `https://example.com/${code}` } });
   await api.updateLink({ code: 'docs', body: { url: `https://example.com/${'long/'.repeat(50)}`, title: 'Docs' } });
   await api.updateLink({ code: 'docs', body: { rules: [{ devices: ['ios'], url: 'https://apps.example/docs' }] } });

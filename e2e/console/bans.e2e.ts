@@ -15,7 +15,7 @@ test('a ban shows its links first, and lifting it leaves individual blocks', asy
     code: `item-${i}`,
     url: `https://shop.example.com/products/${i}`,
   }));
-  // An imported block has no cause, like one from an earlier release.
+  // An imported block has no cause.
   const older = ['old-1', 'old-2'].map((code) => ({ code, url, blocked: true }));
   await site.api.importLinks({ body: { links: [...links, ...older, { code: 'phish', url }] } });
   await site.api.blockLink({ body: { code: 'phish' } });

@@ -229,16 +229,3 @@ test('on a phone-sized screen, a link can be deleted from its row menu', async (
   await page.getByRole('menuitem', { name: 'Delete' }).click();
   await expectText(page, 'Deleted /phone');
 });
-
-test('below feature level 5, the list has no totals, and an unsupported status filter shows an error', async () => {
-  for (const code of ['old1', 'old2']) await create(code);
-  await site.api.updateLink({ code: 'old1', body: { disabled: true } });
-  const page = await site.open('/trash');
-  await page.route(/[?&](?:status|domain|includeTotal)=/, async (route) => route.fulfill({ status: 412, json: {} }));
-  await page.goto('console#/?q=old1');
-  await expectText(page, /^1–1$/);
-  await page.goto('console#/?q=old2&status=disabled');
-  await expectText(page, 'No matching links');
-  await field(page, 'Status').selectOption('Expired');
-  await expectText(page, 'Could not load links');
-});

@@ -77,23 +77,20 @@ test('creates a link with a password and a visit limit in one step', async () =>
   });
 });
 
-test.each(['cleared', 'unsupported'])(
-  'if the "Confirm visits" option is %s, creates a link that has a visit limit but needs no confirmation',
-  async (code) => {
-    const page = await site.open();
-    await signIn(page, adminToken);
-    await field(page, 'Long URL').fill(url);
-    await press(page, 'Options');
-    await field(page, 'Custom code').fill(code);
-    await page.getByText('Access and schedule').click();
-    await field(page, 'Visit limit').fill('1');
-    if (code === 'cleared') await page.getByRole('checkbox', { name: 'Confirm visits' }).uncheck();
-    else await page.route('**/api/v1/links', async (route) => route.fulfill({ status: 412, json: {} }), { times: 1 });
-    await press(page, 'Shorten');
-    await expectText(page, code === 'cleared' ? 'is copied to your clipboard' : 'requires feature level 5');
-    expect(await site.api.getLink({ code })).not.toHaveProperty('confirmVisit');
-  },
-);
+test('if "Confirm visits" is cleared, creates a link that has a visit limit but needs no confirmation', async () => {
+  const code = 'cleared';
+  const page = await site.open();
+  await signIn(page, adminToken);
+  await field(page, 'Long URL').fill(url);
+  await press(page, 'Options');
+  await field(page, 'Custom code').fill(code);
+  await page.getByText('Access and schedule').click();
+  await field(page, 'Visit limit').fill('1');
+  await page.getByRole('checkbox', { name: 'Confirm visits' }).uncheck();
+  await press(page, 'Shorten');
+  await expectText(page, 'is copied to your clipboard');
+  expect(await site.api.getLink({ code })).not.toHaveProperty('confirmVisit');
+});
 
 test('a visitor confirms a one-time link in the browser', async () => {
   await using web = await destinationSite();

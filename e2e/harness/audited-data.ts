@@ -32,7 +32,7 @@ export class AuditedData implements Disposable {
   static async write(api: Api.Methods, upload: () => Promise<unknown>): Promise<AuditedData> {
     await eventually(
       'the audit log to be enabled',
-      async () => (await api.getCluster()).audit?.state === 'on',
+      async () => (await api.getCluster()).audit.state === 'on',
       patienceMs,
     );
     const receiver = await startReceiver();

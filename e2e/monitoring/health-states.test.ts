@@ -36,7 +36,7 @@ let api: ApiFixture;
 beforeAll(async () => void (api = await startApi()));
 afterAll(async () => api.server.close());
 
-async function healthFor(token: string): Promise<Api.Health | undefined> {
+async function healthFor(token: string): Promise<Api.Health> {
   return ((await api.request('GET', '/api/v1/cluster', { token })).body as Api.Cluster).health;
 }
 
@@ -122,12 +122,11 @@ test('the health of an older release, and a state of a later one, are unknown', 
     expect(resource.summary).toBe('Serving: health unknown');
     for (const type of Object.values(conditionOf)) expect(resource.condition(type)?.status, type).toBe('Unknown');
   }
-  expect(healthNotices(undefined)).toMatchObject([{ reason: 'NodeUnknown' }]);
 });
 
 test('only administrators see the errors of backups', async () => {
   await show([{ reason: 'BackupFailed', message }]);
   const health = await healthFor(apiToken);
-  expect(health?.problems).toMatchObject([{ reason: 'BackupFailed' }]);
+  expect(health.problems).toMatchObject([{ reason: 'BackupFailed' }]);
   expect(JSON.stringify(health)).not.toContain(message);
 });

@@ -21,7 +21,7 @@ it(
     await using cluster = await TestCluster.start({ nodes: 1, shards: 1, set: [`objectStore.url=${live.url}`] });
     const node = cluster.node(0);
     const { api } = connect({ nodes: [node.api], timeoutMs: 60_000 });
-    const reasons = async () => (await api.getCluster()).health?.problems.map(({ reason }) => reason);
+    const reasons = async () => (await api.getCluster()).health.problems.map(({ reason }) => reason);
     const visit = async () => (await fetch(`${node.redirect}/cold`, { redirect: 'manual' })).status;
     const restart = async (url: string, intervalMs = '1d'): Promise<void> => {
       await node.kill();

@@ -46,7 +46,7 @@ it('an administrator who installs first and restores twice needs no cluster ID, 
   cpSync(fileURLToPath(lostBackups.url), fileURLToPath(backups.url), { recursive: true });
   await succeed(cluster, 'backup create empty --wait');
   expect((await succeed(cluster, 'backup status')).err).toMatch(/needs --cluster.*backup delete --cluster/);
-  await expect.poll(async () => (await api.getCluster()).health?.status, { timeout: 60_000 }).toBe('healthy');
+  await expect.poll(async () => (await api.getCluster()).health.status, { timeout: 60_000 }).toBe('healthy');
   expect((await succeed(cluster, 'backup delete --replaced')).out).toContain('nothing to do');
 
   const preview = await succeed(cluster, `${restore} --dry-run`);

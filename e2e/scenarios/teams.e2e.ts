@@ -40,7 +40,7 @@ it(
     await using lost = await TestCluster.start({ nodes: 1, shards: 1, set });
     const run = async (...args: string[]) => expect(await cli(lost, ...args)).toMatchObject({ exitCode: 0 });
     const { api, links } = connect({ nodes: [lost.node(0).api], token, timeoutMs: 60_000 });
-    await expect.poll(async () => (await api.getCluster()).audit?.state, { timeout: 60_000 }).toBe('on');
+    await expect.poll(async () => (await api.getCluster()).audit.state, { timeout: 60_000 }).toBe('on');
     await links.create({ url, code: 'zoo', creatorId: 'cy' });
     await api.importClicks({ body: { code: 'zoo', visits: [{ at: new Date().toISOString() }] } });
     expect(await runManualExample(lost)).toMatch(/\nsale .*\nplan .*\nlogo .*\n$/);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { DescribedSchema, Rule } from '../../operator/src/crd/schema.ts';
 import { code, page, table } from './base/markdown.ts';
-import { withMinimumReleases } from './base/minimum-releases.ts';
 import { crdPath } from './crd-source.ts';
 import { optionsByField } from './node-options.ts';
 
@@ -25,7 +24,7 @@ export function clusterPage(schema: DescribedSchema, example: string): string {
   ].join('\n');
   const rules = ruleList(schema);
   const names = rules === '' ? [] : [`## Resource validation\n\n${rules}`];
-  const text = page('ShortLinkCluster', crdPath, [
+  return page('ShortLinkCluster', crdPath, [
     before,
     yaml,
     after,
@@ -33,7 +32,6 @@ export function clusterPage(schema: DescribedSchema, example: string): string {
     ...sections('spec', spec),
     ...sections('status', status),
   ]);
-  return withMinimumReleases(text, (heading, cell) => code(cell === undefined ? heading : `${heading}.${cell}`));
 }
 
 /** Renders a section for an object, followed by sections for its nested objects in field order. */

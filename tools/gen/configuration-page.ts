@@ -3,8 +3,7 @@ import type { OptionSpec } from '@shortlink/common/option-values.ts';
 import { commonOptions } from '../../node/src/config/common-options.ts';
 import { variableOf } from '../../node/src/config/load.ts';
 import { options } from '../../node/src/config/options.ts';
-import { code, page } from './base/markdown.ts';
-import { withMinimumReleases } from './base/minimum-releases.ts';
+import { page } from './base/markdown.ts';
 import { optionTable } from './base/option-table.ts';
 
 const intro = `In order of precedence, a node reads options from flags (\`--redirect.status 307\`), environment variables (\`SHORTLINK_REDIRECT_STATUS=307\`)
@@ -17,12 +16,11 @@ export function configurationPage(): string {
   const groups = Map.groupBy(Object.entries<OptionSpec>(options), ([name]) => name.split('.')[0] ?? name);
   const sections = [...groups].map(([group, entries]) => `## ${group}\n\n${optionTable(entries, variableOf)}`);
   const common = commonOptions.map((name) => [name, options[name]] as const);
-  const text = page('Configuration', 'node/src/config/options.ts', [
+  return page('Configuration', 'node/src/config/options.ts', [
     intro,
     '## Common options',
     'Most installations need only these. The sections below list all options.',
     optionTable(common, variableOf),
     ...sections,
   ]);
-  return withMinimumReleases(text, (heading, cell) => code(cell ?? heading));
 }

@@ -9,7 +9,6 @@ import type { Operation } from '@shortlink/api/operation.ts';
 import { statusOf } from '@shortlink/api/problems.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
 import { code, page, table } from './base/markdown.ts';
-import { withMinimumReleases } from './base/minimum-releases.ts';
 
 const conventions = `Every node serves this API on \`api.address\`, and its OpenAPI 3.1 document at \`/openapi.json\`. The typed client exposes
 each operation that returns a result as \`api.OPERATION_ID()\`, and you can [generate clients](../other-languages.md) for other languages.
@@ -50,7 +49,7 @@ export function httpApiPage(): string {
         : table(['Field', 'Type', 'Description'], fieldRows(schema, '')),
     ]);
   const headers = Object.values(headerOptions).map(({ name, description }) => [code(name), description]);
-  const text = page('HTTP API reference', 'api/src/resources', [
+  return page('HTTP API reference', 'api/src/resources', [
     conventions,
     table(['Request header', 'Description'], headers),
     ...sections,
@@ -58,7 +57,6 @@ export function httpApiPage(): string {
     'A question mark after a name marks an optional field.',
     ...schemas,
   ]);
-  return withMinimumReleases(text, (heading, cell) => (cell === undefined ? heading : `${heading} (${code(cell)})`));
 }
 
 function operationSection(id: string, operation: Operation, components: Record<string, JsonSchema>): string[] {

@@ -64,7 +64,6 @@ const outputs: readonly Generated[] = [
     'csv-cell',
     'domains',
     'link-aliases',
-    'older-nodes',
     'short-urls',
     'url-template',
     'user-ids',

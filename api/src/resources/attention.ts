@@ -89,7 +89,7 @@ export const attentionOperations = {
       schema: z
         .object({
           entries: z.array(entry),
-          view: z.string().optional().describe('Confirms that parameter. Omitted by release 0.9 and earlier.'),
+          view: z.string().optional().describe('Confirms that parameter.'),
           otherOwners: natural
             .optional()
             .describe('How many more entries view=fixable has. Only for callers who may change all links.'),

@@ -34,7 +34,7 @@ const job = z
 
 const status = z
   .object({
-    windowMs: natural.describe('Length of the retention window; 0 if it is disabled or the feature level is too low.'),
+    windowMs: natural.describe('Length of the retention window; 0 if it is disabled.'),
     earliest: timestamp.optional().describe('The earliest time that the cluster can be restored to.'),
     url: z.string().optional().describe('The backup store, if one is configured.'),
     intervalMs: natural.describe('Interval between scheduled backups; 0 without a schedule.'),

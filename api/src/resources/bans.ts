@@ -84,9 +84,7 @@ export const banOperations = {
         includeUnconfirmed: z
           .boolean()
           .optional()
-          .describe(
-            'Also unblock the links in `unconfirmed`. The default is false, unless the feature level is too low to record the causes of blocks.',
-          ),
+          .describe('Also unblock the links in `unconfirmed`. The default is false.'),
         cursor,
       })
       .meta({ id: 'MatchingLinks' }),

@@ -78,10 +78,7 @@ const shardChunks = z
     chunkSetVersion: natural,
     isPublished: z
       .boolean()
-      .optional()
-      .describe(
-        'Whether the object store has the manifests that a restore needs to find all retired generations. Absent before release 0.5.',
-      ),
+      .describe('Whether the object store has the manifests that a restore needs to find all retired generations.'),
     generations: z.array(generation).describe('Newest first; the first is the active generation.'),
     chunkCount: natural,
     chunkRows: natural,

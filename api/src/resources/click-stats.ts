@@ -6,18 +6,7 @@ import { z } from 'zod';
 import { filterWarnings, natural, positive, timestamp } from '../schemas.ts';
 
 const caveat = z.enum(Object.keys(caveatTexts) as [Caveat, ...Caveat[]]);
-/** A warning names the feature level that caused it. The reference describes a new cluster, so it names none. */
-const caveatDescriptions: Record<Caveat, string> = {
-  ...caveatTexts,
-  utcBreakdowns:
-    'in an upgraded cluster, older bots, previews, QR scans and breakdowns are stored per UTC day, so they include some hours outside the period',
-  roundedOffset:
-    'in an upgraded cluster, older clicks are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone',
-  filterIncomplete: 'visits are not included if they lack a detail that a filter needs',
-  destinationAssumed:
-    'some clicks did not record their destination, or the UTM values that a rule inherits, so they are selected by the current URL of their link',
-};
-const caveatList = Object.entries(caveatDescriptions).map(([name, text]) => `${name}: ${text}.`);
+const caveatList = Object.entries(caveatTexts).map(([name, text]) => `${name}: ${text}.`);
 export const interval = z.enum(['hour', 'day']);
 const shares = z.array(z.object({ name: z.string(), clicks: positive }).meta({ id: 'ClickShare' }));
 

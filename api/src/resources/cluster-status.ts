@@ -177,11 +177,7 @@ export const availability = z
       .describe('Stale if shards without a quorum still redirect to the last known destinations.'),
     failuresTolerated: natural.describe('How many more nodes can fail before any group loses its quorum.'),
     unreachableNodes: natural,
-    fullShards: natural
-      .optional()
-      .describe(
-        'Shards that reject writes because their disks are full or their uploads are behind. Absent before release 0.5.',
-      ),
+    fullShards: natural.describe('Shards that reject writes because their disks are full or their uploads are behind.'),
     health: healthStatus.optional(),
     clicksHeld: z.string().optional().describe('Why a node holds clicks in memory instead of committing them.'),
   })
@@ -227,11 +223,8 @@ export const cluster = z
     shards: z.array(shard),
     replicas: z.array(replicaStatus),
     ring: ring.nullable().describe(needsMetaLeader),
-    hasBackupStore: z
-      .boolean()
-      .optional()
-      .describe('Whether backup.url is set on this node. Omitted by release 0.7 and earlier.'),
-    audit: audit.optional().describe('Omitted by release 0.3 and earlier.'),
-    health: health.optional().describe('Omitted by release 0.6 and earlier.'),
+    hasBackupStore: z.boolean().describe('Whether backup.url is set on this node.'),
+    audit,
+    health,
   })
   .meta({ id: 'Cluster' });

@@ -20,7 +20,7 @@ export const auditEvent = z
     signInMethod: z
       .enum(['oidc', 'invitation'])
       .optional()
-      .describe('How the person signed in, if `credential` is their session. Recorded from feature level 9.'),
+      .describe('How the person signed in, if `credential` is their session.'),
     subject: z.string().describe('The code of the link, or the request that was made.'),
     revision: natural.optional().describe('The revision of the link after the change.'),
     fields: z.array(z.string()).optional().describe('The fields of the link that changed.'),

@@ -175,7 +175,7 @@ export const deviceOperations = {
               current: z.boolean().describe('Whether this request uses the session.'),
               browser: z.string().optional(),
               os: z.string().optional(),
-              createdAt: timestamp.optional().describe('When the session began. Recorded from feature level 8.'),
+              createdAt: timestamp.optional().describe('When the session began.'),
               expiresAt: timestamp,
             }),
           ),

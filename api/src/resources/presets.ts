@@ -33,10 +33,7 @@ const design = {
     .max(60_000)
     .regex(/^(?:iVBORw0KGg[A-Za-z0-9+/]*={0,2})?$/, 'must be a PNG image in base64, or empty')
     .describe('A square PNG image in base64, or empty.'),
-  domainLogo: z
-    .boolean()
-    .optional()
-    .describe('If logo is empty, each code has the logo of its link’s domain. Requires feature level 11.'),
+  domainLogo: z.boolean().optional().describe('If logo is empty, each code has the logo of its link’s domain.'),
 };
 const qrDesign = z.object(design).meta({ id: 'QrDesign' });
 

@@ -114,10 +114,8 @@ export const searchOperations = {
           truncatedAt: timestamp
             .optional()
             .describe('With truncated, the live links that may be missing were created at or before this time.'),
-          unusedSince: timestamp
-            .optional()
-            .describe('Confirms that the filter was applied. Omitted by release 0.8 and earlier.'),
-          omitNew: z.boolean().optional().describe('Confirms that parameter. Omitted by release 0.9 and earlier.'),
+          unusedSince: timestamp.optional().describe('Confirms that the filter was applied.'),
+          omitNew: z.boolean().optional().describe('Confirms that parameter.'),
           unusedCaveat: z
             .string()
             .optional()

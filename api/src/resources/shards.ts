@@ -90,7 +90,7 @@ export const shardOperations = {
     ...begin,
     path: '/api/v1/admin/shards/{id}:split',
     summary: 'Split a shard',
-    description: 'Requires feature level 4. Watches of the shard’s keys reset when the split completes.',
+    description: 'Watches of the shard’s keys reset when the split completes.',
     body: z
       .strictObject({
         atHex: z
@@ -109,7 +109,7 @@ export const shardOperations = {
     ...begin,
     path: '/api/v1/admin/shards/{id}:merge',
     summary: 'Merge two adjacent shards',
-    description: 'Requires feature level 4. Watches of the shards’ keys reset when the merge completes.',
+    description: 'Watches of the shards’ keys reset when the merge completes.',
     body: z.strictObject({ withShard: shardId }).meta({ id: 'Merge' }),
   }),
   cancelResharding: operation({

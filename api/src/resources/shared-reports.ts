@@ -122,15 +122,13 @@ export const sharedReportOperations = {
       .strictObject({
         code: code.describe('The link to share. Specify code, allLinks, or one or both of tag and utmCampaign.'),
         tag: tag.describe('The report covers the links that have this tag when it is read.'),
-        utmCampaign: campaign.describe('The report covers this utm_campaign, in any case. Needs feature level 7.'),
+        utmCampaign: campaign.describe('The report covers this utm_campaign, in any case.'),
         allLinks: z
           .boolean()
           .optional()
-          .describe(
-            'The report covers all links that creatorId, domain or both select when it is read. Needs feature level 9.',
-          ),
+          .describe('The report covers all links that creatorId, domain or both select when it is read.'),
         domain: domain.describe(
-          'Only links on this domain, given by any of its hosts or as default. The limit follows a rename. Needs feature level 11.',
+          'Only links on this domain, given by any of its hosts or as default. The limit follows a rename.',
         ),
         title: z
           .string()
@@ -138,9 +136,9 @@ export const sharedReportOperations = {
           .max(120)
           .refine((text) => !/\p{Cc}/u.test(text), 'must not contain line breaks or control characters')
           .optional()
-          .describe('The heading of the page. Needs feature level 7.'),
+          .describe('The heading of the page.'),
         brandDomain: domain.describe(
-          'The page has the name, logo and color of this domain, which must be default or have one of the links. Otherwise it has those of the domain that has all of the links, or else of the default domain. Needs feature level 10.',
+          'The page has the name, logo and color of this domain, which must be default or have one of the links. Otherwise it has those of the domain that has all of the links, or else of the default domain.',
         ),
         view: z
           .string()
@@ -186,9 +184,7 @@ export const sharedReportOperations = {
       includeTokens: z
         .boolean()
         .optional()
-        .describe(
-          'Also return the tokens of the reports that the caller created and may still share. Requires feature level 10.',
-        ),
+        .describe('Also return the tokens of the reports that the caller created and may still share.'),
       limit: positive.max(100).default(100).describe('Maximum page size.'),
       cursor,
     },
@@ -220,7 +216,7 @@ export const sharedReportOperations = {
       schema: z
         .object({
           domains: z.array(z.object({ name: z.string(), links: positive })),
-          canLimit: z.boolean().describe('Whether the feature level allows a report to be limited to a domain.'),
+          canLimit: z.boolean().describe('Always true: a report can be limited to a domain.'),
         })
         .meta({ id: 'ReportDomains' }),
     },
@@ -233,8 +229,7 @@ export const sharedReportOperations = {
     method: 'PATCH',
     path: '/api/v1/shared-reports/{id}',
     summary: 'Change the tag, owner, domain or sender of a shared report',
-    description:
-      'The URL and the expiry stay the same. The caller must be permitted to create the resulting report. Needs feature level 9.',
+    description: 'The URL and the expiry stay the same. The caller must be permitted to create the resulting report.',
     parameters: { id: z.string().describe('The report ID.') },
     body: z
       .strictObject({
@@ -248,9 +243,7 @@ export const sharedReportOperations = {
           ),
         domain: domain
           .nullable()
-          .describe(
-            'Limits the report to this domain, and drops the chosen brand of another. Null removes the limit. Needs feature level 11.',
-          ),
+          .describe('Limits the report to this domain, and drops the chosen brand of another. Null removes the limit.'),
         takeOver: z
           .boolean()
           .optional()

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Replaces the owners that a file names by the creator IDs of people, teams and API keys, and reports the others.
-import type { Methods } from '../api.gen.ts';
-import type { NameMatching } from '../owner-directory.ts';
+import type { Methods, OwnerMatch } from '../api.gen.ts';
 import { OwnerResolver } from '../owners.ts';
-import type { ResolvedOwner } from '../owners.ts';
+import type { NameMatching } from '../owners.ts';
 import { excerpt } from './model/source.ts';
 import type { LinkRow } from './rows/link-rows.ts';
 
@@ -16,7 +15,7 @@ export class ImportOwners {
   readonly #resolver: OwnerResolver;
   readonly #matching: NameMatching;
   readonly #idMatching: NameMatching;
-  readonly #matches = new Map<string, ResolvedOwner>();
+  readonly #matches = new Map<string, OwnerMatch>();
   readonly #checked = new Set<string>();
   #unknown = 0;
 
@@ -77,7 +76,7 @@ export class ImportOwners {
     if (creatorId === undefined) return row;
     const match = this.#matches.get(creatorId);
     const id = match?.creatorId ?? creatorId;
-    // Release 0.5 derived codes from the owner as written, and release 0.6 from the one that it matched.
+    // An earlier import may have derived a stored code from the owner as written, or from the one that it matched.
     const named = match?.candidates.slice(0, 1).map((candidate) => candidate.creatorId) ?? [];
     const formerCreatorIds = [creatorId, ...named].filter((one) => one !== id);
     return formerCreatorIds.length === 0 ? row : { ...row, formerCreatorIds, link: { ...row.link, creatorId: id } };

@@ -49,16 +49,6 @@ test.each([new TypeError('fetch failed'), rejection(), rejection(undefined, 'mis
   },
 );
 
-test.each([
-  ['strict', { strict: true }],
-  ['links[0].source', { onConflict: 'update' }],
-] as const)('a batch is repeated if a node does not know %s', async (field, options) => {
-  const api = fakeApi();
-  api.importLinks.mockRejectedValueOnce(rejection(field, 'unknownField'));
-  expect(await run([row], options, api)).toMatchObject({ created: 1 });
-  expect(api.importLinks.mock.lastCall?.[0].body.links).toEqual([row.link]);
-});
-
 test('no batch follows a conflict that stops the import', async () => {
   const api = fakeApi();
   await run([rowOf({ code: 'taken', url, notes: 'a'.repeat(30_000) }), row], { onConflict: 'fail' }, api);

@@ -2,19 +2,17 @@
 // Sends the links of a file to the cluster in batches and reports what happened to each row. Batches are sent in order,
 // so the first row with a code wins, while the next batch is being parsed.
 import type { ImportedLink, ImportResult, LinkImport, Methods } from '../api.gen.ts';
-import { defaultDomain, percentDecoded } from '../codes.ts';
+import { defaultDomain } from '../codes.ts';
 import type { ResponseError } from '../errors.ts';
 import { responseErrorOf } from '../errors.ts';
-import { forbiddenCreatorOf, reasonOf, rejectedFieldOf } from '../older-nodes.gen.ts';
 import type { ReadOptions } from './model/source.ts';
 import { Aliases, linkFinder, targetOf, withoutCopiedOptions } from './rows/aliases.ts';
 import type { Target } from './rows/aliases.ts';
 import { sendAll } from './rows/batches.ts';
 import { DomainChoice } from './rows/link-domains.ts';
 import type { LinkRow } from './rows/link-rows.ts';
-import { importBatch } from './rows/older-requests.ts';
 import { sendWithFallback } from './rows/path-fallback.ts';
-import { behaviorOf, isExclusive, restrictionsOf, RowSources } from './rows/row-sources.ts';
+import { behaviorOf, restrictionsOf, RowSources } from './rows/row-sources.ts';
 
 export type RowStatus = ImportResult['status'];
 
@@ -133,16 +131,14 @@ export async function runImport(
     const sent = await sendWithFallback(
       batch.map((row) => withoutCopiedOptions(sources.add(row))),
       async (links) =>
-        resultsOf(links, async (some, isDryRun) =>
-          importBatch(api, { links: some, ...settings, dryRun: isDryRun ?? dryRun }, signal),
-        ),
+        resultsOf(links, async (some) => api.importLinks({ body: { links: some, ...settings } }, { signal })),
     );
     const reports: RowReport[] = [];
     for (const { row, result: received } of sent) {
       let result = received;
       if (result === undefined || summary.isStopped) break;
       // Only the cluster knows the hosts of its default domain.
-      const isAlias = reasonOf(result) === 'ownHost' && rejectedFieldOf(result) === 'url';
+      const isAlias = result.reason === 'ownHost' && result.field === 'url';
       if (mayHold && isAlias && aliases.hold(row, true)) continue;
       if (dryRun && row.link !== undefined) result = asIfWritten(planned, row.link, result, options);
       if (row.link !== undefined) aliases.record(row.link, result);
@@ -165,20 +161,20 @@ export async function runImport(
   return summary;
 }
 
-/** Nodes of earlier releases reject the optional fields even if they are false or empty. */
 function settingsOf(options: ImportOptions): Omit<LinkImport, 'links'> {
-  const { onConflict, strict, keepEdits, reuse, owner, plannedDomains = [] } = options;
+  const { onConflict, dryRun, strict = false, keepEdits = false, reuse = false, owner, plannedDomains = [] } = options;
   return {
     onConflict,
-    ...(strict === true && { strict }),
-    ...(keepEdits === true && { keepEdits }),
-    ...(reuse === true && { reuse }),
+    dryRun,
+    strict,
+    keepEdits,
+    reuse,
+    plannedDomains,
     ...(owner !== undefined && { defaultCreatorId: owner }),
-    ...(plannedDomains.length > 0 && { plannedDomains }),
   };
 }
 
-type Send = (links: readonly ImportedLink[], isDryRun?: true) => ReturnType<Methods['importLinks']>;
+type Send = (links: readonly ImportedLink[]) => ReturnType<Methods['importLinks']>;
 
 /** A malformed rule or a foreign creator fails the whole request, which is then repeated without those rows. */
 async function resultsOf(all: readonly ImportedLink[], send: Send): Promise<readonly (ImportResult | undefined)[]> {
@@ -193,45 +189,9 @@ async function resultsOf(all: readonly ImportedLink[], send: Send): Promise<read
       if (response === undefined) throw error;
       const { culprits, ...cause } = causeOf(response, links);
       if (culprits.length === 0) throw error;
-      if (cause.reason === 'unknownField' && cause.field === 'source') return resultsWithoutSources(all, send);
       for (const link of culprits) rejected.set(link, { status: 'invalid', ...cause });
     }
   }
-}
-
-/**
- * Nodes of release 0.6 and earlier lack `source`. They would give one restricted link to several rows, and duplicate a
- * link whose code was derived with another owner, which a dry run with that owner finds.
- */
-async function resultsWithoutSources(all: readonly ImportedLink[], send: Send): ReturnType<typeof resultsOf> {
-  const settled = new Map<ImportedLink, ImportResult>();
-  const message = 'the row would share the restricted link of an earlier row; give it a code, or upgrade the nodes';
-  for (const link of all)
-    if (link.source?.isRepeat === true && isExclusive(link)) settled.set(link, { status: 'invalid', message });
-  const probes = all.flatMap((link) => {
-    const creatorId = link.source?.formerCreatorIds?.[0];
-    return creatorId === undefined || settled.has(link)
-      ? []
-      : [{ link, former: { ...withoutSource(link), creatorId } }];
-  });
-  const found = await resultsOf(
-    probes.map(({ former }) => former),
-    async (links) => send(links, true),
-  );
-  for (const [i, { link }] of probes.entries()) {
-    const result = found[i];
-    // A row that repeats another also exists in a dry run, although neither is stored.
-    const isPlanned = found.some(
-      (one) => one?.code === result?.code && one?.status !== 'exists' && one?.status !== 'conflict',
-    );
-    if (result?.code !== undefined && !isPlanned) settled.set(link, result);
-  }
-  const results = (await resultsOf(all.filter((link) => !settled.has(link)).map(withoutSource), send)).values();
-  return all.map((link) => settled.get(link) ?? results.next().value);
-}
-
-function withoutSource({ source: _source, ...link }: ImportedLink): ImportedLink {
-  return link;
 }
 
 interface Cause extends Omit<ImportResult, 'status'> {
@@ -241,15 +201,9 @@ interface Cause extends Omit<ImportResult, 'status'> {
 function causeOf(error: ResponseError, links: readonly ImportedLink[]): Cause {
   const [, index, field] = /^links\[(\d+)\]\.(.*)/s.exec(error.field ?? '') ?? [];
   const link = links[Number(index)];
-  if (error.reason === 'missingGrant') {
-    const encoded = forbiddenCreatorOf(error);
-    return foreignOwner(link?.creatorId ?? (encoded && percentDecoded(encoded)), links);
-  }
+  if (error.reason === 'missingGrant') return foreignOwner(link?.creatorId, links);
   if (link === undefined || field === undefined) return { culprits: [] };
   const message = error.message.replace(`links[${index}].`, '');
-  // A node of an earlier release names only the first link with a field that it lacks.
-  if (error.reason === 'unknownField' && field in link)
-    return { culprits: links.filter((one) => field in one), message, field, reason: error.reason };
   return { culprits: [link], message, field };
 }
 

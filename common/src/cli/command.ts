@@ -51,7 +51,7 @@ export type SavedFlags = (
 export interface Command {
   /** The words that follow the program name. */
   readonly path: readonly string[];
-  /** Another path that runs this command, such as its name in an earlier release. */
+  /** Another path that runs this command. */
   readonly alias?: readonly string[] | undefined;
   readonly summary: string;
   /** Paragraphs below the summary. */

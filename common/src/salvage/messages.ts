@@ -52,15 +52,9 @@ export interface SalvageResult {
   readonly divergedShards: readonly ShardId[];
   /** The newest checkpoint of each shard in the object store. */
   readonly checkpoints: readonly ShardCopy[];
-  /**
-   * The node's options that should be carried over to the new cluster, as `OPTION=VALUE`. Empty if the node runs
-   * release 0.3.
-   */
+  /** The node's options that should be carried over to the new cluster, as `OPTION=VALUE`. */
   readonly options: readonly string[];
-  /**
-   * Whether a restore from `url` selects this cluster when no cluster ID is given. False in a dry run, and if the node
-   * runs release 0.3.
-   */
+  /** Whether a restore from `url` selects this cluster when no cluster ID is given. False in a dry run. */
   readonly isDefaultSource: boolean;
   /** Describes the failed checks of `url` that do not prevent a salvage. Empty or absent if there are none. */
   readonly storeWarning?: string;

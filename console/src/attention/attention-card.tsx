@@ -2,12 +2,12 @@
 // The Needs attention list on the home screen: the problems of the user's links and their teams' links.
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { api } from '../state/api.ts';
 import { Store, useStore } from '../state/store.ts';
 import { useQuery } from '../state/use-query.ts';
 import { Button } from '../ui/button.tsx';
 import { Icon } from '../ui/icon.tsx';
 import { EntryList } from './entry-list.tsx';
-import { loadEntries } from './load-entries.ts';
 import { useEntryFocus } from './use-entry-focus.ts';
 
 const collapsedEntries = 5;
@@ -20,7 +20,7 @@ export function AttentionCard(): VNode | null {
   const [isExpanded, setExpanded] = useState(false);
   const [hasOthers, setOthers] = useState(false);
   const view = hasOthers ? 'fixable' : 'mine';
-  const { data } = useQuery(view, async (options) => loadEntries({ view }, options));
+  const { data } = useQuery(view, async (options) => api.listAttention({ view }, options));
   const { entries = [], otherOwners = 0, hasMore = false } = data ?? {};
   const shown = isExpanded || hasOthers ? entries : entries.slice(0, collapsedEntries);
   const focus = useEntryFocus(shown);

@@ -38,11 +38,7 @@ export function EntryActions({ entry, changesAll }: ActionsProps): VNode {
   return (
     <div class="actions">
       <Fix {...entry} />
-      <Button
-        variant="quiet"
-        label={`Dismiss ${linkName(entry.code)}`}
-        onClick={async () => dismiss(entry, changesAll)}
-      >
+      <Button variant="quiet" label={`Dismiss ${linkName(entry.code)}`} onClick={async () => dismiss(entry)}>
         Dismiss
       </Button>
     </div>

@@ -7,7 +7,7 @@ import { formatDate, plural } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
 import { readableUrl } from '../text/readable-url.ts';
 import { EntryActions } from './entry-actions.tsx';
-import { keyOf } from './load-entries.ts';
+import { keyOf } from './entry-key.ts';
 import { reasonTexts } from './reason-texts.ts';
 import type { EntryFocus } from './use-entry-focus.ts';
 

@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // The screen of one domain, with the requested codes that resemble none of its links.
+import type { Api } from '@shortlink/client';
 import { defaultDomain, splitCode } from '@shortlink/client/codes.ts';
 import type { VNode } from 'preact';
 import { shownHost } from '../addresses/short-url.ts';
+import { api } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
 import type { Query } from '../state/use-query.ts';
 import { PageHeader } from '../ui/layout.tsx';
 import { Empty, Loaded } from '../ui/states.tsx';
 import { EntryList } from './entry-list.tsx';
-import { loadEntries } from './load-entries.ts';
 import { useEntryFocus } from './use-entry-focus.ts';
 
-export function useUnknownCodes(domain?: string): Query<Awaited<ReturnType<typeof loadEntries>>> {
+export function useUnknownCodes(domain?: string): Query<Api.AttentionList> {
   return useQuery(`unknown codes ${domain}`, async (options) =>
-    loadEntries({ view: 'unknownCodes', domain, limit: 200 }, options),
+    api.listAttention({ view: 'unknownCodes', domain, limit: 200 }, options),
   );
 }
 

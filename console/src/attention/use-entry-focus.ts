@@ -3,7 +3,7 @@
 import type { Api } from '@shortlink/client';
 import type { RefObject } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { keyOf } from './load-entries.ts';
+import { keyOf } from './entry-key.ts';
 
 export interface EntryFocus {
   readonly list: RefObject<HTMLUListElement | null>;

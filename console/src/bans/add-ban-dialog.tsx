@@ -3,7 +3,6 @@ import type { Api } from '@shortlink/client';
 import type { BlockAll } from '@shortlink/client/block-links.ts';
 import { addBan, blockLinksOfBans, namesPage } from '@shortlink/client/block-links.ts';
 import { findBanScope, remainingAfterBans } from '@shortlink/client/owners.ts';
-import type { BanScope } from '@shortlink/client/shared-addresses.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { LinkExamples, Previewed, usePreview } from '../jobs/preview.tsx';
@@ -71,7 +70,7 @@ export function AddBanDialog({ onClose }: { readonly onClose: () => void }): VNo
 interface ReviewProps {
   readonly ban: Api.Ban;
   readonly firstPage: BlockAll['firstPage'];
-  readonly related: BanScope | undefined;
+  readonly related: Api.BanScope | undefined;
   readonly blocks: boolean;
   /** Whether the user entered the URL of one page. */
   readonly isFromPage: boolean;

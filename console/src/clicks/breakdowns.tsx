@@ -160,7 +160,6 @@ export function destinationBreakdown(stats: Stats, link: Api.Link): Breakdown {
   const former = stats.destinations
     ?.filter(({ name }) => name !== 'other' && !current.some((use) => use.url === name))
     .map(({ name }) => ({ url: name, name: 'Former' }));
-  // A node of an earlier release reports no destinations.
   const uses = former === undefined ? [] : [...current, ...former];
   const untested = uses.filter((use) => !variants.some((variant) => variant.url === use.url));
   const unrecorded = stats.destinations?.find(({ name }) => name === 'other')?.clicks ?? 0;

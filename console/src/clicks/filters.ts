@@ -86,7 +86,7 @@ export function chosenIn(params: URLSearchParams, names: readonly FilterName[]):
   return Object.fromEntries(applicable.map((name) => [name, params.get(name)]));
 }
 
-/** Returns the parameters of the API. Nodes of earlier releases reject unknown ones, so unset filters yield none. */
+/** Returns the parameters of the API. */
 export function queryOf({
   link,
   creator,

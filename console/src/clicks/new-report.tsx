@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The form that shares the statistics on the screen. The period and filters restrict nothing, and are part of the URL.
 import { defaultDomain } from '@shortlink/client/codes.ts';
-import { reportUrl, shareReport } from '@shortlink/client/shared-reports.ts';
+import { reportUrl } from '@shortlink/client/shared-reports.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { teamNameOf, useOwnerNames } from '../owners/owner-names.ts';
@@ -68,9 +68,9 @@ export function NewReport({
       expiresAt,
       domain,
       brandDomain,
-      view: new URLSearchParams(view).toString(),
+      view: new URLSearchParams(view).toString() || undefined,
     };
-    const report = await shareReport(apiOf(creatorId), body);
+    const report = await apiOf(creatorId).createSharedReport({ body });
     onCreated({ id: report.id, url: reportUrl(report, location.href) });
   });
   const ownerOf = (one: Choice): string => (one.creatorId === undefined ? 'All owners' : nameOf(one.creatorId));
@@ -114,8 +114,7 @@ function useSelection(subject: Subject) {
   const preview = useQuery(`preview ${limit}`, async (options) => loadPreview(params, subject, limit, options));
   const { choices = [] } = preview.data ?? {};
   const choice = choices.find(({ creatorId }) => picked && creatorId === picked.creatorId) ?? choices[0];
-  // A preview that has failed must not drop the limit.
-  const canLimit = subject.code === undefined && (choice === undefined || choice.domains !== undefined);
+  const canLimit = subject.code === undefined;
   const common = pickedLimit === undefined && choice?.domains?.length === 1 ? choice.domains[0] : undefined;
   const setDomain = (domain: string | undefined): void => setPickedLimit({ domain });
   return { preview, choice, setChoice, canLimit, domain: canLimit ? (limit ?? common) : undefined, setDomain };
@@ -153,9 +152,6 @@ function Coverage({
     <Notice tone="warn">
       {covered}. Your screen shows {plural(screen.links, 'link')} with {plural(screen.clicks, 'click')}.{' '}
       {dropped && `A report cannot keep the filter by ${filters[dropped].title.toLowerCase()}. `}
-      {isOtherDomain &&
-        choice.domains === undefined &&
-        'The report covers all domains, because a limit to one requires feature level 11. '}
       {subject.code === undefined &&
         `The report leaves out ${excluded === '' ? '' : `the links of other ${excluded}, and `}blocked links.`}
     </Notice>

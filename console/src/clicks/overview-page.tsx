@@ -8,7 +8,6 @@ import { useDomains } from '../state/domains.ts';
 import { route } from '../state/route.ts';
 import { canEdit } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
-import { findTags } from '../state/tags.ts';
 import { useQuery } from '../state/use-query.ts';
 import { OtherOwnersHint } from '../teams/switch-offers.tsx';
 import { primaryHostOf } from '../text/primary-hosts.ts';
@@ -34,7 +33,8 @@ const choicesMax = 1000;
 /** Clicks across all links or a selection of them, or a comparison. */
 export function OverviewPage({ user }: { readonly user: Api.Session }): VNode {
   const compared = comparedIn(useStore(route).params);
-  const tags = useQuery('tags', async (options) => findTags({ status, limit: choicesMax }, options)).data?.tags ?? [];
+  const tags =
+    useQuery('tags', async (options) => api.listTags({ status, limit: choicesMax }, options)).data?.tags ?? [];
   const names = tags.map(({ tag }) => tag).toSorted();
   return compared.length > 0 ? <Comparison compared={compared} tags={names} /> : <Overview user={user} tags={names} />;
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Computes what a shared report would show, for each owner that it could cover, beside what the sender's screen shows.
 import type { Api } from '@shortlink/client';
-import { hasStatus } from '@shortlink/client/errors.ts';
 import { teamNameOf } from '../owners/owner-names.ts';
 import { api } from '../state/api.ts';
 import { chosenIn, queryOf, utmFilters, visitFilters } from './filters.ts';
@@ -19,7 +18,7 @@ interface Counts {
 export interface Choice extends Counts {
   /** Undefined for all owners. */
   readonly creatorId: string | undefined;
-  /** The domains of the owner's matching links. Undefined if the report cannot be limited to one. */
+  /** The domains of the owner's matching links. Undefined for the report of one link. */
   readonly domains?: readonly string[] | undefined;
 }
 
@@ -62,24 +61,12 @@ export async function loadPreview(
   }
   const choices: Choice[] = [];
   for (const creatorId of ownersFor(subject, await ownOwners(options), limit)) {
-    const domains = await domainsOf({ ...subject, creatorId }, options);
-    if (domains === undefined && creatorId === undefined && isAllLinks(subject)) continue;
-    const counts = await count(kept, { creatorId, domain: domains && limit, excludeBlocked: true });
-    choices.push({ creatorId, domains, ...counts });
+    const { tag, utmCampaign } = subject;
+    const { domains } = await api.listReportDomains({ tag, utmCampaign, creatorId }, options);
+    const counts = await count(kept, { creatorId, domain: limit, excludeBlocked: true });
+    choices.push({ creatorId, domains: domains.map(({ name }) => name), ...counts });
   }
   return { screen, choices: choices.toSorted((a, b) => b.links - a.links) };
-}
-
-async function domainsOf(
-  { tag, utmCampaign, creatorId }: Subject,
-  options: { signal: AbortSignal },
-): Promise<Choice['domains']> {
-  const found = await api.listReportDomains({ tag, utmCampaign, creatorId }, options).catch((error: unknown) => {
-    // During an upgrade, a node of an earlier release may respond.
-    if (hasStatus(error, 404)) return undefined;
-    throw error;
-  });
-  return found?.canLimit === true ? found.domains.map(({ name }) => name) : undefined;
 }
 
 function ownersFor(

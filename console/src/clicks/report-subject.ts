@@ -2,7 +2,6 @@
 // What a shared report covers, and who may share it.
 import type { Api } from '@shortlink/client';
 import { defaultDomain } from '@shortlink/client/codes.ts';
-import { isUnknownField } from '@shortlink/client/errors.ts';
 import { allSharedReports } from '@shortlink/client/shared-reports.ts';
 import { teamNameOf } from '../owners/owner-names.ts';
 import { api, apiFor } from '../state/api.ts';
@@ -48,10 +47,7 @@ export async function allReports(
   subject: Subject & { readonly includeTokens?: true },
   options: { signal: AbortSignal },
 ): Promise<readonly Api.SharedReport[]> {
-  const reports = await allSharedReports(api, subject, options).catch(async (error: unknown) => {
-    if (!isUnknownField(error, 'includeTokens')) throw error;
-    return allSharedReports(api, { ...subject, includeTokens: undefined }, options);
-  });
+  const reports = await allSharedReports(api, subject, options);
   return reports.toSorted((a, b) => b.createdAt.localeCompare(a.createdAt));
 }
 

@@ -2,7 +2,7 @@
 // The card of a running A/B test. It counts from the start of the test, whichever period is selected.
 import type { Api } from '@shortlink/client';
 import { firstVariantOf } from '@shortlink/client/ab-tests.gen.ts';
-import { isUnknownField, ShortlinkError } from '@shortlink/client/errors.ts';
+import { ShortlinkError } from '@shortlink/client/errors.ts';
 import { variantsOf } from '../link/variants.ts';
 import { api } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
@@ -50,10 +50,7 @@ export function useTestBreakdown(link: Api.Link, chosen: Chosen): Breakdown | un
   });
   if (variants.length === 0) return undefined;
   if (data !== undefined || error === undefined) return data;
-  const emptyText = isUnknownField(error, 'testStart')
-    ? 'The results are available once all nodes are upgraded.'
-    : errorText(error);
-  return { ...card, rows: [], emptyText };
+  return { ...card, rows: [], emptyText: errorText(error) };
 }
 
 async function loadStart(link: Api.Link, options: { signal: AbortSignal }): Promise<TestStart> {

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { responseErrorOf } from '@shortlink/client/errors.ts';
 import { route } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
 import { useQuery } from '../state/use-query.ts';
@@ -26,11 +25,7 @@ export function useClicks<T>(
     async (options) =>
       withKnownZone(params, async () => {
         const period = { ...periodOf(params, Date.now()), includePrevious: presetOf(params) !== 'all' };
-        return load({ ...period, previousBy: previousByOf(params, period) }, options).catch(async (error: unknown) => {
-          // During an upgrade, a node of an earlier release may respond.
-          if (responseErrorOf(error)?.field === 'previousBy') return load(period, options);
-          throw error;
-        });
+        return load({ ...period, previousBy: previousByOf(params, period) }, options);
       }),
     settings,
   );

@@ -31,7 +31,7 @@ export function useAvailability(): Api.Availability | undefined {
   return error === undefined ? data : undefined;
 }
 
-export function OutageBanner({ changes, redirects, unreachableNodes, fullShards = 0 }: Api.Availability): VNode | null {
+export function OutageBanner({ changes, redirects, unreachableNodes, fullShards }: Api.Availability): VNode | null {
   if (changes === 'available') return null;
   return (
     <div class="outage">

@@ -100,7 +100,7 @@ interface HealthProps extends ClusterProps, Pick<Api.Availability, 'changes' | '
 
 function Health({ cluster, changes, redirects, pending }: HealthProps): VNode | null {
   if (pending.length === 0 && changes === 'available')
-    return cluster.health?.status !== 'healthy' ? null : (
+    return cluster.health.status !== 'healthy' ? null : (
       <Notice tone="good">
         <strong>Healthy.</strong> All nodes are alive, every shard has a leader, and no data is moving.
       </Notice>

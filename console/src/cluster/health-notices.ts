@@ -11,17 +11,7 @@ export interface HealthNotice {
 }
 
 /** Returns no notice only if the cluster is known to be healthy. */
-export function healthNotices(health: Api.Health | undefined): readonly HealthNotice[] {
-  if (health === undefined)
-    return [
-      {
-        reason: 'NodeUnknown',
-        tone: 'warn',
-        title: 'The health of the cluster is unknown.',
-        cause: undefined,
-        scope: 'This node runs release 0.6 or earlier',
-      },
-    ];
+export function healthNotices(health: Api.Health): readonly HealthNotice[] {
   const list = new Intl.ListFormat('en-GB');
   return health.problems.map(({ reason, severity, meaning, message, affects, nodes }) => ({
     reason,

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
-import { obstacleOf } from '@shortlink/client/older-nodes.gen.ts';
 import { capitalize, plural } from '../text/format.ts';
 
 const uploadSteps: Readonly<Record<string, string>> = {
@@ -56,7 +55,7 @@ export function pendingWork(
 
 function ownWork(self: Api.Cluster['self']): string {
   const { name, waitingFor } = self;
-  const cause = obstacleOf(self)?.message;
+  const cause = self.obstacle?.message;
   return cause === undefined ? `${name} is waiting for ${waitingFor}` : `${name} is not ready: ${cause}`;
 }
 
@@ -80,7 +79,7 @@ function ringWork(cluster: Api.Cluster): readonly (string | false)[] {
     ]),
     cluster.regions === null && brake !== null && `Rebalancing is paused. ${capitalize(brake)}`,
     chunks.underReplicated > 0 && `Waiting for more copies of ${plural(chunks.underReplicated, 'chunk')}`,
-    typeof cluster.audit?.problem === 'string' && capitalize(cluster.audit.problem),
+    cluster.audit.problem !== null && capitalize(cluster.audit.problem),
     chunks.moving > 0 && `Moving ${plural(chunks.moving, 'chunk')} between nodes`,
     level !== null &&
       level.current < level.newest &&

@@ -57,7 +57,7 @@ export function DomainDialog({ domain, suggestedName = '', onSaved, onClose }: D
     const body = {
       ...switches,
       aliases: hosts,
-      // An omitted list is kept, and nodes of release 0.4 reject these fields.
+      // An omitted list is kept.
       creators: await creators.read(),
       ...(reserved !== storedReserved && { reservedCodes: itemsOf(reserved, /[\s,;]/) }),
       ...(rootUrl.trim() && { rootUrl: completeUrl(rootUrl) }),

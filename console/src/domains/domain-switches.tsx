@@ -4,7 +4,7 @@ import type { VNode } from 'preact';
 import { isGoLinkDomain } from '../link/go-link-domains.ts';
 import { Checkbox } from '../ui/checkbox.tsx';
 
-/** Only the switches that the user has changed are sent, because nodes of release 0.5 reject these fields. */
+/** Only the switches that the user has changed are sent. */
 export type SwitchChanges = Pick<Api.DomainSettings, 'caseInsensitive' | 'previewPage'>;
 
 interface SwitchProps {

@@ -9,9 +9,9 @@ vi.mock('../state/api.ts', () => ({ hasStatus: () => false }));
 vi.mock('../state/session.ts', () => ({ detectSignOut: () => {} }));
 vi.mock('../state/team.ts', () => ({ team: { subscribe: () => () => {} } }));
 vi.mock('../state/use-query.ts', () => ({ refreshQueries: () => {} }));
+vi.mock('../state/node-settings.ts', () => ({ nodeSettings: { historyDays: 30 } }));
 vi.mock('../text/link-name.ts', () => ({ linkName: String }));
 vi.mock('../ui/toasts.ts', () => ({ showToast: () => {} }));
-vi.mock('./has-history.ts', () => ({ hasHistory: offline }));
 vi.mock('./jobs.ts', () => ({ setJob: vi.fn<typeof setJob>() }));
 
 async function offline(): Promise<never> {

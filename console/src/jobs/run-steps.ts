@@ -4,6 +4,7 @@
 // or unknown outcomes.
 import { csvLine } from '@shortlink/client/import-export/formats/csv.ts';
 import { hasStatus } from '../state/api.ts';
+import { nodeSettings } from '../state/node-settings.ts';
 import { saveFile } from '../state/save-file.ts';
 import { detectSignOut } from '../state/session.ts';
 import { team } from '../state/team.ts';
@@ -12,7 +13,6 @@ import { errorText } from '../text/error-text.ts';
 import { plural } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
 import { showToast } from '../ui/toasts.ts';
-import { hasHistory } from './has-history.ts';
 import { setJob } from './jobs.ts';
 import type { Job } from './jobs.ts';
 import { isUnknownOutcome } from './unknown-outcomes.ts';
@@ -51,14 +51,12 @@ const toastMaxSteps = 20;
 const failuresInRowMax = 50;
 
 /** Undo restores versions from history, so it is offered only if the cluster records history. */
-export async function undoAction(
+export function undoAction(
   reverts: readonly Step[],
   verb = 'Restored',
   onUndo?: () => Promise<void>,
-): Promise<(() => Promise<void>) | undefined> {
-  // The outage that has left an outcome unknown can also fail this check.
-  const canUndo = reverts.length > 0 && (await hasHistory().catch(() => true));
-  if (!canUndo) return undefined;
+): (() => Promise<void>) | undefined {
+  if (reverts.length === 0 || nodeSettings.historyDays === 0) return undefined;
   return async () => {
     await runSteps(verb, reverts, { isUndo: true });
     await onUndo?.().catch((error: unknown) => showToast({ text: errorText(error), isError: true }));
@@ -92,7 +90,7 @@ export async function runSteps(
   ]
     .filter(Boolean)
     .join('. ');
-  const undo = await undoAction(reverts, undoVerb, onUndo);
+  const undo = undoAction(reverts, undoVerb, onUndo);
   const isError = done.length < steps.length;
   const actions: Job['actions'][number][] = [];
   const replacingJob = (run: () => Promise<void>) => async (): Promise<void> => {

@@ -9,7 +9,6 @@ import { undeleteLinks } from './link-actions.ts';
 const restored = vi.hoisted(() => ({ code: 'menu', revision: 2, expiresAt: null }));
 
 // These modules need a page.
-vi.mock('../jobs/has-history.ts', () => ({ hasHistory: undefined }));
 vi.mock('../jobs/run-steps.ts', () => ({ runSteps: vi.fn<typeof runSteps>(), undoAction: undefined }));
 vi.mock('../state/api.ts', () => ({
   api: {
@@ -19,6 +18,7 @@ vi.mock('../state/api.ts', () => ({
   hasStatus: undefined,
   warningApi: undefined,
 }));
+vi.mock('../state/node-settings.ts', () => ({ nodeSettings: { historyDays: 30 } }));
 vi.mock('../text/link-name.ts', () => ({ linkName: String }));
 vi.mock('../ui/toasts.ts', () => ({ showToast: () => {} }));
 vi.mock('./link-state.ts', () => ({ lastRemoval: undefined }));

@@ -2,11 +2,11 @@
 // Changes one or more links, reports the outcome, and offers to undo it. Every write is conditional on a revision.
 import type { Api } from '@shortlink/client';
 import { addAlias } from '@shortlink/client/link-aliases.ts';
-import { hasHistory } from '../jobs/has-history.ts';
 import { runSteps, undoAction } from '../jobs/run-steps.ts';
 import type { Step, StepOptions } from '../jobs/run-steps.ts';
 import { appliedUpdate, nextVersion } from '../jobs/unknown-outcomes.ts';
 import { api, hasStatus, warningApi } from '../state/api.ts';
+import { nodeSettings } from '../state/node-settings.ts';
 import { errorText } from '../text/error-text.ts';
 import { plural } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
@@ -15,7 +15,7 @@ import { lastRemoval } from './link-state.ts';
 import { warningsOf } from './variants.ts';
 
 export async function deleteLinks(links: readonly Api.Link[]): Promise<void> {
-  const canUndo = await hasHistory();
+  const canUndo = nodeSettings.historyDays !== 0;
   if (
     !canUndo &&
     !confirm(
@@ -101,7 +101,7 @@ export async function setExpiry(links: readonly Api.Link[], expiresAt: string | 
       const changed = await api
         .updateLink({ code, ifRevision: revision, body: { expiresAt } })
         .catch(async (error: unknown) => {
-          // Below feature level 6, only a restore revives an expired link.
+          // Only a restore revives an expired link that remains only in its history.
           if (!hasStatus(error, 410) || (await lastRemoval(code))?.action !== 'expired') throw error;
           return withNewExpiry(await api.restoreLink({ body: { code, ifRevision: 0 } }), expiresAt);
         });
@@ -121,7 +121,7 @@ export async function setExpiry(links: readonly Api.Link[], expiresAt: string | 
 export async function saveLink(link: Api.Link, body: Api.LinkChanges): Promise<Api.Link> {
   const saved = await api.updateLink({ code: link.code, ifRevision: link.revision, body });
   const text = [`Saved ${linkName(link.code)}`, ...warningsAfter(link, body, saved)].join(', but ');
-  showToast({ text, undo: await undoAction(hasExpired(link) ? [] : [revertStep(link, saved)]) });
+  showToast({ text, undo: undoAction(hasExpired(link) ? [] : [revertStep(link, saved)]) });
   return saved;
 }
 

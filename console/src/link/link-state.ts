@@ -51,9 +51,8 @@ export async function latestLink(code: string): Promise<Api.Link> {
   });
 }
 
-/** 412 means that the cluster's feature level has no history. */
 function ignoreMissing(error: unknown): undefined {
-  if ([404, 410, 412].some((status) => hasStatus(error, status))) return undefined;
+  if (hasStatus(error, 404) || hasStatus(error, 410)) return undefined;
   throw error;
 }
 

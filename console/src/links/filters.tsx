@@ -10,7 +10,6 @@ import { api } from '../state/api.ts';
 import { route, setParam } from '../state/route.ts';
 import { canEdit } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
-import { findTags } from '../state/tags.ts';
 import { usePageEvent } from '../state/use-page-event.ts';
 import { useQuery } from '../state/use-query.ts';
 import { primaryHostOf } from '../text/primary-hosts.ts';
@@ -119,7 +118,7 @@ function analyticsQuery(params: URLSearchParams): URLSearchParams {
 
 function useTags({ creatorId, status }: Pick<Search, 'creatorId' | 'status'>): readonly Choice[] {
   const { data } = useQuery(`${creatorId} ${status?.join()}`, async (options) =>
-    findTags({ creatorId, status, limit: pageMax }, options),
+    api.listTags({ creatorId, status, limit: pageMax }, options),
   );
   return data?.tags.map(({ tag, count }) => ({ value: tag, text: tag, count })) ?? [];
 }

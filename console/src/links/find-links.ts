@@ -3,7 +3,7 @@
 import type { Api } from '@shortlink/client';
 import type { ExportFilter } from '@shortlink/client/import-export/export-links.ts';
 import { hasPublicBase, pastedCode } from '../addresses/short-url.ts';
-import { api, hasStatus } from '../state/api.ts';
+import { api } from '../state/api.ts';
 
 export type Search = NonNullable<Parameters<typeof api.searchLinks>[0]>;
 
@@ -36,20 +36,6 @@ export function filterOf(params: URLSearchParams, domains: readonly Api.Domain[]
   };
 }
 
-/** On 412 (below feature level 5), retries without the newer parameters, if the filter allows it. */
-export async function findLinks(search: Search, options?: { signal: AbortSignal }): Promise<Api.SearchPage> {
-  const page = await api.searchLinks(search, options).catch(async (error: unknown) => {
-    const { status = [], includeTotal: _, sort, ...rest } = search;
-    const isPossible = rest.domain === undefined && (status.includes('active') || status.includes('disabled'));
-    if (!hasStatus(error, 412) || !isPossible || sort === 'oldest' || sort === 'lastClick') throw error;
-    const disabled = status.length === 1 ? status.includes('disabled') : undefined;
-    return api.searchLinks({ ...rest, disabled, sort: sort === 'clicks' ? sort : 'newest' }, options);
-  });
-  if (search.omitNew === true && page.omitNew !== true)
-    throw new Error('finding unused links requires release 0.10 or later on all nodes');
-  return page;
-}
-
 /** Returns every match. A bulk action must not silently miss links, so an incomplete result is an error. */
 export async function findAll(
   filter: ExportFilter & Pick<Search, 'unusedSince' | 'omitNew'>,
@@ -57,7 +43,7 @@ export async function findAll(
   const links: Api.FoundLink[] = [];
   let cursor: string | undefined;
   do {
-    const page = await findLinks({ ...filter, limit: pageMax, cursor });
+    const page = await api.searchLinks({ ...filter, limit: pageMax, cursor });
     if (page.truncated)
       throw new Error(
         'the search index lacks older links, so not all matches are known; filter by tag or owner, or ask an administrator to raise search.maxLinks',

@@ -7,6 +7,7 @@ import { SetupChecklist } from '../cluster/setup-checklist.tsx';
 import { downloadLinks } from '../import-export/download-links.ts';
 import { ShortenAnywhere } from '../new-link/bookmarklet.tsx';
 import { ShortenForm } from '../new-link/shorten-form.tsx';
+import { api } from '../state/api.ts';
 import { useDomains } from '../state/domains.ts';
 import { useListPlace } from '../state/list-place.ts';
 import { route } from '../state/route.ts';
@@ -22,7 +23,7 @@ import { Empty, Loaded, Notice } from '../ui/states.tsx';
 import { showToast } from '../ui/toasts.ts';
 import { BulkActions } from './bulk-actions.tsx';
 import { Filters, FilterSelect } from './filters.tsx';
-import { filterOf, findAll, findLinks } from './find-links.ts';
+import { filterOf, findAll } from './find-links.ts';
 import { LinkRow } from './link-row.tsx';
 import { ListHeader, useSelection } from './selection.tsx';
 import { unusedSinceOf } from './unused-filter.ts';
@@ -48,7 +49,7 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
   const isSearch = ['q', 'tag', 'creator', 'status', 'unused'].some((name) => params.has(name));
   const key = JSON.stringify(search);
   const query = usePages(`${key} ${sort}`, async (page, options) => ({
-    ...(await findLinks({ ...search, ...page, sort, ...details }, options)),
+    ...(await api.searchLinks({ ...search, ...page, sort, ...details }, options)),
     key,
     isFiltered: [...params.keys()].some((name) => name !== 'sort' && name !== 'page'),
   }));

@@ -8,7 +8,7 @@ import { LinkExamples, Previewed, usePreview } from '../jobs/preview.tsx';
 import { parseTags } from '../link/draft.ts';
 import { editableScope, isEditable } from '../link/editable.ts';
 import { updateLinks } from '../link/link-actions.ts';
-import { api, hasStatus } from '../state/api.ts';
+import { api } from '../state/api.ts';
 import { route, setParam } from '../state/route.ts';
 import { useQuery } from '../state/use-query.ts';
 import { plural } from '../text/format.ts';
@@ -28,14 +28,9 @@ interface Change {
 export function TagsDialog({ onClose }: { readonly onClose: () => void }): VNode {
   const [text, setText] = useState('');
   const [change, setChange] = useState<Change>();
-  const query = useQuery('tags', async (options) => {
-    const scope = { ...editableScope(), limit: pageMax };
-    return api.listTags({ ...scope, status: listedStatuses }, options).catch(async (error: unknown) => {
-      // The feature level has no search by status.
-      if (hasStatus(error, 412)) return api.listTags(scope, options);
-      throw error;
-    });
-  });
+  const query = useQuery('tags', async (options) =>
+    api.listTags({ ...editableScope(), limit: pageMax, status: listedStatuses }, options),
+  );
   const existing = query.data?.tags.map(({ tag }) => tag) ?? [];
   if (change !== undefined) return <ChangeDialog {...change} existing={existing} onClose={onClose} />;
   return (

@@ -13,7 +13,6 @@ import { route } from '../state/route.ts';
 import { session } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { OtherOwnersHint } from '../teams/switch-offers.tsx';
-import { invalidField } from '../text/error-text.ts';
 import { formatTime, plural } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
 import { Button } from '../ui/button.tsx';
@@ -54,13 +53,8 @@ async function deletedLinks(
   { limit, cursor }: Pick<Search, 'limit' | 'cursor'>,
   options: { signal: AbortSignal },
 ): Promise<Api.TrashPage> {
-  const page = await api.listTrash({ limit, cursor, reason: 'deleted' }, options).catch(async (error: unknown) => {
-    // During an upgrade, a node of an earlier release may respond.
-    if (invalidField(error) !== 'reason') throw error;
-    return api.listTrash({ limit, cursor }, options);
-  });
-  const links = page.links.filter(({ reason }) => reason === 'deleted');
-  if (links.length > 0 || page.nextCursor === undefined) return { ...page, links };
+  const page = await api.listTrash({ limit, cursor, reason: 'deleted' }, options);
+  if (page.links.length > 0 || page.nextCursor === undefined) return page;
   return deletedLinks({ limit, cursor: page.nextCursor }, options);
 }
 

@@ -4,7 +4,7 @@ import type { Api } from '@shortlink/client';
 import { draftOf, newLinkOf } from '../link/draft.ts';
 import type { Draft } from '../link/draft.ts';
 import { splitUrls } from '../link/typed-urls.ts';
-import { api, hasStatus } from '../state/api.ts';
+import { api } from '../state/api.ts';
 import { Store } from '../state/store.ts';
 import { errorText, InputError, invalidField } from '../text/error-text.ts';
 import { forChannel } from './channels.ts';
@@ -59,7 +59,7 @@ interface Outcome {
 }
 
 /** Creates the links in order. A rejected URL or a taken code is skipped; any other failure stops the rest. */
-export async function createLinks(values: Values, domain: string, isConfirmationChosen: boolean): Promise<Outcome> {
+export async function createLinks(values: Values, domain: string): Promise<Outcome> {
   const { length } = splitUrls(values.url);
   if (length === 0) throw new InputError('url', 'enter a URL');
   if (length > linksMax)
@@ -72,9 +72,7 @@ export async function createLinks(values: Values, domain: string, isConfirmation
   let error: Error | undefined;
   for (const [i, link] of planned.entries()) {
     try {
-      links.push(
-        await create({ ...newLinkOf(link), domain, ...(link.code && { code: link.code }) }, isConfirmationChosen),
-      );
+      links.push(await api.createLink({ body: { ...newLinkOf(link), domain, ...(link.code && { code: link.code }) } }));
     } catch (cause) {
       const field = length > 1 ? 'url' : 'code';
       if (invalidField(cause) !== field || planned.length === 1)
@@ -85,13 +83,4 @@ export async function createLinks(values: Values, domain: string, isConfirmation
     }
   }
   return { links, remaining, error };
-}
-
-/** Omits a `confirmVisit` that the user did not choose if the cluster's feature level is too low for it. */
-async function create(body: Api.NewLink, isConfirmationChosen: boolean): Promise<Api.Link> {
-  return api.createLink({ body }).catch(async (error: unknown) => {
-    const { confirmVisit, ...rest } = body;
-    if (confirmVisit !== true || isConfirmationChosen || !hasStatus(error, 412)) throw error;
-    return api.createLink({ body: rest });
-  });
 }

@@ -15,7 +15,6 @@ import { Notice } from '../ui/states.tsx';
 export interface Created {
   readonly links: readonly Api.Link[];
   readonly isCopied: boolean;
-  readonly lacksConfirmation: boolean;
 }
 
 function textOf(links: readonly Api.Link[]): string {
@@ -23,13 +22,12 @@ function textOf(links: readonly Api.Link[]): string {
 }
 
 /** Copies the short URLs, one per line. */
-export async function copyCreated(links: readonly Api.Link[], wantsConfirmation: boolean): Promise<Created> {
-  const lacksConfirmation = wantsConfirmation && links.some(({ confirmVisit }) => confirmVisit !== true);
-  return { links, isCopied: await copyText(textOf(links)), lacksConfirmation };
+export async function copyCreated(links: readonly Api.Link[]): Promise<Created> {
+  return { links, isCopied: await copyText(textOf(links)) };
 }
 
 /** Short URLs are not anchors here, because a click could use up a visit. */
-export function CreatedLinks({ links, isCopied, lacksConfirmation }: Created): VNode {
+export function CreatedLinks({ links, isCopied }: Created): VNode {
   const [qrLink, setQrLink] = useState<Api.Link>();
   const [first] = links;
   const only = links.length === 1 ? first : undefined;
@@ -51,7 +49,6 @@ export function CreatedLinks({ links, isCopied, lacksConfirmation }: Created): V
       <Notice tone="good" action={actions}>
         <strong>{only ? textOf(links) : `${links.length} links`}</strong> {only ? 'is' : 'are'}{' '}
         {isCopied ? 'copied to your clipboard.' : 'ready.'}
-        {lacksConfirmation && <p>Visitors are not asked to confirm, because that requires feature level 5.</p>}
       </Notice>
       {only &&
         warningsOf(only).map((warning) => (

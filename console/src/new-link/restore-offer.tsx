@@ -87,7 +87,7 @@ function mergedDestinations(link: Api.Link, values: Values): Api.LinkChanges {
   });
 }
 
-/** Returns undefined below feature level 6, where an expired link must be restored first. */
+/** Returns undefined if the link remains only in its history, and must be restored first. */
 async function updateExpired({ code, revision }: Api.Link, body: Api.LinkChanges): Promise<Api.Link | undefined> {
   return api.updateLink({ code, ifRevision: revision, body }).catch((error: unknown) => {
     if (hasStatus(error, 410)) return undefined;

@@ -69,11 +69,11 @@ export function useNewLink(domains: readonly Api.Domain[], onCleared: () => void
     }
     for (const { url } of links) rememberCampaign(url);
     if (typed.title === undefined) void addTitles(links);
-    setCreated(await copyCreated(links, values.confirmVisit !== ''));
+    setCreated(await copyCreated(links));
   };
   const { submit, isBusy, error } = useSubmit(async () => {
     setCreated(undefined);
-    const outcome = await createLinks(values, domain, typed.confirmVisit !== undefined);
+    const outcome = await createLinks(values, domain);
     if (outcome.links.length > 0) await finish(outcome.links, outcome.remaining);
     if (outcome.error !== undefined) throw outcome.error;
   });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
-import { listAliases, transferWithoutAliases, transferWithUndo } from '@shortlink/client/link-aliases.ts';
+import { listAliases, transferWithUndo } from '@shortlink/client/link-aliases.ts';
 import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { LinkExamples } from '../jobs/preview.tsx';
@@ -72,7 +72,7 @@ function transferStep(code: string, from: string, to: string): Step {
     if (movedMs === undefined) return undefined;
     const back = { creatorId: from, ifCreatorId: to };
     const undo = async (): Promise<undefined> => {
-      await transferWithoutAliases(api, { ...back, code });
+      await api.transferLink({ body: { ...back, code, withAliases: false } });
       for (const alias of (await listAliases(api, code)).links) {
         const aliasMs = alias.creatorId === to ? await lastTransferMs(alias.code, from, to) : undefined;
         if (aliasMs !== undefined && aliasMs >= movedMs - clockSkewMs)

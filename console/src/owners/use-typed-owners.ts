@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { OwnerKind } from '@shortlink/client/owner-directory.ts';
+import type { OwnerKind } from '@shortlink/client/owners.ts';
 import { OwnerResolver } from '@shortlink/client/owners.ts';
 import { useRef } from 'preact/hooks';
 import { api } from '../state/api.ts';

@@ -1,20 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // The dialogs that invite, change and offboard a person.
 import type { Api } from '@shortlink/client';
-import { checkOlderNodeKeys } from '@shortlink/client/owners.ts';
 import { describeHoldings, ownerIdOf, withdrawAccess } from '@shortlink/client/people.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { RoleField } from '../api-keys/role-field.tsx';
 import type { Role } from '../api-keys/role-field.tsx';
-import { api, hasStatus, transport } from '../state/api.ts';
-import { capitalize } from '../text/format.ts';
+import { api, transport } from '../state/api.ts';
 import { Checkbox } from '../ui/checkbox.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
 import { Icon } from '../ui/icon.tsx';
 import { Notice } from '../ui/states.tsx';
-import { showToast } from '../ui/toasts.ts';
 import { Integrations, useKeptReports } from './integrations.tsx';
 import type { ShownInvitation } from './invitation-dialog.tsx';
 import { Warnings } from './warnings.tsx';
@@ -35,7 +32,7 @@ export function InviteDialog({ teams, onInvited, onClose }: InviteProps): VNode 
   const isOfPredecessor = offer?.creatorIds[0]?.startsWith('user:') === true;
   const adopt = choice ?? !isOfPredecessor;
   const run = async (): Promise<void> => {
-    const adoptable = offer === undefined ? await adoptableAt(email) : undefined;
+    const adoptable = offer === undefined ? (await api.getAdoptable({ email })).adoptable : undefined;
     if (adoptable !== undefined) return setOffer(adoptable);
     const body = { name, email, role, teams: chosen, adopt: offer && adopt };
     onInvited({ ...(await api.inviteUser({ body })), recipient: name });
@@ -74,16 +71,6 @@ export function InviteDialog({ teams, onInvited, onClose }: InviteProps): VNode 
       <TeamsField teams={teams} chosen={chosen} onChange={setChosen} />
     </Dialog>
   );
-}
-
-async function adoptableAt(email: string): Promise<Api.Holdings | undefined> {
-  try {
-    return (await api.getAdoptable({ email })).adoptable;
-  } catch (error) {
-    // A node of release 0.7 lacks the operation.
-    if (hasStatus(error, 404)) return undefined;
-    throw error;
-  }
 }
 
 interface PersonProps {
@@ -236,7 +223,6 @@ export function DisableDialog({ person, onClose }: PersonProps): VNode {
   const run = async (): Promise<void> => {
     await kept.takeOver();
     const user = await api.updateUser({ id, body: { disabled: true } });
-    if (user.revokedKeys === undefined) await warnOfKeys(user);
     finish(user);
   };
   if (outcome) return outcome;
@@ -263,7 +249,6 @@ export function DeleteDialog({ person, onClose }: PersonProps): VNode {
   const run = async (): Promise<void> => {
     await kept.takeOver();
     const warning = await withdrawAccess(transport, 'deleteUser', id);
-    await warnOfKeys(person);
     finish(warning);
   };
   if (outcome) return outcome;
@@ -282,11 +267,6 @@ export function DeleteDialog({ person, onClose }: PersonProps): VNode {
       <Integrations userId={id} kept={kept} />
     </Dialog>
   );
-}
-
-async function warnOfKeys(person: Api.User): Promise<void> {
-  const warning = await checkOlderNodeKeys(api, person);
-  if (warning !== undefined) showToast({ text: capitalize(warning), isError: true });
 }
 
 interface TeamsProps {

@@ -37,8 +37,7 @@ interface DesignerProps {
 
 export function QrDesigner({ links, onDownload }: DesignerProps): VNode {
   const { logos, error: logoError } = useDomainLogos(links);
-  const hasDomainLogos = logos === undefined || logos.size > 0;
-  const state = useDesign(hasDomainLogos);
+  const state = useDesign();
   const { design, isUnknown } = state;
   const [error, setError] = useState<unknown>(undefined);
   const designOf = withDomainLogos(design, logos);

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The design of QR codes: the shared one, unless the user has changed it in this browser.
-import { isUnknownField } from '@shortlink/client/errors.ts';
 import { useState } from 'preact/hooks';
-import { api, hasStatus } from '../state/api.ts';
+import { api } from '../state/api.ts';
 import { recall, remember } from '../state/storage.ts';
 import { Store, useStore } from '../state/store.ts';
 import { refreshQueries, useQuery } from '../state/use-query.ts';
@@ -28,8 +27,7 @@ export interface DesignState {
 const own = new Store(JSON.parse(recall('qr') || 'null') as Partial<QrDesign> | null);
 own.subscribe((design) => remember('qr', JSON.stringify(design)));
 
-/** `hasDomainLogos` says whether the domain of a displayed link has a logo. */
-export function useDesign(hasDomainLogos: boolean): DesignState {
+export function useDesign(): DesignState {
   const changed = useStore(own);
   const { data: polled, isLoading, error } = useQuery('qr', async (options) => api.getQrDesign({}, options));
   // Sharing returns before the next poll, and a download meanwhile must not get the previous design.
@@ -39,21 +37,14 @@ export function useDesign(hasDomainLogos: boolean): DesignState {
   return {
     design,
     isLoading: isLoading && changed === null,
-    // 412 means that the cluster's feature level has no shared designs.
-    isUnknown: changed === null && data === undefined && error !== undefined && !hasStatus(error, 412),
+    isUnknown: changed === null && data === undefined && error !== undefined,
     isOwn: changed !== null,
     shared: data?.design && data,
     change: (changes) => own.set({ ...design, ...own.value, ...changes }),
     reset: () => own.set(null),
     share: async () => {
-      const body = { ...design, logo: await sharedLogoOf(design.logo), domainLogo: undefined };
-      await api
-        .setQrDesign({ body: { ...body, domainLogo: usesDomainLogo(design) || undefined } })
-        .catch(async (failure: unknown) => {
-          // Below feature level 11, a design can be shared without the option, if it looks the same.
-          if (hasDomainLogos || !(hasStatus(failure, 412) || isUnknownField(failure, 'domainLogo'))) throw failure;
-          await api.setQrDesign({ body });
-        });
+      const logo = await sharedLogoOf(design.logo);
+      await api.setQrDesign({ body: { ...design, logo, domainLogo: usesDomainLogo(design) || undefined } });
       setSaved({ before: polled, after: await api.getQrDesign() });
       if (own.value === changed) own.set(null);
       refreshQueries();

@@ -30,7 +30,7 @@ export function hasSignedOut(): boolean {
 
 export async function loadSession(): Promise<void> {
   session.set({ status: 'loading' });
-  // During an upgrade, a node of an earlier release may respond, which lacks this operation.
+  // The request for the session reports an outage.
   const request = api.getSignInMethods().catch(() => ({}));
   try {
     const user = await startingUser();

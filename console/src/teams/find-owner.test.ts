@@ -16,11 +16,11 @@ function readsAs({ link, history }: Record<keyof LinkReads, number>): LinkReads 
 const strangers = [
   { link: 404, history: 404 },
   { link: 403, history: 403 },
-  { link: 410, history: 412 },
+  { link: 410, history: 404 },
 ];
 
 test.each([
-  ['an active link', { link: 200, history: 412 }],
+  ['an active link', { link: 200, history: 404 }],
   ['a deleted link', { link: 410, history: 200 }],
 ])('finds the owner of %s', async (_, owner) => {
   expect(await findOwner([...strangers, owner], readsAs)).toBe(owner);
@@ -31,7 +31,7 @@ test('returns null if no owner has the link', async () => {
 });
 
 test.each([
-  { link: 503, history: 412 },
+  { link: 503, history: 404 },
   { link: 404, history: 503 },
 ])('a server error is not taken for a missing link: %j', async (owner) => {
   await expect(findOwner([owner], readsAs)).rejects.toMatchObject({ status: 503 });

@@ -9,8 +9,7 @@ export interface LinkReads {
 }
 
 const searchedOwnersMax = 20;
-/** 412 means that the cluster keeps no history. */
-const absentStatuses = new Set([403, 404, 410, 412]);
+const absentStatuses = new Set([403, 404, 410]);
 
 /** Returns the first owner who can read a link. @throws the error of a read that did not show whether they can */
 export async function findOwner<Owner>(

@@ -38,7 +38,7 @@ export function TeamDialog({
   /** The name for which the server has asked for confirmation. */
   const [usedName, setUsedName] = useState<string>();
   const adopt = usedName === name;
-  const idsOf = useTypedOwners(members, ['person', 'API key']);
+  const idsOf = useTypedOwners(members, ['person', 'apiKey']);
   const run = async (): Promise<void> => {
     const body = {
       groups: linesOf(groups),

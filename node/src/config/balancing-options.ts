@@ -15,7 +15,7 @@ export const balancingOptions = {
     default: 'manual',
     help:
       'With auto, shards split by size and write load, and merge again when they are small and quiet. With manual, ' +
-      'only "shard split" and "shard merge" change them. Requires feature level 4.',
+      'only "shard split" and "shard merge" change them.',
   },
   'balancing.splitSizeBytes': {
     since: '0.3',

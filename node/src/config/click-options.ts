@@ -11,7 +11,7 @@ export const clickOptions = {
     kind: 'enum',
     values: ['auto', 'true', 'false'],
     default: 'auto',
-    help: 'Count the redirects that this node serves. With auto, counting is on, except in some upgraded clusters. Requires feature level 4.',
+    help: 'Count the redirects that this node serves. With auto, counting is on, except in some upgraded clusters.',
   },
   'clicks.foldMs': {
     since: '0.5',
@@ -85,6 +85,6 @@ export const clickOptions = {
     field: undefined,
     kind: 'bool',
     default: true,
-    help: 'Keep the most requested unknown codes of each domain for 30 days, and show them under Needs attention. It has no effect while clicks are not counted. Requires feature level 10.',
+    help: 'Keep the most requested unknown codes of each domain for 30 days, and show them under Needs attention. It has no effect while clicks are not counted.',
   },
 } as const satisfies NodeOptionTable;

@@ -12,6 +12,6 @@ export const eventOptions = {
     min: 0,
     max: eventKeepMaxDays,
     unit: 'days',
-    help: 'How long the audit log keeps events. 0 disables it. Set the same value on all nodes. Requires feature level 5.',
+    help: 'How long the audit log keeps events. 0 disables it. Set the same value on all nodes.',
   },
 } as const satisfies NodeOptionTable;

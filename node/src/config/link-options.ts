@@ -54,7 +54,7 @@ export const linkOptions = {
     field: 'spec.links.unambiguousCodes',
     kind: 'bool',
     default: false,
-    help: 'Generate codes without 0, o, 1 and l, which look alike in print. Takes effect at feature level 9.',
+    help: 'Generate codes without 0, o, 1 and l, which look alike in print.',
   },
   'links.reuseDeadCodes': {
     since: '0.1',
@@ -84,7 +84,7 @@ export const linkOptions = {
     unit: 'days',
     help:
       'How long an expired link without expiredUrl keeps its fields, tags and clicks. 0 keeps it indefinitely. The ' +
-      'default is 0, except in some upgraded clusters. Requires feature level 6.',
+      'default is 0, except in some upgraded clusters.',
   },
   'links.schemes': {
     since: '0.1',

@@ -6,22 +6,9 @@ function checkOrigin(text: string): string | undefined {
   if (text === '*') return undefined;
   const url = URL.parse(text);
   const isOrigin = url !== null && /^https?:$/.test(url.protocol) && url.origin === text;
-  return isOrigin ? undefined : 'must be * or an origin such as https://example.com';
-}
-
-/**
- * Drops origins with a misplaced wildcard. Such an origin causes a warning instead of an error, because release 0.2
- * accepts it.
- */
-export function usableOrigins(origins: readonly string[], warnings: string[]): readonly string[] {
-  return origins.filter((origin) => {
-    const host = URL.parse(origin)?.hostname ?? '';
-    if (!host.replace(/^\*\.(?=.+\..|localhost$)/, '').includes('*')) return true;
-    warnings.push(
-      `live.origins: ${origin} is ignored; a wildcard is allowed only for subdomains, as in https://*.example.com`,
-    );
-    return false;
-  });
+  if (!isOrigin) return 'must be * or an origin such as https://example.com';
+  const isMisplaced = url.hostname.replace(/^\*\.(?=.+\..|localhost$)/, '').includes('*');
+  return isMisplaced ? 'may have a wildcard only for subdomains, as in https://*.example.com' : undefined;
 }
 
 function checkBaseUrl(text: string): string | undefined {

@@ -182,15 +182,11 @@ describe('the live listener', () => {
     expect(accepted({ argv: [...needed, '--live.address='] }).live.address).toBe('');
   });
 
-  test.each(['https://*', 'https://*.com', 'https://*example.com'])(
-    'ignores the origin %s with a warning',
-    (origin) => {
-      expect(load({ argv: [...needed, `--live.origins=${origin},https://*.example.org`] })).toMatchObject({
-        config: { live: { origins: ['https://*.example.org'] } },
-        warnings: [expect.stringContaining(origin)],
-      });
-    },
-  );
+  test.each(['https://*', 'https://*.com', 'https://*example.com'])('rejects the origin %s', (origin) => {
+    expect(problems({ argv: [...needed, `--live.origins=${origin},https://*.example.org`] })).toEqual([
+      expect.stringContaining('wildcard only for subdomains'),
+    ]);
+  });
 
   test('accepts only valid origins, without a path', () => {
     const origins = (...all: string[]): string[] => [...needed, ...all.map((one) => `--live.origins=${one}`)];

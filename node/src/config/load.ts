@@ -16,7 +16,6 @@ import type { OptionLayer, OptionProblem } from '@shortlink/common/options.ts';
 import { parseBoundedYaml } from '@shortlink/common/yaml-bounds.ts';
 import * as yaml from 'yaml';
 import type { ContainerMemory } from './container-memory.ts';
-import { usableOrigins } from './live-options.ts';
 import { normalize } from './normalize.ts';
 import { options } from './options.ts';
 import type { Config } from './options.ts';
@@ -61,8 +60,7 @@ export function loadConfig(sources: ConfigSources): Loaded {
   problems.push(...normalized.problems);
   if (problems.length > 0) return { problems };
   const config: Config = nestValues(normalized.values);
-  const live = { ...config.live, origins: usableOrigins(config.live.origins, warnings) };
-  return { config: freezeDeep({ ...config, live }), warnings };
+  return { config: freezeDeep(config), warnings };
 }
 
 function flagLayer(argv: readonly string[], problems: OptionProblem[]): OptionLayer {

@@ -26,7 +26,7 @@ export const nodeOptions = {
     check: (text: string) => (text === '' || isRegionName(text) ? undefined : `not a valid name: ${regionNameRule}`),
     help:
       'Region of the node. Outside the home region of a shard, nodes hold read replicas that never vote. If empty, ' +
-      'the node belongs to the first home region. A member cannot change its region. Requires feature level 4.',
+      'the node belongs to the first home region. A member cannot change its region.',
   },
   'node.zone': {
     since: '0.1',
@@ -40,7 +40,7 @@ export const nodeOptions = {
     field: undefined,
     kind: 'string',
     default: '',
-    help: 'Name of the machine that runs this node. Within a zone, shard replicas and chunk copies are placed on different machines. If empty, the node is assumed to have a machine of its own. Takes effect at feature level 4.',
+    help: 'Name of the machine that runs this node. Within a zone, shard replicas and chunk copies are placed on different machines. If empty, the node is assumed to have a machine of its own.',
   },
   'node.zoneFile': {
     since: '0.1',

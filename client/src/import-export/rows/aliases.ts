@@ -80,7 +80,7 @@ export class Aliases {
   }
 
   record(link: ImportedLink, { status, code, differences }: ImportResult): void {
-    // An import below feature level 5 stored the row's link without its path options.
+    // An earlier import may have stored the row's link without its path options.
     const lacksPaths = differences?.every((name) => name === 'forwardPath' || name === 'urlTemplate') === true;
     const isStored = lacksPaths || ['created', 'exists', 'updated', 'restored'].includes(status);
     const codes = isStored && code === codeOf(link) ? this.#imported : this.#contested;

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The importers add `forwardPath` and `urlTemplate` to rows that do not state them. If such an option cannot be stored,
-// for example below feature level 5, it must not fail the import: the row's `fallback` applies instead.
+// it must not fail the import: the row's `fallback` applies instead.
 import type { ImportedLink, ImportResult } from '../../api.gen.ts';
-import { rejectedFieldOf } from '../../older-nodes.gen.ts';
 import { withWarning } from '../model/source.ts';
 import type { SourceRow } from '../model/source.ts';
 import { linksOf } from './link-rows.ts';
@@ -54,11 +53,9 @@ function linksIn(rows: readonly (LinkRow | undefined)[]): readonly ImportedLink[
 
 function withoutPaths({ row, result }: Sent): LinkRow | undefined {
   if (row.link === undefined || row.fallback !== 'withoutPaths' || result?.status !== 'invalid') return undefined;
-  const field = rejectedFieldOf(result);
-  if (field !== 'forwardPath' && field !== 'urlTemplate') return undefined;
+  if (result.field !== 'forwardPath' && result.field !== 'urlTemplate') return undefined;
   const { forwardPath: _forwardPath, urlTemplate: _urlTemplate, ...link } = row.link;
-  const cause = result.reason === 'unknownField' ? `${field} requires a newer release on the nodes` : result.message;
-  return { ...row, link, warnings: [...row.warnings, `${pathsLost}, because ${cause}`] };
+  return { ...row, link, warnings: [...row.warnings, `${pathsLost}, because ${result.message}`] };
 }
 
 function asCopy({ row, result }: Sent): LinkRow | undefined {

@@ -103,7 +103,7 @@ function descriptionsOf(link: ImportedLink): readonly unknown[] {
   return publicAttributeNames.map((name) => link[name]);
 }
 
-export function isExclusive({ hasPassword, passwordHash, maxVisits }: ImportedLink): boolean {
+function isExclusive({ hasPassword, passwordHash, maxVisits }: ImportedLink): boolean {
   return hasPassword === true || (passwordHash ?? maxVisits) !== undefined;
 }
 

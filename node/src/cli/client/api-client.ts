@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Connects the typed client to the CLI's failover (`--api`, `--timeout`), and maps API errors to exit codes.
 import { randomUUID } from 'node:crypto';
-import { ackHeaders, ackProblem } from '@shortlink/client/ack.ts';
+import { ackHeaders } from '@shortlink/client/ack.ts';
 import { apiMethods } from '@shortlink/client/api-client.ts';
 import type { ApiRequest } from '@shortlink/client/api-client.ts';
 import type { Methods } from '@shortlink/client/api.gen.ts';
@@ -193,8 +193,6 @@ async function attempt(
     const { reason, isConnectionRefused } = networkFailure(error);
     return { failure: `${url}: ${reason}`, isConnectionRefused };
   }
-  const ignoredAck = response.ok ? ackProblem(ack, response) : undefined;
-  if (ignoredAck !== undefined) throw new CliError('failed', ignoredAck);
   return replyOf(url, response, parseObject(text));
 }
 

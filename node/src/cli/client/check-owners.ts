@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Warns about owners that match nobody. The CLI never replaces such a name, because scripts use free-form creator IDs.
-import type { OwnerKind } from '@shortlink/client/owner-directory.ts';
+import type { OwnerKind } from '@shortlink/client/owners.ts';
 import { OwnerResolver } from '@shortlink/client/owners.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';

@@ -20,7 +20,7 @@ export async function findOwner(client: Methods, text: string, among?: readonly 
   const user = await findUser(client, text, among);
   // The keys of one address can spell their creator IDs differently.
   const isOfKey =
-    user?.creatorId !== undefined && user.creatorIds?.includes(text) && !user.formerCreatorIds?.includes(text);
+    user?.creatorId !== undefined && user.creatorIds.includes(text) && !user.formerCreatorIds?.includes(text);
   return user === undefined || isOfKey ? text : creatorIdOf(user);
 }
 

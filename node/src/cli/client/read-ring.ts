@@ -45,6 +45,5 @@ export function ringStatusOf(cluster: ClusterView): RingStatus {
     };
   });
   const { epoch, operatorEpoch, brake, chunks, lastChange, events } = ring;
-  // Nodes of release 0.1 omit the feature level.
   return { epoch, operatorEpoch, brake, nodes, chunks, level: ring.level ?? null, lastChange, events };
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sends salvage requests to specific nodes.
 import { create } from '@bufbuild/protobuf';
-import { status } from '@grpc/grpc-js';
 import type { Node } from '@shortlink/client/api.gen.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { SalvageOptions } from '@shortlink/common/salvage/run-salvage.ts';
@@ -18,14 +17,7 @@ export async function salvageCaller(flags: GrpcFlags): Promise<SalvageOptions<No
   const given = new Map(await Promise.all(flags.grpc.map(async (one) => [await nodeAt(flags, one), one] as const)));
   return async (node, request) =>
     withService(AdminService, { ...flags, grpc: [given.get(node.id) ?? node.addresses.grpc] }, async (call) =>
-      callSalvage(call.client, request, call.options).catch((error: unknown) => {
-        if (error instanceof Error && 'code' in error && error.code === status.UNIMPLEMENTED)
-          throw new CliError(
-            'failed',
-            'the node’s release does not support salvage; restart the node with release 0.3 or later',
-          );
-        throw error;
-      }),
+      callSalvage(call.client, request, call.options),
     );
 }
 

@@ -3,7 +3,6 @@
 // node is queried.
 import type { Node } from '@shortlink/client/api.gen.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { reshardingLevel } from '@shortlink/common/levels.ts';
 import { replicaLag } from '@shortlink/common/stop-check.ts';
 import type { CheckedCluster, CheckedNode } from '@shortlink/common/stop-check.ts';
 import { clientOf } from './api-client.ts';
@@ -30,15 +29,14 @@ export async function surveyCluster(api: Api, isKeySaved: boolean): Promise<Surv
     .filter(({ view }) => view.raw.ring !== null)
     .toSorted((a, b) => Number(b.view.raw.epoch) - Number(a.view.raw.epoch));
   if (newest === undefined) throw new CliError('unavailable', 'no responding node can reach the meta group leader');
-  const { nodes, shards, raw } = newest.view;
+  const { nodes, shards } = newest.view;
   if (isKeySaved && views.length < nodes.length)
     failures.push('the saved key is sent only to saved addresses; set SHORTLINK_TOKEN to query every node');
-  const canReshard = (raw.ring?.level?.current ?? 0) >= reshardingLevel;
-  const listing = canReshard ? await clientOf({ ...api, endpoints: [newest.endpoint] }).listShards() : undefined;
+  const listing = await clientOf({ ...api, endpoints: [newest.endpoint] }).listShards();
   return {
     nodes: nodes.map((node) => checkedNode(node, views)),
     shards: shards.map((shard) => checkedShard(shard, views)),
-    isResharding: Boolean(listing?.resharding),
+    isResharding: Boolean(listing.resharding),
     failures,
   };
 }

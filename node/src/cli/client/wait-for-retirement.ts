@@ -75,7 +75,7 @@ function pendingOf(shards: readonly ShardChunks[], goals: ReadonlyMap<number, nu
     const goal = goals.get(shard);
     if (goal === undefined) return [];
     const waiting = generations.filter(({ id, state }) => state !== 'active' && id <= goal);
-    if (waiting.length === 0 && isPublished === false) return [{ shard, generation: undefined }];
+    if (waiting.length === 0 && !isPublished) return [{ shard, generation: undefined }];
     return waiting.map((generation) => ({ shard, generation })).toReversed();
   });
 }

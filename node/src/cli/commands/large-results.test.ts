@@ -34,7 +34,7 @@ test('a truncated search says which links it may lack', async () => {
   expect((await run('link search')).err).toContain('created up to 2024-01-01');
 });
 
-test('a truncated export keeps the status and exit code of release 0.6, but is not retried', async () => {
+test('a truncated export is reported as unavailable, but is not retried', async () => {
   const { api, run } = await start();
   const search = vi.spyOn(api.search, 'links').mockResolvedValue(truncatedPage);
   expect((await run('export --tag a')).exitCode).toBe(exitCodes.unavailable.code);

@@ -35,7 +35,6 @@ const addressOf = async ({ config, configFile }: DevNode): Promise<unknown> =>
 
 it('if live.address is unset, a dev node uses a default live port but does not save the port in its configuration', async () => {
   const created = node();
-  // Release 0.1 must be able to read the file, and that release rejects unknown options.
   expect(readFileSync(created.configFile, 'utf8')).not.toContain('live');
   expect(await addressOf(created)).toBe(`127.0.0.1:${port}`);
 });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Enables the live port on `shortlink dev` nodes, including those whose config.yaml was written by an earlier release.
+// Enables the live port on `shortlink dev` nodes.
 import { basename, dirname, resolve } from 'node:path';
 import { formatHostPort, parseHostPort } from '@shortlink/common/host-port.ts';
 import type { Config } from '../../config/options.ts';
@@ -16,9 +16,8 @@ export interface WithLive {
 }
 
 /**
- * Sets `live.address` for a `shortlink dev` node that does not configure it. The address is not written to config.yaml,
- * because release 0.1 would reject the file. If the port is in use, this function returns a warning instead of failing,
- * because the user did not request this port.
+ * Sets `live.address` for a `shortlink dev` node that does not configure it. If the port is in use, this function
+ * returns a warning instead of failing, because the user did not request this port.
  */
 export async function withDevLive(config: Config, configFile: string | undefined): Promise<WithLive> {
   const address = configFile === undefined ? undefined : devLiveAddress(config, configFile);

@@ -12,10 +12,7 @@ const offsetFromRedirect = 600;
 const cacheName = 'default';
 const timeoutMs = 30_000;
 
-/**
- * Enables the node's Redis (RESP) listener. The address is passed as a flag, so that config.yaml stays readable by
- * earlier releases.
- */
+/** Enables the node's Redis (RESP) listener for this run. The address is passed as a flag, and is not saved. */
 export function withResp(node: DevNode): DevNode {
   const { config } = node;
   if (config.resp.address !== '') return node;

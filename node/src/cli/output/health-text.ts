@@ -4,8 +4,7 @@ import type { Health } from '@shortlink/client/api.gen.ts';
 export const noBackupsText = 'this cluster makes no backups, because backup.url is not set';
 
 /** Describes the cluster's health for `shortlink info`. */
-export function healthText(health: Health | undefined): string {
-  if (health === undefined) return 'health: unknown, because this node runs release 0.6 or earlier';
+export function healthText(health: Health): string {
   const problems = health.problems.flatMap(({ reason, nodes, affects, meaning, message }) => [
     `  ${reason} on ${nodes.join(', ')}${affects.length === 0 ? '' : ` (affects ${affects.join(', ')})`}`,
     `    ${message ?? meaning}`,

@@ -2,7 +2,7 @@
 // The pages of a static site. They work without scripts, and their policy keeps a `javascript:` destination from running.
 import { createHash } from 'node:crypto';
 
-/** The pages of every release start with this text. */
+/** Every exported page starts with this text, so changing it would disown the pages of earlier exports. */
 const start =
   '<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">' +
   `<meta name="robots" content="noindex"><meta http-equiv="Content-Security-Policy" content="default-src 'none'`;

@@ -15,7 +15,7 @@ export type StaticEntry =
 
 export function staticEntry(link: ExportedLink, nowMs: number): StaticEntry {
   const { path } = splitCode(link.code);
-  // Early releases accepted codes such as `../x`, which must not become file names.
+  // Stored links can have codes such as `../x`, which must not become file names.
   if (!isLinkCode(link.code) || path.split('/').some((segment) => ['', '.', '..'].includes(segment)))
     return { kind: 'omitted', reason: 'browsers cannot request its path' };
   const reason = restrictionOf(link, nowMs);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Manages API keys (`shortlink api-key …`) and shows the caller's identity (`shortlink whoami`).
+import { allPages } from '@shortlink/client/all-pages.ts';
 import type { ApiKey, PersonalKey } from '@shortlink/client/api.gen.ts';
-import { allApiKeys } from '@shortlink/client/shared-addresses.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
@@ -110,7 +110,7 @@ export const apiKeyList = command({
     const client = clientOf(apiOf(flags));
     const keys: readonly (ApiKey | PersonalKey)[] = flags.personal
       ? (await client.listPersonalKeys()).personalKeys
-      : await allApiKeys(client);
+      : (await allPages(async (cursor) => client.listApiKeys({ cursor, limit: 1000 }))).flatMap((page) => page.apiKeys);
     const apiKeys = keys.toSorted((a, b) => a.createdAt.localeCompare(b.createdAt));
     const roleOf = (key: ApiKey | PersonalKey): string =>
       'role' in key && key.userId === undefined ? key.role : 'personal';

@@ -23,14 +23,14 @@ async function startRenamed(method: string) {
   const account = await api.scimUsers.create({ userName: email, externalId: 'ann' }, options);
   const rename = async (userName: string) => api.scimUsers.update(account.id, (old) => ({ ...old, userName }), options);
   await rename('lee@example.com');
-  if (method === 'release 0.8')
+  if (method === 'a stored person without isEmailConfirmed')
     await api.users.modify(people.id, options, (user) => ({ ...defined(user, 'Ann'), isEmailConfirmed: undefined }));
   const run = async (line: string) =>
     runCli(line.split(' '), { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken });
   return { ...people, ann, code, run, rename };
 }
 
-const methods = ['an invitation', 'a key', 'release 0.8'];
+const methods = ['an invitation', 'a key', 'a stored person without isEmailConfirmed'];
 
 test.for(methods)('user invite does not sign a successor in as a person who began with %s', async (method) => {
   const { admin, accept, run, code, id } = await startRenamed(method);

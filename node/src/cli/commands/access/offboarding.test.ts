@@ -361,16 +361,13 @@ test('user list warns when its JSON omits key holders', async () => {
   expect((await run('user list --output json --key-holders')).err).toBe('');
 });
 
-test('a client matches names itself only if the node lacks the operation', async () => {
-  const { api, admin, using } = await start();
-  const local = { getSession: () => expect.fail('matched locally') };
+test('names stay as typed if the caller may not resolve them, but other errors are passed on', async () => {
+  const { admin, using } = await start();
   const page = using(await admin.issueToken({ body: { grants: ['write links=all'] } }));
   const names = ['x'.repeat(2000), email];
   const resolve = async (client: typeof admin) =>
-    (await new OwnerResolver({ ...client, ...local }).resolve(names, 'verified')).map(({ creatorId }) => creatorId);
+    (await new OwnerResolver(client).resolve(names, 'verified')).map(({ creatorId }) => creatorId);
   expect(await resolve(page)).toEqual(names);
-  api.shards.level = 1;
-  expect(await resolve(admin)).toEqual(names);
   const error = new ShortlinkError('invalid', { status: 422, kind: 'invalid', field: undefined, isRetryable: false });
   await expect(resolve({ ...admin, resolveOwners: async () => Promise.reject(error) })).rejects.toBe(error);
 });

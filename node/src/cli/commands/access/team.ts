@@ -44,7 +44,7 @@ export const teamSet = command({
       apiOf(flags),
       io,
       given.filter((member) => !member.includes('@')),
-      { kinds: ['person', 'API key'] },
+      { kinds: ['person', 'apiKey'] },
     );
     const body = {
       groups: flags.group.length === 0 ? before?.groups : itemsOf(flags.group),

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Disables, enables and deletes people, and lists what outlasts them.
-import type { Methods, SharedReport, User, UserIntegrations } from '@shortlink/client/api.gen.ts';
-import { checkOlderNodeKeys } from '@shortlink/client/owners.ts';
+import type { Methods, SharedReport, UserIntegrations } from '@shortlink/client/api.gen.ts';
 import { allSharedReports, reportSubject } from '@shortlink/client/shared-reports.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
@@ -39,7 +38,6 @@ export const userDisable = command({
     printResult(io, flags.output, user, () => withIntegrations(done, user.integrations));
     printWarnings(io, { warnings: user.remainingAccess?.map(({ message }) => message) });
     if (user.integrations === undefined) io.err(notListed(user.id));
-    if (user.revokedKeys === undefined) await warnOfKeys(client, io, user);
   },
 });
 
@@ -65,7 +63,6 @@ export const userDelete = command({
   run: async ({ flags, args, io }) => {
     const client = clientOf(apiOf(flags));
     const id = await requireUserId(client, args.user);
-    const user = await client.getUser({ id });
     if (flags['keep-reports']) await takeOverReports(client, io, id);
     const list = async (): Promise<UserIntegrations | undefined> =>
       client.getUserIntegrations({ id }).catch(() => undefined);
@@ -75,7 +72,6 @@ export const userDelete = command({
     const integrations = before && after && outlasting(before, after);
     printResult(io, flags.output, { id, integrations }, () => withIntegrations(`deleted ${id}`, integrations));
     if (integrations === undefined) io.err(notListed(id));
-    await warnOfKeys(client, io, user);
   },
 });
 
@@ -149,11 +145,6 @@ function withIntegrations(done: string, integrations: UserIntegrations | undefin
       ? '\nTheir unused invitations are invalid. The people who accepted one keep their access, so check that each is a real colleague.'
       : '');
   return `${done}\n\n${advice}\n${integrationsTable(integrations)}`;
-}
-
-async function warnOfKeys(client: Methods, io: Io, user: User): Promise<void> {
-  const warning = await checkOlderNodeKeys(client, user);
-  if (warning !== undefined) printWarnings(io, { warnings: [`${warning}; see shortlink api-key list`] });
 }
 
 function notListed(id: string): string {

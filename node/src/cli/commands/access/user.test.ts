@@ -192,7 +192,7 @@ test.each([
   ['disabled', 'editor'],
   ['deactivated', 'custom'],
 ] as const)(
-  'the list warns that someone whom release 0.6 %s has a key (%s), until it is revoked',
+  'the list warns that someone who is stored as %s still has a key (%s), until it is revoked',
   async (how, role) => {
     const call = { deadlineMs: Infinity };
     const grants = role === 'custom' ? ['read'] : undefined;
@@ -207,13 +207,3 @@ test.each([
     expect((await run('user list')).err).toBe('');
   },
 );
-
-test.each([false, true])('deleting warns only if the node left an address key (%s)', async (isLeft) => {
-  await run('api-key create Ann --role editor --creator-id Ann@example.com');
-  const { id } = await signedIn(api, 'ann', ['members']);
-  // Release 0.6 does not look for these keys, and responds to a request to resolve owners with 404.
-  if (isLeft)
-    vi.spyOn(api.users, 'allWithTombstones').mockRejectedValue(new ServiceError('notFound', 'no such resource'));
-  if (isLeft) for (const list of ['listHeld', 'listAt'] as const) vi.spyOn(api.apiKeys, list).mockResolvedValue([]);
-  expect((await run(`user delete ${id}`)).err).toMatch(isLeft ? /API keys of ann@example.com .* Ann/ : /^$/);
-});

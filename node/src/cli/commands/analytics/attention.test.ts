@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { expect, test, vi } from 'vitest';
-import { listen } from '../../../servers/shared/listen.ts';
 import { adminToken } from '../../../servers/testing/api-fixture.ts';
 import { startAttention } from '../../../servers/testing/attention-fixture.ts';
 import { runCli } from '../../testing/fake-io.ts';
@@ -85,19 +82,4 @@ test('--unused-since warns about links that are new or that programs request, an
   const omitted = await run('link search --unused-since 2030-04-01 --omit-new');
   expect([omitted.out.includes('poster'), omitted.err.includes('poster')]).toEqual([false, false]);
   expect(await run('link search --omit-new')).toMatchObject({ exitCode: 2 });
-});
-
-test.each([
-  ['link search --unused-since 2020-01-01', {}, 'release 0.9'],
-  ['link search --unused-since 2020-01-01 --omit-new', { unusedSince: '2020-01-01T00:00:00Z' }, 'release 0.10'],
-  ['attention list --view mine', { entries: [] }, 'release 0.10'],
-])('%s prints nothing from a node of an earlier release, which ignores the filter', async (line, fields, message) => {
-  const page = JSON.stringify({ links: [{ code: 'visited', url }], complete: true, ...fields });
-  await using server = createServer((_, response) => response.setHeader('content-type', 'application/json').end(page));
-  await listen(server, { host: '127.0.0.1', port: 0 });
-  const { port } = server.address() as AddressInfo;
-  const result = await runCli(line.split(' '), {
-    SHORTLINK_API: `http://127.0.0.1:${port}`,
-  });
-  expect(result).toMatchObject({ exitCode: 1, out: '', err: expect.stringContaining(message) });
 });

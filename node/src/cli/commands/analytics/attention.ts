@@ -36,7 +36,6 @@ export const attentionList = command({
     if (domain !== undefined && view !== 'unknownCodes')
       throw new CliError('usage', '--domain requires --view unknownCodes');
     const list = await clientOf(apiOf(flags)).listAttention({ view, domain, limit });
-    if (list.view !== view) throw new CliError('failed', '--view requires release 0.10 or later on all nodes');
     // Members and contributors must act for a team to change its links.
     const needsTeam = view !== undefined && list.otherOwners === undefined;
     const rows = list.entries.map((entry) => {

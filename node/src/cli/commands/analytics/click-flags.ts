@@ -60,7 +60,6 @@ type ClickFlags = {
       : string | undefined;
 };
 
-/** Unset flags yield no parameter, because nodes of earlier releases reject those that they do not know. */
 export function selectionOf(flags: ClickFlags) {
   const { tag, tags, codes, domain, country, device, os, browser, referrer, source, rule, scan, from, to } = flags;
   return {

@@ -59,7 +59,6 @@ export const linkStats = command({
     const codes = await codesOf(apiOf(flags), flags.codes);
     const code = await codeOf(apiOf(flags), args.code);
     const query = { ...selectionOf({ ...flags, codes }), code, top, interval };
-    // Nodes of release 0.3 reject parameters that they do not know.
     const previousBy = given.has('previous-by') ? flags['previous-by'] : undefined;
     const includePrevious = flags.previous || previousBy !== undefined || undefined;
     const includeImported = flags['include-imported'] || undefined;

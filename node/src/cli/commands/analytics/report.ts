@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shares the click statistics of some links with someone who has no account (`shortlink report …`).
 import type { CreatedSharedReport, Methods, SharedReport } from '@shortlink/client/api.gen.ts';
-import { allSharedReports, reportUrl, shareReport, spannedDomains } from '@shortlink/client/shared-reports.ts';
+import { allSharedReports, reportUrl, spannedDomains } from '@shortlink/client/shared-reports.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
@@ -60,7 +60,9 @@ export const reportShare = command({
     const creatorId = flags['creator-id'] ?? (allLinks && flags.team ? `team:${flags.team}` : undefined);
     const subject = { code, tag: flags.tag, utmCampaign: flags['utm-campaign'], allLinks, domain: flags.domain };
     const body = { ...subject, title: flags.title, creatorId, expiresAt: expiryOf(flags) };
-    const report = await shareReport(client, { ...body, brandDomain: flags['brand-domain'], view });
+    const report = await client.createSharedReport({
+      body: { ...body, brandDomain: flags['brand-domain'], view: view || undefined },
+    });
     printUrl(io, flags, report);
     await printNotes(client, io, report);
   },
@@ -80,7 +82,7 @@ export const reportShowUrl = command({
     if (report.token === undefined)
       throw new CliError(
         'notFound',
-        'only the person or key that created a report gets its URL again, and only for reports since release 0.9; share a new report',
+        'only the person or key that created a report gets its URL again, and not for some reports of an upgraded cluster; share a new report',
       );
     printUrl(io, flags, { ...report, token: report.token });
     await printNotes(client, io, report);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from 'vitest';
 import { runCli } from '../../testing/fake-io.ts';
-import { apiWith, apiWithBodies } from '../../testing/test-api.ts';
+import { apiWithBodies } from '../../testing/test-api.ts';
 
 const times = { clock: '2030-01-02T00:00:00Z', clusterTime: '2031-01-01T00:00:00Z', heldAt: '2030-01-01T00:00:00Z' };
 const status = { ...times, confirm: { changes: true }, correct: { changes: true } };
@@ -20,13 +20,6 @@ describe.each([
     expect(exitCode).toBe(0);
     expect(err).toContain(consequence);
     expect([...new Set(api.seen.map(({ method }) => method))]).toEqual(methods);
-  });
-
-  it.each(runs)('with $flags sends $methods to a node without the preview', async ({ flags, methods }) => {
-    const api = await apiWith({ status: 404, body: {} }, { status: 202, body: {} });
-    const { exitCode } = await runCli(['clock', name, ...flags, '--api', api.url]);
-    expect(exitCode).toBe(methods.includes('POST') ? 0 : 1);
-    expect(api.seen.map(({ method }) => method)).toEqual(methods);
   });
 
   it('fails a dry run if the node would reject the command', async () => {

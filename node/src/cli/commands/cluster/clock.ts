@@ -3,7 +3,6 @@
 import type { ClockStatus } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { isRecord } from '@shortlink/common/cli/json.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
@@ -23,13 +22,11 @@ export const clockConfirm = command({
   run: async ({ flags, io }) => {
     const client = clientOf(apiOf(flags));
     const isDryRun = flags['dry-run'];
-    const status = await preview(client.getClock(), isDryRun);
-    if (status !== undefined) {
-      // Only a dry run waits for the backup store, which may be unavailable.
-      const backups = isDryRun && status.confirm.changes ? await expiringBackups(status.clock, client) : anyBackups;
-      io.err([...timeLines(status), ...confirmationLines(status, backups)].join('\n'));
-    }
-    if (isDryRun) throwIfRejected(status?.confirm.rejection);
+    const status = await client.getClock();
+    // Only a dry run waits for the backup store, which may be unavailable.
+    const backups = isDryRun && status.confirm.changes ? await expiringBackups(status.clock, client) : anyBackups;
+    io.err([...timeLines(status), ...confirmationLines(status, backups)].join('\n'));
+    if (isDryRun) throwIfRejected(status.confirm.rejection);
     else await client.confirmClock();
     const text = isDryRun ? dryRunText : 'the clock is confirmed, and retention is running';
     printResult(io, flags.output, { confirmed: !isDryRun, before: status }, () => text);
@@ -49,25 +46,14 @@ export const clockCorrect = command({
     const client = clientOf(apiOf(flags));
     const isDryRun = flags['dry-run'];
     const input = flags.force ? { force: true } : {};
-    const status = await preview(client.getClock(input), isDryRun);
-    if (status !== undefined) io.err([...timeLines(status), ...correctionLines(status)].join('\n'));
-    if (isDryRun) throwIfRejected(status?.correct.rejection);
-    else await client.correctClock(status && input);
+    const status = await client.getClock(input);
+    io.err([...timeLines(status), ...correctionLines(status)].join('\n'));
+    if (isDryRun) throwIfRejected(status.correct.rejection);
+    else await client.correctClock(input);
     const text = isDryRun ? dryRunText : 'the cluster’s time matches the clock';
     printResult(io, flags.output, { corrected: !isDryRun, before: status }, () => text);
   },
 });
-
-/** Returns undefined for a node of release 0.8, which has neither the preview nor `force`. */
-async function preview(request: Promise<ClockStatus>, isDryRun: boolean): Promise<ClockStatus | undefined> {
-  try {
-    return await request;
-  } catch (error) {
-    const isUnknownRoute = error instanceof CliError && isRecord(error.cause) && error.cause['status'] === 404;
-    if (isUnknownRoute && !isDryRun) return undefined;
-    throw error;
-  }
-}
 
 function throwIfRejected(rejection: string | undefined): void {
   if (rejection !== undefined) throw new CliError('conflict', rejection);

@@ -35,13 +35,13 @@ function infoText(cluster: ClusterView): string {
     nameOf(shard.leaderNodeId),
     shard.replicas.map((one) => `${nameOf(one.nodeId)}${one.role === 'voter' ? '' : ` (${one.role})`}`).join(', '),
   ]);
-  const problem = cluster.raw.audit?.problem;
+  const { problem } = cluster.raw.audit;
   return [
     `cluster ${cluster.clusterId}`,
-    ...(typeof problem === 'string' ? [`warning: ${problem}`] : []),
+    ...(problem === null ? [] : [`warning: ${problem}`]),
     nodeTable(cluster),
     renderTable(['shard', 'leader', 'replicas'], shards),
-    ...(cluster.raw.hasBackupStore === false ? [`warning: ${noBackupsText}`] : []),
+    ...(cluster.raw.hasBackupStore ? [] : [`warning: ${noBackupsText}`]),
     healthText(cluster.raw.health),
   ].join('\n\n');
 }

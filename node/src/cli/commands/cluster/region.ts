@@ -28,7 +28,6 @@ export const regionList = command({
   flags: clientFlags,
   run: async ({ flags, io }) => {
     const { raw } = await readCluster(apiOf(flags));
-    // Nodes that run release 0.2 omit the `regions` field.
     const regions = raw.regions ?? { homes: [], readers: 0, list: [] };
     const list = regions.list.map((region) => ({ ...region, problem: problemOf(raw, region) }));
     printResult(io, flags.output, { ...regions, list }, () => regionsText(raw));

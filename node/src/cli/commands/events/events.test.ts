@@ -61,9 +61,6 @@ it('names the valid types if one is unknown', async () => {
 
 it('warns if changes are not audited', async () => {
   expect((await (await start(0)).run()).err).toContain('set events.keepDays');
-  const { api, run } = await start();
-  api.shards.level = 4;
-  expect((await run()).err).toContain('changes are not audited until the feature level is raised from 4 to 5');
 });
 
 it.each(['--since 2030', '--since yesterday', '--type deleted', '--follow --order newest', '--follow --output json'])(

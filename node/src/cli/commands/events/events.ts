@@ -11,7 +11,7 @@ import { jsonLine } from '@shortlink/common/cli/visible-text.ts';
 import { eventTypes } from '@shortlink/common/events.ts';
 import type { EventType } from '@shortlink/common/events.ts';
 import { parseOption } from '@shortlink/common/option-values.ts';
-import { userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
+import { userIdOf } from '@shortlink/common/user-ids.ts';
 import { queryClientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
@@ -90,7 +90,7 @@ export const eventsCommand = command({
           }
           // A token that is not listed anywhere can still have events.
           if (isFirst && !hasEvents && actor?.includes('@') === false)
-            await checkOwners(apiOf(flags), io, [actor], { kinds: ['person', 'API key'], isActor: true });
+            await checkOwners(apiOf(flags), io, [actor], { kinds: ['person', 'apiKey'], isActor: true });
           if (!follow) return printer.end();
         } catch (error) {
           if (signal.aborted) return;
@@ -109,8 +109,7 @@ export const eventsCommand = command({
 async function actorOf(client: Methods, io: Io, text: string | undefined): Promise<Pick<EventQuery, 'actor' | 'user'>> {
   if (!text || userIdOf(text) !== undefined) return { actor: text };
   const user = await findUser(client, text);
-  // A node that lists no address keys also lacks the filter by user.
-  if (user !== undefined) return user.creatorIds ? { user: user.id } : { actor: `${userPrefix}${user.id}` };
+  if (user !== undefined) return { user: user.id };
   if (text.includes('@')) io.err(`shortlink: warning: no user has the address ${text}, so it is used as a token name`);
   return { actor: text };
 }

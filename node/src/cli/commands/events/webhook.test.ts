@@ -82,12 +82,10 @@ test(
   },
 );
 
-test('creating a webhook requires an admin token, enabled events and feature level 5', async () => {
+test('creating a webhook requires an admin token and enabled events', async () => {
   const { run, shards } = await start({ keepMs: 0 });
   expect((await run('list', apiToken)).err).toContain('admin');
   expect((await run(`create ${url}`)).err).toContain('set events.keepDays');
-  shards.level = 4;
-  expect((await run(`create ${url}`)).err).toMatch(/webhooks/);
   expect(await run('list')).toMatchObject({ exitCode: 0, err: expect.stringContaining('events.keepDays is 0') });
   expect(shards.calls.filter(({ type }) => type === 'write')).toEqual([]);
 });

@@ -89,11 +89,11 @@ test('in a terminal, a ban and its removal show their links, and only the URL of
   expect((await run(`ban add host ${url}phish --yes`, 'n')).out).toContain('blocked 7 links');
 });
 
-test('lifting a ban lists the blocks from before level 7, and reverts them once they are confirmed', async () => {
-  api.shards.level = 6;
-  await api.links.create({ url, code: 'old' }, call);
+test('lifting a ban lists the blocks without a cause, and reverts them once they are confirmed', async () => {
+  // An imported block is stored without a cause.
+  const body = { links: [{ url, code: 'old', blocked: true }] };
+  await api.request('POST', '/api/v1/links:import', { token: adminToken, body });
   await run('ban add host example.org');
-  api.shards.level = 7;
   const lift = 'ban remove host example.org --unblock';
   expect(await run(`${lift} --fail-unconfirmed`)).toMatchObject({
     exitCode: 4,

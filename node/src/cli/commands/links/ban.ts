@@ -3,7 +3,6 @@
 import type { Ban, Methods } from '@shortlink/client/api.gen.ts';
 import { addBan, blockLinksOfBans, domainsOfBan, namesPage } from '@shortlink/client/block-links.ts';
 import type { BansResult, BlockAll } from '@shortlink/client/block-links.ts';
-import { isUnknownField } from '@shortlink/client/errors.ts';
 import { findBanScope, remainingAfterBans } from '@shortlink/client/owners.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
@@ -126,7 +125,7 @@ export const banRemove = command({
     'include-unconfirmed': {
       kind: 'bool',
       default: false,
-      help: 'With --unblock, also unblock matching links whose block has an unknown cause, or remains from an earlier ban. Implied if the feature level is too low to record causes.',
+      help: 'With --unblock, also unblock matching links whose block has an unknown cause, or remains from an earlier ban.',
     },
     'fail-unconfirmed': {
       kind: 'bool',
@@ -158,7 +157,7 @@ export const banRemove = command({
       const result = await preview();
       return print(result, `would unblock ${counted(result.codes.length, 'link')} of the ${namesOf(result.bans)}`);
     }
-    if (flags.unblock) await showPreview(io, async () => preview().then(liftLines, withoutPreview));
+    if (flags.unblock) await showPreview(io, async () => liftLines(await preview()));
     const lifted = await liftAll(client, bans);
     const notBanned = `the ${namesOf([bans[0]])} is not banned`;
     // An earlier run may have been interrupted after it lifted the bans.
@@ -182,12 +181,6 @@ function requireConfirmed({ codes, unconfirmed }: Scanned): void {
 function liftLines({ bans, codes, examples }: Scanned): readonly string[] {
   const summary = `This lifts the ban of the ${namesOf(bans)}, and unblocks ${counted(codes.length, 'link')}.`;
   return [summary, ...exampleLines(examples, codes.length)];
-}
-
-/** A node of release 0.5 rejects `asIfLifted`. */
-function withoutPreview(error: unknown): readonly string[] {
-  if (!isUnknownField(error, 'asIfLifted')) throw error;
-  return ['This node is too old for a preview. It unblocks all matching links, including those blocked individually.'];
 }
 
 /** Describes the matching blocks that the ban is not known to have caused. */

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { defaultHostDropLevel, domainHostLevel, hostMoveLevel } from '@shortlink/common/levels.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { adminToken } from '../../../servers/testing/api-fixture.ts';
 import { captureProblem } from '../../../services/domains/public-url.ts';
@@ -10,9 +9,8 @@ const brand = 'https://site.example/brand';
 const plain = 'https://site.example/plain';
 
 /** Creates `menu` on the default domain and on a.example. */
-async function start({ level = hostMoveLevel, publicUrl = 'https://go.example' } = {}) {
+async function start({ publicUrl = 'https://go.example' } = {}) {
   const shards = new FakeShards();
-  shards.level = level;
   const site = await startSite(shards, publicUrl);
   onTestFinished(async () => void (await site.close()));
   const run = async (line: string) => site.cli(...line.split(' '));
@@ -108,16 +106,6 @@ test.each(['https://go.example/s', 'https://go.example:8443'])(
   },
 );
 
-test('below feature level 9, the cluster map has only what release 0.7 stores', async () => {
-  const { run, shards, request } = await start({ level: domainHostLevel - 1 });
-  expect((await run('domain rename default b.example')).err).toContain('feature level 9');
-  const body = { primaryHost: 'b.example' };
-  expect((await request('PUT', '/api/v1/domains/default', { token: adminToken, body })).status).toBe(412);
-  expect(JSON.stringify(shards.map()?.domains)).toBe('[{"name":"a.example","aliases":["www.a.example"]}]');
-  expect((await run('domain remove a.example')).err).toMatch(/1 link .* now serve the default domain/);
-  expect(shards.map()?.retiredHosts).toBeUndefined();
-});
-
 test('a short URL on a retired host selects the link of the removed domain', async () => {
   const { run } = await start();
   await run('domain remove a.example');
@@ -145,16 +133,17 @@ test('a dropped host is retired, unless its links keep working or never existed'
   await run('domain add b.example --alias www.b.example');
   await run('domain update default --alias www.go.example');
   expect((await run('domain update a.example --alias m.a.example')).err).toMatch(/1 link .* retired/);
-  for (const name of ['b.example', 'default']) expect((await run(`domain update ${name} --alias=`)).err).toBe('');
+  expect((await run('domain update b.example --alias=')).err).toBe('');
+  expect((await run('domain update default --alias=')).err).toContain('which this change released');
   expect(await menus('www.a', 'm.a', 'www.b', 'www.go')).toEqual([undefined, brand, plain, plain]);
   await run('domain update a.example --alias www.a.example');
   await run('domain release m.a.example');
-  expect((await run('domain add www.go.example')).err).toContain('which this change released');
+  expect((await run('domain add www.go.example')).exitCode).toBe(0);
   expect(await menus('www.a', 'm.a')).toEqual([brand, plain]);
 });
 
 test('the default domain can change its additional host any number of times', async () => {
-  const { run, menus, shards } = await start({ level: defaultHostDropLevel });
+  const { run, menus, shards } = await start();
   await run('domain update default --alias pr-0.example');
   for (let i = 1; i <= 25; i++)
     expect(await run(`domain update default --alias pr-${i}.example`)).toMatchObject({
@@ -185,14 +174,6 @@ test.each(['add n.example --alias', 'update default --alias', 'rename default'])
     }
   },
 );
-
-test('feature level 9 moves hosts as release 0.8 does', async () => {
-  const { run, menus } = await start({ level: domainHostLevel });
-  expect((await run('domain update a.example --alias=')).err).toContain('reach another domain');
-  await run('domain remove a.example');
-  expect((await run('domain add c.example --alias a.example')).err).toContain('domain release a.example');
-  expect(await menus('www.a', 'a')).toEqual([plain, undefined]);
-});
 
 test.each(['add', 'update a.example --alias', 'rename default'])(
   'domain %s names the links that point to the host',

@@ -209,7 +209,7 @@ async function mentionWwwHost(client: Methods, io: Io, { name, primaryHost = nam
   );
 }
 
-/** Returns undefined if the links cannot be counted, as on a node of release 0.7. */
+/** Returns undefined if the links cannot be counted. */
 async function countLinks(client: Methods, domain: string): Promise<number | undefined> {
   return (await client.getDomainUsage({ domain }).catch(() => undefined))?.links;
 }

@@ -125,18 +125,13 @@ test('Needs attention lists a destination from when it is found dead until it wo
   });
 });
 
-test('a read-only key and a cluster without Needs attention get no warning', async () => {
+test('a read-only key gets no warning', async () => {
   const { origin } = await startLoopback(() => 200);
   await api.links.create({ code: 'page', url: origin }, options);
   const admin = connect({ nodes: [api.origin], token: adminToken }).api;
   const { token } = await admin.createApiKey({ body: { name: 'check', role: 'viewer' } });
   const expected = await check(`${local} --no-report`);
   expect(await check(local, token)).toEqual(expected);
-  api.shards.level = 9;
-  expect(await check(local)).toEqual(expected);
-  // An earlier release responds with 404.
-  vi.spyOn(api.attention, 'reportChecks').mockRejectedValue(new ServiceError('notFound', 'no such operation'));
-  expect(await check(local)).toEqual(expected);
 });
 
 test.each([{ maxVisits: 1 }, { confirmVisit: true }, { password: 'secret' }])(

@@ -216,12 +216,11 @@ function judge(link: Candidate, verdicts: ReadonlyMap<string, Verdict>, hosts: H
   return { ...link, problems, status: worst ?? 'ok' };
 }
 
-/** Whether the key is read-only, or the cluster has an earlier release or feature level. */
-function isReportUnsupported({ cause }: CliError): boolean {
-  return isRecord(cause) && [403, 404, 412].includes(Number(cause['status']));
+function isForbidden({ cause }: CliError): boolean {
+  return isRecord(cause) && cause['status'] === 403;
 }
 
-/** Returns whether all results were stored. Unless `isRequired`, a key or cluster that cannot store any is no cause for a warning. */
+/** Returns whether all results were stored. Unless `isRequired`, a read-only key is no cause for a warning. */
 async function report(client: Methods, io: Io, checked: readonly Checked[], isRequired: boolean): Promise<boolean> {
   const results = checked.flatMap(({ code, status, problems }) => {
     const deadUrls = problems.filter((problem) => problem.status === 'dead').map(({ url }) => url);
@@ -236,7 +235,7 @@ async function report(client: Methods, io: Io, checked: readonly Checked[], isRe
     return skipped === 0;
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
-    if (isRequired || !isReportUnsupported(error))
+    if (isRequired || !isForbidden(error))
       io.err(`warning: cannot update Needs attention${isRequired ? '' : ' (--no-report skips it)'}: ${error.message}`);
     return false;
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Searches links and counts tags (`shortlink link search`, `shortlink link tags`).
-import type { FoundLink, SearchPage } from '@shortlink/client/api.gen.ts';
+import type { FoundLink } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
@@ -88,7 +88,6 @@ export const linkSearch = command({
     let unusedCaveat: string | undefined;
     do {
       const page = await client.searchLinks({ ...query, cursor });
-      if (unused !== undefined) requireApplied(unused, page);
       links.push(...page.links);
       cursor = page.nextCursor;
       complete &&= page.complete;
@@ -141,13 +140,6 @@ function unusedFilterOf(since: string | undefined, omitNew: boolean): UnusedFilt
     return { unusedSince: timestampOf('unused-since', since, '00:00'), omitNew: omitNew || undefined };
   if (omitNew) throw new CliError('usage', '--omit-new requires --unused-since');
   return undefined;
-}
-
-/** A node ignores the parameters that it does not know. */
-function requireApplied({ omitNew }: UnusedFilter, page: SearchPage): void {
-  if (page.unusedSince === undefined)
-    throw new CliError('failed', '--unused-since requires release 0.9 or later on all nodes');
-  if (page.omitNew !== omitNew) throw new CliError('failed', '--omit-new requires release 0.10 or later on all nodes');
 }
 
 function unusedWarnings(links: readonly FoundLink[]): string[] {

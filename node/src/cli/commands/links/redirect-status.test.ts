@@ -53,12 +53,3 @@ test('an import reports statuses that it cannot apply', async () => {
     expect(out + err).toContain(text);
   expect(await get('a')).toMatchObject({ redirectStatus: 301 });
 });
-
-test('below feature level 7, no request with a redirect status reaches a shard', async () => {
-  const { request, shards } = await start();
-  shards.level = 6;
-  for (const body of [{ redirectStatus: 301 }, { redirectStatus: null, rules: [{ percent: 50, url }] }])
-    expect((await request('PATCH', '/api/v1/links/a', { body })).status).toBe(412);
-  expect((await request('POST', '/api/v1/links', { body: { url, redirectStatus: 301 } })).status).toBe(412);
-  expect(shards.calls.filter(({ type }) => type === 'write')).toEqual([]);
-});

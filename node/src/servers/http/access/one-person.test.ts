@@ -3,7 +3,6 @@ import { Readable } from 'node:stream';
 import type { Operations } from '@shortlink/api/operation.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
 import { ImportOwners } from '@shortlink/client/import-export/import-owners.ts';
-import { checkOlderNodeKeys } from '@shortlink/client/owners.ts';
 import { withdrawAccess } from '@shortlink/client/people.ts';
 import { Transport } from '@shortlink/client/transport.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
@@ -130,15 +129,6 @@ test.each([8, 9])('a lesser key whose holder had its role at level 8 is not prom
   await admin.updateUser({ id, body: { role: 'admin' } });
   expect(await rolesOf(using(main), using(dashboard))).toEqual(['admin', 'viewer']);
   expect(await admin.getApiKey({ id: dashboard.id })).not.toHaveProperty('grants');
-});
-
-test('the client looks for remaining keys only on an older node', async () => {
-  const { admin, addPerson, id } = await startPeople();
-  const key = await addPerson();
-  const user = await admin.getUser({ id });
-  expect(await checkOlderNodeKeys(admin, user)).toBeUndefined();
-  const older = { ...admin, resolveOwners: async () => Promise.reject(new Error('no such resource')) };
-  expect(await checkOlderNodeKeys(older, user)).toContain(key.id);
 });
 
 test('lists omit an expired report that its shard still holds', async () => {

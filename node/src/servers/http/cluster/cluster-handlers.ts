@@ -19,7 +19,7 @@ export function clusterHandlers(
     getCluster: async (_input, { options, principal }) => {
       const [status, ring] = await Promise.all([admin.status(options), admin.ring(options)]);
       const health = healthJson(clusterProblems(status, ring), principal?.scope === 'admin');
-      const { hasBackupStore } = status;
+      const { hasBackupStore = false } = status;
       const json = clusterJson(status, ring);
       const self = { ...json.self, isReady: isReady?.() };
       return { ...json, self, hasBackupStore, audit: auditStatus(events.keepMs, status, ring), health };

@@ -15,7 +15,7 @@ import { version } from '../../../telemetry/version.ts';
 export function clusterJson(
   { nodeId, name, waitingFor, obstacle, map, replicas, leaders, unreachable }: NodeStatus,
   ring: RingReport | undefined,
-): Json<typeof cluster> {
+): Omit<Json<typeof cluster>, 'hasBackupStore' | 'audit' | 'health'> {
   const leaderOf = (shard: ShardId) => leaders.find((leader) => leader.shard === shard)?.nodeId ?? null;
   return {
     clusterId: map?.clusterId ?? null,
