@@ -19,7 +19,7 @@ import {
   keyHolder,
 } from './directory.ts';
 import type { PeopleStores } from './directory.ts';
-import { lostKeyHolderAt, nextIdAt, personalKeysOf } from './people.ts';
+import { lostKeyHolderAt, nextIdAt, personalKeysOf, predecessorIdsAt } from './people.ts';
 import type { Sessions } from './sessions.ts';
 import type { Teams } from './teams.ts';
 import { unmatchedKeysAt } from './unmatched-keys.ts';
@@ -279,7 +279,7 @@ async function keysOnlyDuplicates(stores: PeopleStores, user: User, options: Wri
 
 /**
  * Revoked keys expire after 30 days. A service key may still have their holder's ID, and would act as a successor who got
- * that ID. Returns the active ones.
+ * that ID. Returns the active ones, also of the retired IDs at the address, which include it when a request is repeated.
  */
 async function retireForgottenHolder(
   stores: PeopleStores,
@@ -292,10 +292,12 @@ async function retireForgottenHolder(
   const id = await nextIdAt(stores, address, options);
   if ((await apiKeys.listHeld([id], options)).length > 0) return [];
   const all = await apiKeys.listServiceIfAvailable(options);
-  const keys = all?.filter((key) => isUnrevoked(key) && key.creatorId === `${userPrefix}${id}`);
+  const keysOf = (holderId: string): readonly ApiKey[] =>
+    all?.filter((key) => isUnrevoked(key) && key.creatorId === `${userPrefix}${holderId}`) ?? [];
+  const retiredIds = await predecessorIdsAt(stores, address, options);
   // If the keys cannot be listed, there may be one.
-  if (keys?.length !== 0) await users.delete(id, options);
-  return keys?.filter((key) => apiKeys.mayBeActive(key)) ?? [];
+  if (all === undefined || keysOf(id).length > 0) await users.delete(id, options);
+  return [id, ...retiredIds].flatMap(keysOf).filter((key) => apiKeys.mayBeActive(key));
 }
 
 /** A tombstone has no address, so the application keys at a person's addresses must name them before the deletion. */

@@ -18,6 +18,18 @@ async function annWithKey() {
   return { cluster, ann, key, holderId };
 }
 
+/** Fails the last write of a deletion. */
+async function interruptDeletion(cluster: Cluster, personId: string): Promise<void> {
+  const { users } = cluster.services;
+  const remove = users.delete.bind(users);
+  const failing = vi.spyOn(users, 'delete').mockImplementation(async (id, ...rest) => {
+    if (id === personId) throw new ServiceError('unavailable', 'no quorum');
+    return remove(id, ...rest);
+  });
+  await expect(cluster.offboard(personId, 'delete')).rejects.toThrow('no quorum');
+  failing.mockRestore();
+}
+
 test('a denied sign-in under another address does not pass her key holder to a successor', async () => {
   const { cluster, ann, holderId } = await annWithKey();
   await cluster.offboard(ann.id, 'disable');
@@ -26,18 +38,11 @@ test('a denied sign-in under another address does not pass her key holder to a s
   expect((await cluster.invite(email)).id).not.toBe(holderId);
 });
 
-test("a repeated deletion names the holder's service key", async () => {
+test("a repeated deletion names the holder's service key once", async () => {
   const { cluster, ann, holderId } = await annWithKey();
   const service = await cluster.createKey(`user:${holderId}`);
-  const { users } = cluster.services;
-  const remove = users.delete.bind(users);
-  const failing = vi.spyOn(users, 'delete').mockImplementation(async (id, ...rest) => {
-    if (id === ann.id) throw new ServiceError('unavailable', 'no quorum');
-    return remove(id, ...rest);
-  });
-  await expect(cluster.offboard(ann.id, 'delete')).rejects.toThrow('no quorum');
-  failing.mockRestore();
-  expect(await cluster.offboard(ann.id, 'delete')).toContain(service.id);
+  await interruptDeletion(cluster, ann.id);
+  expect((await cluster.offboard(ann.id, 'delete')).split(service.id)).toHaveLength(2);
 });
 
 describe('once her revoked key has expired', () => {
@@ -53,6 +58,13 @@ describe('once her revoked key has expired', () => {
     const { cluster, ann, holderId, service } = await forgotten();
     expect(await cluster.offboard(ann.id, 'delete')).toContain(service.id);
     expect((await cluster.invite(email)).id).not.toBe(holderId);
+  });
+
+  test("a repeated deletion still names the holder's service key", async () => {
+    const { cluster, ann, holderId, service } = await forgotten();
+    await interruptDeletion(cluster, ann.id);
+    expect(await cluster.services.users.isTaken(holderId, options)).toBe(true);
+    expect(await cluster.offboard(ann.id, 'delete')).toContain(service.id);
   });
 
   test("a successor does not get the holder's ID if the service keys could not be listed", async () => {
@@ -84,7 +96,7 @@ test('a denied sign-in records that a disabled person has a role again', async (
 test('deleting her leaves the teams of someone who has adopted the creator ID of a revoked key', async () => {
   const cluster = new Cluster();
   const { apiKeys, teams, users } = cluster.services;
-  // Like a key of release 0.7, this one has no `holderId`.
+  // This key has no `holderId`, so its address decides its holder.
   const { key } = await apiKeys.create({ name: 'old', creatorId: email, role: 'member' }, options);
   await apiKeys.revoke(key.id, options);
   const invited = await cluster.invite(email);

@@ -79,8 +79,8 @@ export function userHandlers(stores: PeopleServices): Handlers<typeof userOperat
       const webhookWarnings = webhooks.map((webhook) => `their webhook ${webhook.id} still receives events`);
       // The record goes last, so that a failed request can be repeated.
       const keys = await deleteUser(stores, disabled.user, options);
-      const keyWarnings = keys.map((key) => `the API key ${key.name} (${key.id}) of ${key.creatorId} still has access`);
-      const accessWarnings = [...remaining.map(({ message }) => message), ...keyWarnings];
+      const forgotten = keptBy(stores, { people: [], keys }, withdrawals.everything());
+      const accessWarnings = new Set([...remaining, ...forgotten].map(({ message }) => message));
       setWarningHeader(context, [...banWarnings, ...accessWarnings, ...webhookWarnings]);
     },
   };
