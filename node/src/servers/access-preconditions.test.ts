@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The requests that the access services reject, including those that only concurrent changes can cause.
-import { features, requiresLevel } from '@shortlink/common/features.ts';
 import { describe, expect, test, vi } from 'vitest';
 import { belongingsOf } from '../services/access/directory.ts';
 import { holderFieldsOf, predecessorIdsAt, requirePerson } from '../services/access/people.ts';
 import { profileOf } from '../services/access/profiles.ts';
 import { signIn } from '../services/access/provider-sign-in.ts';
-import { enableUser, rememberAccount, storeIfPossible, storePerson } from '../services/access/user-lifecycle.ts';
+import { enableUser, storeIfPossible, storePerson } from '../services/access/user-lifecycle.ts';
 import { indexKeysOf, tombstone } from '../services/access/user-record.ts';
 import { principalOfApiKey } from './auth/roles.ts';
 import { actingFor } from './auth/team-principals.ts';
@@ -32,30 +31,6 @@ const putTeam = async (api: Services, members: readonly string[] = [], name = 's
   api.teams.put({ name, groups: [], members }, { ...options, checkNew: async () => {} });
 const inviteFromFormerProvider: Request = async (api) =>
   inviteAgain(api, (await api.users.record({ ...profile, issuer: 'https://old.example' }, options)).id);
-
-test.each<[keyof typeof features, Request]>([
-  ['apiKeys', async (api) => api.apiKeys.create(key, options)],
-  ['contributorKeys', async (api) => api.apiKeys.create({ ...key, role: 'contributor' }, options)],
-  ['auditorKeys', async (api) => api.apiKeys.create({ ...key, role: 'auditor' }, options)],
-  ['applicationKeys', async (api) => api.apiKeys.create({ ...key, isApplication: true }, options)],
-  ['applicationKeys', async (api) => api.apiKeys.update('id', { isApplication: true }, options)],
-  ['sessions', async (api) => api.sessions.create(parent, options)],
-  ['teams', putTeam],
-  ['teams', async (api) => api.teams.delete('sales', options)],
-  ['users', async (api) => requirePerson(api, 'id', options)],
-  ['users', async (api) => api.users.record(profile, options)],
-  ['scim', async (api) => api.scimUsers.requireLevel(options)],
-  ['scimClaim', async (api) => api.users.record({ ...profile, objectId: 'object' }, options)],
-  ['scimGroups', async (api) => api.scimGroups.create({ displayName: 'Sales' }, options)],
-  ['invitations', async (api) => api.users.add(newUser(api), options)],
-  ['invitations', async (api) => api.invitations.assign(newUser(api), { name: 'A', role: undefined }, options)],
-  ['invitations', async (api) => inviteAgain(api, 'id')],
-  ['returningInvitations', inviteFromFormerProvider],
-])('request %# requires the feature level of %s', async (feature, request) => {
-  const api = fakeServices();
-  api.shards.level = features[feature].level - 1;
-  await expect(request(api)).rejects.toThrow(requiresLevel(features[feature]));
-});
 
 test.each<[string, Request]>([
   ['nothing to change', async (api) => api.apiKeys.update('id', {}, options)],
@@ -223,31 +198,19 @@ describe('people', () => {
     expect((await belongingsOf(api, user, options)).keysEver).toEqual([]);
   });
 
-  test('a key gets a holder only for an address, and from the feature level that stores it', async () => {
+  test('a key gets a holder only for an address', async () => {
     const api = fakeServices();
     const holderIdOf = async (creatorId: string) => (await holderFieldsOf(api, creatorId, undefined, options)).holderId;
     expect(await holderIdOf(email)).toBeDefined();
     expect(await holderIdOf('app')).toBeUndefined();
-    api.shards.level = features.userMerges.level - 1;
-    expect(await holderIdOf(email)).toBeUndefined();
   });
 
-  test('below the feature level of invitations, a key does not store the person whom it names', async () => {
+  test('a first sign-in becomes the holder of a revoked key', async () => {
     const api = fakeServices();
-    api.shards.level = features.invitations.level - 1;
-    expect(await holderFieldsOf(api, 'app', { ...newUser(api), isKeysOnly: true }, options)).toEqual({});
-  });
-
-  test.each([
-    { level: features.userMerges.level - 1, isHolder: false },
-    { level: features.userMerges.level, isHolder: true },
-  ])('at level $level, a first sign-in becomes the holder of a revoked key: $isHolder', async ({ level, isHolder }) => {
-    const api = fakeServices();
-    api.shards.level = level;
     const created = await api.apiKeys.create({ ...key, creatorId: email }, options);
     await api.apiKeys.revoke(created.key.id, options);
     const { user } = await signIn(api, { ...profile, verifiedAddress: email }, Infinity);
-    expect(user.id).toBe(isHolder ? api.users.idOfAddress(email, 1) : api.users.idOf(profile));
+    expect(user.id).toBe(api.users.idOfAddress(email, 1));
   });
 
   test('many users are found with a few reads', async () => {
@@ -262,28 +225,6 @@ describe('people', () => {
 
   test('a deleted user has no index entries', () => {
     expect(indexKeysOf(tombstone('id'))).toEqual([]);
-  });
-
-  test('a former address is not stored below the feature level that can read it', async () => {
-    const api = fakeServices();
-    api.shards.level = features.userMerges.level - 1;
-    await api.apiKeys.create({ ...key, creatorId: email }, options);
-    await signIn(api, profile, Infinity);
-    const { user } = await signIn(api, { ...profile, email: 'new@example.com' }, Infinity);
-    expect(user.otherAddresses).toBeUndefined();
-  });
-
-  test('SCIM can rename the holder of a key below the feature level of invitations', async () => {
-    const api = fakeServices();
-    api.shards.level = features.invitations.level - 1;
-    await api.apiKeys.create({ ...key, creatorId: email }, options);
-    await rememberAccount(
-      api,
-      { externalId: 'ann' },
-      { externalId: 'ann', addresses: [email], takenAddresses: [], sharedAddresses: [] },
-      options,
-    );
-    expect(await api.users.allWithTombstones(options)).toEqual([]);
   });
 
   test('only one of two concurrent SCIM requests creates the account', async () => {

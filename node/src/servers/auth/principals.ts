@@ -39,7 +39,7 @@ export interface Principal {
   readonly user?:
     | { readonly id: string; readonly groups: readonly string[]; readonly sessionEpoch?: string | undefined }
     | undefined;
-  /** How that person signs in. Set from feature level 9, because earlier releases would show it in the credential. */
+  /** How that person signs in. */
   readonly signInMethod?: 'oidc' | 'invitation' | undefined;
   /** That person's own creator ID. It is also set for their signed tokens, and while they act for a team. */
   readonly personCreatorId?: string | undefined;

@@ -86,7 +86,7 @@ function verifySignature(key: string, text: string, signature: string): boolean 
   }
 }
 
-/** Rejects tokens with grants that only a later release understands. */
+/** Rejects tokens with grants that this node does not know. */
 function claimsOf(claims: Readonly<Record<string, unknown>>, key: string): SignedToken | undefined {
   const { jti, sub, iss, via, grants, exp } = claims;
   if (typeof jti !== 'string' || typeof iss !== 'string' || !isTexts(via)) return undefined;

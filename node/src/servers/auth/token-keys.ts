@@ -2,7 +2,6 @@
 // Signs tokens with the key of this node, and verifies tokens from any node with the keys in the cluster map.
 import type { KeyObject } from 'node:crypto';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features, requiresLevel } from '@shortlink/common/features.ts';
 import { parseTokenId } from '@shortlink/common/token-id.ts';
 import type { ClusterMap, DeniedTokens } from '../../core/cluster/cluster-map.ts';
 import { publicKeyText, readSignedToken, readUnverifiedToken, signToken } from './signed-token.ts';
@@ -72,10 +71,7 @@ export class TokenKeys {
   sign(claims: TokenClaims): string {
     this.#own ??= this.#openKey();
     if (!this.#known.has(publicKeyText(this.#own)))
-      throw new ServiceError(
-        'unavailable',
-        `this node's signing key is not in the cluster map yet; ${requiresLevel(features.signedTokens)}`,
-      );
+      throw new ServiceError('unavailable', "this node's signing key is not in the cluster map yet; try again");
     return signToken(this.#own, claims);
   }
 

@@ -22,8 +22,7 @@ export function principalOfUser(users: Users, userId: string): Principal | undef
     const creatorId = creatorIdOf(user);
     const person = { id: user.id, groups: user.groups, sessionEpoch: user.invited?.sessionEpoch };
     const principal = role && principalOfApiKey({ id: user.id, name, role, creatorId });
-    const method = user.invited ? 'invitation' : 'oidc';
-    const signInMethod = users.storesIdentity ? method : undefined;
+    const signInMethod = user.invited ? 'invitation' : 'oidc';
     principals.set(
       user,
       principal && { ...principal, name, id: name, user: person, personCreatorId: creatorId, signInMethod },

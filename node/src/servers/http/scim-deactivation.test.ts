@@ -3,6 +3,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { adminToken, startApi } from '../testing/api-fixture.ts';
 import type { ApiFixture } from '../testing/api-fixture.ts';
+import { providerUser, storeRecorded } from '../testing/recorded-people.ts';
 import { signedIn } from '../testing/signed-in.ts';
 import type { SingleSignOn } from './access/sign-in-handlers.ts';
 
@@ -112,9 +113,7 @@ test('a rename and a deactivation that cover an invited person name nobody', asy
   expect(JSON.stringify(all)).not.toMatch(/remainingUsers|remainingAddressKeys/);
 });
 
-test('below feature level 7, a deactivation has the format of release 0.5', async () => {
-  api.shards.level = 6;
-  const options = { deadlineMs: Infinity };
-  await api.users.deactivations.set('ann', true, options);
-  expect(await api.users.deactivations.get('ann', options)).toStrictEqual({ atMs: expect.any(Number) });
+test('a recorded deactivation that has only its time denies a sign-in', async () => {
+  await storeRecorded(api.shards, providerUser.rows);
+  await expect(signInAs('bob')).rejects.toThrow('deactivated');
 });

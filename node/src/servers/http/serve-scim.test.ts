@@ -12,6 +12,7 @@ import { Users } from '../../services/access/users.ts';
 import { fakeDependencies } from '../../services/testing/fake-shards.ts';
 import { adminToken, apiToken, startApi, userPolicy } from '../testing/api-fixture.ts';
 import type { ApiFixture, RequestOptions } from '../testing/api-fixture.ts';
+import { providerUser, storeRecorded } from '../testing/recorded-people.ts';
 import { signedIn } from '../testing/signed-in.ts';
 import type { SingleSignOn } from './access/sign-in-handlers.ts';
 import { userSchema } from './scim/schemas.ts';
@@ -121,9 +122,6 @@ test('Pocket ID can list, create, replace and delete groups, which grant nothing
   );
   expect([(await scim('DELETE', path)).status, (await scim('DELETE', path)).status]).toEqual([204, 404]);
   expect((await scim('POST', '/Groups', { externalId: 'g2' })).status).toBe(400);
-  api.shards.level = 6;
-  expect(await list()).toMatchObject({ totalResults: 0 });
-  expect((await scim('POST', '/Groups', { displayName: 'a' })).body['detail']).toContain('require feature level 7');
 });
 
 test('authentik can discover users without an address, and patch groups in chunks of the advertised size', async () => {
@@ -357,18 +355,16 @@ test('invalid requests are rejected with a SCIM error, and change nothing', asyn
       scimType,
     ]);
   expect(await find('active eq true')).toMatchObject({ totalResults: 1 });
-  api.shards.level = 5;
-  expect((await scim('GET', '/Users')).body['detail']).toContain('require feature level 6');
 });
 
-test('accounts and users of release 0.5 are found, and creates and lookups then read no list', async () => {
-  api.shards.level = 6;
-  const { session } = await signInAs('ann');
-  const path = await provision('ann');
-  api.shards.level = 7;
+test('accounts and users without index entries are found, and creates and lookups then read no list', async () => {
+  await storeRecorded(api.shards, providerUser.rows);
+  const cookie = `shortlink-session=${providerUser.sessionToken}`;
+  const session = { token: undefined, headers: { cookie, 'x-shortlink-session': '1' } };
+  const path = `/Users/${providerUser.accountId}`;
+  expect(await statuses(session)).toEqual([200]);
   expect((await scim('POST', '/Users', { userName: 'ANN@example.com', externalId: 'twin' })).status).toBe(409);
-  // Address keys are indexed from this level.
-  api.shards.level = 8;
+  // The first deactivation builds the indexes of users and keys.
   await provision('leaver', { active: false });
   const reads = vi.spyOn(api.shards, 'read');
   await provision('bob');

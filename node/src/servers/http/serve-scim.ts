@@ -68,7 +68,6 @@ async function respond(services: ScimServices, served: ServedRequest): Promise<S
     const body = hasBody ? (await readJsonBody(new RequestBody(served), { mediaTypes })).value : undefined;
     // Authenticate again, because the token may have been revoked while the body was arriving.
     const options = { deadlineMs: served.deadlineMs, actor: callerOf(await admit()) };
-    await scimUsers.requireLevel(options);
     const parameters = Object.fromEntries(new URLSearchParams(query));
     const baseUrl = `${singleSignOn.publicUrl}${basePath}`;
     const request = { scimUsers, scimGroups, baseUrl, id, parameters, body, describeChange };

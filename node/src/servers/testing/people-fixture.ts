@@ -63,7 +63,7 @@ export async function startPeople(options: Parameters<typeof startApi>[0] = {}) 
     admin,
     browser,
     using,
-    /** The ID of the first person at the address, from feature level 9 and below it. */
+    /** The ID of the first person at the address. In recorded rows, they have `earlierId`. */
     id: api.users.idOfAddress(email, 1),
     earlierId: api.users.idOfAddress(email),
     invite: async (role: Role = 'member') => admin.inviteUser({ body: { email, name: 'Ann', role } }),
@@ -71,7 +71,7 @@ export async function startPeople(options: Parameters<typeof startApi>[0] = {}) 
       await client.acceptInvitation({ body: { token, retryKey } });
       return client;
     },
-    /** Sends the request of “Add person” in release 0.6. */
+    /** Creates an address key without inviting its holder. */
     addPerson: async (role: Role = 'member') => admin.createApiKey({ body: { name: 'Ann', role, creatorId: email } }),
     singleSignOn: async (changes: Claims = {}, subject = 'ann') => {
       const claims = { email, email_verified: true, groups: ['members'], ...changes };

@@ -71,22 +71,20 @@ export async function changeKeyRoles(
   role: Role,
   options: WriteOptions,
 ): Promise<readonly ApiKey[]> {
-  const { users, apiKeys } = stores;
+  const { apiKeys } = stores;
   const { keys } = await belongingsOf(stores, user, options);
   const changes = keys.map(async ({ id, role: own, creatorId, keepsRole, grants }) => {
     if (own === 'custom') return [];
     const follows = own === user.invited?.role && keepsRole !== true && grants === undefined;
     const next = follows ? role : roles.findLast((one) => includesRole(own, one) && includesRole(role, one));
     const access = next === undefined ? { role: 'custom' as const, grants: [readOwnGrant(creatorId)] } : { role: next };
-    // Release 0.7 would drop `keepsRole`, but keeps and ignores the grants of a key that has a role.
-    const mark = users.storesIdentity ? { keepsRole: true } : next === role && { grants: [] };
-    const key = await apiKeys.reassign(id, { ...(!follows && mark), ...access }, options);
+    const key = await apiKeys.reassign(id, { ...(!follows && { keepsRole: true }), ...access }, options);
     return next === own ? [] : [key];
   });
   return (await Promise.all(changes)).flat();
 }
 
-/** Revokes keys when the user with this ID is offboarded, and returns them. This works at every feature level. */
+/** Revokes keys when the user with this ID is offboarded, and returns them. */
 export async function revokeKeys(
   stores: KeyStores,
   userId: string,
@@ -95,7 +93,7 @@ export async function revokeKeys(
 ): Promise<readonly ApiKey[]> {
   const { users, apiKeys } = stores;
   const revoked = await Promise.all(keys.map(async ({ id }) => apiKeys.revoke(id, options)));
-  if (keys.length === 0 || !users.storesInvited || !(await users.find(userId, linearizable(options)))) return revoked;
+  if (keys.length === 0 || !(await users.find(userId, linearizable(options)))) return revoked;
   await users.modify(userId, options, (current = userNotFound(userId)) => ({
     ...current,
     revokedKeyIds: union(
@@ -121,7 +119,7 @@ export async function eventsOfPerson(
   );
   const parents = new Set(keyIds.map((keyId) => principalIdOf({ id: keyId })));
   const actors = new Set<string | undefined>(principalIdsOf(person));
-  // Below feature level 6, events have no credential, but a key or token is often named after the address.
+  // A stored event may have no credential, but a key or token is often named after the address.
   const names = new Set<string | undefined>(keys.map(({ creatorId }) => creatorId));
   return ({ actor, credential = '' }) => {
     const [parent = ''] = credential.split('/');

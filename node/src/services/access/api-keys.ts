@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Creates, lists, expires and revokes API keys. Each key is one replicated record, changed by compare-and-set.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import { roles } from '@shortlink/common/roles.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { hasFields, isCount, isFlag, isListOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
@@ -13,7 +12,6 @@ import { jsonRecords } from '../records/json-records.ts';
 import type { MutationOptions, QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { clientKey } from '../shared/idempotency-keys.ts';
 import { ifAvailable } from '../shared/if-available.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { RecordCache } from './record-cache.ts';
 import { derivedUserId, hashOf, idRangeOf, newChildId, newId, newToken } from './secrets.ts';
 import { addressIn, union } from './user-record.ts';
@@ -24,17 +22,16 @@ export const apiKeyPrefix = 'key:';
 export interface NewApiKey {
   readonly name: string;
   readonly role: Role | 'custom';
-  /** For the `custom` role. With another role, an empty list is how feature level 8 stores `keepsRole`. */
+  /** For the `custom` role. With another role, a stored empty list means `keepsRole`. */
   readonly grants?: readonly string[] | undefined;
   readonly creatorId: string;
   /** Makes this a personal key, which has that user's current role instead of permissions of its own. */
   readonly userId?: string | undefined;
   /**
    * Makes this an address key of that user. On an application's key, it only keeps the key from passing to another person.
-   * Written from feature level 9, like `isApplication` and `keepsRole`.
    */
   readonly holderId?: string | undefined;
-  /** The holder's owner ID, if it is not `creatorId`. It applies until they have a record. Releases before 0.9 ignore it. */
+  /** The holder's owner ID, if it is not `creatorId`. It applies until they have a record. */
   readonly ownerId?: string | undefined;
   /** Set if the key belongs to no person, although its creator ID is an address. */
   readonly isApplication?: boolean | undefined;
@@ -122,10 +119,6 @@ export class ApiKeys {
     const nowMs = dependencies.clock.nowMs();
     checkCreatorId(request.creatorId);
     if (request.expiresAtMs !== undefined) checkExpiry(request.expiresAtMs, nowMs);
-    await requireLevel(dependencies, features.apiKeys, options);
-    if (request.role === 'contributor') await requireLevel(dependencies, features.contributorKeys, options);
-    if (request.role === 'auditor') await requireLevel(dependencies, features.auditorKeys, options);
-    if (request.isApplication === true) await requireLevel(dependencies, features.applicationKeys, options);
     const { idempotencyKey, actor } = options;
     const createdBy = actor?.name ?? '';
     const seed = idempotencyKey === undefined ? undefined : clientKey(idempotencyKey, createdBy);
@@ -177,7 +170,7 @@ export class ApiKeys {
     return ifAvailable(this.listService(shortened(this.#dependencies.clock, options, { share: 0.25 })));
   }
 
-  /** Returns the user ID that an address key belongs to. A key from below level 9 has the first ID of its address. */
+  /** Returns the user ID that an address key belongs to. Without `holderId`, it is the first ID of the key's address. */
   holderIdOf(key: ApiKey): string | undefined {
     return key.isApplication === true ? undefined : (key.holderId ?? this.#addressIdOf(key));
   }
@@ -239,7 +232,6 @@ export class ApiKeys {
 
   async update(id: string, changes: ApiKeyChanges, options: WriteOptions): Promise<ApiKey> {
     const { expiresAtMs: atMs, requestsPerMinute: rate, isApplication } = changes;
-    if (isApplication === true) await requireLevel(this.#dependencies, features.applicationKeys, options);
     if (atMs === undefined && rate === undefined && changes.role === undefined && isApplication === undefined)
       throw new ServiceError('invalid', 'nothing to change; specify expiresAt or requestsPerMinute');
     const nowMs = this.#dependencies.clock.nowMs();

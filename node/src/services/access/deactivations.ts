@@ -2,10 +2,8 @@
 // Records whom the identity provider has deactivated, by the provider's own ID for the person. Sign-ins and credentials
 // are checked against these records, so a deactivation is one write, and holds whether or not the user exists yet.
 import { toHex, utf8 } from '@shortlink/common/bytes.ts';
-import { deactivationAuditLevel } from '@shortlink/common/levels.ts';
 import { hasFields, isCount, isFlag, isOptional } from '@shortlink/common/shape.ts';
 import { bareIssuer } from '@shortlink/common/user-ids.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { allRecords } from '../records/all-records.ts';
 import { jsonRecords } from '../records/json-records.ts';
@@ -53,8 +51,7 @@ export class Deactivations {
   async set(externalId: string, isDeactivated: boolean, { deadlineMs, actor }: WriteOptions): Promise<void> {
     const id = this.#idOf(externalId);
     const atMs = Math.floor(this.#dependencies.clock.nowMs());
-    const isUnaudited = levelOf(this.#dependencies.shards.map()) >= deactivationAuditLevel ? true : undefined;
-    if (isDeactivated) await this.#store.put(id, { atMs, isUnaudited }, { deadlineMs, actor });
+    if (isDeactivated) await this.#store.put(id, { atMs, isUnaudited: true }, { deadlineMs, actor });
     else await this.#store.delete(id, { deadlineMs, actor });
   }
 

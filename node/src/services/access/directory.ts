@@ -222,7 +222,7 @@ class Directory {
 /** Whether SCIM has taken away the address under which a person is listed. It may be a successor's, so it gives no access. */
 export function hasLostAddress(user: StoredUser): boolean {
   if (user.isEmailConfirmed !== undefined) return !user.isEmailConfirmed;
-  // Release 0.8 stored only the new addresses.
+  // A renamed user's record may lack the flag, and then has only the new addresses.
   return isRenamed(user, { externalId: undefined, addresses: [addressIn(user.email)] });
 }
 
@@ -234,8 +234,8 @@ export function hasAddress(user: StoredUser, address: string | undefined): boole
 /** Whether SCIM has moved an invited person away from an account's addresses with another account. */
 function isRenamed({ invited, otherAddresses = [] }: StoredUser, account: Account): boolean {
   if (invited?.externalId === undefined || invited.externalId === account.externalId) return false;
-  // An account's ID can change, so this account must also lack the person's new addresses. Below feature level 10, those
-  // are not told apart from earlier ones.
+  // An account's ID can change, so this account must also lack the person's new addresses. A record without
+  // `invited.addresses` does not distinguish those from former ones.
   const current = invited.addresses ?? (otherAddresses.length > 0 ? otherAddresses : undefined);
   return current !== undefined && !current.some((address) => account.addresses.includes(address));
 }

@@ -7,14 +7,12 @@
 // response is lost, only the browser that chose the key can repeat the request.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import { invitationIn } from '@shortlink/common/invitation-url.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { creatorIdOf, normalAddress, userPrefix } from '@shortlink/common/user-ids.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { changeKeyRoles, inheritReports } from './address-keys.ts';
 import type { ApiKey } from './api-keys.ts';
 import { belongingsOf, hasAddress, matchesAt } from './directory.ts';
@@ -85,7 +83,7 @@ export class Invitations {
     options: WriteOptions,
   ): Promise<FirstInvitation> {
     const stores = this.#stores;
-    await this.#requireAvailable(options);
+    this.#requireEnabled();
     const expiresAtMs = this.#expiryOf(terms);
     const address = normalAddress(email);
     const id = await nextIdAt(stores, address, options);
@@ -116,7 +114,7 @@ export class Invitations {
     options: WriteOptions,
   ): Promise<IssuedInvitation> {
     const stores = this.#stores;
-    await this.#requireAvailable(options);
+    this.#requireEnabled();
     const expiresAtMs = this.#expiryOf(terms);
     const user = await requirePerson(stores, id, options);
     const isReturning = stores.users.isProviderGone(user);
@@ -151,7 +149,6 @@ export class Invitations {
   ): Promise<readonly ApiKey[]> {
     const stores = this.#stores;
     invitedPart(user);
-    await requireLevel(this.#dependencies, features.invitations, options);
     const isStored = await storeIfPossible(stores, user, options);
     if (!isStored && name !== undefined) throw usesProvider(user);
     const keys = role === undefined ? [] : await changeKeyRoles(stores, user, role, options);
@@ -231,7 +228,6 @@ export class Invitations {
   /** Makes the user an invited one. Their account stays listed, so it continues them if its provider returns. */
   async #leaveProvider(user: User, role: Role | undefined, options: WriteOptions): Promise<void> {
     const { users } = this.#stores;
-    await requireLevel(this.#dependencies, features.returningInvitations, options);
     if (role === undefined) {
       const message = `the role of ${user.name} came from a provider that is no longer configured; specify their role`;
       throw new ServiceError('preconditionFailed', message, { field: 'role' });
@@ -294,11 +290,6 @@ export class Invitations {
     if (email === undefined) return;
     const other = await this.#stores.users.providerUserAt(normalAddress(email), options);
     if (other !== undefined) throw usesProvider(other);
-  }
-
-  async #requireAvailable(options: WriteOptions): Promise<void> {
-    this.#requireEnabled();
-    await requireLevel(this.#dependencies, features.invitations, options);
   }
 
   #requireEnabled(): void {

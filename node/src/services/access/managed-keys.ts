@@ -2,7 +2,6 @@
 // The API keys that the Kubernetes operator manages. Each records the region of its operator, because an operator revokes
 // the managed keys for which it has no resource, and sees only the resources of its own Kubernetes cluster.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { roles } from '@shortlink/common/roles.ts';
 import type { Role } from '@shortlink/common/roles.ts';
@@ -11,7 +10,6 @@ import type { CallOptions } from '../../ports/shards.ts';
 import { readMap } from '../shared/call-admin.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { isUnrevoked } from './api-keys.ts';
 import type { ApiKey, ApiKeys } from './api-keys.ts';
 
@@ -61,7 +59,6 @@ export class ManagedKeys {
     options: WriteOptions,
   ): ReturnType<ApiKeys['create']> {
     const request = { ...checked(settings), name: creatorId, creatorId, managedRegion: region };
-    await requireLevel(this.#dependencies, features.managedKeys, options);
     return this.#apiKeys.create(request, options);
   }
 

@@ -30,7 +30,6 @@ export async function findPerson(stores: PeopleStores, id: string, options: Writ
 }
 
 export async function requirePerson(stores: PeopleStores, id: string, options: WriteOptions): Promise<User> {
-  await stores.users.requireLevel(options);
   return (await findPerson(stores, id, options)) ?? userNotFound(id);
 }
 
@@ -49,8 +48,7 @@ export async function nextIdAt(
   options: WriteOptions,
 ): Promise<string> {
   const firstId = users.idOfAddress(address);
-  if (!users.storesIdentity) return firstId;
-  // Release 0.7 deleted users without a tombstone, so the first ID is used only if an unrevoked key still has it.
+  // A deleted user of generation 0 may have no tombstone, so that ID is used only if an unrevoked key still has it.
   const start = (await apiKeys.listHeld([firstId], options)).some(isUnrevoked) ? 0 : 1;
   for (let generation = start; ; generation++) {
     const id = users.idOfAddress(address, generation);
@@ -115,7 +113,7 @@ export async function lostKeyHolderAt(
   address: string | undefined,
   options: WriteOptions,
 ): Promise<User | undefined> {
-  if (address === undefined || !stores.users.storesIdentity) return undefined;
+  if (address === undefined) return undefined;
   if ((await matchesAt(stores, [address], options)).people.length > 0) return undefined;
   return formerHolderAt(stores, address, await nextIdAt(stores, address, options), options);
 }
@@ -142,16 +140,15 @@ export async function holderFieldsOf(
   options: WriteOptions,
 ): Promise<Pick<NewApiKey, 'holderId' | 'ownerId'>> {
   const { users } = stores;
-  if (!users.storesInvited) return {};
   const address = addressIn(creatorId);
   if (address === undefined) {
     // A holder cannot be computed from a key that has no address.
     if (named?.isKeysOnly === true) await users.add(named, options);
-    return { holderId: users.storesIdentity ? named?.id : undefined };
+    return { holderId: named?.id };
   }
   const holder = named ?? (await directoryAt(stores, [address], options)).holderAt(address);
   const id = holder?.id ?? (await nextIdAt(stores, address, options));
   const isTaken = holder === undefined && (await isShared(stores, creatorId, id, options));
   const ownerId = creatorIdOf(holder ?? { id, creatorId: isTaken ? undefined : creatorId });
-  return { holderId: users.storesIdentity ? id : undefined, ownerId: ownerId === creatorId ? undefined : ownerId };
+  return { holderId: id, ownerId: ownerId === creatorId ? undefined : ownerId };
 }

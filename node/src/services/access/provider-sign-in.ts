@@ -99,7 +99,6 @@ async function admitNewUser(
 /** Returns the user who was invited at this address, unless an account of the provider has already become that user. */
 async function invitedAt(stores: UserStores, profile: SignInProfile, options: WriteOptions): Promise<User | undefined> {
   const { users } = stores;
-  if (!users.storesInvited) return undefined;
   const { verifiedAddress: address } = profile;
   // Only the listed address counts, because what looks like a rename may have corrected another person's account (PE-I1).
   const user = (await matchesAt(stores, [address], options)).people
@@ -118,7 +117,7 @@ async function rememberAddress(
   profile: Profile,
   options: WriteOptions,
 ): Promise<void> {
-  if (user.email === profile.email || !stores.users.storesIdentity) return;
+  if (user.email === profile.email) return;
   const { duplicates, keysEver } = await belongingsOf(stores, user, options);
   const unclaimed = keysEver.filter((key) => !idsOf(user).includes(stores.apiKeys.holderIdOf(key) ?? user.id));
   const serviceKeys = await stores.apiKeys.listServiceIfAvailable(options);

@@ -2,7 +2,6 @@
 // Stores the groups that an identity provider pushes through SCIM, because some providers cannot synchronize users
 // without them. Nothing else reads them: roles and teams follow the groups of a sign-in, so members are not stored.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import { hasFields, isCount, isOptional, isText } from '@shortlink/common/shape.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { allRecords } from '../records/all-records.ts';
@@ -11,7 +10,6 @@ import { newRecordStore } from '../records/records.ts';
 import type { RecordStore, StoredRecord } from '../records/records.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import type { ScimRecord } from './scim-users.ts';
 import { newId } from './secrets.ts';
 
@@ -39,7 +37,6 @@ export class ScimGroups {
     this.#store = newRecordStore(dependencies, jsonRecords('scimGroup', isGroup));
   }
 
-  /** Below the feature level of groups, the list is empty, so that a provider can still synchronize users. */
   async list(options: CallOptions): Promise<readonly ScimGroup[]> {
     return (await allRecords(this.#store, options)).map(({ id, value }) => ({ ...value, id }));
   }
@@ -50,7 +47,6 @@ export class ScimGroups {
   }
 
   async create(attributes: GroupAttributes, { deadlineMs, actor }: WriteOptions): Promise<ScimGroup> {
-    await requireLevel(this.#dependencies, features.scimGroups, { deadlineMs });
     const id = newId(this.#dependencies);
     const nowMs = this.#nowMs();
     const group = { attributes, createdAtMs: nowMs, modifiedAtMs: nowMs };

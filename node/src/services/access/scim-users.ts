@@ -12,7 +12,6 @@
 // That link is a guess, so the result names those at the account's addresses who keep their access.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import { hasFields, isCount, isListOf, isOptional, isText } from '@shortlink/common/shape.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { IndexedRecords } from '../records/indexed-records.ts';
@@ -20,7 +19,6 @@ import { jsonRecords } from '../records/json-records.ts';
 import type { StoredRecord } from '../records/records.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { AccountAddresses, identityOf } from './account-addresses.ts';
 import type { Identity, KeyIdsOf, ScimAttributes } from './account-addresses.ts';
 import { isUnrevoked } from './api-keys.ts';
@@ -97,10 +95,6 @@ export class ScimUsers {
       keysOf(attributes),
     );
     this.#addresses = new AccountAddresses(stores, this.#store);
-  }
-
-  async requireLevel(options: CallOptions): Promise<void> {
-    await requireLevel(this.#dependencies, features.scim, options);
   }
 
   /** Lists all accounts in ID order. */
@@ -200,7 +194,6 @@ export class ScimUsers {
 
   /** Gives the `keyIds` of an account to the user as whom it first signs in, so that their offboarding revokes them. */
   async assignKeys(externalId: string | undefined, holderId: string, options: WriteOptions): Promise<void> {
-    if (!this.#stores.users.storesAccountAddresses) return;
     for (const { value } of await this.#store.find(keysOf({ externalId }), options))
       for (const { id } of await this.#unrevokedKeys(value, options))
         await this.#stores.apiKeys.reassign(id, { holderId }, options);
@@ -227,7 +220,7 @@ export class ScimUsers {
     const former = { externalId, addresses: lost, takenAddresses, sharedAddresses };
     const keys = await rememberAccount(this.#stores, identity, former, options);
     const ids = keys.map(({ id }) => id);
-    return ids.length > 0 && this.#stores.users.storesAccountAddresses ? union(old.keyIds, ids) : old.keyIds;
+    return ids.length > 0 ? union(old.keyIds, ids) : old.keyIds;
   }
 
   async #unrevokedKeys({ keyIds = [] }: Pick<Account, 'keyIds'>, options: CallOptions): Promise<readonly ApiKey[]> {

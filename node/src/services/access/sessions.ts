@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores browser sessions. A session has no permissions of its own. It refers to its parent, which is the API key,
 // static token or user that signed in, and is valid only as long as that parent is valid.
-import { features } from '@shortlink/common/features.ts';
-import { invitationLevel } from '@shortlink/common/levels.ts';
 import { hasFields, isCount, isOptional, isText } from '@shortlink/common/shape.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { largeJumpMs } from '../../core/cluster/retention-hold.ts';
 import type { EventService } from '../events/events.ts';
 import { allRecords } from '../records/all-records.ts';
@@ -12,7 +9,6 @@ import { jsonRecords } from '../records/json-records.ts';
 import { newRecordStore } from '../records/records.ts';
 import type { RecordStore, StoredRecord } from '../records/records.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { RecordCache } from './record-cache.ts';
 import { hashOf, idOfToken, idRangeOf, newChildId, newToken } from './secrets.ts';
 
@@ -89,14 +85,12 @@ export class Sessions {
     { deadlineMs, actor }: WriteOptions,
   ): Promise<NewSession> {
     const dependencies = this.#dependencies;
-    await requireLevel(dependencies, features.sessions, { deadlineMs });
     const id = newChildId(dependencies, parent.id);
     const token = newToken(dependencies, 'sls', id);
     const parentProof = hashOf(dependencies, token + hashOf(dependencies, parent.token));
     const nowMs = dependencies.clock.nowMs();
-    const hasOrigin = levelOf(dependencies.shards.map()) >= invitationLevel;
     const origin = { createdAtMs: Math.floor(nowMs), userAgent: userAgent?.slice(0, userAgentMaxLength) };
-    const value = { hash: hashOf(dependencies, token), parentId: parent.id, parentProof, ...(hasOrigin && origin) };
+    const value = { hash: hashOf(dependencies, token), parentId: parent.id, parentProof, ...origin };
     const { sessionHours, invitedSessionDays } = this.lifetimes;
     const ttlMs = (method === 'invitation' || method === 'device' ? 24 * invitedSessionDays : sessionHours) * hourMs;
     const expiresAtMs = nowMs + ttlMs;

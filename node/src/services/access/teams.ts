@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores teams. A team owns the links with the creator ID `team:NAME`, and its record only says who may act for it.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import { hasFields, isListOf, isText } from '@shortlink/common/shape.ts';
 import { teamEntriesMax, teamNameOf } from '@shortlink/common/team-names.ts';
 import { anonymousCreatorId, checkCreatorId } from '../links/fields/link-fields.ts';
@@ -9,7 +8,6 @@ import { jsonRecords } from '../records/json-records.ts';
 import { newRecordStore } from '../records/records.ts';
 import type { RecordStore } from '../records/records.ts';
 import type { QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { RecordCache } from './record-cache.ts';
 import { isInGroup } from './user-policy.ts';
 
@@ -44,12 +42,10 @@ export function isMember({ groups, members }: Team, member: Member): boolean {
 
 /** All methods that take options throw ServiceError. */
 export class Teams {
-  readonly #dependencies: ServiceDependencies;
   readonly #store: RecordStore<Team>;
   readonly #cache: RecordCache<Team>;
 
   constructor(dependencies: ServiceDependencies) {
-    this.#dependencies = dependencies;
     this.#store = newRecordStore(dependencies, jsonRecords('team', isTeam));
     this.#cache = new RecordCache(this.#store, dependencies.clock);
   }
@@ -70,7 +66,6 @@ export class Teams {
     const { name } = given;
     for (const member of given.members) checkMember(member);
     const value = { name, groups: [...new Set(given.groups)], members: [...new Set(given.members)] };
-    await requireLevel(this.#dependencies, features.teams, { deadlineMs });
     const teams = await this.list({ deadlineMs, consistency: 'linearizable' });
     if (!teams.some((team) => team.name === name)) {
       if (teams.length >= maxTeams)
@@ -123,7 +118,6 @@ export class Teams {
 
   /** The team's links keep their creator ID. */
   async delete(name: string, { deadlineMs, actor }: WriteOptions): Promise<void> {
-    await requireLevel(this.#dependencies, features.teams, { deadlineMs });
     const existed = await this.#store.delete(name, { deadlineMs, actor });
     this.#cache.set(name, undefined);
     if (!existed) teamNotFound(name);

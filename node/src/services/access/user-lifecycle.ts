@@ -62,7 +62,7 @@ interface Deactivated extends ScimAccount {
 export async function storePerson(stores: PeopleStores, user: User, options: WriteOptions): Promise<User> {
   const stored = await stores.users.find(user.id, linearizable(options));
   if (stored !== undefined) return stored;
-  // Below feature level 9, a deleted user with the same ID may have created a key during the deletion.
+  // A user with the same ID who was deleted without a tombstone may have created a key during the deletion.
   await deletePersonalKeys(stores, user, options);
   return stores.users.add(user, options);
 }
@@ -73,7 +73,7 @@ export async function storeIfPossible(stores: PeopleStores, user: User, options:
   if (user.isKeysOnly !== true) return true;
   // A key can be created while its holder is being deleted, and then names a tombstone.
   if (await users.isTaken(user.id, options)) return (await users.find(user.id, linearizable(options))) !== undefined;
-  if (!users.storesInvited || (await users.providerUserAt(defined(user.email, 'the address'), options))) return false;
+  if (await users.providerUserAt(defined(user.email, 'the address'), options)) return false;
   await storePerson(stores, user, options);
   return true;
 }
@@ -151,7 +151,6 @@ export async function rememberAccount(
   options: WriteOptions,
 ): Promise<readonly ApiKey[]> {
   const { users, apiKeys } = stores;
-  if (!users.storesInvited) return [];
   const { externalId: formerId, addresses: lostAddresses } = former;
   const addresses = lostAddresses.filter((address) => !former.sharedAddresses.includes(address));
   const { people } = (await directoryAt(stores, addresses, options)).coveredBy({ ...account, addresses });
@@ -169,9 +168,7 @@ export async function rememberAccount(
   for (const person of covered) await storePerson(stores, person, options);
   const linked = distinct([...own, ...moved, ...covered]);
   // These keys would pass to the next person at their address. They are revoked or have only grants.
-  const keys = users.storesIdentity
-    ? (await directoryAt(stores, ownAddresses, options)).unclaimedKeysAt(ownAddresses)
-    : [];
+  const keys = (await directoryAt(stores, ownAddresses, options)).unclaimedKeysAt(ownAddresses);
   const unmatched = unmatchedKeysAt(ownAddresses, await apiKeys.listService(options));
   const [holder] = linked;
   if (holder === undefined) return [...keys.filter(isUnrevoked), ...unmatched];
@@ -232,10 +229,10 @@ async function setAccount(
   { externalId, addresses, lostAddresses = [] }: ScimAccount & { readonly lostAddresses?: readonly string[] },
   options: WriteOptions,
 ): Promise<void> {
-  const current = addresses && users.storesAccountAddresses && { addresses: union(addresses.map(addressIn)) };
+  const current = addresses && { addresses: union(addresses.map(addressIn)) };
   await users.modify(id, options, (user = userNotFound(id)) => {
     const linked = { ...user, invited: user.invited && { ...user.invited, externalId, ...current } };
-    if (!users.storesIdentity || addresses === undefined) return linked;
+    if (addresses === undefined) return linked;
     const isOwn = (address: string): boolean => address === addressIn(user.email);
     const known = withOtherAddresses(linked, addresses);
     if (lostAddresses.some(isOwn)) return { ...known, isEmailConfirmed: false };
@@ -288,7 +285,7 @@ async function retireForgottenHolder(
 ): Promise<readonly ApiKey[]> {
   const { users, apiKeys } = stores;
   const [address] = accountOf(users, user).addresses;
-  if (address === undefined || hasLostAddress(user) || !users.storesIdentity) return [];
+  if (address === undefined || hasLostAddress(user)) return [];
   const id = await nextIdAt(stores, address, options);
   if ((await apiKeys.listHeld([id], options)).length > 0) return [];
   const all = await apiKeys.listServiceIfAvailable(options);

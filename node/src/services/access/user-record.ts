@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The stored form of a user. `invited`, `creatorId` and `revokedKeyIds` are written from feature level 8, and the fields
-// after them from level 9. docs/spec/people.md says which fields are valid in which state.
+// The stored form of a user. docs/spec/people.md says which fields are valid in which state.
 import { roles } from '@shortlink/common/roles.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { hasFields, isCount, isFlag, isListOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';

@@ -3,18 +3,15 @@
 // node's options. An invited user has a stored role instead. A deleted or merged user leaves a tombstone.
 // A lookup by ID follows it to the user who absorbed it, and lists omit it.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
-import { accountAddressLevel, personLevel } from '@shortlink/common/levels.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { bareIssuer } from '@shortlink/common/user-ids.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
+import { personLevel } from '../../core/stored-levels.ts';
 import type { EventService } from '../events/events.ts';
 import { IndexedRecords } from '../records/indexed-records.ts';
 import { jsonRecords } from '../records/json-records.ts';
 import type { StoredRecord } from '../records/records.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { Caller, QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { Deactivations } from './deactivations.ts';
 import { KeyHolders } from './key-holders.ts';
 import { RecordCache } from './record-cache.ts';
@@ -75,39 +72,21 @@ export class Users {
     return this.#policy.invitations;
   }
 
-  /** Whether the feature level allows the fields of invited users. */
-  get storesInvited(): boolean {
-    return levelOf(this.#dependencies.shards.map()) >= features.invitations.level;
-  }
-
-  /** Whether the feature level allows tombstones, former IDs and the holders of keys. */
-  get storesIdentity(): boolean {
-    return levelOf(this.#dependencies.shards.map()) >= personLevel;
-  }
-
-  get storesAccountAddresses(): boolean {
-    return levelOf(this.#dependencies.shards.map()) >= accountAddressLevel;
-  }
-
-  async requireLevel(options: WriteOptions): Promise<void> {
-    await requireLevel(this.#dependencies, features.users, options);
-  }
-
   /** Identifies an account of a provider. It is also the ID of a user who began with that account. */
   idOf({ issuer, subject }: Profile): string {
     return derivedUserId(this.#dependencies, subject, issuer);
   }
 
-  /** The people who successively begin at an address get these IDs. Below feature level 9, all get generation 0. */
+  /** The people who successively begin at an address get these IDs. Stored people and keys may share generation 0. */
   idOfAddress(address: string, generation = 0): string {
     return derivedUserId(this.#dependencies, address, generation === 0 ? '' : String(generation));
   }
 
-  /** Returns the ID that release 0.7 gave an address, if this cluster is too new to have given it to anyone. */
+  /** Returns the ID of generation 0, which imported links can have, if this cluster has never given it to anyone. */
   legacyIdAt(email: string | undefined): string | undefined {
     const address = addressIn(email);
     const isNew = (this.#dependencies.shards.map()?.policy.formedForLevel ?? 0) >= personLevel;
-    return address !== undefined && isNew && this.storesIdentity ? this.idOfAddress(address) : undefined;
+    return address !== undefined && isNew ? this.idOfAddress(address) : undefined;
   }
 
   /** Whether a user has or had this ID. */
@@ -124,7 +103,7 @@ export class Users {
   confirmedAddressOf({ id, email, invited, isEmailConfirmed }: StoredUser): string | undefined {
     const address = addressIn(email);
     if (address === undefined) return undefined;
-    // Release 0.7 stored no flag, but kept an invited user's ID only after a verified sign-in.
+    // A user of generation 0 may lack the flag, but has that ID only through an invitation and a verified sign-in.
     return invited !== undefined || isEmailConfirmed === true || id === this.idOfAddress(address) ? address : undefined;
   }
 
@@ -174,7 +153,7 @@ export class Users {
       addresses.map((address) => `email:${address}`),
       options,
     );
-    // Release 0.7 did not index the address with which a user began.
+    // A user of generation 0 may have no index entry for the address with which they began.
     const ids = [...records.map(({ id }) => id), ...addresses.map((address) => this.idOfAddress(address))];
     const wanted = new Set(addresses);
     return (await this.findWithTombstones(ids, options)).filter((user) =>
@@ -205,7 +184,7 @@ export class Users {
   async withAccount(profile: Profile, options: WriteOptions): Promise<User | undefined> {
     const accountId = this.idOf(profile);
     const own = await this.find(accountId, linearizable(options));
-    if (own !== undefined || !this.storesInvited) return own;
+    if (own !== undefined) return own;
     const records = await this.#store.find([`subject:${profile.subject}`, `account:${accountId}`], options);
     const found = records.find(({ value }) => this.accountIdsOf(value).includes(accountId));
     return found && this.find(found.id, linearizable(options));
@@ -217,7 +196,6 @@ export class Users {
 
   /** Creates a user at single sign-on, or updates the one with `knownId`. A disabled user is returned unchanged. */
   async record({ verifiedAddress, ...profile }: SignInProfile, options: WriteOptions, knownId?: string): Promise<User> {
-    if (profile.objectId !== undefined) await requireLevel(this.#dependencies, features.scimClaim, options);
     const nowMs = this.#dependencies.clock.nowMs();
     const id = knownId ?? this.idOf(profile);
     const address = addressIn(profile.email);
@@ -234,7 +212,7 @@ export class Users {
         ...noAccount,
         ...profile,
         email: profile.email,
-        isEmailConfirmed: (isConfirmed && this.storesIdentity) || undefined,
+        isEmailConfirmed: isConfirmed || undefined,
         invited: undefined,
         lastSignInAtMs: nowMs,
       };
@@ -244,8 +222,7 @@ export class Users {
   /** Stores a user unless they exist, and returns the stored one. */
   async add(person: User, options: WriteOptions): Promise<User> {
     const { isDeactivated: _, isKeysOnly: __, ...user } = person;
-    await requireLevel(this.#dependencies, features.invitations, options);
-    // Exports and scripts for release 0.7 name the first person at an address by another ID.
+    // Imported links can name the first person at an address by the ID of generation 0.
     const isFirst = user.email !== undefined && user.id === this.idOfAddress(user.email, 1);
     const formerIds = union([isFirst ? this.legacyIdAt(user.email) : undefined]);
     for (const id of formerIds) await this.#store.update(id, (old) => old?.value ?? tombstone(id, user.id), options);
@@ -274,11 +251,6 @@ export class Users {
 
   /** Removes a user's profile, and returns it as it was last stored. */
   async delete(id: string, { deadlineMs, actor }: WriteOptions, mergedInto?: string): Promise<StoredUser | undefined> {
-    if (!this.storesIdentity) {
-      await this.#store.delete(id, { deadlineMs, actor });
-      this.#cache.set(id, undefined);
-      return undefined;
-    }
     const { previous, value, revision } = await this.#store.update(
       id,
       (record) =>
@@ -362,7 +334,6 @@ export class Users {
     { deadlineMs, actor }: WriteOptions,
     change: (user?: StoredUser) => StoredUser,
   ): Promise<User> {
-    await this.requireLevel({ deadlineMs });
     let isDeactivated = false;
     const changeRecord = async (record: StoredRecord<StoredUser> | undefined): Promise<StoredUser> => {
       const isTombstone = record?.value.isTombstone === true;

@@ -148,7 +148,7 @@ export async function adoptableAt(
   return adoptable;
 }
 
-/** Returns what an import or a script for release 0.7 has given the first person at an address before their invitation. */
+/** Returns what an import or a script has given the ID of generation 0 before the first invitation at an address. */
 export async function preassignedAt(
   services: OwnerServices,
   email: string,

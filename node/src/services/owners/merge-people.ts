@@ -4,7 +4,6 @@
 // merge has no other state, so repeating it continues it. The functions throw ServiceError.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import { creatorIdOf, userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
 import { inheritReports, keysBeyond } from '../access/address-keys.ts';
 import { belongingsOf, directoryAt, hasAddress, hasLostAddress } from '../access/directory.ts';
@@ -16,7 +15,6 @@ import type { User } from '../access/users.ts';
 import { isCreatorId } from '../links/fields/link-fields.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { holdingsOf, moveHoldings, moveLink } from './holdings.ts';
 import type { Holdings, OwnerServices } from './holdings.ts';
 import { checkJoin, joined, joinUsers, leadOf, signedOutOf } from './join-users.ts';
@@ -46,7 +44,6 @@ export async function mergePeople(
   request: MergeRequest,
   options: WriteOptions,
 ): Promise<MergePage> {
-  await requireLevel(services, features.userMerges, options);
   const { from, dryRun = false, cursor } = request;
   const target = await requirePerson(services, request.id, options);
   if (cursor !== undefined && !dryRun) return moveLinks(services, target, cursor, options);

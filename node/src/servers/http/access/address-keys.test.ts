@@ -2,6 +2,7 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
 import { dayMs, email, rolesOf, startPeople, statusOf } from '../../testing/people-fixture.ts';
+import { keyWithoutHolder, providerUser, storeRecorded, unverifiedUser } from '../../testing/recorded-people.ts';
 
 const link = { body: { url: 'https://example.com/', code: 'sale' } };
 const options = { deadlineMs: Infinity };
@@ -30,9 +31,8 @@ test.each(['an invitation', 'single sign-on'])(
 
 test('a new role applies to the keys, without promoting a lesser one', async () => {
   const { api, admin, addPerson, using, earlierId: id } = await startPeople();
-  api.shards.level = 7;
-  const main = using(await addPerson('editor'));
-  api.shards.level = 8;
+  await storeRecorded(api.shards, keyWithoutHolder.rows);
+  const main = using(keyWithoutHolder);
   const dashboard = using(await addPerson('viewer'));
   await admin.updateUser({ id, body: { role: 'admin' } });
   expect(await rolesOf(main, dashboard)).toEqual(['admin', 'viewer']);
@@ -88,26 +88,22 @@ test('pages list each stored or derived person once, and derived ones only on re
 });
 
 test.each([
-  [true, 401],
-  [undefined, 401],
-  [false, 'editor'],
+  ['not reported as unverified', providerUser, 401],
+  ['unverified', unverifiedUser, 'editor'],
 ])(
-  'at level 7, disabling a user with email_verified %j leaves the key of their address with %j',
-  async (verified, expected) => {
-    const { api, admin, addPerson, using, singleSignOn } = await startPeople();
-    api.shards.level = 7;
-    const key = using(await addPerson('editor'));
-    const { userId: id = '' } = await (await singleSignOn({ email_verified: verified })).getSession();
+  'disabling a recorded user whose address is %s leaves the key of that address with the expected access',
+  async (_, { id, rows }, expected) => {
+    const { api, admin, using } = await startPeople();
+    await storeRecorded(api.shards, [...keyWithoutHolder.rows, ...rows]);
     await admin.updateUser({ id, body: { disabled: true } });
-    expect(await rolesOf(key)).toEqual([expected]);
-    expect(JSON.stringify(api.users.peek(id))).not.toMatch(/invited|creatorId|revokedKeyIds|verifiedAddress/);
+    expect(await rolesOf(using(keyWithoutHolder))).toEqual([expected]);
   },
 );
 
-test.each([7, 8])('at level %i, neither disabling nor SCIM reports success while a key works', async (level) => {
-  const { api, admin, addPerson, using, earlierId: id } = await startPeople();
-  api.shards.level = level;
-  const key = using(await addPerson());
+test('neither disabling nor SCIM reports success while a key works', async () => {
+  const { api, admin, using, earlierId: id } = await startPeople();
+  await storeRecorded(api.shards, keyWithoutHolder.rows);
+  const key = using(keyWithoutHolder);
   const account = await api.scimUsers.create({ userName: 'ANN@example.com', externalId: 'ann' }, options);
   const deactivate = async () => api.scimUsers.update(account.id, (old) => ({ ...old, active: false }), options);
   const revoke = vi.spyOn(api.apiKeys, 'revoke').mockRejectedValue(new ServiceError('unavailable', 'no quorum'));
@@ -118,7 +114,7 @@ test.each([7, 8])('at level %i, neither disabling nor SCIM reports success while
   await deactivate();
   expect(await api.scimUsers.list(options)).toMatchObject([{ active: false }]);
   expect(await rolesOf(key)).toEqual([401]);
-  expect((await admin.listUsers()).users).toHaveLength(level === 8 ? 1 : 0);
+  expect((await admin.listUsers()).users).toHaveLength(1);
 });
 
 test('the events of a person include those of their key after its record has expired, but not those of a namesake', async () => {

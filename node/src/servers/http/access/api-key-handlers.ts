@@ -83,7 +83,7 @@ async function successorWarnings(
 ): Promise<readonly string[]> {
   if (holderId === undefined || isApplication === true) return [];
   const { apiKeys } = stores;
-  // A predecessor may know any application key, because release 0.8 did not record its person.
+  // A predecessor may know any application key, because a stored one need not name its person.
   const others = (await apiKeys.listWritingAs(creatorId, options)).filter(
     (key) => apiKeys.holderIdOf(key) !== holderId,
   );

@@ -82,7 +82,7 @@ describe('an invitation', () => {
     expect([spare.invitationInvalid, spare.invitationExpiresAt]).toEqual([true, undefined]);
   });
 
-  test('is rejected for wrong input, a taken address or a low feature level, without creating a user', async () => {
+  test('is rejected for wrong input or a taken address, without creating a user', async () => {
     const { api, admin, invite, singleSignOn } = await startPeople();
     await singleSignOn({ email: 'bob@example.com' });
     const late = new Date(api.shards.nowMs + 31 * dayMs).toISOString();
@@ -94,9 +94,6 @@ describe('an invitation', () => {
       [{ expiresAt: late }, '30 days'],
     ] as const)
       await expect(admin.inviteUser({ body: { email, role: 'admin', ...change } })).rejects.toThrow(message);
-    api.shards.level = 7;
-    await expect(invite()).rejects.toThrow('invitations');
-    api.shards.level = 9;
     expect(new Set(await Promise.all([statusOf(invite()), statusOf(invite('admin'))]))).toEqual(new Set([200, 409]));
   });
 

@@ -139,7 +139,7 @@ test('a ban follows, links move in pages, and a blocked link moves once it is un
 });
 
 test('a merge is rejected if it could restore withdrawn access or lock out its caller', async () => {
-  const { api, admin, invited, account, singleSignOn, id } = await startDuplicates();
+  const { admin, invited, account, singleSignOn, id } = await startDuplicates();
   const request = { id, body: { from: account.id } };
   const { userId: bob = '' } = await (await singleSignOn({ email: 'bob@example.com' }, 'bob')).getSession();
   await expect(admin.mergeUser({ ...request, id: bob })).rejects.toThrow('different accounts');
@@ -150,8 +150,6 @@ test('a merge is rejected if it could restore withdrawn access or lock out its c
   await expect(invited.session.mergeUser(request)).rejects.toThrow('your own admin role');
   await admin.updateUser({ id, body: { disabled: true } });
   await expect(admin.mergeUser(request)).rejects.toThrow('disable both');
-  api.shards.level = 8;
-  await expect(admin.mergeUser(request)).rejects.toThrow('feature level 9');
 });
 
 test('repeating a merge takes nothing from a successor at the merged address', async () => {
@@ -220,19 +218,25 @@ test('the integrations and events of a deleted person include those of their mer
   expect((await admin.listEvents({ user: id, type: ['link.created'] })).events).toHaveLength(2);
 });
 
-test.each([
-  [8, true],
-  [9, true],
-  [9, undefined],
-])('an invitation offers the links of someone who was deleted at level %i (adopt: %j)', async (level, adopt) => {
-  const { api, admin, invite, accept } = await startPeople();
-  api.shards.level = level;
+test('an invitation offers the links of someone who was deleted without a tombstone', async () => {
+  const { api, admin, accept, earlierId } = await startPeople();
+  // Such a deletion left no record.
+  const from = `user:${earlierId}`;
+  const { code } = await api.links.create({ url, creatorId: from }, { ...options, actor: { name: from } });
+  const successor = await admin.inviteUser({ body: { email, role: 'member', adopt: true } });
+  expect(successor.adopted).toMatchObject({ creatorIds: [from], links: 1 });
+  expect(await statusOf((await accept(successor)).getLink({ code }))).toBe(200);
+  expect(await admin.getUserNames({ id: [earlierId] })).toEqual({ users: [] });
+  expect((await admin.listEvents({ user: successor.userId, type: ['link.created'] })).events).toEqual([]);
+});
+
+test.each([true, undefined])('an invitation offers the links of someone who was deleted (adopt: %j)', async (adopt) => {
+  const { admin, invite, accept } = await startPeople();
   const leaver = await invite();
   const from = `user:${leaver.userId}`;
   const { code } = await (await accept(leaver)).createLink({ body: { url } });
   expect(await admin.getAdoptable({ email })).toEqual({});
   await admin.deleteUser({ id: leaver.userId });
-  api.shards.level = 9;
   const successor = await admin.inviteUser({ body: { email, role: 'member', adopt } });
   expect(successor[adopt ? 'adopted' : 'adoptable']).toMatchObject({ creatorIds: [from], links: 1 });
   if (!adopt) await admin.mergeUser({ id: successor.userId, body: { from } });

@@ -10,15 +10,15 @@ import { describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
 import { adminToken } from '../../testing/api-fixture.ts';
 import { email, rolesOf, startPeople, statusOf } from '../../testing/people-fixture.ts';
+import { deletedHolder, demotedHolder, storeRecorded } from '../../testing/recorded-people.ts';
 import { bodyOwners } from '../request/owner-fields.ts';
 
 const url = 'https://example.com/';
 const options = { deadlineMs: Infinity };
 
-describe.each([8, 9])('at level %i', (level) => {
+describe('duplicates and renames', () => {
   test('each withdrawal names the duplicate that keeps the access', async () => {
     const { api, admin, invite, singleSignOn } = await startPeople();
-    api.shards.level = level;
     const { userId: id } = await invite();
     const name = 'Zoë 李 100%41';
     const { userId: other = '' } = await (await singleSignOn({ name, email_verified: undefined })).getSession();
@@ -38,8 +38,7 @@ describe.each([8, 9])('at level %i', (level) => {
   });
 
   test('disabling an account lists what the invited entry at its address set up', async () => {
-    const { api, admin, invite, accept, singleSignOn } = await startPeople();
-    api.shards.level = level;
+    const { admin, invite, accept, singleSignOn } = await startPeople();
     const invitation = await invite('admin');
     const key = await (await accept(invitation)).createApiKey({ body: { name: 'spare', role: 'admin' } });
     const { userId: id = '' } = await (await singleSignOn({ email_verified: undefined })).getSession();
@@ -51,7 +50,6 @@ describe.each([8, 9])('at level %i', (level) => {
 
   test('an invited person stays with their SCIM account when it is renamed', async () => {
     const { api, invite, accept, singleSignOn } = await startPeople();
-    api.shards.level = level;
     const ann = await accept(await invite());
     const { id } = await api.scimUsers.create({ userName: email, externalId: 'ann' }, options);
     await api.scimUsers.update(id, (old) => ({ ...old, userName: 'married@example.com' }), options);
@@ -120,15 +118,20 @@ test('offboarding the next account at a renamed person’s old address only name
   expect(await rolesOf(...ann)).toEqual([401, 401]);
 });
 
-test.each([8, 9])('a lesser key whose holder had its role at level 8 is not promoted at level %i', async (level) => {
-  const { api, admin, addPerson, using, earlierId: id } = await startPeople();
-  api.shards.level = 8;
+test('a lesser key whose holder has had its role is not promoted', async () => {
+  const { admin, addPerson, using, id } = await startPeople();
   const [main, dashboard] = [await addPerson('editor'), await addPerson('viewer')];
-  await admin.updateUser({ id, body: { role: 'viewer' } });
-  api.shards.level = level;
-  await admin.updateUser({ id, body: { role: 'admin' } });
+  for (const role of ['viewer', 'admin'] as const) await admin.updateUser({ id, body: { role } });
   expect(await rolesOf(using(main), using(dashboard))).toEqual(['admin', 'viewer']);
-  expect(await admin.getApiKey({ id: dashboard.id })).not.toHaveProperty('grants');
+});
+
+test('a lesser key that is marked by empty grants is not promoted', async () => {
+  const { api, admin, using, earlierId: id } = await startPeople();
+  const { rows, mainToken, lesserToken, lesserId } = demotedHolder;
+  await storeRecorded(api.shards, rows);
+  await admin.updateUser({ id, body: { role: 'admin' } });
+  expect(await rolesOf(using({ token: mainToken }), using({ token: lesserToken }))).toEqual(['admin', 'viewer']);
+  expect(await admin.getApiKey({ id: lesserId })).not.toHaveProperty('grants');
 });
 
 test('lists omit an expired report that its shard still holds', async () => {
@@ -144,42 +147,29 @@ test('lists omit an expired report that its shard still holds', async () => {
   expect(await listed()).toHaveLength(2);
 });
 
-test('below level 9, no record has a field that release 0.7 would drop', async () => {
-  const { api, admin, addPerson, singleSignOn, earlierId: id } = await startPeople();
-  api.shards.level = 8;
-  await addPerson('editor');
-  await addPerson('viewer');
-  await admin.updateUser({ id, body: { role: 'admin' } });
-  await (await singleSignOn()).createLink({ body: { url } });
-  const stored = JSON.stringify([
-    await api.users.allWithTombstones(options),
-    await api.apiKeys.listService(options),
-    await admin.listEvents(),
-  ]);
-  expect(stored).not.toMatch(/holderId|keepsRole|isEmailConfirmed|isKeysOnly|otherAddresses|signInMethod/);
-  await admin.deleteUser({ id });
-  expect(await api.users.isTaken(id, options)).toBe(false);
+test('the successor of someone who was deleted without a tombstone gets nothing of theirs', async () => {
+  const { api, admin, invite, accept, earlierId } = await startPeople();
+  // Such a deletion left no record.
+  const { code } = await api.links.create({ url, creatorId: `user:${earlierId}` }, options);
+  expect(await statusOf((await accept(await invite())).getLink({ code }))).toBe(404);
+  expect(await admin.getUserNames({ id: [earlierId] })).toEqual({ users: [] });
 });
 
-test.each([8, 9])('the successor of someone who was deleted at level %i gets nothing of theirs', async (level) => {
-  const { api, admin, invite, accept } = await startPeople();
-  api.shards.level = level;
+test('the successor of someone who was deleted gets nothing of theirs', async () => {
+  const { admin, invite, accept } = await startPeople();
   const leaver = await invite();
   const { code } = await (await accept(leaver)).createLink({ body: { url } });
   await admin.deleteUser({ id: leaver.userId });
-  api.shards.level = 9;
   const successor = await invite();
   expect(await statusOf((await accept(successor)).getLink({ code }))).toBe(404);
   expect(await admin.getUserNames({ id: [leaver.userId] })).toEqual({ users: [] });
   expect((await admin.listUsers({ limit: 1 })).users).toMatchObject([{ id: successor.userId }]);
 });
 
-test('the successor of a key holder who was deleted below level 9 gets a new ID', async () => {
-  const { api, admin, addPerson, using, invite, earlierId } = await startPeople();
-  api.shards.level = 8;
-  await using(await addPerson()).createLink({ body: { url } });
-  await admin.deleteUser({ id: earlierId });
-  api.shards.level = 9;
+test('the successor of a key holder who was deleted without a tombstone gets a new ID', async () => {
+  const { api, admin, invite, earlierId } = await startPeople();
+  await storeRecorded(api.shards, deletedHolder.rows);
+  await api.links.create({ url, creatorId: email }, options);
   const { userId, adopted } = await invite();
   expect(userId).not.toBe(earlierId);
   // Such a deletion looks like the revocation of a lost key, after which an invitation adopts the address.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The cookie that holds a browser's unfinished sign-ins, newest first, so that several tabs can sign in at once. Each
-// has four fields, and all fields are separated by dots. A node of release 0.4 reads only the first four.
+// has four fields, and all fields are separated by dots.
 import type { SignInSecrets } from '../../../ports/identity-provider.ts';
 import { readCookie } from '../../shared/token-cookie.ts';
 import type { RequestMessage } from '../request/handler.ts';

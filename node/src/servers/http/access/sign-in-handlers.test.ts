@@ -332,11 +332,4 @@ describe('the sign-in failure page', { tags: ['slow'] }, () => {
     await expectFailure(second, await second.signIn('ann'), 403, 'sent no groups', 'oidc.groupsClaim');
     expect(await first.session()).toMatchObject({ status: 401 });
   });
-
-  test('states the cause and the fix if the cluster is below feature level 5', async () => {
-    const { shards, browser } = await start();
-    shards.level = 4;
-    const one = browser();
-    await expectFailure(one, await one.signIn('ann'), 503, 'users require feature level 5', 'level --raise 5');
-  });
 });

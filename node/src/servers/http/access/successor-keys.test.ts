@@ -26,7 +26,7 @@ test.for(['recorded', 'unknown'])(
       body: { name: 'left', role: 'member', creatorId: email, application: true },
     });
     await admin.deleteUser({ id: leaverId });
-    // Release 0.8 did not record the person of such a key.
+    // Such a stored key need not name its person.
     if (person === 'unknown') await api.apiKeys.reassign(left.id, { holderId: undefined }, options);
     const key = await addPerson();
     const { holderId: id = '' } = key;

@@ -99,7 +99,7 @@ async function listWithKeys(
   const webhooks = people.every(isEnabled) ? [] : ((await ifAvailable(stores.webhooks.list(optional))) ?? []);
   const listed = people.slice(0, limit).map(async (user) => {
     const belongings = directory.belongingsOf(user, keyIdsOf(user));
-    // Release 0.6 offboarded people without revoking the keys of their address.
+    // The keys of an offboarded person's address may never have been revoked.
     const { keys } = isEnabled(user) ? belongings : belongings.offboarded;
     // Single sign-on does not change the role of a key.
     const hasProviderRole = user.invited === undefined && isEnabled(user);
