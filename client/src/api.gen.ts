@@ -1269,8 +1269,8 @@ export interface AuditEvent {
 }
 
 export interface AuditStatus {
-  /** on: all responding nodes record events. off: no responding node has events.keepDays. belowLevel: changes are not audited until the feature level is raised. inconsistent: nodes disagree about events.keepDays. unknown: the settings of the other nodes are unknown. */
-  readonly state: "on" | "off" | "belowLevel" | "inconsistent" | "unknown";
+  /** on: all responding nodes record events. off: no responding node has events.keepDays. inconsistent: nodes disagree about events.keepDays. unknown: the settings of the other nodes are unknown. */
+  readonly state: "on" | "off" | "inconsistent" | "unknown";
   /** The setting of the responding node. */
   readonly keepDays: number;
   /** Why changes are not audited as configured. */

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // The types of events in the audit log.
-import { auditLevel, eventLevel } from './levels.ts';
 
 /** Rows store the array index, so add new types only at the end. */
 export const eventTypes = [
@@ -32,9 +31,4 @@ export const eventKeepMaxDays = 3650;
 /** Returns whether the subject of such an event is a link code. */
 export function isLinkEvent(type: EventType): boolean {
   return type.startsWith('link.');
-}
-
-/** Returns the feature level from which all nodes know these types. */
-export function levelOfEventTypes(types: readonly EventType[] = []): number {
-  return types.includes('session.failed') || types.includes('user.changed') ? auditLevel : eventLevel;
 }

@@ -188,7 +188,6 @@ const audit = z
     state: describedEnum({
       on: 'all responding nodes record events',
       off: 'no responding node has events.keepDays',
-      belowLevel: 'changes are not audited until the feature level is raised',
       inconsistent: 'nodes disagree about events.keepDays',
       unknown: 'the settings of the other nodes are unknown',
     }),

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides whether changes are being audited. Each shard's leader records events according to its own `events.keepDays`.
-import { eventLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { NodeStatus } from '../../ports/admin.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
 
 export interface AuditStatus {
-  readonly state: 'on' | 'off' | 'belowLevel' | 'inconsistent' | 'unknown';
+  readonly state: 'on' | 'off' | 'inconsistent' | 'unknown';
   /** The setting of the responding node. */
   readonly keepDays: number;
   readonly problem: string | null;
@@ -28,10 +26,6 @@ export function auditStatus(
   nodes.sort((a, b) => (a.name < b.name ? -1 : 1));
   const groups = Map.groupBy(nodes, ({ days }) => days);
   if (keepDays === 0 && groups.size <= 1) return { state: 'off', keepDays, problem: null };
-  if (levelOf(map) < eventLevel) {
-    const problem = `changes are not audited until the feature level is raised from ${levelOf(map)} to ${eventLevel}`;
-    return { state: 'belowLevel', keepDays, problem };
-  }
   if (groups.size <= 1) return { state: ring === undefined ? 'unknown' : 'on', keepDays, problem: null };
   const values = [...groups].map(([days, some]) => `${days} on ${some.map(({ name }) => name).join(', ')}`);
   const effect = groups.has(0) ? 'some changes are not audited' : 'events expire after different periods';

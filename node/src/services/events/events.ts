@@ -3,12 +3,10 @@
 // them, and appends the events of sign-ins and administrative requests.
 import { toHex } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { levelOfEventTypes, listMaxEvents } from '@shortlink/common/events.ts';
-import type { EventDetails, EventType } from '@shortlink/common/events.ts';
-import { auditLevel } from '@shortlink/common/levels.ts';
+import { listMaxEvents } from '@shortlink/common/events.ts';
+import type { EventDetails } from '@shortlink/common/events.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { shorten } from '@shortlink/common/shorten.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { isFuture, retentionNowMs } from '../../core/cluster/retention-hold.ts';
 import type { AppendEvent } from '../../core/statemachine/commands/events/append-event.ts';
 import { subjectMaxBytes } from '../../core/statemachine/commands/events/append-event.ts';
@@ -22,7 +20,6 @@ import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap, retryMoved } from '../shared/find-shard.ts';
 import { ownDedup } from '../shared/idempotency-keys.ts';
 import { proposeCommand } from '../shared/propose-command.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { decodeCursor, encodeCursor, unreadRanges } from './event-cursor.ts';
 import { detailsText } from './event-details.ts';
 import { newestPosition } from './link-events.ts';
@@ -85,7 +82,6 @@ export class EventService {
     if (!Number.isInteger(limit) || limit < 1 || limit > listMaxEvents)
       throw new ServiceError('invalid', `limit must be between 1 and ${listMaxEvents}`, { field: 'limit' });
     const given = query.cursor === undefined ? undefined : decodeCursor(query.cursor, isNewestFirst);
-    await this.#requireLevel(options, types);
     const retentionMs = retentionNowMs(shards.map(), clock.nowMs());
     const keptSinceMs = this.keepMs === 0 ? 0 : Math.max(0, Math.floor(retentionMs - this.keepMs));
     // While the events after a correction outlast their dates, only their positions show which ones have expired.
@@ -113,7 +109,6 @@ export class EventService {
   /** Returns an oldest-first cursor from which `list` returns only the events that are recorded from now on. */
   async latestCursor(options: CallOptions): Promise<string> {
     const { shards } = this.#dependencies;
-    await this.#requireLevel(options);
     const ranges = await retryMoved(async () =>
       Promise.all(
         currentMap(shards).shards.map(async ({ id, start }) => ({
@@ -135,13 +130,9 @@ export class EventService {
     if (keepMs === 0) return;
     const logged = { ...request, id: toHex(random.bytes(10)), subject: shorten(request.subject, subjectMaxBytes) };
     this.#listener?.(logged);
-    const level = levelOf(shards.map());
-    if (level < levelOfEventTypes([request.type]) || this.#pending >= pendingMax) return;
-    const { credential, target, details, ...basic } = logged;
-    const event =
-      level < auditLevel
-        ? basic
-        : { ...basic, credential, target: target && shorten(target, subjectMaxBytes), details: detailsText(details) };
+    if (this.#pending >= pendingMax) return;
+    const { target, details } = logged;
+    const event = { ...logged, target: target && shorten(target, subjectMaxBytes), details: detailsText(details) };
     const command = { type: 'appendEvent', dedup: ownDedup(this.#dependencies), keepMs, event } as const;
     const settled = (): void => void this.#pending--;
     this.#pending++;
@@ -165,11 +156,5 @@ export class EventService {
   /** Rounded down, so that the cursor of an idle consumer changes only once an hour. */
   #currentHourMs(): number {
     return Math.floor(this.#dependencies.clock.nowMs() / hourMs) * hourMs;
-  }
-
-  async #requireLevel(options: CallOptions, types: readonly EventType[] = []): Promise<void> {
-    const level = levelOfEventTypes(types);
-    const feature = level < auditLevel ? 'events' : 'events of these types';
-    await requireLevel(this.#dependencies, { level, feature }, options);
   }
 }

@@ -3,8 +3,6 @@
 import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, emptyBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { eventLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { matchesEvent } from '../../core/statemachine/reads/event-page.ts';
 import type { EventsRead, EventsResult } from '../../core/statemachine/reads/event-page.ts';
 import type { RecordEntry } from '../../core/statemachine/reads/reads.ts';
@@ -77,7 +75,6 @@ export async function redactEvents(
   options: CallOptions,
 ): Promise<boolean> {
   const { shards } = dependencies;
-  if (levelOf(currentMap(shards)) < eventLevel) return false;
   let hasRedacted = false;
   const readType = erasureReadType(shards);
   for await (const records of eventRecords(shards, readType, code, options)) {

@@ -201,16 +201,6 @@ describe('access changes', () => {
     expect(JSON.stringify(recorded)).not.toContain('guess');
   });
 
-  it('below feature level 6, the new event types are neither stored nor sent to other nodes', async () => {
-    api.shards.level = 5;
-    await signedIn(api, 'mia', ['members']);
-    expect(await events()).toMatchObject([{ type: 'session.created' }]);
-    expect((await api.request('GET', '/api/v1/events?type=user.changed', { token: adminToken })).status).toBe(412);
-    const hook = { url: 'https://example.org/hook', types: ['session.failed'] };
-    const { body } = await api.request('POST', '/api/v1/webhooks', { body: hook, token: adminToken });
-    expect(body).toMatchObject({ detail: expect.stringContaining('feature level 6') });
-  });
-
   it('a change that is too large for an event is recorded in part', async () => {
     const members = Array.from({ length: 3000 }, (_, i) => `${i}`.padEnd(100, 'é'));
     api.events.record({
@@ -274,11 +264,5 @@ describe('an auditor', () => {
     const { token } = await newKey('audit', 'auditor');
     const signed = await send<{ token: string }>('POST', 'tokens', { grants: ['read links=all'] }, token);
     expect((await api.request('GET', '/api/v1/events', { token: signed.token })).status).toBe(403);
-  });
-
-  it('key requires feature level 6, because earlier releases cannot read it', async () => {
-    api.shards.level = 5;
-    const body = { name: 'audit', role: 'auditor' };
-    expect((await api.request('POST', '/api/v1/api-keys', { body, token: adminToken })).status).toBe(412);
   });
 });

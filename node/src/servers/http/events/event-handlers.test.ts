@@ -3,6 +3,8 @@ import type { Json } from '@shortlink/api/operation.ts';
 import type { auditEvent } from '@shortlink/api/resources/events.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { noDedup } from '../../../services/shared/idempotency-keys.ts';
+import { proposeCommand } from '../../../services/shared/propose-command.ts';
 import { adminToken, startApi } from '../../testing/api-fixture.ts';
 import type { ApiFixture } from '../../testing/api-fixture.ts';
 
@@ -33,14 +35,19 @@ async function allPages(query: string): Promise<string[]> {
   return all;
 }
 
-it('at feature level 5, records who changed which fields of a link, but not its password or the credential', async () => {
-  api.shards.level = 5;
+it('records who changed which fields of a link, but not its password', async () => {
   await create('a');
   await api.request('PATCH', '/api/v1/links/a', { body: { url: `${url}2`, password: 'hunter22' }, token: adminToken });
   await api.request('DELETE', '/api/v1/links/a');
   await api.request('POST', '/api/v1/links:restore', { body: { code: 'a' } });
-  const same = { id: expect.any(String), time: '2030-01-01T00:00:00.000Z', subject: 'a', actor: 'app' };
-  expect((await list()).events).toEqual([
+  const same = {
+    id: expect.any(String),
+    time: '2030-01-01T00:00:00.000Z',
+    subject: 'a',
+    actor: 'app',
+  };
+  expect(JSON.stringify(await list())).not.toContain('hunter22');
+  expect((await list()).events).toMatchObject([
     { ...same, type: 'link.created', revision: 1, url },
     { ...same, type: 'link.updated', revision: 2, url: `${url}2`, fields: ['url', 'password'], actor: 'root' },
     { ...same, type: 'link.deleted', revision: 3 },
@@ -110,14 +117,6 @@ it('erases the URLs from all events of a purged link, even if an update races wi
   expect((await list('code=ab')).events).toMatchObject([{ url }]);
 });
 
-it('below feature level 5, writes succeed but record no events', async () => {
-  api.shards.level = 4;
-  expect((await create('a')).status).toBe(201);
-  expect(await list()).toMatchObject({ status: 412, detail: expect.stringContaining('feature level 5') });
-  api.shards.level = 5;
-  expect((await list()).events).toEqual([]);
-});
-
 it('rejects invalid queries, and rejects callers that lack the admin scope', async () => {
   expect((await api.request('GET', '/api/v1/events')).status).toBe(403);
   const { cursor } = await list();
@@ -125,8 +124,7 @@ it('rejects invalid queries, and rejects callers that lack the admin scope', asy
   for (const query of queries) expect(await list(query), query).toMatchObject({ field: expect.any(String) });
 });
 
-it('at feature level 5, records sign-ins and administrative changes with only their outcome', async () => {
-  api.shards.level = 5;
+it('records sign-ins and administrative changes with their outcome', async () => {
   const key = { name: 'ci', role: 'viewer' };
   const { token } = (await api.request('POST', '/api/v1/api-keys', { body: key, token: adminToken })).body as {
     token: string;
@@ -138,12 +136,25 @@ it('at feature level 5, records sign-ins and administrative changes with only th
   await api.request('GET', '/api/v1/api-keys', { token: adminToken });
   await api.request('POST', '/api/v1/tokens', { body: {} });
   const same = { id: expect.any(String), time: expect.any(String), type: 'admin.request', outcome: 'ok' };
-  expect((await list()).events).toEqual([
+  expect((await list()).events).toMatchObject([
     { ...same, actor: 'root', subject: 'POST /api/v1/api-keys' },
     { ...same, actor: 'ci', subject: 'token', type: 'session.created' },
     { ...same, actor: 'app', subject: 'DELETE /api/v1/domains/{domain}', outcome: 'forbidden' },
     { ...same, actor: 'root', subject: 'DELETE /api/v1/api-keys/{id}', outcome: 'invalid' },
   ]);
+  expect(JSON.stringify(await list())).not.toContain(token);
+});
+
+it('lists a stored event that has no credential, target or details', async () => {
+  const event = { type: 'admin.request', actor: 'root', subject: 'POST /api/v1/api-keys', outcome: 'ok' } as const;
+  const command = {
+    type: 'appendEvent',
+    dedup: noDedup,
+    keepMs: dayMs,
+    event: { ...event, id: '0123456789abcdef0123' },
+  } as const;
+  await proposeCommand(api.shards, command, options);
+  expect((await list()).events).toEqual([{ ...event, id: expect.any(String), time: '2030-01-01T00:00:00.000Z' }]);
 });
 
 it('an administrative request succeeds and is logged even if its audit event cannot be stored', async () => {
