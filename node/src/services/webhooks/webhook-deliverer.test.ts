@@ -356,8 +356,6 @@ test('a retried rotation returns the same secret, and another one must end the o
   const latest = await rotate(0, 'two');
   await webhooks.test(id, options);
   expect(requests.map((request) => verifiedBy(request, [secret, latest.secret]))).toEqual([[latest.secret]]);
-  shards.level = 5;
-  await expect(rotate(0, 'three')).rejects.toThrow('feature level 6');
 });
 
 test('webhooks can be managed while a shard without their settings is unavailable', async () => {

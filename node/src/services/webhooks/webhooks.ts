@@ -2,20 +2,16 @@
 // Creates, lists, changes, tests, rotates and deletes webhooks. `WebhookDeliverer` sends their events.
 import { toHex } from '@shortlink/common/bytes.ts';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
-import { eventTypes, levelOfEventTypes } from '@shortlink/common/events.ts';
+import { eventTypes } from '@shortlink/common/events.ts';
 import type { EventType } from '@shortlink/common/events.ts';
-import { features } from '@shortlink/common/features.ts';
-import { webhookAuthorLevel } from '@shortlink/common/levels.ts';
 import { defaultWebhookTypes, webhookLimits } from '@shortlink/common/webhooks.ts';
 import type { PauseReason } from '@shortlink/common/webhooks.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { remainingMs, shortened } from '../../ports/deadline.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { newId } from '../access/secrets.ts';
 import { checkUrl } from '../links/fields/allowed-urls.ts';
 import type { MutationOptions, WriteOptions } from '../shared/dependencies.ts';
 import { clientKey } from '../shared/idempotency-keys.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { attemptTimeoutMs, readBacklog, secretOf, sendMessage } from './webhook-messages.ts';
 import type { WebhookTools } from './webhook-messages.ts';
 import { WebhookRecords, backoffOf, isSuccess, overlapOf } from './webhook-records.ts';
@@ -82,8 +78,6 @@ export class Webhooks {
       rebuilds: this.#records.rebuilds(),
       version: 0,
     };
-    await requireLevel(this.#tools, features.webhooks, options);
-    await this.#requireTypes(request.types, options);
     if (!this.isEnabled)
       throw new ServiceError('preconditionFailed', 'webhooks require events; set events.keepDays on all nodes');
     // Reject a create early, so that it leaves no progress record behind.
@@ -104,7 +98,6 @@ export class Webhooks {
   async update(id: string, { url, types, paused }: WebhookChanges, options: WriteOptions): Promise<WebhookStatus> {
     if (url === undefined && types === undefined && paused === undefined)
       throw new ServiceError('invalid', 'nothing to change; specify url, types or paused');
-    if (types !== undefined) await this.#requireTypes(types, options);
     const changes: Partial<Webhook> = {
       ...(url !== undefined && { url: checkReceiver(url) }),
       ...(types !== undefined && { types: distinct(types) }),
@@ -112,7 +105,7 @@ export class Webhooks {
     };
     const webhook = await this.#replace(id, options, (old) => {
       const isRepointed = changes.url !== undefined && changes.url !== old.url;
-      const urlChangedBy = isRepointed ? this.#authorOf(options) : old.urlChangedBy;
+      const urlChangedBy = isRepointed ? options.actor?.name : old.urlChangedBy;
       return { ...old, ...changes, urlChangedBy, version: old.version + 1 };
     });
     return this.#status(webhook, options);
@@ -124,7 +117,6 @@ export class Webhooks {
     overlapMs: number,
     options: MutationOptions,
   ): Promise<WebhookStatus & { readonly secret: string }> {
-    await requireLevel(this.#tools, features.secretRotations, options);
     const { idempotencyKey, actor } = options;
     const seed = idempotencyKey === undefined ? undefined : clientKey(idempotencyKey, actor?.name ?? '');
     const timeMs = Math.floor(this.#tools.clock.nowMs());
@@ -138,7 +130,7 @@ export class Webhooks {
       // A second overlap would drop the secret that the receiver may still use.
       if (overlapMs > 0 && overlapOf(old, timeMs) !== undefined)
         throw new ServiceError('conflict', 'the previous secret is still in use; wait, or rotate with an overlap of 0');
-      const rotatedBy = this.#authorOf(options);
+      const rotatedBy = actor?.name;
       return { ...old, key, rotatedBy, rotation: { ...rotation, previousKey: old.key }, version: old.version + 1 };
     });
     return { ...(await this.#status(webhook, options)), secret: secretOf(webhook) };
@@ -165,14 +157,6 @@ export class Webhooks {
       version: old.version + (isSuccess(lastTest) ? 1 : 0),
     }));
     return lastTest;
-  }
-
-  #authorOf({ actor }: WriteOptions): string | undefined {
-    return levelOf(this.#tools.shards.map()) >= webhookAuthorLevel ? actor?.name : undefined;
-  }
-
-  async #requireTypes(types: readonly EventType[] | undefined, options: CallOptions): Promise<void> {
-    await requireLevel(this.#tools, { level: levelOfEventTypes(types), feature: 'events of these types' }, options);
   }
 
   async #startProgress(id: string, options: WriteOptions): Promise<void> {
