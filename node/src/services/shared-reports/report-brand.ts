@@ -3,11 +3,9 @@
 import type { DomainSite } from '@shortlink/common/domain-site.ts';
 import { defaultDomain } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import type { SelectionDependencies } from '../clicks/query/link-selection.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { countLinks, domainOf, firstDomain } from './report-selection.ts';
 import type { Selection } from './report-selection.ts';
 import type { Report } from './storage/report-records.ts';
@@ -21,7 +19,6 @@ export async function checkBrand(
   domain: string,
   options: CallOptions,
 ): Promise<void> {
-  await requireLevel(dependencies, features.reportBrands, options);
   if (!(await mayHaveBrand(dependencies, selection, domain, options)))
     throw new ServiceError(
       'preconditionFailed',

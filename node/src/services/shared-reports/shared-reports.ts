@@ -4,11 +4,8 @@
 // deletion or block takes effect at once, without changing the report.
 import type { DomainSite } from '@shortlink/common/domain-site.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
-import { reportDomainLevel, reportKeyLevel } from '@shortlink/common/levels.ts';
 import { RateLimiter } from '@shortlink/common/rate-limiter.ts';
 import { teamNameOf } from '@shortlink/common/team-names.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { retentionNowMs } from '../../core/cluster/retention-hold.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../ports/shards.ts';
@@ -22,7 +19,6 @@ import type { FilterOptions } from '../links/fields/link-filters.ts';
 import type { LinksService } from '../links/links.ts';
 import type { RecordStore } from '../records/records.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { foreignLink } from '../shared/result-errors.ts';
 import { checkBrand, siteOfReport, withDomain } from './report-brand.ts';
 import type { BrandDependencies } from './report-brand.ts';
@@ -83,15 +79,10 @@ export class SharedReports {
     const call = { deadlineMs: options.deadlineMs, actor: options.actor };
     const createdAtMs = dependencies.clock.nowMs();
     if (expiresAtMs !== undefined) checkExpiry(expiresAtMs, createdAtMs);
-    await requireLevel(dependencies, features.sharedReports, options);
-    if ((title ?? request.utmCampaign) !== undefined)
-      await requireLevel(dependencies, features.campaignReports, options);
-    if (request.allLinks === true) await requireLevel(dependencies, features.ownerReports, options);
-    if (request.domain !== undefined) await requireLevel(dependencies, features.reportDomains, options);
     const selection = await this.#selectionOf(request, options);
     if (brandDomain !== undefined) await checkBrand(dependencies, selection, brandDomain, call);
     const id = newReportId(dependencies, selection);
-    const isDerived = identity !== undefined && levelOf(dependencies.shards.map()) >= reportKeyLevel;
+    const isDerived = identity !== undefined;
     const token = isDerived ? await this.tokens.create(id, identity, call) : newToken(dependencies, 'slr', id);
     const page = { title, brandDomain, view: isDerived ? view : undefined };
     const createdBy = options.actor?.name ?? '';
@@ -113,12 +104,11 @@ export class SharedReports {
       throw new ServiceError('invalid', 'nothing to change; specify tag, creatorId, domain or takeOver', {
         field: 'tag',
       });
-    await requireLevel(this.#dependencies, features.reportUpdates, options);
     const { value: old } = report;
     if (tag !== undefined && old.tag === undefined)
       throw new ServiceError('preconditionFailed', 'this report has no tag to replace', { field: 'tag' });
     if (creatorId !== undefined) await this.#checkMove(old, creatorId, call);
-    if (domain !== undefined) await this.#checkLimit(old, domain, call);
+    if (domain !== undefined) this.#checkLimit(old, domain);
     const changed = (stored: Report): Report => ({
       ...(domain === undefined ? stored : withDomain(stored, domain ?? undefined)),
       tag: tag ?? stored.tag,
@@ -270,14 +260,13 @@ export class SharedReports {
     return siteOfReport(this.#dependencies, report, { deadlineMs });
   }
 
-  /** Returns the domains of the links that a report without a limit would cover, and whether it can have one. */
+  /** Returns the domains of the links that a report without a limit would cover. */
   async domainsOf(
     { creatorId, ...subject }: Omit<Selection, 'code' | 'domain'>,
     { deadlineMs, ifCreator }: Options,
-  ): Promise<{ readonly domains: readonly DomainLinks[]; readonly canLimit: boolean }> {
+  ): Promise<readonly DomainLinks[]> {
     const selection = { ...normalized(subject), creatorId };
-    const domains = await linksByDomain(this.#dependencies, selection, { deadlineMs, ifCreator });
-    return { domains, canLimit: levelOf(this.#dependencies.shards.map()) >= reportDomainLevel };
+    return linksByDomain(this.#dependencies, selection, { deadlineMs, ifCreator });
   }
 
   /** `query` can only narrow the report, because the click service sees no link that the report does not cover. */
@@ -312,11 +301,10 @@ export class SharedReports {
       );
   }
 
-  async #checkLimit(report: Report, domain: string | null, options: CallOptions): Promise<void> {
+  #checkLimit(report: Report, domain: string | null): void {
     const { code, tag, utmCampaign, creatorId } = report;
     if (code !== undefined) throw limitOfLink();
-    if (domain !== null) await requireLevel(this.#dependencies, features.reportDomains, options);
-    else if ((tag ?? utmCampaign ?? creatorId) === undefined)
+    if (domain === null && (tag ?? utmCampaign ?? creatorId) === undefined)
       throw new ServiceError('preconditionFailed', 'without its domain, this report would cover every link', {
         field: 'domain',
       });

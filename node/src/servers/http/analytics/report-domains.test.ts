@@ -183,24 +183,19 @@ test('each domain has its own maximum number of reports', async () => {
   await expect(update(await share({ tag: 'advent', domain: bank }), { domain: cafe })).rejects.toThrow('revoke one');
 });
 
-test('a limit needs feature level 11, and a node that ignores it cannot match the token', async () => {
-  const { api, admin, share, update } = await start();
+test('the stored hash of a limited report is not that of its token', async () => {
+  const { api, share, update } = await start();
   const records = newRecordStore(fakeDependencies(api.shards), {
     kind: 'sharedReport',
     encode: utf8,
     decode: fromUtf8,
   });
-  api.shards.level = 10;
   const report = await share({ tag: 'advent' });
-  const opensInRelease09 = async () => {
+  const hasPlainHash = async () => {
     const stored = await records.get(report.id, { ...options, consistency: 'linearizable' });
     return JSON.parse(String(stored?.value)).hash === hash('sha256', report.token);
   };
-  await expect(share({ tag: 'advent', domain: cafe })).rejects.toThrow('level 11');
-  await expect(update(report, { domain: cafe })).rejects.toThrow('level 11');
-  expect((await admin.listReportDomains({})).canLimit).toBe(false);
-  expect(await opensInRelease09()).toBe(true);
-  api.shards.level = 11;
+  expect(await hasPlainHash()).toBe(true);
   await update(report, { domain: cafe });
-  expect(await opensInRelease09()).toBe(false);
+  expect(await hasPlainHash()).toBe(false);
 });

@@ -8,6 +8,7 @@ import { certificatePrincipal } from '../../auth/principal-resolver.ts';
 import { parseTokens } from '../../auth/tokens-file.ts';
 import { adminToken } from '../../testing/api-fixture.ts';
 import { email, startPeople } from '../../testing/people-fixture.ts';
+import { reportWithRandomToken, storeRecorded } from '../../testing/recorded-people.ts';
 import { identityOf } from './shared-report-handlers.ts';
 
 const ofTeam = { allLinks: true, creatorId: 'team:sales' };
@@ -97,15 +98,11 @@ test('a report without a title does not name its team to readers', async () => {
   expect(report.title).toBeUndefined();
 });
 
-test('below feature level 10, a report stores no view or brand, and its token is shown once', async () => {
+test('a recorded report with a random token works, but its token cannot be shown again', async () => {
   const { api, admin, read } = await startPeople();
-  api.shards.level = 9;
-  const report = await admin.createSharedReport({ body: { tag: 'a', view: 'days=7' } });
-  expect(report.view).toBeUndefined();
+  await storeRecorded(api.shards, reportWithRandomToken.rows);
   expect(await tokensOf(admin)).toEqual([undefined]);
-  await expect(admin.createSharedReport({ body: { tag: 'a', brandDomain: 'default' } })).rejects.toThrow('level 10');
-  api.shards.level = 10;
-  expect(await read(report)).toBe(200);
+  expect(await read(reportWithRandomToken)).toBe(200);
 });
 
 test('a report has the brand of the domain of its links, or the one that its sender chose among them', async () => {

@@ -134,14 +134,11 @@ test('a report moves only to an owner who has its link, and whose links the call
   await expect(api.sharedReports.update(stale, { tag: 'secret' }, options)).rejects.toThrow('just been moved');
 });
 
-test('a change is rejected if it is empty, adds a tag, exceeds the limit or needs a higher feature level', async () => {
-  const { api, admin } = await start();
+test('a change is rejected if it is empty, adds a tag or exceeds the limit', async () => {
+  const { admin } = await start();
   const report = await share(admin, { tag: 'a' });
   await expect(update(admin, report, { takeOver: false })).rejects.toThrow('nothing to change');
   await expect(update(admin, await share(admin, { utmCampaign: 'a' }), { tag: 'b' })).rejects.toThrow('no tag');
   for (let i = 0; i < reportsPerSubjectMax; i++) await share(admin, { tag: 'full' });
   await expect(update(admin, report, { tag: 'full' })).rejects.toThrow('revoke one first');
-  api.shards.level = 8;
-  await expect(update(admin, report, { tag: 'b' })).rejects.toThrow('level 9');
-  await expect(share(admin, { allLinks: true, creatorId: team })).rejects.toThrow('level 9');
 });

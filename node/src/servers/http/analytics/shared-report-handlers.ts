@@ -74,7 +74,10 @@ export function sharedReportHandlers(
       });
       return { reports: await Promise.all(listed), nextCursor };
     }),
-    listReportDomains: async (query, { options }) => reports.domainsOf(query, options),
+    listReportDomains: async (query, { options }) => ({
+      domains: await reports.domainsOf(query, options),
+      canLimit: true,
+    }),
     updateSharedReport: async (input, context) => {
       const report = await updateReport(services, input, context);
       return { ...reportJson(report), ...(await stateOf(report.value, context)) };

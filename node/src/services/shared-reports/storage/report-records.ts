@@ -64,10 +64,7 @@ const pageSize = 1000;
 const limitedPrefix = 'limited:';
 const plainRecords = jsonRecords('sharedReport', isReport);
 
-/**
- * Earlier releases ignore `domain`. The feature level keeps their nodes out of the cluster, but the limit does not rely on
- * that: the stored hash of a limited report has a prefix, so no token matches it on such a node.
- */
+/** The stored hash of a limited report has a prefix, so that no token matches it in a reader that ignores `domain`. */
 const reportRecords: RecordType<Report> = {
   ...plainRecords,
   encode: (report) =>
@@ -82,7 +79,6 @@ export function reportStore(dependencies: ServiceDependencies): RecordStore<Repo
   return newRecordStore(dependencies, reportRecords);
 }
 
-/** Nodes of release 0.7 also find the reports of a tag by the start of their IDs. */
 export function newReportId(dependencies: ServiceDependencies, { code, tag, utmCampaign }: Subject): string {
   return newChildId(dependencies, code ?? tag ?? utmCampaign ?? '');
 }
