@@ -5,7 +5,6 @@ import { attentionDays } from '@shortlink/common/attention.ts';
 import type { AttentionKind } from '@shortlink/common/attention.ts';
 import { defaultDomain } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { dayMs, firstKeptDay } from '../click-storage/click-series.ts';
@@ -24,7 +23,6 @@ import type { LinkState } from '../search/read-links.ts';
 import type { SearchOptions } from '../search/search.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { linkSeries } from '../shared/link-series.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { foreignLink, notFound } from '../shared/result-errors.ts';
 import type { AttentionContext, Entries } from './context.ts';
 import { setDismissed } from './dismissals.ts';
@@ -73,7 +71,7 @@ export class AttentionService {
   async list(limit: number, options: SearchOptions): Promise<EntryPage> {
     const context = this.#context;
     const { ifCreator } = options;
-    const days = await this.#listedDays(options);
+    const days = this.#listedDays();
     const [links, requested] = await Promise.all([
       linkEntries(context, { owners: ifCreator === undefined ? undefined : [ifCreator], days, visitsMin: 1 }, options),
       ifCreator === undefined ? requestedCodes(context, { days }, options) : [],
@@ -90,7 +88,7 @@ export class AttentionService {
     responsibility: Responsibility,
     { deadlineMs }: CallOptions,
   ): Promise<EntryPage & { readonly otherOwners: number | undefined }> {
-    const days = await this.#listedDays({ deadlineMs });
+    const days = this.#listedDays();
     const all = await fixableTasks(this.#context, days, responsibility, { deadlineMs });
     const entries = all.entries.filter((entry) => !onlyOwn || isOwnTask(responsibility, entry));
     const otherOwners = responsibility.changesAll ? all.entries.length - entries.length : undefined;
@@ -99,7 +97,7 @@ export class AttentionService {
 
   /** Returns the unknown codes that resemble no link. The caller must be allowed to change all links. */
   async unknownCodes(limit: number, host: string | undefined, options: CallOptions): Promise<EntryPage> {
-    const days = await this.#listedDays(options);
+    const days = this.#listedDays();
     const domain = host === undefined || host === defaultDomain ? host : domainNameOf(this.#context.shards, host);
     return pageOf(await unownedCodes(this.#context, days, { domain, limit: limit + 1 }, options), limit);
   }
@@ -109,8 +107,7 @@ export class AttentionService {
     const isPermanent = choice.permanent === true;
     if (isPermanent && kind !== 'unknownCode')
       throw new ServiceError('invalid', 'only an unknown code can be dismissed permanently', { field: 'permanent' });
-    await this.#beginChange(options);
-    if (isPermanent) await requireLevel(this.#context, features.permanentDismissals, options);
+    checkWriter(this.#context, options.actor);
     if (kind === 'unknownCode' && ifCreator !== undefined)
       await this.#checkOwnMisprint(knownCode(code), choice, ifCreator, options);
     const link = kind === 'unknownCode' ? undefined : await this.#link(code, { ...options, ifCreator: actor?.owner });
@@ -121,7 +118,7 @@ export class AttentionService {
   /** Returns the number of dead links that were skipped, because they do not exist or the caller may not change them. */
   async reportChecks(checks: readonly LinkCheck[], options: ChangeOptions): Promise<number> {
     const { clock, search, shards } = this.#context;
-    await this.#beginChange(options);
+    checkWriter(this.#context, options.actor);
     const results = checks.map(({ code: given, deadUrls }) => {
       const code = knownCode(given);
       return { code, id: entryId(code, 'deadDestination'), urlIds: deadUrls.map(ruleIdOf) };
@@ -150,7 +147,6 @@ export class AttentionService {
   async activity(code: string, period: Pick<PeriodQuery, 'from' | 'to'>, options: SearchOptions): Promise<Activity> {
     const { clock, shards } = this.#context;
     const days = daysOf(periodOf({ ...period, interval: 'day' }, clock.nowMs()), this.#firstKeptDay());
-    await requireLevel(this.#context, features.clicks, options);
     const link = await this.#link(code, options);
     const [[lastClickMs], counts] = await Promise.all([
       this.lastClicks([link], options),
@@ -178,7 +174,7 @@ export class AttentionService {
   /** The code must have been requested. Otherwise, an owner could hide any number of future misprints from everyone. */
   async #checkOwnMisprint(code: string, choice: DismissalChoice, owner: string, options: CallOptions): Promise<void> {
     const isRequested = async (): Promise<boolean> => {
-      const requested = await requestedCodes(this.#context, { days: await this.#listedDays(options) }, options);
+      const requested = await requestedCodes(this.#context, { days: this.#listedDays() }, options);
       return requested.some((entry) => entry.code === code);
     };
     const isAllowed = !choice.dismissed || (choice.permanent === true && (await isRequested()));
@@ -189,20 +185,14 @@ export class AttentionService {
       );
   }
 
-  async #listedDays(options: CallOptions): Promise<Days> {
+  #listedDays(): Days {
     const { clock, settings } = this.#context;
-    await requireLevel(this.#context, features.attention, options);
     const end = utcDayOf(clock.nowMs()) + 1;
     return { first: Math.max(0, end - listedDays(settings.keepDays)), end };
   }
 
   #firstKeptDay(): number {
     return firstKeptDay(this.#context.settings.keepDays, this.#context.clock.nowMs());
-  }
-
-  async #beginChange(options: ChangeOptions): Promise<void> {
-    checkWriter(this.#context, options.actor);
-    await requireLevel(this.#context, features.attention, options);
   }
 
   async #link(code: string, options: SearchOptions): Promise<LinkState> {

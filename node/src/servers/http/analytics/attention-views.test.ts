@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
+import { utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
+import { unknownCodesId, utcDayOf } from '../../../services/attention/storage/attention-records.ts';
 import { dayMs } from '../../../services/click-storage/click-series.ts';
+import { changeRecords } from '../../../services/records/record-batches.ts';
+import { fakeDependencies } from '../../../services/testing/fake-shards.ts';
 import { startAttention } from '../../testing/attention-fixture.ts';
 
 const url = 'https://example.com/';
@@ -95,12 +99,15 @@ test('links that end as intended, and those with few visits, are no tasks', asyn
   ]);
 });
 
-test('from feature level 11, the requests of scripts count only in the default view', async () => {
+test('the requests of scripts count only in the default view', async () => {
   const { node, api, visit, listed } = await startAttention();
   await api.createLink({ body: { code: 'text', url } });
-  node.shards.level = 10;
-  await visit('before', 3, 'curl/8');
-  node.shards.level = 11;
+  // This recorded row does not count scripts apart.
+  const row = {
+    id: unknownCodesId('default', utcDayOf(node.shards.nowMs)),
+    value: utf8('[{"path":"before","requests":3}]'),
+  };
+  await changeRecords(fakeDependencies(node.shards), 'unknownCodes', [row], { deadlineMs: Infinity });
   for (const userAgent of ['python-requests/2.31.0', 'okhttp/4.12.0', ''])
     for (const path of ['test', 'login', 'txet']) await visit(path, 2, userAgent);
   await visit('txet', 3);
@@ -136,11 +143,8 @@ test('the index is asked about a code once a minute, but a suggestion follows th
   expect(await listed(api, 'unknownCodes')).toEqual(['4 mneu createLink']);
 });
 
-test('a permanent dismissal needs feature level 11, and lasts until it is undone', async () => {
+test('a permanent dismissal lasts until it is undone', async () => {
   const { node, api, visit, listed } = await withOwners();
-  node.shards.level = 10;
-  await expect(api.dismissAttention(permanently('admin'))).rejects.toThrow('level 11');
-  node.shards.level = 11;
   await api.dismissAttention(permanently('admin'));
   node.shards.nowMs += 4000 * dayMs;
   await visit('admin', 3);

@@ -2,11 +2,8 @@
 // @module-tag integration
 import { connect } from '@shortlink/client';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features, requiresLevel } from '@shortlink/common/features.ts';
 import { expect, test, vi } from 'vitest';
-import { recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
 import type { RecordKind } from '../../../core/statemachine/rows/record-row.ts';
-import { entryId } from '../../../services/attention/storage/attention-records.ts';
 import { dayMs } from '../../../services/click-storage/click-series.ts';
 import { sweepOldClicks } from '../../../services/clicks/fold/sweep-old-clicks.ts';
 import { listRecords } from '../../../services/records/records.ts';
@@ -95,36 +92,15 @@ test('a reset, the retention and a purge erase the counts', async () => {
     expect(await stored(tools, kind), kind).toEqual([]);
 });
 
-test('misses wait for an unavailable shard, and are not recorded below feature level 10', async () => {
-  const { node, api, visit, recorder, listed } = await withDisabledLink();
+test('misses wait for an unavailable shard', async () => {
+  const { node, visit, recorder, listed } = await withDisabledLink();
   node.shards.nowMs += dayMs;
   const write = vi.spyOn(node.shards, 'write').mockRejectedValue(new ServiceError('unavailable', 'no quorum'));
   await visit(code, 2);
   await visit('nothing', 3);
   write.mockRestore();
   await recorder.flush();
-  node.shards.level = 9;
-  await visit(code);
-  await expect(api.listAttention({})).rejects.toMatchObject({ status: 412 });
-  await expect(api.reportLinkChecks({ body: { links: [{ code, deadUrls: [] }] } })).rejects.toThrow('level 10');
-  node.shards.level = 10;
   expect(await listed()).toEqual(['4 flyer edit', '3 nothing createLink']);
-});
-
-test('a purge below feature level 10 reads no flags, which older nodes do not know', async () => {
-  const { node, api } = await withDisabledLink();
-  node.shards.level = 9;
-  const read = vi.spyOn(node.shards, 'read');
-  await api.purgeLink({ body: { code } });
-  const requests = read.mock.calls.flatMap(([, own]) => own);
-  expect(requests).toContainEqual({ type: 'linkHistory', code });
-  expect(requests).not.toContainEqual({ type: 'record', key: recordSuffix('linkFlag', entryId(code, 'turnedAway')) });
-});
-
-test('the activity of a link requires the feature level of click statistics', async () => {
-  const { node, api } = await withDisabledLink();
-  node.shards.level = features.clicks.level - 1;
-  await expect(api.getLinkActivity({ code })).rejects.toThrow(requiresLevel(features.clicks));
 });
 
 test('only repeated paths that could be misprints are stored, for 30 days', async () => {

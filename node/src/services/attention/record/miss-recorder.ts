@@ -22,7 +22,7 @@ import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
 import { turnedAwaySeries } from '../../shared/link-series.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import type { Visitor } from '../../visitors/visitors.ts';
-import { entryId, listedDays, storesAttention, utcDayOf } from '../storage/attention-records.ts';
+import { entryId, listedDays, utcDayOf } from '../storage/attention-records.ts';
 import { FrequentCodes } from './frequent-codes.ts';
 import { sampleWeight } from './misses.ts';
 import type { MissKind } from './misses.ts';
@@ -59,7 +59,7 @@ export class MissRecorder {
   }
 
   add(code: string, kind: MissKind, visitor: Requester): void {
-    if (visitor.kind !== 'person' || !storesAttention(this.#options.shards)) return;
+    if (visitor.kind !== 'person') return;
     if (kind === 'unknown' || kind === 'sampled')
       this.#addUnknown(code, kind === 'sampled' ? sampleWeight : 1, visitor);
     else this.#addTurnedAway(code, kind);

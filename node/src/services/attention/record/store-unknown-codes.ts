@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { splitCode } from '@shortlink/common/domains.ts';
-import { attentionTaskLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { dayMs } from '../../click-storage/click-series.ts';
 import { newRecordStore } from '../../records/records.ts';
@@ -31,14 +29,12 @@ export async function storeUnknownCodes(
   const id = unknownCodesId(domain, today);
   const stored = await store.get(id, linearizable(options));
   const counts = new Map(stored?.value.map((one) => [one.path, one]));
-  const storesScripted = levelOf(dependencies.shards.map()) >= attentionTaskLevel;
   const additions = codes
     .map((tracked) => ({ tracked, ...tracked, path: splitCode(tracked.code).path }))
     .filter(({ seen, path }) => seen >= seenMin || counts.has(path));
   for (const { path, pending, pendingScripted } of additions) {
     const { requests = 0, scripted = 0 } = counts.get(path) ?? {};
-    const sum = { path, requests: requests + pending };
-    counts.set(path, storesScripted ? { ...sum, scripted: scripted + pendingScripted } : sum);
+    counts.set(path, { path, requests: requests + pending, scripted: scripted + pendingScripted });
   }
   const value = [...counts.values()].sort((a, b) => b.requests - a.requests).slice(0, codesPerDay);
   const kept = new Set(value.map(({ path }) => path));

@@ -2,19 +2,13 @@
 // Defines the records behind the Needs attention list (docs/spec/attention.md). None holds a URL.
 import { attentionDays, attentionKinds } from '@shortlink/common/attention.ts';
 import type { AttentionKind } from '@shortlink/common/attention.ts';
-import { attentionLevel } from '@shortlink/common/levels.ts';
 import { hasFields, isCount, isListOf, isOptional, isText } from '@shortlink/common/shape.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
-import type { CallOptions, Shards } from '../../../ports/shards.ts';
+import type { CallOptions } from '../../../ports/shards.ts';
 import { dayMs } from '../../click-storage/click-series.ts';
 import { jsonRecords } from '../../records/json-records.ts';
 import { changeRecords, getRecords } from '../../records/record-batches.ts';
 import type { RecordType } from '../../records/records.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
-
-export function storesAttention(shards: Pick<Shards, 'map'>): boolean {
-  return levelOf(shards.map()) >= attentionLevel;
-}
 
 /** The ID of a link's flag or dismissal. A flag makes the list examine the link. */
 export function entryId(code: string, kind: AttentionKind): string {
@@ -31,7 +25,7 @@ export const deadUrlIds: RecordType<readonly number[]> = jsonRecords('linkFlag',
 export interface UnknownCode {
   readonly path: string;
   readonly requests: number;
-  /** Those of the requests that did not come from a browser. It is stored from `attentionTaskLevel` on. */
+  /** Those of the requests that did not come from a browser. If it is absent, all count as a browser's. */
   readonly scripted?: number | undefined;
 }
 
@@ -65,7 +59,6 @@ export async function eraseEntries(
   code: string,
   options: CallOptions,
 ): Promise<void> {
-  if (!storesAttention(dependencies.shards)) return;
   const ids = attentionKinds.map((kind) => entryId(code, kind));
   for (const kind of ['linkFlag', 'dismissal'] as const) {
     const found = await getRecords(dependencies.shards, kind, ids, options);
