@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { utf8 } from '@shortlink/common/bytes.ts';
-import { settle } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, it, onTestFinished } from 'vitest';
 import { deadlineExceeded } from '../ports/deadline.ts';
 import type { CallOptions } from '../ports/shards.ts';
 import { dayMs } from '../services/click-storage/click-series.ts';
-import { countVisits } from '../services/clicks/daily/daily-buckets.ts';
+import { dateOf, storeDailySums } from '../services/clicks/testing/recorded-daily-sums.ts';
 import { listRecords } from '../services/records/records.ts';
 import { linkSeries } from '../services/shared/link-series.ts';
 import { fakeDependencies } from '../services/testing/fake-shards.ts';
@@ -44,10 +43,7 @@ it('a purge that runs out of time at any step fails, and a repetition completes 
   for (let status = 0; status !== 200; failures++) {
     const code = `link-${failures}`;
     const link = await api.links.create({ url, code }, options);
-    const visitor = { kind: 'person', hasReferrer: false } as const;
-    countVisits(api.counts, link, { visitor, atMs: api.shards.nowMs, count: 1 });
-    api.counts.flush();
-    await settle();
+    await storeDailySums(api.shards, link, { [dateOf(api.shards.nowMs)]: { n: 1, 'h:0': 1 } });
     const buckets = async () =>
       (await listRecords(fakeDependencies(api.shards), 'seriesBucket', { limit: 1000 }, options)).filter(({ id }) =>
         id.startsWith(linkSeries(link)),

@@ -9,10 +9,10 @@ import { additionOf } from '../../core/statemachine/commands/additions.ts';
 import { createLink } from '../../core/statemachine/testing/commands.ts';
 import { fullnessFor } from '../../engine/machines/full-shard.ts';
 import { missKindOf, sampleWeight } from '../../services/attention/record/misses.ts';
-import { countVisits } from '../../services/clicks/daily/daily-buckets.ts';
+import { combinationOf, quarterMs } from '../../services/click-storage/combinations.ts';
 import { newClickReader } from '../../services/clicks/query/click-reader.ts';
+import { newClickBuffer } from '../../services/clicks/record/click-buffer.ts';
 import { newRedirectService } from '../../services/links/visit/redirect.ts';
-import { newCountBuffer } from '../../services/series/count-buffer.ts';
 import { linkSeries } from '../../services/shared/link-series.ts';
 import { fakeDependencies, FakeShards } from '../../services/testing/fake-shards.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
@@ -41,7 +41,7 @@ async function startNode(disk: { shortage: 'rows' | 'streams' | undefined }) {
   const totals = new Map<string, number>();
   const add: MetricsSink['add'] = (name, value, ..._labels) => void totals.set(name, (totals.get(name) ?? 0) + value);
   const dependencies = { ...fakeDependencies(shards), metrics: { ...noMetrics, add } };
-  const buffer = newCountBuffer({ ...dependencies, timers: time, maxBytes: 1 });
+  const buffer = newClickBuffer({ ...dependencies, timers: time, maxBytes: 1 });
   const queue = new VisitQueue(newVisitMemory(64 * 1024));
   const server = new RedirectServer({
     ...dependencies,
@@ -62,7 +62,11 @@ async function startNode(disk: { shortage: 'rows' | 'streams' | undefined }) {
       const { status } = await fetch(`http://127.0.0.1:${port}/a`, { redirect: 'manual' });
       const link = defined(queue.take(), 'a visit');
       series = linkSeries(link);
-      countVisits(buffer, link, { visitor, atMs: shards.nowMs, count: 1 });
+      buffer.add({
+        series,
+        quarter: Math.floor(shards.nowMs / quarterMs),
+        counts: new Map([[combinationOf(visitor, undefined), 1]]),
+      });
       await time.advance(2000);
       return status;
     },

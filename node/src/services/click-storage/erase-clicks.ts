@@ -5,8 +5,6 @@
 import { assert, defined } from '@shortlink/common/assert.ts';
 import { keyAfter } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import { attentionLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { dropCommands } from '../../core/statemachine/commands/clicks/drop-clicks.ts';
 import { partitionOf, scanSegment } from '../../core/statemachine/rows/click-records.ts';
 import { recordSuffix } from '../../core/statemachine/rows/record-row.ts';
@@ -20,7 +18,7 @@ import { requestDedup } from '../shared/idempotency-keys.ts';
 import { linkOfSeries, linkSeries, linkSeriesRange, turnedAwaySeries } from '../shared/link-series.ts';
 import type { SeriesLetter, SeriesLink } from '../shared/link-series.ts';
 import { failureOf } from '../shared/result-errors.ts';
-import { StoredClicks, storesSegments } from './stored-clicks.ts';
+import { StoredClicks } from './stored-clicks.ts';
 
 /**
  * The number of records per proposal. It is small because a proposal includes the results of its chunk lookups, which
@@ -67,12 +65,9 @@ export async function eraseClicks(
   await write((await seriesInSegments(dependencies, code, options)).filter(isErased).map(seriesHeadKey), erasedHead);
   for await (const keys of keysOf('seriesHead')) await write(keys, erasedHead);
   for await (const keys of keysOf('seriesBucket')) await write(keys);
-  if (levelOf(shards.map()) >= attentionLevel) {
-    for await (const keys of keysOf('seriesHead', 't')) await write(keys, erasedHead);
-    if (latest !== undefined) await write([turnedAwaySeries(latest)].filter(isErased).map(seriesHeadKey), erasedHead);
-    for await (const keys of keysOf('seriesBucket', 't')) await write(keys);
-  }
-  if (!storesSegments(shards)) return;
+  for await (const keys of keysOf('seriesHead', 't')) await write(keys, erasedHead);
+  if (latest !== undefined) await write([turnedAwaySeries(latest)].filter(isErased).map(seriesHeadKey), erasedHead);
+  for await (const keys of keysOf('seriesBucket', 't')) await write(keys);
   // The marker also hides the link's entries in segments, which the next fold deletes.
   for await (const keys of keysOf('clickRow'))
     for (const command of dropCommands(keys))

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the former destinations of links.
-import { attributionLevel, inheritedUtmLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { decodeFormerDestinations, formerDestinationsKey } from '../../core/statemachine/rows/former-destinations.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { ReadOptions, Shards } from '../../ports/shards.ts';
@@ -15,14 +13,6 @@ export interface AttributedLink extends Link {
 /** This many records of the maximum size fit in one message between nodes. */
 const recordsPerRead = 100;
 
-export function storesDestinations(shards: Pick<Shards, 'map'>): boolean {
-  return levelOf(shards.map()) >= attributionLevel;
-}
-
-export function storesLinkUrls(shards: Pick<Shards, 'map'>): boolean {
-  return levelOf(shards.map()) >= inheritedUtmLevel;
-}
-
 export function wasEdited({ revision, createRevision }: Link): boolean {
   return revision !== createRevision;
 }
@@ -34,7 +24,7 @@ export async function withFormerUrls<Given extends AttributedLink>(
   options: ReadOptions,
 ): Promise<readonly (Given & AttributedLink)[]> {
   const edited = links.filter((link) => wasEdited(link) && link.formerUrls === undefined);
-  if (edited.length === 0 || !storesDestinations(shards)) return links;
+  if (edited.length === 0) return links;
   const completed = new Map<Given, Given>();
   await retryMoved(async () => {
     const map = currentMap(shards);

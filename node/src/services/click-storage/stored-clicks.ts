@@ -4,8 +4,6 @@
 // the head then tells whether the rows include it.
 import { keyAfter } from '@shortlink/common/bytes.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
-import { clickLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ReadOp, RecordEntry } from '../../core/statemachine/reads/reads.ts';
 import type { ClickPosition } from '../../core/statemachine/rows/click-position.ts';
 import { decodeFloor, floorKey, segmentKey } from '../../core/statemachine/rows/click-records.ts';
@@ -26,7 +24,7 @@ export interface ClickHead {
   readonly totals: Sums;
   /** The position of the last entry that the rows include. */
   readonly position: ClickPosition;
-  /** The visits that were folded into rows. The other visits of `totals` are in the daily sums of feature level 4. */
+  /** The visits that were folded into rows. The other visits of `totals` are in daily sums. */
   readonly foldedVisits: number;
 }
 
@@ -40,30 +38,19 @@ const keysPerRead = 1000;
 /** A page has about 1 MiB at most, and a forwarded read must fit into one peer frame. */
 export const rangesPerRead = 4;
 
-/**
- * Whether the cluster stores clicks in segments and rows. Until it does, visits are written as daily sums, and nodes of
- * earlier releases may not know the other kinds of records.
- */
-export function storesSegments(shards: Pick<Shards, 'map'>): boolean {
-  return levelOf(shards.map()) >= clickLevel;
-}
-
-/** Finds no segments while the cluster stores none, so readers need not check the feature level. */
 export class StoredClicks {
   readonly shard: ShardId;
   readonly #shards: Pick<Shards, 'read'>;
   readonly #options: () => ReadOptions;
-  readonly #hasSegments: boolean;
 
-  constructor(shards: Pick<Shards, 'map' | 'read'>, shard: ShardId, options: () => ReadOptions) {
+  constructor(shards: Pick<Shards, 'read'>, shard: ShardId, options: () => ReadOptions) {
     this.shard = shard;
     this.#shards = shards;
     this.#options = options;
-    this.#hasSegments = storesSegments(shards);
   }
 
   async floor(): Promise<SegmentFloor & { readonly revision: Revision }> {
-    const [record] = this.#hasSegments ? await this.records([floorKey]) : [];
+    const [record] = await this.records([floorKey]);
     return { ...decodeFloor(record?.value), revision: record?.revision ?? 0 };
   }
 
@@ -73,7 +60,6 @@ export class StoredClicks {
     partitions: readonly number[],
     visit: (segment: RecordEntry) => void,
   ): Promise<void> {
-    if (!this.#hasSegments) return;
     const ranges = partitions.map((one): KeyRange => {
       return { kind: 'clickSegment', gte: segmentKey(one, startsMs[one] ?? 0), lt: segmentKey(one + 1, 0) };
     });

@@ -78,7 +78,7 @@ test('any query agrees with a plain list of visits, however they were committed 
         if (!isImport) await record(given);
         else
           for (const [one, own] of Map.groupBy(given, (visit) => visit.link))
-            await importVisits(tools, { link: one, keepDays: 0 }, own, options);
+            await importVisits(tools, one, own, options);
         if (isFolded) await fold();
       }
       for (const { conditions, scan, selected, daysAgo, days, ...shape } of queries) {

@@ -23,6 +23,7 @@ import { oldestSegments } from './fold/oldest-segments.ts';
 import { sweepOldClicks } from './fold/sweep-old-clicks.ts';
 import { importVisits } from './record/import-visits.ts';
 import { clickCluster, link, nowMs, options, person } from './testing/click-cluster.ts';
+import { storeDailySums } from './testing/recorded-daily-sums.ts';
 
 const from = (referrerHost: string): Visitor => ({ ...person, hasReferrer: true, referrerHost });
 
@@ -89,8 +90,7 @@ test('scans skip deleted segments, but find one from a node whose clock is behin
   const { startsMs } = await new StoredClicks(shards, 1, () => linearizable(options)).floor();
   expect(startsMs[partitionOf(linkSeries(link))]).toBeGreaterThan(nowMs);
   const behind = { ...tools, clock: { ...tools.clock, nowMs: () => nowMs - dayMs } };
-  const late = async () =>
-    importVisits(behind, { link, keepDays: 0 }, [{ visitor: person, atMs: nowMs, count: 10 }], options);
+  const late = async () => importVisits(behind, link, [{ visitor: person, atMs: nowMs, count: 10 }], options);
   await late();
   expect(await clicks()).toBe(13);
   let isFirst = true;
@@ -113,7 +113,7 @@ test.each([1, 2, 3, 4])('a fold keeps a late segment that arrives after its read
   vi.spyOn(shards, 'read').mockImplementation(async (...args) => {
     const results = await read(...args);
     if (++calls !== call) return results;
-    await importVisits(behind, { link, keepDays: 0 }, [{ visitor: person, atMs: nowMs, count: 10 }], options);
+    await importVisits(behind, link, [{ visitor: person, atMs: nowMs, count: 10 }], options);
     await click();
     return results;
   });
@@ -179,23 +179,23 @@ test('folds and reads a series that needs several commands and pages', { tags: [
       atMs: nowMs - hour * hourMs,
       count: 1,
     }));
-    await importVisits(tools, { link, keepDays: 0 }, visits, options);
+    await importVisits(tools, link, visits, options);
   }
   await fold();
   await click(1, nowMs - dayMs);
   expect([await clicks(), (await records('clickSegment')).length]).toEqual([40_001, 3]);
 });
 
-test('adds the daily sums of earlier feature levels, and reports that they cannot be filtered', async () => {
+test('adds stored daily sums, and reports that they cannot be filtered', async () => {
   const { shards, record, fold, sum, reader } = clickCluster();
   const visit = { link, visitor: { ...person, country: 'DE' }, atMs: nowMs };
-  for (const level of [5, 6, 5]) {
-    // A node that has not learned of the new level yet can still add daily sums after a fold.
-    shards.level = level;
-    await record([visit]);
-    shards.level = 6;
-    await fold();
-  }
+  const sums = { '2030-03-12': { n: 1, 'h:12': 1, 'c:DE': 1 } };
+  await storeDailySums(shards, link, sums);
+  await record([visit]);
+  await fold();
+  // A log can have daily sums after a fold.
+  await storeDailySums(shards, link, sums);
+  await fold();
   await record([visit]);
   const series = [linkSeries(link)];
   expect((await sum(series)).stats).toMatchObject({
@@ -263,10 +263,8 @@ test('a retention deletes older rows and daily sums, but keeps totals and the se
   const buffer = newCountBuffer({ ...tools, metrics: noMetrics });
   buffer.add({ series: 'public', shape: { resolutions: ['day'], caps: [] }, atMs: 0, sums: [['n', 1]] });
   await buffer.close(1000);
-  for (const level of [5, 6]) {
-    shards.level = level;
-    for (const daysAgo of [3, 2]) await click(1, nowMs - daysAgo * dayMs);
-  }
+  await storeDailySums(shards, link, { '2030-03-09': { n: 1, 'h:12': 1 }, '2030-03-10': { n: 1, 'h:12': 1 } });
+  for (const daysAgo of [3, 2]) await click(1, nowMs - daysAgo * dayMs);
   await fold();
   const sweep = async () => [
     await sweepOldClicks({ ...tools, keepDays: 2 }, 1, tools.pace),
@@ -328,16 +326,12 @@ test('finds the oldest segment of every partition, also behind many deleted ones
   expect(oldest).toEqual(new Map([...byPartition].map(([partition, [first]]) => [partition, first])));
 });
 
-test.each([
-  [6, ['']],
-  [7, ['|00000001', '|00000002']],
-])('at level %i, a link stores the destinations %j, and its owner and the cluster store none', async (level, terms) => {
-  const { shards, record, fold, records } = clickCluster();
-  shards.level = level;
+test('a link stores its destinations, and its owner and the cluster store none', async () => {
+  const { record, fold, records } = clickCluster();
   await record([1, 2].map((destinationId) => ({ link, destinationId, visitor: person, atMs: nowMs })));
   await fold();
   expect((await records('clickRow')).map(({ value }) => decodeClickRow(value).dictionary[1])).toEqual([
-    terms,
+    ['|00000001', '|00000002'],
     [''],
     [''],
   ]);

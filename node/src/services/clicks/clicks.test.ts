@@ -15,6 +15,7 @@ import { memorySearch } from '../testing/memory-search.ts';
 import { ClickService } from './clicks.ts';
 import type { ClickQuery } from './clicks.ts';
 import { clickCluster, nowMs, options, person } from './testing/click-cluster.ts';
+import { storeDailySums } from './testing/recorded-daily-sums.ts';
 
 const policy = { destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() }, codeLength: 8 };
 const url = 'https://example.com/';
@@ -130,15 +131,14 @@ test.each([
   expect(await stats('t')).toMatchObject({ ...exact, caveats: ['linksOmitted'] });
 });
 
-test('ranks the links whose visits are in the daily sums of feature level 5, at that level and later', async () => {
-  const { clicks, shards, add } = setUp();
-  shards.level = 5;
+test('ranks the links whose visits are in daily sums', async () => {
+  const { clicks, shards, links, add } = setUp();
   await add(times(6, (i) => ({ code: `a${i}` })));
-  for (let i = 0; i < 6; i++) await clicks.import(`a${i}`, [{ visitor: person, atMs: nowMs, count: 1 }], options);
-  for (const level of [5, 8]) {
-    shards.level = level;
-    expect((await clicks.stats(day, options)).topLinks).toHaveLength(6);
-  }
+  for (let i = 0; i < 6; i++)
+    await storeDailySums(shards, await links.get(`a${i}`, { ...options, consistency: 'linearizable' }), {
+      '2030-03-12': { n: 1, 'h:12': 1 },
+    });
+  expect((await clicks.stats(day, options)).topLinks).toHaveLength(6);
 });
 
 test('a large selection has the figures that reading every match gives, for any caller', async () => {

@@ -3,7 +3,6 @@
 import { caveatTexts } from '@shortlink/common/click-caveats.ts';
 import type { Caveat } from '@shortlink/common/click-caveats.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { features } from '@shortlink/common/features.ts';
 import { importedClicks } from '@shortlink/common/link-origin.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import { shortened } from '../../ports/deadline.ts';
@@ -13,10 +12,9 @@ import type { RecentProblems } from '../admin/cluster-health.ts';
 import { dayMs, firstKeptDay, overviewSeries } from '../click-storage/click-series.ts';
 import type { KindCounts, Visits } from '../click-storage/click-series.ts';
 import { omitted, ruleIdOf } from '../click-storage/combinations.ts';
-import { storesLinkUrls, withFormerUrls } from '../click-storage/former-urls.ts';
+import { withFormerUrls } from '../click-storage/former-urls.ts';
 import type { MutationOptions, ServiceDependencies } from '../shared/dependencies.ts';
 import { linkSeries } from '../shared/link-series.ts';
-import { requireLevel } from '../shared/require-level.ts';
 import { asServiceError } from '../shared/result-errors.ts';
 import { countsClicks } from './click-policy.ts';
 import type { ClickSetting } from './click-policy.ts';
@@ -104,8 +102,6 @@ export interface ClickSettings {
   readonly keepDays: number;
 }
 
-const requirement = features.clicks;
-
 /** Failures are ServiceErrors. */
 export class ClickService {
   readonly #dependencies: ClickDependencies;
@@ -123,7 +119,7 @@ export class ClickService {
   }
 
   async stats(query: ClickQuery, options: ClickOptions): Promise<ClickStats> {
-    const { period, firstDay, filter } = await this.#begin(query, options);
+    const { period, firstDay, filter } = this.#begin(query, options);
     const includePrevious = query.includePrevious === true && period.previous.fromMs >= firstDay * dayMs;
     const sums = { period, firstDay, filter, includePrevious };
     const isOfLinks = !isHistory(query);
@@ -176,7 +172,7 @@ export class ClickService {
   }
 
   async exportLinks(query: Selection, cursor: string | undefined, options: ClickOptions): Promise<ExportPage<LinkRow>> {
-    const request = await this.#begin(query, options);
+    const request = this.#begin(query, options);
     return withRetention(request, await exportLinkRows(request, cursor));
   }
 
@@ -185,7 +181,7 @@ export class ClickService {
     cursor: string | undefined,
     options: ClickOptions,
   ): Promise<ExportPage<CombinationRow>> {
-    const request = await this.#begin(query, options);
+    const request = this.#begin(query, options);
     return withRetention(request, await exportCombinations(request, cursor));
   }
 
@@ -201,7 +197,6 @@ export class ClickService {
     const future = visits.findIndex(({ atMs }) => atMs > clock.nowMs());
     if (future !== -1)
       throw new ServiceError('invalid', 'a visit must not be in the future', { field: `visits[${future}].at` });
-    await requireLevel(this.#dependencies, requirement, options);
     const reading = { deadlineMs: options.deadlineMs, consistency: 'linearizable' } as const;
     const link = await links.get(code, reading);
     const known = new Set((await withFormerUrls(shards, [link], reading)).flatMap(urlsOf).map(ruleIdOf));
@@ -209,10 +204,10 @@ export class ClickService {
     // The ID of a rule that the link never had would lead to no UTM values.
     const attributed = visits.map(({ visitor, atMs, count, ruleId }) => {
       const id = ruleId ?? urlId;
-      const linkUrlId = (ruleId ?? link.rules) !== undefined && storesLinkUrls(shards) ? urlId : 0;
+      const linkUrlId = (ruleId ?? link.rules) !== undefined ? urlId : 0;
       return { visitor, atMs, count, ruleId, destinationId: known.has(id) ? id : undefined, linkUrlId };
     });
-    await importVisits(this.#dependencies, { link, keepDays: this.#settings.keepDays }, attributed, options);
+    await importVisits(this.#dependencies, link, attributed, options);
   }
 
   /** Returns why a node holds recent clicks in memory. Statistics and exports lack those clicks. */
@@ -225,13 +220,12 @@ export class ClickService {
     return { partial: isPartial || clicksHeld !== undefined, clicksHeld };
   }
 
-  async #begin(query: ClickQuery, options: ClickOptions): Promise<ExportRequest> {
+  #begin(query: ClickQuery, options: ClickOptions): ExportRequest {
     const { clock } = this.#dependencies;
     checkSelector(query, options);
     if (query.testStart !== undefined && query.code === undefined)
       throw new ServiceError('invalid', 'testStart requires code', { field: 'testStart' });
     const period = periodOf(query, clock.nowMs());
-    await requireLevel(this.#dependencies, requirement, options);
     const firstDay = firstKeptDay(this.#settings.keepDays, clock.nowMs());
     return { ...this.#dependencies, selector: query, filter: query, period, firstDay, options };
   }

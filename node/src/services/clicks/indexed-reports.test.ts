@@ -2,7 +2,6 @@
 // @module-tag integration
 // Generates histories of links and visits, and compares whole reports from the click index with those from the rows.
 import { defined } from '@shortlink/common/assert.ts';
-import { newestLevel } from '@shortlink/common/levels.ts';
 import { seededRandom } from '@shortlink/common/seeded-random.ts';
 import { expect, test } from 'vitest';
 import { allPartitions } from '../../core/statemachine/rows/click-records.ts';
@@ -26,6 +25,8 @@ import type { IndexTools } from './index/click-index.ts';
 import { newClickReader } from './query/click-reader.ts';
 import type { ClickReader } from './query/click-reader.ts';
 import { clickCluster, options, recordVisits } from './testing/click-cluster.ts';
+import type { RecordedDays } from './testing/recorded-daily-sums.ts';
+import { storeDailySums } from './testing/recorded-daily-sums.ts';
 import { TestIndex } from './testing/test-index.ts';
 
 const policy = { destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() }, codeLength: 8 };
@@ -51,6 +52,25 @@ const filters: readonly Partial<ClickQuery>[] = [
   { source: ['a.example'], scan: false },
   { rule: ['none'] },
 ];
+const recordedSums: readonly RecordedDays[] = [
+  {
+    '2030-03-12': { n: 8, 'h:0': 7, 'h:11': 1, 'c:DE': 7, 'd:mobile': 8, 'r:a.example': 1, q: 7, bots: 1 },
+    '2030-03-10': { n: 2 ** 33 + 1, 'h:23': 2 ** 33 + 1, 'd:desktop': 2 ** 33 + 1 },
+  },
+  {
+    '2030-03-11': {
+      n: 9,
+      'h:5': 1,
+      'h:18': 8,
+      'c:JP': 8,
+      'd:mobile': 1,
+      'd:desktop': 8,
+      'r:b.example': 8,
+      previews: 7,
+    },
+    '2030-02-20': { n: 1, 'h:9': 1, 'c:DE': 1, 'd:mobile': 1, q: 1 },
+  },
+];
 
 class History {
   /** The reports that had top links. */
@@ -74,10 +94,10 @@ class History {
     this.index.restart(this.#node.indexTools);
   }
 
-  async create(code: string): Promise<void> {
+  async create(code: string, dailySums?: RecordedDays): Promise<void> {
     const link = { code, url: this.#url(code), creatorId: this.pick(owners), tags: this.#tags() };
-    await this.#node.links.create(link, options);
-    await this.#import(code);
+    const created = await this.#node.links.create(link, options);
+    await (dailySums === undefined ? this.#import(code) : storeDailySums(this.#node.shards, created, dailySums));
   }
 
   /** The service may reject the change, for example because the link has been deleted. */
@@ -220,10 +240,7 @@ async function compareOverTime(seed: number): Promise<void> {
     options,
   );
   // The visits of the first links are stored as daily sums.
-  for (const [i, code] of codes.entries()) {
-    shards.level = i < 2 ? 5 : newestLevel;
-    await history.create(code);
-  }
+  for (const [i, code] of codes.entries()) await history.create(code, recordedSums[i]);
   for (let step = 0; step < 40; step++) {
     await history.change();
     await history.visit().catch(asServiceError);

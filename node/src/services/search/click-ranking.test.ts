@@ -3,9 +3,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { SqliteIndex } from '../../adapters/search/sqlite-index.ts';
-import { noMetrics } from '../../telemetry/sink.ts';
-import { countVisits } from '../clicks/daily/daily-buckets.ts';
-import { newCountBuffer } from '../series/count-buffer.ts';
+import { dateOf, storeDailySums } from '../clicks/testing/recorded-daily-sums.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
 import { ClickRanking } from './click-ranking.ts';
 
@@ -13,11 +11,10 @@ async function rankingOf(links: number) {
   const shards = new FakeShards(['i']);
   const time = new ManualClock();
   const dependencies = { ...fakeDependencies(shards), clock: time, timers: time };
-  const buffer = newCountBuffer({ ...dependencies, metrics: noMetrics });
-  const visits = { visitor: { kind: 'person', hasReferrer: false }, atMs: shards.nowMs, count: 1 } as const;
-  for (let i = 0; i < links; i++)
-    countVisits(buffer, { code: `${i % 2 === 0 ? 'a' : 'z'}${i}`, createRevision: 1, creatorId: 'ann' }, visits);
-  await buffer.close(1000);
+  for (let i = 0; i < links; i++) {
+    const link = { code: `${i % 2 === 0 ? 'a' : 'z'}${i}`, createRevision: 1, creatorId: 'ann' };
+    await storeDailySums(shards, link, { [dateOf(shards.nowMs)]: { n: 1, 'h:0': 1 } });
+  }
   const index = new SqliteIndex(':memory:', 'test', 10);
   onTestFinished(() => index.close());
   const onFailure = (error: unknown): never => expect.fail(String(error));

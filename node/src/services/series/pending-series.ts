@@ -4,7 +4,7 @@ import { bucketStart, resolutions } from '@shortlink/common/series.ts';
 import type { Resolution } from '@shortlink/common/series.ts';
 import type { BatchId } from '../../core/statemachine/commands/series/add-counts.ts';
 import type { SeriesDelta } from '../../core/statemachine/commands/series/series-delta.ts';
-import { addAmount, cappedName } from '../../core/statemachine/rows/add-sums.ts';
+import { addAmount } from '../../core/statemachine/rows/add-sums.ts';
 import type { BucketId, SumCap } from '../../core/statemachine/rows/series-row.ts';
 import type { Addition, PendingItem } from './shard-queue.ts';
 
@@ -12,12 +12,6 @@ import type { Addition, PendingItem } from './shard-queue.ts';
 export interface SeriesShape {
   readonly resolutions: readonly Resolution[];
   readonly caps: readonly SumCap[];
-  /**
-   * Limits the number of distinct sum names that are buffered per flush, for names that come from untrusted input. Once
-   * the limit is reached, amounts for further names are not recorded under those names, so their stored sums may be too
-   * low.
-   */
-  readonly bufferCap?: SumCap | undefined;
   /** The default retention, which applies unless a retention was set explicitly for the series. */
   readonly retentionMs?: number | undefined;
 }
@@ -96,9 +90,7 @@ export class PendingSeries implements PendingItem<CountAddition> {
   }
 
   #addTo(sums: Map<string, number>, amounts: Amounts): void {
-    const { bufferCap } = this.#shape;
-    for (const [given, amount] of amounts) {
-      const name = bufferCap === undefined ? given : cappedName(sums, given, bufferCap);
+    for (const [name, amount] of amounts) {
       if (!sums.has(name)) this.bytes += sumBytes + name.length;
       addAmount(sums, name, amount);
     }

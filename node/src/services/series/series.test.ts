@@ -6,8 +6,6 @@ import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { Shards } from '../../ports/shards.ts';
-import { countVisits } from '../clicks/daily/daily-buckets.ts';
-import { linkSeries } from '../shared/link-series.ts';
 import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
 import { newCountBuffer } from './count-buffer.ts';
 import type { CountBuffer } from './count-buffer.ts';
@@ -82,18 +80,6 @@ describe('the count buffer', () => {
       kind: 'unavailable',
       reason: 'salvaged',
     });
-  });
-
-  it('does not fill up when one link is visited from thousands of different referrers', async () => {
-    ({ buffer } = startNode(200_000));
-    const link = { code: 'a', createRevision: 1, creatorId: 'ann' };
-    for (let i = 0; i < 2000; i++) {
-      const visitor = { kind: 'person', hasReferrer: true, referrerHost: `${i}.example`.padStart(60, 'x') } as const;
-      countVisits(buffer, link, { visitor, atMs: shards.nowMs, count: 1 });
-    }
-    expect(dropped).toEqual([]);
-    const sums = [...(buffer.pendingOf(linkSeries(link))[0]?.delta.buckets[0]?.sums ?? [])];
-    expect(sums.filter(([name]) => name.startsWith('r:')).reduce((sum, [, count]) => sum + count, 0)).toBe(2000);
   });
 
   it('with the wait option, returns "committed" after the commit, or "buffered" if the shard is unavailable', async () => {

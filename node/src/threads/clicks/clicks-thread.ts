@@ -5,7 +5,6 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { problemIf } from '@shortlink/common/health-states.ts';
-import { recordLevel } from '@shortlink/common/levels.ts';
 import { clickStorage } from '../../adapters/clicks/click-storage.ts';
 import { dataDirPaths } from '../../adapters/system/data-dir.ts';
 import { diskSpace } from '../../adapters/system/disk-space.ts';
@@ -16,7 +15,6 @@ import { SystemRandom } from '../../adapters/system/system-random.ts';
 import { systemTimers } from '../../adapters/system/system-timers.ts';
 import { FileGeolocator } from '../../adapters/visitors/file-geolocator.ts';
 import { memorySizes } from '../../config/memory-budget.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { serveCalls } from '../../engine/client/calls.ts';
 import { remainingMs } from '../../ports/deadline.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
@@ -133,8 +131,6 @@ root.run(async () => {
 
   const counting = { clock: systemClock, metrics, isIgnored, classifier, recorder, misses };
   const consume = async (queue: VisitQueue): Promise<never> => {
-    // The first visits of a new cluster wait in the queue until it has reached the level for counting.
-    await new Promise<void>((resolve) => engine.onMap((map) => void (levelOf(map) >= recordLevel && resolve())));
     for (;;) {
       const taken = countBatch(queue, counting);
       if (isShuttingDown) recorder.drain();

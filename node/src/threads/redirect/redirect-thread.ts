@@ -29,7 +29,7 @@ import { VisitQueue } from '../../servers/redirect/visit-queue.ts';
 import { SharedReadiness } from '../../servers/shared/ready-route.ts';
 import { RemovalWatch } from '../../servers/shared/removal-watch.ts';
 import { servedDomains } from '../../services/bans/domain-destinations.ts';
-import { queuesVisits } from '../../services/clicks/click-policy.ts';
+import { countsClicks } from '../../services/clicks/click-policy.ts';
 import { parseTexts } from '../../services/domains/site/page-texts.ts';
 import { goLinkDomainSet } from '../../services/links/fields/link-domains.ts';
 import { LinkGate } from '../../services/links/visit/link-gate.ts';
@@ -168,7 +168,7 @@ root.run(async () => {
   // report includes the server's last responses.
   root.reportMetrics(reportIntervalMs, poll);
   let isCounting = false;
-  engine.onMap((map) => (isCounting = queuesVisits(config.clicks.enabled, map)));
+  engine.onMap((map) => (isCounting = countsClicks(config.clicks.enabled, map)));
   const domains = new DomainTable();
   engine.onMap((map) => domains.update(servedDomains(map), retiredHostsOf(map)));
   const onDropped = reportDrops('redirect', root);

@@ -25,12 +25,6 @@ export function addSums(sums: Map<string, number>, amounts: Sums, caps: readonly
   for (const [name, amount] of amounts) addAmount(sums, sums.has(name) ? name : admit(name), amount);
 }
 
-/** Returns the name to add an amount under: `name` itself, or the overflow name if the cap has been reached. */
-export function cappedName(sums: ReadonlyMap<string, number>, name: string, cap: SumCap): string {
-  const isBeyond = name.startsWith(cap.prefix) && !sums.has(name) && namesUnder(sums, cap) >= cap.max;
-  return isBeyond ? cap.prefix + overflowName : name;
-}
-
 function namesUnder(sums: Sums, { prefix }: SumCap): number {
   let count = sums.has(prefix + overflowName) ? -1 : 0;
   for (const name of sums.keys()) if (name.startsWith(prefix)) count++;

@@ -9,6 +9,7 @@ import { ruleIdOf } from '../../../services/click-storage/combinations.ts';
 import { foldPartitions } from '../../../services/clicks/fold/fold-partitions.ts';
 import { sharesOf } from '../../../services/clicks/read/shares.ts';
 import { nowMs, options, person, recordVisits } from '../../../services/clicks/testing/click-cluster.ts';
+import { storeDailySums } from '../../../services/clicks/testing/recorded-daily-sums.ts';
 import { linkSeries } from '../../../services/shared/link-series.ts';
 import { fakeDependencies } from '../../../services/testing/fake-shards.ts';
 import { adminToken, apiToken, fakeServices, pageToken, startApi } from '../../testing/api-fixture.ts';
@@ -123,12 +124,13 @@ test('a former campaign keeps its clicks in statistics, in both exports and in t
   expect((await get('?utmCampaign=spring')).coverage?.deleted).toMatchObject({ clicks: 3 });
 });
 
-test.each([4, 6])(
-  'clicks from level %i count towards the current URL, with a caveat once the link changes',
-  async (level) => {
-    api.shards.level = level;
-    await click(10);
-    api.shards.level = 7;
+test.each(['daily sums', 'combinations'])(
+  'clicks in %s without a destination count towards the current URL, with a caveat once the link changes',
+  async (form) => {
+    const link = await api.links.get('hello', { ...options, consistency: 'linearizable' });
+    const visits = Array.from({ length: 10 }, () => ({ link, visitor: person, atMs: nowMs }));
+    if (form === 'daily sums') await storeDailySums(api.shards, link, { '2030-03-12': { n: 10, 'h:0': 10 } });
+    else await recordVisits(fakeDependencies(api.shards), visits);
     expect(await get('?code=hello')).not.toHaveProperty('assumedClicks');
     await reuse();
     expect(await get('?code=hello')).toMatchObject({ assumedClicks: 10, caveats: [] });
@@ -141,40 +143,44 @@ test.each([4, 6])(
 );
 
 test.each([
-  [7, { spring: 1, summer: 3 }, ['totalsUnfiltered', 'destinationAssumed']],
-  [8, { spring: 4, summer: 0 }, ['totalsUnfiltered']],
-])('at level %i, a rule without UTM values inherits those of its link', async (level, afterEdit, caveats) => {
-  api.shards.level = level;
-  const rule = 'https://example.com/de';
-  await post('links', { code: 'ruled', url: spring, rules: [{ languages: ['de'], url: rule }] });
-  await post('clicks:import', { code: 'ruled', visits: [{ at: '2030-03-12' }, { at: '2030-03-12', count: 3, rule }] });
-  expect(await get('?utmCampaign=spring')).toMatchObject({ period: { clicks: 4 }, caveats: [] });
-  expect(await get('?utmCampaign=none')).toMatchObject({ total: 0, period: { clicks: 0 } });
-  expect((await get(`:export?rows=combinations&destination=${rule}`)).combinations).toMatchObject([
-    { count: 3, destination: rule, utmCampaign: 'spring' },
-  ]);
-  await api.request('PATCH', '/api/v1/links/ruled', { body: { url: summer } });
-  for (const [campaign, clicks] of Object.entries(afterEdit))
-    expect(await get(`?utmCampaign=${campaign}`)).toMatchObject({ period: { clicks }, caveats });
-});
+  [false, { spring: 1, summer: 3 }, ['totalsUnfiltered', 'destinationAssumed']],
+  [true, { spring: 4, summer: 0 }, ['totalsUnfiltered']],
+])(
+  'a rule without UTM values inherits those of its link (URL recorded: %s)',
+  async (hasLinkUrl, afterEdit, caveats) => {
+    const rule = 'https://example.com/de';
+    await post('links', { code: 'ruled', url: spring, rules: [{ languages: ['de'], url: rule }] });
+    const link = await api.links.get('ruled', { ...options, consistency: 'linearizable' });
+    const plain = { link, visitor: person, atMs: nowMs, destinationId: ruleIdOf(spring) };
+    const ruled = { ...plain, ruleId: ruleIdOf(rule), destinationId: ruleIdOf(rule) };
+    if (hasLinkUrl)
+      await post('clicks:import', {
+        code: 'ruled',
+        visits: [{ at: '2030-03-12' }, { at: '2030-03-12', count: 3, rule }],
+      });
+    else await recordVisits(fakeDependencies(api.shards), [plain, ruled, ruled, ruled]);
+    expect(await get('?utmCampaign=spring')).toMatchObject({ period: { clicks: 4 }, caveats: [] });
+    expect(await get('?utmCampaign=none')).toMatchObject({ total: 0, period: { clicks: 0 } });
+    expect((await get(`:export?rows=combinations&destination=${rule}`)).combinations).toMatchObject([
+      { count: 3, destination: rule, utmCampaign: 'spring' },
+    ]);
+    await api.request('PATCH', '/api/v1/links/ruled', { body: { url: summer } });
+    for (const [campaign, clicks] of Object.entries(afterEdit))
+      expect(await get(`?utmCampaign=${campaign}`)).toMatchObject({ period: { clicks }, caveats });
+  },
+);
 
-test.each([7, 8])('at level %i, a template without UTM values inherits those of its link', async (level) => {
-  api.shards.level = level;
-  const urlTemplate = 'https://example.com/docs/{path}';
-  await post('links', { code: 'docs', url: summer, urlTemplate });
-  const link = await api.links.get('docs', { ...options, consistency: 'linearizable' });
-  const target = { destinationId: ruleIdOf(urlTemplate), linkUrlId: ruleIdOf(summer) };
-  await recordVisits(fakeDependencies(api.shards), [{ link, visitor: person, atMs: nowMs, ...target }]);
-  expect((await get('?utmCampaign=summer')).destinations).toEqual([{ name: urlTemplate, clicks: 1 }]);
-});
-
-test('at level 6, neither clicks nor edits store a destination', async () => {
-  api.shards.level = 6;
-  await reuse();
-  expect((await get('?utmCampaign=summer')).period.clicks).toBe(5);
-  api.shards.level = 7;
-  expect((await get('?utmCampaign=spring')).coverage?.links).toBe(0);
-});
+test.each([0, ruleIdOf(summer)])(
+  'a template without UTM values inherits those of its link (URL ID: %i)',
+  async (linkUrlId) => {
+    const urlTemplate = 'https://example.com/docs/{path}';
+    await post('links', { code: 'docs', url: summer, urlTemplate });
+    const link = await api.links.get('docs', { ...options, consistency: 'linearizable' });
+    const target = { destinationId: ruleIdOf(urlTemplate), linkUrlId };
+    await recordVisits(fakeDependencies(api.shards), [{ link, visitor: person, atMs: nowMs, ...target }]);
+    expect((await get('?utmCampaign=summer')).destinations).toEqual([{ name: urlTemplate, clicks: 1 }]);
+  },
+);
 
 test('a caller who may not read histories sees an ID for a former destination, and can filter by it', async () => {
   await reuse();

@@ -7,6 +7,8 @@ import { userAgents } from '../../../../../e2e/harness/user-agents.ts';
 import { allPartitions } from '../../../core/statemachine/rows/click-records.ts';
 import { ClickService } from '../../../services/clicks/clicks.ts';
 import { foldPartitions } from '../../../services/clicks/fold/fold-partitions.ts';
+import type { RecordedDays } from '../../../services/clicks/testing/recorded-daily-sums.ts';
+import { storeDailySums } from '../../../services/clicks/testing/recorded-daily-sums.ts';
 import { fakeDependencies } from '../../../services/testing/fake-shards.ts';
 import { adminToken, apiToken, startApi } from '../../testing/api-fixture.ts';
 import type { ApiFixture } from '../../testing/api-fixture.ts';
@@ -28,6 +30,9 @@ async function add(code: string, ...visits: readonly Partial<Api.ImportedVisits>
   const body = { code, visits: visits.map((visit) => ({ at: '2030-03-10T07:30:00Z', ...visit })) };
   expect((await api.request('POST', '/api/v1/clicks:import', { body, token: adminToken })).status).toBe(200);
 }
+
+const storeSums = async (code: string, days: RecordedDays) =>
+  storeDailySums(api.shards, await api.links.get(code, { deadlineMs: Infinity, consistency: 'linearizable' }), days);
 
 async function pages(query: string, cursor?: string): Promise<Api.ClickExportPage[]> {
   const after = cursor === undefined ? '' : `&cursor=${encodeURIComponent(cursor)}`;
@@ -98,31 +103,33 @@ test('a CSV file is named after its selection, and has the short URL, title and 
   expect((await download('code=missing&format=csv')).status).toBe(404);
 });
 
-test.each([
-  [4, false],
-  [6, false],
-  [6, true],
-])('at level %i (folded: %s), the export of the cluster adds up to its statistics', async (level, isFolded) => {
-  api.shards.level = level;
-  for (const [code, count] of Object.entries({ live: 1, trashed: 2, forgotten: 4 })) {
-    await create(code, { tags: ['a'] });
-    await add(code, { count });
-  }
-  if (isFolded) await fold();
-  await api.request('DELETE', '/api/v1/links/forgotten');
-  api.shards.nowMs += 40 * 86_400_000;
-  await api.request('DELETE', '/api/v1/links/trashed');
-  const period = 'from=2030-03-10';
-  expect((await api.request('GET', `/api/v1/clicks?${period}`)).body).toMatchObject({ period: { clicks: 7 } });
-  const byCode = <Row extends { code: string }>(rows: Row[]) => rows.toSorted((a, b) => a.code.localeCompare(b.code));
-  expect(byCode(await linkRows(period)).map(({ code, deleted, url, clicks }) => [code, deleted, url, clicks])).toEqual([
-    ['forgotten', true, undefined, 4],
-    ['live', false, 'https://example.com/', 1],
-    ['trashed', true, 'https://example.com/', 2],
-  ]);
-  expect(byCode(await combinationRows(period)).map(({ count }) => count)).toEqual([4, 1, 2]);
-  for (const query of ['tag=a', 'currentLinks=true']) expect(await linkRows(query)).toMatchObject([{ code: 'live' }]);
-});
+test.each(['daily sums', 'segments', 'rows'])(
+  'with clicks in %s, the export of the cluster adds up to its statistics',
+  async (form) => {
+    for (const [code, count] of Object.entries({ live: 1, trashed: 2, forgotten: 4 })) {
+      await create(code, { tags: ['a'] });
+      await (form === 'daily sums'
+        ? storeSums(code, { '2030-03-10': { n: count, 'h:7': count } })
+        : add(code, { count }));
+    }
+    if (form === 'rows') await fold();
+    await api.request('DELETE', '/api/v1/links/forgotten');
+    api.shards.nowMs += 40 * 86_400_000;
+    await api.request('DELETE', '/api/v1/links/trashed');
+    const period = 'from=2030-03-10';
+    expect((await api.request('GET', `/api/v1/clicks?${period}`)).body).toMatchObject({ period: { clicks: 7 } });
+    const byCode = <Row extends { code: string }>(rows: Row[]) => rows.toSorted((a, b) => a.code.localeCompare(b.code));
+    expect(
+      byCode(await linkRows(period)).map(({ code, deleted, url, clicks }) => [code, deleted, url, clicks]),
+    ).toEqual([
+      ['forgotten', true, undefined, 4],
+      ['live', false, 'https://example.com/', 1],
+      ['trashed', true, 'https://example.com/', 2],
+    ]);
+    expect(byCode(await combinationRows(period)).map(({ count }) => count)).toEqual([4, 1, 2]);
+    for (const query of ['tag=a', 'currentLinks=true']) expect(await linkRows(query)).toMatchObject([{ code: 'live' }]);
+  },
+);
 
 test("a creator's export includes its trash, and no export includes a purged link", async () => {
   for (const code of ['trashed', 'purged']) {
@@ -137,11 +144,9 @@ test("a creator's export includes its trash, and no export includes a purged lin
   }
 });
 
-test('visits from before level 6 have their hour or day, and do not claim any detail', async () => {
-  api.shards.level = 5;
+test('visits in daily sums have their hour or day, and do not claim any detail', async () => {
   await create('old');
-  await add('old', { scan: true, country: 'DE' }, { userAgent: userAgents.googlebot });
-  api.shards.level = 6;
+  await storeSums('old', { '2030-03-10': { n: 1, 'h:7': 1, 'c:DE': 1, q: 1, bots: 1 } });
   const omitted = ['country', 'device', 'os', 'browser', 'app', 'referrer', 'rule', 'scan'];
   const common = { code: 'old', deleted: false, omitted, count: 1 };
   expect(await combinationRows()).toEqual([

@@ -4,6 +4,8 @@ import { csvLine } from '@shortlink/client/import-export/formats/csv.ts';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { userAgents } from '../../../../../e2e/harness/user-agents.ts';
 import { clickCsv, exportText } from '../../../services/clicks/export/click-csv.ts';
+import type { RecordedDays } from '../../../services/clicks/testing/recorded-daily-sums.ts';
+import { storeDailySums } from '../../../services/clicks/testing/recorded-daily-sums.ts';
 import { adminToken, apiToken, pageToken, startApi } from '../../testing/api-fixture.ts';
 import type { ApiFixture } from '../../testing/api-fixture.ts';
 
@@ -30,67 +32,72 @@ async function add(code: string, ...visits: readonly Partial<Api.ImportedVisits>
   });
 }
 
+const storeSums = async (code: string, days: RecordedDays) =>
+  storeDailySums(api.shards, await api.links.get(code, { deadlineMs: Infinity, consistency: 'linearizable' }), days);
+
 async function get<T = Api.ClickStats>(path: string, token = apiToken): Promise<T> {
   return (await api.request('GET', `/api/v1/${path}`, { token })).body as T;
 }
 
-test.each([4, 6])('at level %i, returns all-time totals, a time series and breakdowns', async (level) => {
-  api.shards.level = level;
-  await add(
-    'hello',
-    { count: 3, userAgent: userAgents.iPhone, country: 'de', referrer: 'https://news.example/a' },
-    { at: '2030-03-09T23:59:59Z', scan: true },
-    { at: '2029-01-01', count: 10 },
-    { count: 5, userAgent: userAgents.googlebot, country: 'US' },
-    { userAgent: userAgents.slack },
-  );
-  const { series, ...stats } = await get('clicks?code=hello');
-  const shares = (name: string, rest: string) => [
-    { name, clicks: 3 },
-    { name: rest, clicks: 1 },
-  ];
-  expect(stats).toMatchObject({
-    total: 14,
-    bots: 5,
-    previews: 1,
-    period: {
-      from: '2030-02-09T00:00:00.000Z',
-      to: '2030-03-11T00:00:00.000Z',
-      clicks: 4,
-      scans: 1,
+test.each(['daily sums', 'combinations'])(
+  'returns all-time totals, a time series and breakdowns from %s',
+  async (form) => {
+    if (form === 'daily sums')
+      await storeSums('hello', {
+        '2030-03-10': {
+          n: 3,
+          'h:7': 3,
+          'c:DE': 3,
+          'd:mobile': 3,
+          'b:Safari': 3,
+          'r:news.example': 3,
+          bots: 5,
+          previews: 1,
+        },
+        '2030-03-09': { n: 1, 'h:23': 1, q: 1 },
+        '2029-01-01': { n: 10, 'h:0': 10 },
+      });
+    else
+      await add(
+        'hello',
+        { count: 3, userAgent: userAgents.iPhone, country: 'de', referrer: 'https://news.example/a' },
+        { at: '2030-03-09T23:59:59Z', scan: true },
+        { at: '2029-01-01', count: 10 },
+        { count: 5, userAgent: userAgents.googlebot, country: 'US' },
+        { userAgent: userAgents.slack },
+      );
+    const { series, ...stats } = await get('clicks?code=hello');
+    const shares = (name: string, rest: string) => [
+      { name, clicks: 3 },
+      { name: rest, clicks: 1 },
+    ];
+    expect(stats).toMatchObject({
+      total: 14,
       bots: 5,
       previews: 1,
-    },
-    countries: shares('DE', 'unknown'),
-    devices: shares('mobile', 'unknown'),
-    browsers: shares('Safari', 'unknown'),
-    referrers: shares('news.example', 'direct'),
-  });
-  expect(series.map(({ clicks }) => clicks)).toEqual([...Array.from({ length: 28 }, () => 0), 1, 3]);
-  expect((await get('clicks?code=hello&interval=hour')).series.filter(({ clicks }) => clicks > 0)).toEqual([
-    { start: '2030-03-09T23:00:00.000Z', clicks: 1 },
-    { start: '2030-03-10T07:00:00.000Z', clicks: 3 },
-  ]);
-  expect((await get('clicks?code=hello&from=2029-01-01&to=2029-01-02T01:00:00+02:00')).series).toEqual([
-    { start: '2029-01-01T00:00:00.000Z', clicks: 10 },
-  ]);
-});
-
-test('regroups daily sums by time zone, and reports that their breakdowns use UTC days', async () => {
-  api.shards.level = 4;
-  await add('hello', { at: '2030-03-09T07:59:00Z', count: 5, country: 'US' }, { at: '2030-03-09T08:00:00Z', count: 2 });
-  const query = 'clicks?code=hello&timeZone=America/Los_Angeles&to=2030-03-09&includePrevious=true';
-  expect(await get(`${query}&from=2030-03-09`)).toMatchObject({
-    period: { from: '2030-03-09T08:00:00.000Z', to: '2030-03-10T08:00:00.000Z', clicks: 2 },
-    previous: { from: '2030-03-08T08:00:00.000Z', clicks: 5 },
-    countries: [{ name: 'US' }, { name: 'unknown' }],
-    caveats: ['utcBreakdowns'],
-  });
-  expect(await get(`${query}&from=2030-03-08`)).toMatchObject({ series: [{ clicks: 5 }, { clicks: 2 }], caveats: [] });
-  const tokyo = await get('clicks?timeZone=Asia/Tokyo&from=2030-03-09&to=2030-03-09&top=1');
-  expect(clickCsv(tokyo)).toMatch(/^day,2030-03-09,7$.*^link,hello,7$/ms);
-  expect((await get('clicks?timeZone=Asia/Kolkata')).caveats).toEqual(['roundedOffset']);
-});
+      period: {
+        from: '2030-02-09T00:00:00.000Z',
+        to: '2030-03-11T00:00:00.000Z',
+        clicks: 4,
+        scans: 1,
+        bots: 5,
+        previews: 1,
+      },
+      countries: shares('DE', 'unknown'),
+      devices: shares('mobile', 'unknown'),
+      browsers: shares('Safari', 'unknown'),
+      referrers: shares('news.example', 'direct'),
+    });
+    expect(series.map(({ clicks }) => clicks)).toEqual([...Array.from({ length: 28 }, () => 0), 1, 3]);
+    expect((await get('clicks?code=hello&interval=hour')).series.filter(({ clicks }) => clicks > 0)).toEqual([
+      { start: '2030-03-09T23:00:00.000Z', clicks: 1 },
+      { start: '2030-03-10T07:00:00.000Z', clicks: 3 },
+    ]);
+    expect((await get('clicks?code=hello&from=2029-01-01&to=2029-01-02T01:00:00+02:00')).series).toEqual([
+      { start: '2029-01-01T00:00:00.000Z', clicks: 10 },
+    ]);
+  },
+);
 
 test('sums the clicks of all links with a tag, and ranks links by their clicks in the period', async () => {
   await create('old', 'bob', ['A']);
@@ -125,19 +132,6 @@ test("a tag's statistics include the clicks of expired links, and state those of
   expect(clickCsv(await get('clicks?tag=a'))).toContain('\nunlisted,clicksOfDeletedLinks,4\r');
   expect((await get('clicks?tag=a&country=DE')).coverage?.deleted).toMatchObject({ clicks: 0, total: 4 });
   expect(await get('clicks?domain=other.example')).toMatchObject({ total: 0, warnings: [expect.any(String)] });
-});
-
-test('daily sums have up to 50 referrers, and a period lists up to 100; the rest count as "other"', async () => {
-  api.shards.level = 4;
-  const visits = Array.from({ length: 300 }, (_, i) => ({
-    at: `2030-03-0${1 + (i % 3)}`,
-    referrer: `https://h${i}.example/`,
-  }));
-  await add('hello', ...visits);
-  const day = await get('clicks?code=hello&from=2030-03-01&to=2030-03-01');
-  expect([day.referrers.length, day.referrers[0]]).toEqual([51, { name: 'other', clicks: 50 }]);
-  const month = await get('clicks?code=hello');
-  expect([month.referrers.length, month.referrers[0]]).toEqual([101, { name: 'other', clicks: 200 }]);
 });
 
 test.each([
@@ -187,11 +181,6 @@ test.each([
   ['creatorId=%00', 422, 'control character'],
 ])('rejects the query %s', async (query, status, detail) => {
   expect(await get(`clicks?${query}`)).toMatchObject({ status, detail: expect.stringContaining(detail) });
-});
-
-test('below feature level 4, a statistics request fails, and the error names the required level', async () => {
-  api.shards.level = 3;
-  expect(await get('clicks?code=hello')).toMatchObject({ status: 412, detail: expect.stringContaining('level 4') });
 });
 
 test("reading a link's clicks requires read access to the link, and importing clicks requires an administrator", async () => {
@@ -271,8 +260,7 @@ test('search results and tags can be sorted by clicks, with unclicked links last
   ]);
 });
 
-test.each([4, 6])('at level %i, an import that is retried with its idempotency key counts once', async (level) => {
-  api.shards.level = level;
+test('an import that is retried with its idempotency key counts once', async () => {
   const visits = Array.from({ length: 500 }, (_, day) => ({ at: new Date(Date.UTC(2028, 0, day)).toISOString() }));
   const request = { body: { code: 'hello', visits }, token: adminToken, headers: { 'idempotency-key': 'once' } };
   for (let i = 0; i < 2; i++) expect((await api.request('POST', '/api/v1/clicks:import', request)).status).toBe(200);

@@ -7,6 +7,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { allPartitions } from '../../../core/statemachine/rows/click-records.ts';
 import { foldPartitions } from '../../../services/clicks/fold/fold-partitions.ts';
 import { nowMs, options, person, recordVisits } from '../../../services/clicks/testing/click-cluster.ts';
+import { storeDailySums } from '../../../services/clicks/testing/recorded-daily-sums.ts';
 import { listRecords } from '../../../services/records/records.ts';
 import { linearizable } from '../../../services/shared/dependencies.ts';
 import { fakeDependencies } from '../../../services/testing/fake-shards.ts';
@@ -51,9 +52,7 @@ async function exported(): Promise<unknown[]> {
 }
 
 test('a reset erases daily sums and folded, unfolded, buffered and imported clicks, and later visits count', async () => {
-  node.shards.level = 5;
-  await click(1);
-  node.shards.level = 9;
+  await storeDailySums(node.shards, await node.links.get(code, reading), { '2030-03-12': { n: 1, 'h:0': 1 } });
   await click(2);
   await fold();
   await click(4);
@@ -188,9 +187,6 @@ test('a rejected reset erases nothing', async () => {
   await expect(api.resetClicks({ body: { code: 'flier' } })).rejects.toThrow('reset those of its target, flyer');
   await expect(api.resetClicks({ body: { code: 'missing' } })).rejects.toMatchObject({ status: 404 });
   await expect(api.resetClicks({ body: { code }, ifRevision: 99 })).rejects.toMatchObject({ status: 412 });
-  node.shards.level = 8;
-  await expect(reset()).rejects.toThrow('resets of clicks require feature level 9');
-  node.shards.level = 9;
   await api.blockLink({ body: { code } });
   await expect(reset()).rejects.toThrow('blocked');
   await api.unblockLink({ body: { code } });

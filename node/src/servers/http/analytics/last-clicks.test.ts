@@ -7,6 +7,7 @@ import { allPartitions } from '../../../core/statemachine/rows/click-records.ts'
 import { dayMs } from '../../../services/click-storage/click-series.ts';
 import { foldPartitions } from '../../../services/clicks/fold/fold-partitions.ts';
 import { sweepOldClicks } from '../../../services/clicks/fold/sweep-old-clicks.ts';
+import { storeDailySums } from '../../../services/clicks/testing/recorded-daily-sums.ts';
 import { startAttention } from '../../testing/attention-fixture.ts';
 
 const url = 'https://example.com/';
@@ -19,9 +20,8 @@ async function withClicks() {
   const click = async (code: string, at: string, userAgent = '') =>
     api.importClicks({ body: { code, visits: [{ at, userAgent }] } });
   for (const code of ['a', 'b', 'c', 'd']) await api.createLink({ body: { code, url } });
-  node.shards.level = 5;
-  await click('c', lastClicks.c);
-  node.shards.level = 10;
+  const oldest = await node.links.get('c', { deadlineMs: Infinity, consistency: 'linearizable' });
+  await storeDailySums(node.shards, oldest, { '2027-01-01': { n: 1, 'h:10': 1 } });
   for (const code of ['a', 'b']) await click(code, lastClicks.b);
   await foldPartitions({ ...tools, keepDays: 0, pace: async () => {} }, 1, allPartitions);
   await click('a', lastClicks.a);
@@ -104,15 +104,13 @@ test('a link whose clicks are past the retention is unused only as far back as t
   expect(page).toMatchObject({ links: { length: 2 }, complete: false });
 });
 
-test('no link is unused while clicks may be missing, or below feature level 10', async () => {
+test('no link is unused while clicks may be missing', async () => {
   const { node, unused, serviceWith } = await withClicks();
   const page = await serviceWith({ enabled: 'false' }).unusedLinks({ limit: 9 }, dayMs, { deadlineMs: Infinity });
   expect(page).toMatchObject({ links: [], complete: false, unusedCaveat: expect.stringContaining('not counted') });
   const admin = vi.spyOn(node.shards, 'admin').mockRejectedValue(new ServiceError('unavailable', 'no leader'));
   expect(await unused('2030-03-01')).toEqual(['', false]);
   admin.mockRestore();
-  node.shards.level = 9;
-  await expect(unused('2030-03-01')).rejects.toMatchObject({ status: 412 });
 });
 
 test('new and scheduled links are marked or omitted, and those that programs request are marked', async () => {

@@ -7,7 +7,7 @@ import { additionOf } from '../../../core/statemachine/commands/additions.ts';
 import { encodeEntry } from '../../../core/statemachine/entry-codec.ts';
 import { dayMs } from '../../../services/click-storage/click-series.ts';
 import type { CountedLink } from '../../../services/click-storage/click-series.ts';
-import { countVisits } from '../../../services/clicks/daily/daily-buckets.ts';
+import { dateOf, storeDailySums } from '../../../services/clicks/testing/recorded-daily-sums.ts';
 import { newLinksService } from '../../../services/links/links.ts';
 import { takeVisit } from '../../../services/links/visit/visit-limits.ts';
 import { listRecords } from '../../../services/records/records.ts';
@@ -27,10 +27,10 @@ afterEach(async () => api.server.close());
 const purge = async (code: string, token = adminToken): Promise<ApiResponse> =>
   api.request('POST', '/api/v1/links:purge', { body: { code }, token });
 
-function click(link: CountedLink, days: number): void {
-  const visitor = { kind: 'person', hasReferrer: true, referrerHost: 'referrer.example' } as const;
-  for (let day = 0; day < days; day++)
-    countVisits(api.counts, link, { visitor, atMs: api.shards.nowMs - day * dayMs, count: 1 });
+async function click(link: CountedLink, days: number): Promise<void> {
+  const dates = Array.from({ length: days }, (_, day) => dateOf(api.shards.nowMs - day * dayMs));
+  const sums = { n: 1, 'h:0': 1, 'r:referrer.example': 1 };
+  await storeDailySums(api.shards, link, Object.fromEntries(dates.map((date) => [date, sums])));
 }
 
 async function recordIds(kind: Parameters<typeof listRecords>[1]): Promise<string[]> {
@@ -46,9 +46,8 @@ it.each(['live', 'deleted', 'expired'])(
     const other = await api.links.create({ url: 'https://example.org/', code: 'ab' }, options);
     await api.links.update('a', { title: 'secret' }, options);
     await takeVisit(fakeDependencies(api.shards), link, options);
-    click(link, 150);
-    click(other, 2);
-    await api.counts.close(1000);
+    await click(link, 150);
+    await click(other, 2);
     const bucketsBefore = await recordIds('seriesBucket');
     if (state === 'deleted') await api.links.delete('a', options);
     if (state === 'expired') api.shards.nowMs += 1000;
@@ -68,11 +67,10 @@ it.each(['live', 'deleted', 'expired'])(
   },
 );
 
-it("a purge discards the link's buffered clicks", async () => {
+it("a purge discards the link's clicks that are committed later", async () => {
   const link = await api.links.create({ url, code: 'a' }, options);
-  click(link, 1);
   await purge('a');
-  await api.counts.close(1000);
+  await click(link, 1);
   const ids = [...(await recordIds('seriesHead')), ...(await recordIds('seriesBucket'))];
   expect(ids).toHaveLength(4);
   expect(ids.filter((id) => id.startsWith(linkSeries(link)))).toEqual([]);
@@ -98,8 +96,7 @@ it('if a purge fails midway, the error says that the purge may be incomplete, an
 });
 
 it('a purge needs no free disk space', async () => {
-  click(await api.links.create({ url, code: 'a' }, options), 1);
-  await api.counts.close(1000);
+  await click(await api.links.create({ url, code: 'a' }, options), 1);
   const write = vi.spyOn(api.shards, 'write');
   expect((await purge('a')).status).toBe(200);
   expect(additionOf(write.mock.calls.flatMap(([, commands]) => commands))).toBeUndefined();

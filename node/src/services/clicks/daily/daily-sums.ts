@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Adds up the daily sums of feature levels 4 and 5. They have clicks per UTC hour, which can be regrouped into the days
+// Adds up the stored daily sums of clicks. They have clicks per UTC hour, which can be regrouped into the days
 // of any time zone. All other sums are per UTC day, so they cover every UTC day that overlaps the period.
 import { BucketScanner } from '../../../core/statemachine/rows/bucket-scanner.ts';
 import { addCell, joinTerms } from '../../../core/statemachine/rows/click-cells.ts';

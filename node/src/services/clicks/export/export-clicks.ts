@@ -140,7 +140,7 @@ async function rowsOf(
       ...Object.fromEntries(lacking.map((name) => [name, ''])),
       link,
     };
-    // Only the daily sums of feature levels 4 and 5 lack the device.
+    // Only daily sums lack the device.
     return lacking.includes('device')
       ? { ...row, ...spanOfDailySum(row.kind, row.startMs), isScan: undefined, omitted: [...lacking, 'scan'] }
       : { ...row, lengthMs: quarterMs, omitted: lacking };

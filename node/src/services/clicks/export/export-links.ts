@@ -3,14 +3,13 @@
 // a creator or of the cluster includes the trash. That of the cluster then continues with the remaining series, whose
 // links are no longer kept.
 import { textOrUndefined, utf8 } from '@shortlink/common/bytes.ts';
-import { isLive } from '@shortlink/common/link-status.ts';
 import { withFormerUrls } from '../../click-storage/former-urls.ts';
 import { fromBase64Url, toBase64Url } from '../../shared/base64url.ts';
 import { linearizable } from '../../shared/dependencies.ts';
 import { linkOfSeries, seriesRevision, wasReset } from '../../shared/link-series.ts';
 import type { SeriesLink } from '../../shared/link-series.ts';
 import type { ClickReader } from '../query/click-reader.ts';
-import { invalidCursor, isHistory, isWholeCluster, listLinks, statusesOf } from '../query/link-selection.ts';
+import { invalidCursor, isHistory, isWholeCluster, listLinks } from '../query/link-selection.ts';
 import type { ClickOptions, LinkSelector, SelectedLink, SelectionDependencies } from '../query/link-selection.ts';
 import type { SeriesPosition } from '../read/list-link-series.ts';
 
@@ -70,12 +69,10 @@ async function remainingLinks(request: LinksRequest, position: SeriesPosition, l
   const { series, next } = await reader.linkSeries({ ...position, limit }, { deadlineMs: options.deadlineMs });
   const ids = series.flatMap((one) => linkOfSeries(one) ?? []);
   const kept = await search.byCodes([...new Set(ids.map(({ code }) => code))], options);
-  const hasListedRemoved = statusesOf(request, 'also') !== undefined;
   const links = ids.flatMap((id) => {
     const link = kept.get(id.code);
     if (link !== undefined && wasReset(link, id.createRevision)) return [];
-    if (link === undefined || seriesRevision(link) !== id.createRevision) return [{ ...id, fields: undefined }];
-    return hasListedRemoved || isLive(link.status ?? 'active') ? [] : [exported(link)];
+    return link === undefined || seriesRevision(link) !== id.createRevision ? [{ ...id, fields: undefined }] : [];
   });
   return { links, nextCursor: next && cursorOf(next), complete: true };
 }

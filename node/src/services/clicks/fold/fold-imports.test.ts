@@ -22,7 +22,7 @@ async function importDay({ tools }: Cluster, requests: number): Promise<void> {
   for (let request = 0; request < requests; request++) {
     const visitor = { ...person, hasReferrer: true, referrerHost: `r${1000 + request}.example` };
     const visits = Array.from({ length: 96 }, (_, i) => ({ visitor, atMs: pastMs + (i * hourMs) / 4, count: 1 }));
-    await importVisits(tools, { link, keepDays: 0 }, visits, options);
+    await importVisits(tools, link, visits, options);
   }
 }
 
@@ -68,7 +68,7 @@ test('a backlog that fits in memory writes each cell once', async () => {
 test('visits on more days than fit into a command are folded in several steps', async () => {
   const { shards, tools, reader, fold, records } = clickCluster();
   const visits = Array.from({ length: 1600 }, (_, i) => ({ visitor: person, atMs: nowMs - i * dayMs, count: 1 }));
-  await importVisits(tools, { link, keepDays: 0 }, visits, options);
+  await importVisits(tools, link, visits, options);
   const writes = vi.spyOn(shards, 'write');
   await fold();
   const folds = writes.mock.calls.flatMap(([, [command]]) => (command?.type === 'foldClicks' ? command.folds : []));
@@ -77,12 +77,12 @@ test('visits on more days than fit into a command are folded in several steps', 
 });
 
 test.each([
-  [8, 24],
-  [9, 1],
-])('at level %i, a full day in the past takes %i rows, which a purge erases', async (level, count) => {
+  [1, 24],
+  [5, 1],
+])('a full day that is folded after %i days takes %i rows, which a purge erases', async (days, count) => {
   const cluster = clickCluster();
   const rows = async () => (await cluster.records('clickRow')).filter(({ id }) => id.startsWith(linkSeries(link)));
-  cluster.shards.level = level;
+  cluster.shards.nowMs = pastMs + days * dayMs;
   await importDay(cluster, 11);
   await cluster.fold();
   expect(await rows()).toHaveLength(count);
@@ -90,7 +90,7 @@ test.each([
   expect(await rows()).toEqual([]);
 });
 
-test('the copy of a segment for another series has the bytes that earlier releases fingerprint', () => {
+test('the copy of a segment for another series has the bytes that stored fingerprints cover', () => {
   const hours = [4, 400].map((quarter): Cells => new Map([[quarter, new Map([[`person\nDE\n${quarter}`, 2]])]]));
   const segmentOf = (series: string): Uint8Array => encodeSegment(hours.map((cells) => ({ series, cells })));
   const series = overviewSeries('é'.repeat(100));

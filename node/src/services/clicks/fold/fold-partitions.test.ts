@@ -27,15 +27,12 @@ test('small partitions share two proposals, and need less than one read each', a
   expect(await records('clickSegment')).toEqual([]);
 });
 
-test('clicks are folded once at the revisions that release 0.7 gave a backup after a century', async () => {
+test('clicks are folded once at revisions of 2^48 and above', async () => {
   const { shards, record, click, clicks, fold, records } = clickCluster();
   await click();
   await fold();
   shards.skipRevisions(2 ** 48);
-  shards.level = 8;
   await record([0, 1, 2].map((hours) => ({ link, visitor: person, atMs: nowMs - hours * hourMs })));
-  await expect(fold()).rejects.toThrow('shortlink level --raise 9');
-  shards.level = 9;
   for (const expected of [4, 5]) {
     expect(await clicks()).toBe(expected);
     await fold();

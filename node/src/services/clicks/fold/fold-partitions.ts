@@ -4,17 +4,12 @@
 // while another node runs it (docs/spec/clicks.md).
 import { defined } from '@shortlink/common/assert.ts';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
-import { ServiceError } from '@shortlink/common/errors.ts';
-import { levelTooLow } from '@shortlink/common/features.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
-import { overflowRowLevel, widePositionLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import { isFuture, retentionNowMs } from '../../../core/cluster/retention-hold.ts';
 import { dropCommands } from '../../../core/statemachine/commands/clicks/drop-clicks.ts';
 import type { DropClicks } from '../../../core/statemachine/commands/clicks/drop-clicks.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import type { RecordEntry } from '../../../core/statemachine/reads/reads.ts';
-import { clickPosition } from '../../../core/statemachine/rows/click-position.ts';
 import { encodeFloor, partitionOf, partitionOfSegment, slotOf } from '../../../core/statemachine/rows/click-records.ts';
 import type { StoredEntry } from '../../../core/statemachine/rows/click-records.ts';
 import { recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
@@ -45,7 +40,6 @@ interface Cut {
   readonly revision: Revision;
 }
 
-const widePositions = { level: widePositionLevel, feature: 'folds after the restore of an old backup' };
 const timeoutMs = 30_000;
 /** A fold takes no further partitions once their segments have this size. */
 const smallBytes = 256 * 1024;
@@ -81,9 +75,6 @@ export async function foldPartitions(
 /** Returns false if a backlog remains in the partitions of the cut. */
 async function foldCut(tools: FoldTools, stored: StoredClicks, { partitions, revision }: Cut): Promise<boolean> {
   if (revision === 0) return true;
-  const level = levelOf(tools.shards.map());
-  if (level < widePositions.level && typeof clickPosition(revision, 0) === 'bigint')
-    throw new ServiceError('preconditionFailed', levelTooLow(widePositions, level));
   // The floor and the segments are read after `revision` was committed, so the scan finds every live segment up to that
   // revision. An earlier floor could hide a late segment, and the heads would then advance past its entries.
   const floor = await stored.floor();
@@ -182,7 +173,7 @@ function rowPolicy({ shards, clock, keepDays }: FoldTools): RowPolicy {
   return {
     keepDays,
     firstDay: firstKeptDay(keepDays, retentionNowMs(map, clock.nowMs())),
-    firstRecentDay: levelOf(map) >= overflowRowLevel ? yesterday : 0,
+    firstRecentDay: yesterday,
   };
 }
 

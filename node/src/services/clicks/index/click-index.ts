@@ -10,7 +10,6 @@ import { readWithin, remainingMs } from '../../../ports/deadline.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import type { MetricsSink } from '../../../telemetry/sink.ts';
 import { hourMs } from '../../click-storage/click-series.ts';
-import { storesSegments } from '../../click-storage/stored-clicks.ts';
 import { currentMap, retryMoved } from '../../shared/find-shard.ts';
 import type { IndexReader, SelectionQuery, VisitedTotals } from '../query/click-reader.ts';
 import { summedDays } from '../query/sum-query.ts';
@@ -99,8 +98,8 @@ export class ClickIndex implements IndexReader {
   }
 
   async #serve<T>(sums: Sums, options: CallOptions, read: (view: IndexView) => Promise<T>): Promise<T | undefined> {
-    const { clock, timers, shards, metrics } = this.#tools;
-    if (this.#isStopped || !storesSegments(shards)) return undefined;
+    const { clock, timers, metrics } = this.#tools;
+    if (this.#isStopped) return undefined;
     const { promise, resolve } = Promise.withResolvers<T | undefined>();
     const hasDays = (): boolean => summedDays(sums).first >= (this.#open?.updater.catalog.store.firstDay ?? 0);
     const report: Report = {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the URLs of destinations and rules, which statistics store only as IDs. A rule that was removed before feature
-// level 7 is not among the former destinations of its link, and is looked up in the link's history.
+// Finds the URLs of destinations and rules, which statistics store only as IDs. A removed rule that is not among the
+// former destinations of its link is looked up in the link's history.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { clickedUrlsOf } from '@shortlink/common/link-destinations.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';

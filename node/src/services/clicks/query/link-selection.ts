@@ -4,17 +4,15 @@
 // those that have ever had the campaign.
 import { defaultDomain, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { searchFilterLevel } from '@shortlink/common/levels.ts';
 import { normalizeTag } from '@shortlink/common/link-attributes.ts';
 import { liveStatuses } from '@shortlink/common/link-status.ts';
 import type { LinkStatus } from '@shortlink/common/link-status.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { shortened } from '../../../ports/deadline.ts';
 import type { CallOptions, Shards } from '../../../ports/shards.ts';
 import { normalizeUtm, selectsUtm, utmFields, utmMatcher, utmPhrases } from '../../../ports/utm-values.ts';
-import { storesDestinations, withFormerUrls } from '../../click-storage/former-urls.ts';
+import { withFormerUrls } from '../../click-storage/former-urls.ts';
 import type { AttributedLink } from '../../click-storage/former-urls.ts';
 import { targetCodeOf } from '../../links/aliases/alias-targets.ts';
 import { checkCreatorId } from '../../links/fields/link-fields.ts';
@@ -112,9 +110,8 @@ export function isWholeCluster(selector: LinkSelector, { ifCreator }: ClickOptio
   return isHistory(selector) && (selector.creatorId ?? ifCreator) === undefined;
 }
 
-/** A finished campaign keeps its statistics, as soon as the search index can list expired links. */
-export function statusesOf({ shards }: SelectionDependencies, deleted: Deleted): readonly LinkStatus[] | undefined {
-  if (levelOf(shards.map()) < searchFilterLevel) return deleted === 'only' ? [] : undefined;
+/** A finished campaign keeps its statistics, so expired links are included. */
+function statusesOf(deleted: Deleted): readonly LinkStatus[] {
   if (deleted === 'only') return ['deleted'];
   return [...liveStatuses, 'expired', ...(deleted === 'also' ? (['deleted'] as const) : [])];
 }
@@ -147,8 +144,7 @@ export async function listLinks(
   const choices = selector.tags?.map(normalizeTag) ?? [];
   const tags = [tag, choices[at]].filter((one) => one !== undefined);
   const { shards } = dependencies;
-  const filter = { ...filterOf(dependencies, selector, deleted), tags: tags.length === 0 ? undefined : tags };
-  if (filter.statuses?.length === 0) return { links: [], nextCursor: undefined, complete: true };
+  const filter = { ...filterOf(selector, deleted), tags: tags.length === 0 ? undefined : tags };
   const found = await dependencies.search.links({ ...filter, ...page, cursor: after || undefined }, options);
   const hasHadUtm = utmTest(selector);
   const links = (await withFormerUrls(shards, found.links, linearizable(options))).filter(
@@ -170,12 +166,11 @@ export function invalidCursor(): ServiceError {
 }
 
 /** The search only narrows a selection by UTM values, and the result lacks the choice of `tags`. */
-function filterOf(dependencies: SelectionDependencies, selector: LinkSelector, deleted: Deleted): SearchFilter {
+function filterOf(selector: LinkSelector, deleted: Deleted): SearchFilter {
   const { creatorId, tag, domain, isDomainName } = selector;
   const utm = utmPhrases(selector);
-  const byUtm = storesDestinations(dependencies.shards) ? { utm } : { text: utm.join(' ') || undefined };
   const tags = tag === undefined ? undefined : [tag];
-  return { creatorId, tags, domain, isDomainName, statuses: statusesOf(dependencies, deleted), ...byUtm };
+  return { creatorId, tags, domain, isDomainName, statuses: statusesOf(deleted), utm };
 }
 
 /** Counts the links of a selector that has no codes, without reading them. @throws ServiceError */
@@ -185,8 +180,7 @@ export async function summarizeLinks(
   { deleted, byClicks }: { readonly deleted?: Deleted; readonly byClicks?: boolean },
   options: ClickOptions,
 ): Promise<SelectionSummary> {
-  const filter = filterOf(dependencies, selector, deleted);
-  if (filter.statuses?.length === 0) return { selector, filter, summary: { links: 0, imported: 0 }, complete: true };
+  const filter = filterOf(selector, deleted);
   const absentUtm = utmFields.filter((field) => normalizeUtm(selector[field] ?? '') === 'none');
   const query = { ...filter, anyTags: selector.tags?.map(normalizeTag), absentUtm, byClicks };
   return { selector, ...(await dependencies.search.summarize(query, options)) };

@@ -4,7 +4,7 @@
 // it belongs to its rule or else the link's current URL, and has the UTM values of that current URL.
 //
 // A rule or template without UTM values inherits those of the link's own URL, whose ID follows that of the destination
-// in the target. Feature level 7 did not record that ID, so its visits inherit from the current URL.
+// in the target. A visit that lacks that ID inherits from the current URL.
 import { clickedUrlsOf } from '@shortlink/common/link-destinations.ts';
 import { hasPlaceholder } from '@shortlink/common/url-template.ts';
 import { byUtmField, selectsUtm, utmFields, utmMatcher, utmOf } from '../../../ports/utm-values.ts';

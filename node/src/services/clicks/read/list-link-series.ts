@@ -3,7 +3,7 @@
 // code is reused. Series with a head come first. Those that have never been folded follow, by partition.
 import { clickPartitions, scanSegment } from '../../../core/statemachine/rows/click-records.ts';
 import type { ReadOptions } from '../../../ports/shards.ts';
-import { StoredClicks, storesSegments } from '../../click-storage/stored-clicks.ts';
+import { StoredClicks } from '../../click-storage/stored-clicks.ts';
 import { listRecords } from '../../records/records.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
@@ -46,7 +46,7 @@ export async function listLinkSeries(
     if (last !== undefined) return { series, next: { partition, after: last } };
     after = heads[headsPerRead - 1]?.id;
   }
-  return { series: [], next: storesSegments(dependencies.shards) ? { partition: 0, after: '' } : undefined };
+  return { series: [], next: { partition: 0, after: '' } };
 }
 
 async function listUnfolded(

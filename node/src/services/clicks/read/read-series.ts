@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the visits of click series from all their sources: rows, segments that are not folded yet, and the daily sums
-// of feature levels 4 and 5. Each visit is returned exactly once, even while folds run.
+// Reads the visits of click series from all their sources: rows, segments that are not folded yet, and daily sums.
+// Each visit is returned exactly once, even while folds run.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { RecordEntry } from '../../../core/statemachine/reads/reads.ts';

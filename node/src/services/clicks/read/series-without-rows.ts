@@ -7,7 +7,7 @@ import { seriesRoutingKey } from '../../../core/statemachine/rows/series-row.ts'
 import { remainingMs, shortened } from '../../../ports/deadline.ts';
 import type { ReadOptions } from '../../../ports/shards.ts';
 import type { Days } from '../../click-storage/click-series.ts';
-import { StoredClicks, storesSegments } from '../../click-storage/stored-clicks.ts';
+import { StoredClicks } from '../../click-storage/stored-clicks.ts';
 import type { KeyRange } from '../../click-storage/stored-clicks.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap, shardOfKey } from '../../shared/find-shard.ts';
@@ -33,7 +33,6 @@ export async function seriesWithoutRows(
   { series, days }: RowQuery,
   options: ReadOptions,
 ): Promise<ReadonlySet<string>> {
-  if (!storesSegments(shards)) return new Set(series);
   const scanning = shortened(clock, options, { share: 2 / 3 });
   const map = currentMap(shards);
   const idle = new Set<string>();

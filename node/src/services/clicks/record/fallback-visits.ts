@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Counts the people whom an expired or used-up link sends to its fallback URL. The redirect thread does not know the
 // identity of an expired link, so these visits wait here and are looked up in batches, which adds no read to a redirect.
-import { fallbackVisitLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import type { CancelTimer } from '../../../ports/clock.ts';
 import { callWithin } from '../../../ports/deadline.ts';
@@ -49,9 +47,8 @@ export class FallbackVisits {
   }
 
   add(code: string, visitor: Visitor, atMs: number): void {
-    const { shards, timers, metrics } = this.#options;
-    // A node of an earlier release would read this kind of visit as a click.
-    if (visitor.kind !== 'person' || levelOf(shards.map()) < fallbackVisitLevel) return;
+    const { timers, metrics } = this.#options;
+    if (visitor.kind !== 'person') return;
     if (this.#uncounted === waitingMax) return metrics.add('shortlink_node_visits_dropped_total', 1);
     this.#uncounted++;
     this.#waiting.push({ code, visitor, atMs });

@@ -8,19 +8,16 @@ import { encodeSegment, segmentForSeries } from '../../../core/statemachine/rows
 import { hourMs, overviewSeries } from '../../click-storage/click-series.ts';
 import type { CountedLink, Visits } from '../../click-storage/click-series.ts';
 import { combinationOf, destinationKey, quarterMs, withDestination } from '../../click-storage/combinations.ts';
-import { storesDestinations } from '../../click-storage/former-urls.ts';
-import { storesSegments } from '../../click-storage/stored-clicks.ts';
 import type { MutationOptions, ServiceDependencies } from '../../shared/dependencies.ts';
 import { noDedup, requestKey, rowDedup } from '../../shared/idempotency-keys.ts';
 import { linkSeries } from '../../shared/link-series.ts';
 import { proposeCommand } from '../../shared/propose-command.ts';
 import { failureOf } from '../../shared/result-errors.ts';
-import { asDailySums } from '../daily/daily-buckets.ts';
 
 /** @throws ServiceError */
 export async function importVisits(
   { shards, clock, random, sha256 }: ServiceDependencies,
-  { link, keepDays }: { readonly link: CountedLink; readonly keepDays: number },
+  link: CountedLink,
   visits: readonly Visits[],
   options: MutationOptions,
 ): Promise<void> {
@@ -29,14 +26,12 @@ export async function importVisits(
   // added after the fingerprint is taken, because the link may be edited or reset before a retry.
   const original = { ...link, resetRevision: undefined };
   const series = linkSeries(link);
-  const commands = storesSegments(shards) ? asSegments(original, visits) : asDailySums(link, visits, keepDays);
   const key = requestKey(options, random);
-  for (const [i, command] of commands.entries()) {
+  for (const [i, command] of asSegments(original, visits).entries()) {
     const dedup = rowDedup(sha256, key, i, encodeCommand(command));
-    const slot = command.type === 'appendClicksOnce' && { slotMs: Math.floor(clock.nowMs()) };
-    const isOwn = command.type === 'appendClicksOnce' && command.series === linkSeries(original);
-    const attributed = isOwn && storesDestinations(shards) && { series, value: segmentOf(series, visits) };
-    const result = await proposeCommand(shards, { ...command, ...slot, ...attributed, dedup }, options);
+    const slotMs = Math.floor(clock.nowMs());
+    const attributed = command.series === linkSeries(original) && { series, value: segmentOf(series, visits) };
+    const result = await proposeCommand(shards, { ...command, slotMs, ...attributed, dedup }, options);
     if (result.kind !== 'nothing') throw failureOf(result);
   }
 }

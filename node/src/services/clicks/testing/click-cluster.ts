@@ -35,7 +35,7 @@ interface TestVisit extends VisitTarget {
 }
 
 export async function recordVisits(tools: ServiceDependencies, visits: readonly TestVisit[]): Promise<void> {
-  const settings = { metrics: noMetrics, flushMs: 2000, maxFlushMs: 0, maxBytes: 2 ** 26, keepDays: 0 };
+  const settings = { metrics: noMetrics, flushMs: 2000, maxFlushMs: 0, maxBytes: 2 ** 26 };
   const recorder = new ClickRecorder({ ...settings, timers: new ManualClock(), ...tools });
   for (const { visitor, atMs, ruleId, destinationId, linkUrlId, ...visit } of visits)
     recorder.add({ ...visit.link, ruleId, destinationId, linkUrlId }, visitor, atMs);
