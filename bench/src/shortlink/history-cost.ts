@@ -29,7 +29,7 @@ export async function measureHistoryReads(reads: number): Promise<readonly numbe
       links: { get: async () => link, history: async () => [] },
       search: {
         links: async () => ({ links: [], nextCursor: undefined, complete: true }),
-        summarize: async () => ({ summary: undefined, filter: {}, complete: true }),
+        summarize: async () => ({ summary: { links: 0, imported: 0 }, filter: {}, complete: true }),
         byCodes: async () => new Map(),
       },
     },

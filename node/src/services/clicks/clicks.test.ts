@@ -245,13 +245,6 @@ test('links beyond the rows of one read are summed by the next, and the top refe
   expect(whole.period.referrers[0]).toEqual({ name: 'a.example', clicks: 3 });
 });
 
-test('an index of release 0.6, which has no summaries, still yields exact figures', async () => {
-  const { clicks, search } = await imported();
-  const expected = await clicks.stats({ ...day, tag: 'even' }, options);
-  vi.spyOn(search, 'summarize').mockResolvedValue({ summary: undefined, filter: {}, complete: true });
-  expect(await clicks.stats({ ...day, tag: 'even' }, options)).toEqual(expected);
-});
-
 test('beyond search.maxLinks, the figures and exports of a tag, campaign or owner stay complete', async () => {
   const { clicks, add, visit } = setUp({ maxLinks: 10 });
   await add([

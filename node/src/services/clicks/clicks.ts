@@ -257,7 +257,7 @@ export class ClickService {
     const unknown = { imported: 0, isComplete: false };
     if (query.top === undefined && query.includeImported !== true) return unknown;
     const found = await summarizeLinks(this.#dependencies, query, {}, this.#half(options)).catch(asServiceError);
-    if (found instanceof ServiceError || found.summary === undefined) return unknown;
+    if (found instanceof ServiceError) return unknown;
     return { imported: found.summary.imported, isComplete: found.complete };
   }
 

@@ -72,7 +72,7 @@ export interface SearchPage {
 }
 
 export interface SearchSummary extends Pick<SummaryFilter, 'excludeBlocked'> {
-  readonly summary: LinkSummary | undefined;
+  readonly summary: LinkSummary;
   /** The filter with the values that links store. */
   readonly filter: LinkFilter;
   readonly complete: boolean;
@@ -154,7 +154,8 @@ export function newSearchService(
       const filter = await storedFilter(fields, options);
       const summarize = { anyTags, absentUtm, excludeBlocked };
       const { summary, complete } = await queryIndex({ type: 'links', filter, summarize, byClicks, limit: 1 }, options);
-      return { summary, filter, excludeBlocked, complete };
+      // The index is not asked about the links of another owner than `ifCreator`.
+      return { summary: summary ?? { links: 0, imported: 0 }, filter, excludeBlocked, complete };
     },
     byCodes: async (codes, { ifCreator, deadlineMs }) => {
       const links = await readLinks(dependencies, codes, { consistency: 'linearizable', deadlineMs });

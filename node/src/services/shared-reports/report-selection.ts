@@ -67,7 +67,7 @@ export async function countLinks(
   options: ClickOptions,
 ): Promise<number> {
   const { summary } = await summarizeLinks(withoutBlocked(dependencies), selectorOf(selection), {}, options);
-  return summary?.links ?? 0;
+  return summary.links;
 }
 
 /** Returns the domain of the newest link. @throws ServiceError */

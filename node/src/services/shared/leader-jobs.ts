@@ -4,7 +4,6 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ReplicaStatus } from '../../ports/admin.ts';
 import type { CancelTimer, Clock, Timers } from '../../ports/clock.ts';
 import { callWithin } from '../../ports/deadline.ts';
@@ -82,13 +81,13 @@ export class JobScheduler {
   }
 }
 
-/** Returns the data shards that this node leads, or none if the cluster is below `level`. @throws ServiceError */
-export async function ledShards(
-  { shards, clock }: Pick<ServiceDependencies, 'shards' | 'clock'>,
-  level: number,
-): Promise<readonly ShardId[]> {
+/** Returns the data shards that this node leads. @throws ServiceError */
+export async function ledShards({
+  shards,
+  clock,
+}: Pick<ServiceDependencies, 'shards' | 'clock'>): Promise<readonly ShardId[]> {
   const map = shards.map();
-  if (map === undefined || levelOf(map) < level) return [];
+  if (map === undefined) return [];
   const led = ledGroups(await localReplicas(shards, callWithin(clock, statusTimeoutMs)));
   return map.shards.map(({ id }) => id).filter((id) => led.includes(id));
 }

@@ -4,7 +4,6 @@
 // share each rewritten row. The pauses shrink if a round would otherwise exceed `clicks.foldMs`.
 import { defined } from '@shortlink/common/assert.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { clickLevel } from '@shortlink/common/levels.ts';
 import { clickPartitions, slotOf } from '../../../core/statemachine/rows/click-records.ts';
 import { recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
 import type { Clock } from '../../../ports/clock.ts';
@@ -42,11 +41,7 @@ export class ClickFolder {
     this.#tools = tools;
     this.#jobs = new JobScheduler(tools);
     const repeat = (job: JobName, round: (led: readonly ShardId[]) => Promise<void>): void =>
-      this.#jobs.repeat(
-        job,
-        async () => round(await ledShards(tools, clickLevel)),
-        Math.min(tools.foldMs, foldRoundMinMs),
-      );
+      this.#jobs.repeat(job, async () => round(await ledShards(tools)), Math.min(tools.foldMs, foldRoundMinMs));
     repeat('clickFolds', async (led) => this.#foldRound(led));
     repeat('clickFoldLag', async (led) => this.#reportLag(led));
     if (tools.keepDays > 0) repeat('clickRetention', async (led) => this.#sweepRound(led));
@@ -105,7 +100,7 @@ export async function needsFolder(tools: ShardTools, keepDays: number): Promise<
     (await shards.read(shard, operations, localOptions(clock)))
       .map(recordsOf)
       .some(({ records, next }) => records.length > 0 || next !== undefined);
-  const found = await ledShards(tools, clickLevel)
+  const found = await ledShards(tools)
     .then(async (led) => Promise.all(led.map(async (shard) => hasRecords(shard).catch(asServiceError))))
     .catch(asServiceError);
   // A shard that cannot be read needs the folder too, which reports the failure.

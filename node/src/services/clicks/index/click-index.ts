@@ -82,7 +82,7 @@ export class ClickIndex implements IndexReader {
   async selection(query: SelectionQuery, options: CallOptions): Promise<VisitedTotals | undefined> {
     const { summary, complete } = query.matches;
     // An incomplete search index may have counted too few links.
-    if (complete && !this.#isFasterThanRows(summary?.links ?? Infinity)) return undefined;
+    if (complete && !this.#isFasterThanRows(summary.links)) return undefined;
     return this.#serve(query.sums, options, async (view) => sumSelection(view, query));
   }
 

@@ -39,7 +39,7 @@ export async function linksOverLimit(
   options: ClickOptions,
 ): Promise<ExcludedLinks | undefined> {
   const { summary, complete } = await summarizeLinks(dependencies, selector, { byClicks: true }, options);
-  const { links = 0, clicks = 0 } = summary ?? {};
+  const { links, clicks = 0 } = summary;
   if (links <= included.linkCount) return undefined;
   const total = Math.max(0, clicks - included.allTime.clicks - included.imported);
   return { links: links - included.linkCount, total, complete };

@@ -6,7 +6,6 @@
 // If the click index declines, a small selection lists all matches and reads their rows. A large one reads whichever
 // set is smaller: the matches, or the visited links from the click records, which it tests one by one. Visited links
 // that are idle in the period come last, because they add only to all-time totals, and time may run out.
-import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { shortened } from '../../../ports/deadline.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
@@ -41,7 +40,6 @@ export async function sumLinks(
   const { selector, deleted } = request;
   if (selector.codes !== undefined) return sumListed(dependencies, request, options);
   const matches = await summarizeLinks(dependencies, selector, { deleted }, options);
-  if (matches.summary === undefined) return sumListed(dependencies, request, options);
   const { batchLinks } = dependencies.sumLimits ?? defaultLimits;
   const counted = { ...request, matches, links: matches.summary.links };
   const isSmall = matches.complete && counted.links <= batchLinks;
@@ -63,7 +61,7 @@ async function sumSmall(
     return sumListed(dependencies, { ...request, sums: { ...sums, skipsIndex: true } }, options);
   }
   // A visited link may have joined the selection since it was counted, so equal counts can hide an imported total.
-  const hasAllClicks = visited.totals.linkCount === links && matches.summary?.imported === 0;
+  const hasAllClicks = visited.totals.linkCount === links && matches.summary.imported === 0;
   if (hasAllClicks) return { ...visited.totals, hasAllVisits: true };
   const batches = new Batches(dependencies, request, options);
   const isComplete = await batches.addUnvisited(visited);
@@ -105,7 +103,7 @@ async function sumListed(
 
 /** Completes the totals of the visited links from a summary of all matches. */
 function withSummary(totals: LinkTotals, { selector, summary, complete }: SelectionSummary): SelectionTotals {
-  const { links, imported } = defined(summary, 'the summary of a large selection');
+  const { links, imported } = summary;
   return {
     ...totals,
     linkCount: Math.max(links, totals.linkCount),

@@ -4,7 +4,6 @@
 // its position. Writing a record twice is harmless, so the leader may change at any time.
 import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
-import { minimumLevel } from '@shortlink/common/levels.ts';
 import { hasFields, isCount, isFlag, isOptional, isText } from '@shortlink/common/shape.ts';
 import { readWithin } from '../../../ports/deadline.ts';
 import type { CallOptions, Shards } from '../../../ports/shards.ts';
@@ -87,7 +86,7 @@ export class AliasScan {
     const { policy, shards: all } = currentMap(shards);
     const rebuilds = policy.rebuilt?.count ?? 0;
     if (rebuilds === policy.aliasRecordRebuilds) return this.#finish();
-    if (!(await ledShards(this.#tools, minimumLevel)).some((id) => id === all[0]?.id)) {
+    if (!(await ledShards(this.#tools)).some((id) => id === all[0]?.id)) {
       this.#nextCheckMs = clock.monotonicMs() + followerIntervalMs;
       return;
     }

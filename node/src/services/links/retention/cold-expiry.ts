@@ -5,7 +5,6 @@
 import { assert } from '@shortlink/common/assert.ts';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { minimumLevel } from '@shortlink/common/levels.ts';
 import { areLinksHeld } from '../../../core/cluster/retention-hold.ts';
 import type { ReadOp } from '../../../core/statemachine/reads/reads.ts';
 import { expiryIndexSuffix } from '../../../core/statemachine/rows/keys.ts';
@@ -36,7 +35,7 @@ export class ColdExpiry {
 
   /** @throws ServiceError */
   async round(): Promise<void> {
-    const led = await ledShards(this.#dependencies, minimumLevel);
+    const led = await ledShards(this.#dependencies);
     for (const shard of this.#doneUntilMs.keys()) if (!led.includes(shard)) this.#doneUntilMs.delete(shard);
     for (const shard of led) await this.#jobs.attempt('coldExpiry', async () => this.#collect(shard));
   }

@@ -77,7 +77,7 @@ export class ExpiryJanitor {
     const due = map.shards.filter(({ id }) => sinceSweepMs(id) >= sweepIntervalMs);
     const isSweepDue = keepMs !== undefined && due.length > 0;
     if (!isScanDue && !isSweepDue) return;
-    const [firstLed] = await ledShards(this.#tools, minimumLevel);
+    const [firstLed] = await ledShards(this.#tools);
     if (firstLed !== map.shards[0]?.id) return;
     if (isScanDue) await this.#scan(map, keepMs);
     if (!isSweepDue) return;

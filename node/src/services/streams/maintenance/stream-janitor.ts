@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { streamLevel } from '@shortlink/common/levels.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { JobScheduler, ledShards } from '../../shared/leader-jobs.ts';
 import type { JobTools } from '../../shared/leader-jobs.ts';
@@ -27,7 +26,7 @@ export class StreamJanitor {
 
   /** Scans all shards that this node leads. @throws ServiceError */
   async round(): Promise<void> {
-    for (const shard of await ledShards(this.#tools, streamLevel)) {
+    for (const shard of await ledShards(this.#tools)) {
       await this.#jobs.attempt('streamRetention', async () => collectExpiredStreams(this.#tools, shard));
       await this.#jobs.attempt('streamRetention', async () => this.#freeParts(shard));
     }
