@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { request as httpRequest } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import type { TestNode } from '../../e2e/harness/test-node.ts';
+import { eventually } from '../../e2e/harness/wait.ts';
 import { adminToken, asAdmin } from './admin-token.ts';
 
 /** A request to the HTTP API. If the path begins with `/streams/`, the request goes to the `live` listener instead. */
@@ -63,6 +64,7 @@ export interface QueryTarget {
 
 const parallel = 8;
 const timeoutMs = 20_000;
+const unavailableMs = 120_000;
 const longText = 200;
 /** These fields depend on the time, the ports or which nodes are running, not on the stored data. */
 const volatileFields = ['partial', 'partialReason', 'owner', 'ownerName', 'epoch', 'lagSeconds', 'defaultUrl'];
@@ -94,7 +96,18 @@ async function runQuery({ nodes, program }: QueryTarget, question: Query, i: num
   if ('view' in question) return Promise.all(nodes.map(idsOf));
   const node = nodes[i % nodes.length];
   if (node === undefined) throw new Error('there is no node to query');
-  return 'command' in question ? runCommand(program, node, question.command) : call(node, question);
+  return 'command' in question ? runCommand(program, node, question.command) : callWhenAvailable(node, question);
+}
+
+/** Status 503 says nothing about the data. A restarted node returns it while it builds its search index, for example. */
+async function callWhenAvailable(node: TestNode, request: ApiRequest): Promise<ApiResponse | undefined> {
+  let response: ApiResponse | undefined;
+  const isAvailable = async (): Promise<boolean> => {
+    response = await call(node, request);
+    return response.status !== 503;
+  };
+  await eventually(`${request.method} ${request.path} to be available`, isAvailable, unavailableMs);
+  return response;
 }
 
 interface ClusterView {

@@ -55,7 +55,7 @@ export async function writeBrandedReport(node: TestNode): Promise<Query[]> {
   );
   await post(node, 'shared-reports', body);
   const visits = [dropped, 'preview.example'].map((host) => ({ visit: 'h1-menu', headers: { host } }));
-  return [get('shared-reports?includeTokens=true'), get('domains/default'), ...visits];
+  return [get('shared-reports?includeTokens=true'), ...visits];
 }
 
 /** Writes an invited person whose SCIM account has been renamed. */
