@@ -60,12 +60,12 @@ describe('node options', () => {
     expect(Object.values(nodeOptions)).toEqual(withField);
   });
 
-  test('an option that the last release lacks names the next release', () => {
+  test('only an option that the last release lacks names the next release', () => {
     const last = releaseOf(Object.keys(readJson('compat/releases.json') as object).at(-1) ?? '');
     const { parts } = readJson(`compat/${last}/interfaces/options.json`) as { parts: { node: { parts: object } } };
     const next = releaseOf((readJson('package.json') as { version: string }).version);
     for (const [name, { since }] of Object.entries(specs))
-      expect(since === next, name).toBe(!(name in parts.node.parts));
+      expect(since, name).toBe(name in parts.node.parts ? undefined : next);
   });
 
   const withAuto = new Set(['objectStore.pathStyle', 'backup.pathStyle', 'clicks.enabled']);

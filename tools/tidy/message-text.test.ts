@@ -6,7 +6,6 @@ import { isGenerated, isTest, readSource, sourceFiles } from './tree.ts';
 /** The files that may match message text, and whose text it is. */
 const exceptions: Readonly<Record<string, string>> = {
   'client/src/errors.ts': 'Deno, whose connection errors have no code',
-  'common/src/older-nodes.ts': 'nodes before release 0.7',
   'common/src/store-check-messages.ts': 'the messages that this file defines',
   'node/src/adapters/object-store/call-failure.ts': 'OpenSSL and the storage SDKs',
   'node/src/adapters/object-store/gcs-errors.ts': 'Google Cloud Storage and its SDK',

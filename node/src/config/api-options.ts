@@ -6,7 +6,6 @@ import type { NodeOptionTable } from './node-option-spec.ts';
 /** The addresses and protocols of the HTTP API. */
 export const apiOptions = {
   'api.address': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     default: '127.0.0.1:8081',
@@ -15,7 +14,6 @@ export const apiOptions = {
     help: 'Listen address for the HTTP API.',
   },
   'api.advertise': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     derived: 'host of peer.advertise, port of api.address',
@@ -24,7 +22,6 @@ export const apiOptions = {
     help: 'HTTP API address that this node advertises.',
   },
   'api.publicUrl': {
-    since: '0.4',
     field: 'spec.api.publicUrl',
     kind: 'string',
     default: '',
@@ -33,7 +30,6 @@ export const apiOptions = {
     help: 'Base URL at which browsers reach the HTTP API, including any path prefix, such as https://links.example.com. The console is at /console/ below it.',
   },
   'api.compatibility': {
-    since: '0.6',
     field: 'spec.api.compatibility',
     kind: 'list',
     default: [],
@@ -43,7 +39,6 @@ export const apiOptions = {
     help: 'APIs of other shorteners that the API port also serves: yourls at /yourls-api.php, and shlink at /rest. Also set links.publicUrl.',
   },
   'api.tlsAddress': {
-    since: '0.2',
     field: undefined,
     kind: 'string',
     default: '',

@@ -8,7 +8,6 @@ const sessionMaxDays = 400;
 /** Options that control who may use the APIs. */
 export const authOptions = {
   'auth.tokensFile': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     path: true,
@@ -18,7 +17,6 @@ export const authOptions = {
       'this option, auth.adminTokenFile, auth.clientCaFile or oidc.issuer is set.',
   },
   'auth.yourlsSignaturesFile': {
-    since: '0.7',
     field: undefined,
     kind: 'string',
     path: true,
@@ -28,7 +26,6 @@ export const authOptions = {
       'a valid token or API key. Reloaded when it changes. If empty, such signatures are rejected.',
   },
   'auth.adminTokenFile': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     path: true,
@@ -38,7 +35,6 @@ export const authOptions = {
       'without auth.tokensFile.',
   },
   'auth.clientCaFile': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     path: true,
@@ -46,14 +42,12 @@ export const authOptions = {
     help: 'PEM file with a CA whose client certificates the APIs accept.',
   },
   'auth.invitations': {
-    since: '0.7',
     field: 'spec.signIn.invitations',
     kind: 'bool',
     default: true,
     help: 'Let administrators invite people. If false, invited people have no access until they use single sign-on.',
   },
   'auth.invitedSessionDays': {
-    since: '0.7',
     field: 'spec.signIn.invitedSessionDays',
     kind: 'int',
     default: 30,
@@ -63,7 +57,6 @@ export const authOptions = {
     help: 'How long the browser of an invited person stays signed in. Applies to new sessions.',
   },
   'auth.sessionHours': {
-    since: '0.7',
     field: 'spec.signIn.sessionHours',
     kind: 'int',
     default: 12,
@@ -73,7 +66,6 @@ export const authOptions = {
     help: 'How long a browser stays signed in after single sign-on, or after signing in with a key or token. Applies to new sessions.',
   },
   'auth.allowedHosts': {
-    since: '0.3',
     field: undefined,
     kind: 'list',
     default: [],
@@ -83,7 +75,6 @@ export const authOptions = {
     help: 'Host names accepted by a node without authentication, in addition to localhost and IP addresses. Prevents DNS rebinding.',
   },
   'auth.strictHostCheck': {
-    since: '0.3',
     field: undefined,
     kind: 'bool',
     default: false,

@@ -9,7 +9,6 @@ const dayMs = 24 * 60 * 60_000;
 /** Options for the retention window and for backups to a second object store. */
 export const backupOptions = {
   'backup.windowMs': {
-    since: '0.3',
     field: 'spec.backup.window',
     kind: 'durationMs',
     derived: '7 days, or less if streams.eraseWithinMs requires it',
@@ -21,36 +20,30 @@ export const backupOptions = {
   },
   'backup.url': {
     ...objectStoreOptions['objectStore.url'],
-    since: '0.3',
     field: 'spec.backup.url',
     help: 'Second object store, which receives backups. Must be the same on all nodes. If unset, no backups are made. It inherits no objectStore.* options if the two URLs have different schemes.',
   },
   'backup.endpoint': {
     ...objectStoreOptions['objectStore.endpoint'],
-    since: '0.3',
     field: 'spec.backup.endpoint',
     help: 'URL of the server with the backup bucket. Defaults to objectStore.endpoint.',
   },
   'backup.region': {
     ...objectStoreOptions['objectStore.region'],
-    since: '0.3',
     field: 'spec.backup.region',
     help: 'Region of the backup bucket. Defaults to objectStore.region.',
   },
   'backup.pathStyle': {
     ...objectStoreOptions['objectStore.pathStyle'],
-    since: '0.3',
     field: 'spec.backup.pathStyle',
     help: 'Use path-style URLs for the backup bucket. auto follows objectStore.pathStyle.',
   },
   'backup.credentialsFile': {
     ...objectStoreOptions['objectStore.credentialsFile'],
-    since: '0.3',
     field: undefined,
     help: 'Credentials for the backup bucket, in the same format as objectStore.credentialsFile. Defaults to that option.',
   },
   'backup.allowOtherClusters': {
-    since: '0.6',
     field: 'spec.backup.allowOtherClusters',
     kind: 'bool',
     default: false,
@@ -59,7 +52,6 @@ export const backupOptions = {
       'and restores never need it.',
   },
   'backup.intervalMs': {
-    since: '0.3',
     field: 'spec.backup.interval',
     kind: 'durationMs',
     default: dayMs,
@@ -68,7 +60,6 @@ export const backupOptions = {
     help: 'Interval between scheduled backups. With 0, backups are made only on request.',
   },
   'backup.keepMs': {
-    since: '0.3',
     field: 'spec.backup.keep',
     kind: 'durationMs',
     default: 30 * dayMs,
@@ -77,7 +68,6 @@ export const backupOptions = {
     help: 'How long a backup is kept. The newest one is always kept. Deleted data remains in backups for this long.',
   },
   'backup.verifyIntervalMs': {
-    since: '0.3',
     field: 'spec.backup.verifyInterval',
     kind: 'durationMs',
     default: 7 * dayMs,
@@ -86,7 +76,6 @@ export const backupOptions = {
     help: 'Interval between scheduled verifications of the newest backup. With 0, backups are verified only on request.',
   },
   'backup.verifyRows': {
-    since: '0.7',
     field: 'spec.backup.verifyRows',
     kind: 'bool',
     default: false,

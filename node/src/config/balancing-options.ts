@@ -8,7 +8,6 @@ const dayMs = 24 * 60 * minuteMs;
 /** Options for the balancer. The meta group leader's values apply, so use the same values on every node. */
 export const balancingOptions = {
   'balancing.splits': {
-    since: '0.3',
     field: 'spec.balancing.splits',
     kind: 'enum',
     values: ['manual', 'auto'],
@@ -18,7 +17,6 @@ export const balancingOptions = {
       'only "shard split" and "shard merge" change them.',
   },
   'balancing.splitSizeBytes': {
-    since: '0.3',
     field: 'spec.balancing.splitSize',
     kind: 'bytes',
     default: 2 * gib,
@@ -27,7 +25,6 @@ export const balancingOptions = {
     help: 'Split a shard automatically when its chunks exceed this size. Without an object store, the size of its hot rows is used.',
   },
   'balancing.splitWrites': {
-    since: '0.3',
     field: 'spec.balancing.splitWrites',
     kind: 'int',
     default: 3000,
@@ -39,7 +36,6 @@ export const balancingOptions = {
       'more write. Load-based balancing of leaders and replicas starts at 1/30 of this rate.',
   },
   'balancing.splitKeys': {
-    since: '0.3',
     field: 'spec.balancing.splitKeys',
     kind: 'bool',
     default: false,
@@ -48,7 +44,6 @@ export const balancingOptions = {
       'different shards is rejected.',
   },
   'balancing.maxShards': {
-    since: '0.3',
     field: 'spec.balancing.maxShards',
     kind: 'int',
     default: 64,
@@ -57,7 +52,6 @@ export const balancingOptions = {
     help: 'Stop splitting automatically at this number of shards, or at 8 shards per node if that is fewer. It also limits the shards of import --into.',
   },
   'balancing.windowMs': {
-    since: '0.3',
     field: 'spec.balancing.window',
     kind: 'durationMs',
     default: 5 * minuteMs,
@@ -66,7 +60,6 @@ export const balancingOptions = {
     help: 'Period over which the load of a shard is averaged. Placement uses the highest average of 12 windows.',
   },
   'balancing.mergeAfterMs': {
-    since: '0.3',
     field: 'spec.balancing.mergeAfter',
     kind: 'durationMs',
     default: 7 * dayMs,

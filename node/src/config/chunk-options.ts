@@ -15,7 +15,6 @@ const dayMs = 24 * hourMs;
  */
 export const chunkOptions = {
   'chunks.sealAfterBytes': {
-    since: '0.1',
     field: 'spec.chunks.sealAfterSize',
     kind: 'bytes',
     default: 256 * mib,
@@ -24,7 +23,6 @@ export const chunkOptions = {
     help: 'Seal and upload a shard’s active generation when it reaches this size.',
   },
   'chunks.sealAfterMs': {
-    since: '0.1',
     field: 'spec.chunks.sealAfter',
     kind: 'durationMs',
     default: dayMs,
@@ -33,7 +31,6 @@ export const chunkOptions = {
     help: 'Seal and upload a shard’s active generation when its oldest row reaches this age.',
   },
   'chunks.drainUploadMs': {
-    since: '0.1',
     field: 'spec.chunks.drainUploadTimeout',
     kind: 'durationMs',
     default: 5 * minuteMs,
@@ -44,7 +41,6 @@ export const chunkOptions = {
       'that there is less to move. 0 disables the wait.',
   },
   'chunks.maxHotBytes': {
-    since: '0.1',
     field: 'spec.chunks.maxHotSize',
     kind: 'bytes',
     derived: '24 times chunks.sealAfterBytes',
@@ -55,7 +51,6 @@ export const chunkOptions = {
       'for the object store.',
   },
   'chunks.checkpointEveryMs': {
-    since: '0.1',
     field: 'spec.chunks.checkpointInterval',
     kind: 'durationMs',
     default: 60_000,
@@ -66,7 +61,6 @@ export const chunkOptions = {
       'store. If all nodes are lost, only writes since the last checkpoint are lost.',
   },
   'chunks.redundancy': {
-    since: '0.1',
     field: 'spec.chunks.redundancy',
     kind: 'int',
     default: 2,
@@ -78,7 +72,6 @@ export const chunkOptions = {
       'reads and keep them available during an object store outage.',
   },
   'chunks.maxCandidates': {
-    since: '0.1',
     field: 'spec.chunks.maxCandidates',
     kind: 'int',
     default: 4,
@@ -90,7 +83,6 @@ export const chunkOptions = {
       'but increases write amplification.',
   },
   'chunks.mergeTargetBytes': {
-    since: '0.1',
     field: 'spec.chunks.mergeTargetSize',
     kind: 'bytes',
     default: 256 * mib,
@@ -99,7 +91,6 @@ export const chunkOptions = {
     help: 'Target size of the chunks that a merge produces.',
   },
   'chunks.gcMinAgeMs': {
-    since: '0.1',
     field: 'spec.chunks.gcMinAge',
     kind: 'durationMs',
     default: hourMs,
@@ -108,7 +99,6 @@ export const chunkOptions = {
     help: 'How long an unused object is kept in the object store, so that reads and backups in progress can finish.',
   },
   'chunks.orphanMinAgeMs': {
-    since: '0.1',
     field: 'spec.chunks.orphanMinAge',
     kind: 'durationMs',
     default: 25 * hourMs,
@@ -119,7 +109,6 @@ export const chunkOptions = {
       'an incomplete upload is aborted. Must exceed the longest upload plus a margin for clock skew.',
   },
   'chunks.bytesPerSecond': {
-    since: '0.1',
     field: 'spec.chunks.bandwidth',
     kind: 'bytes',
     default: 32 * mib,
@@ -129,7 +118,6 @@ export const chunkOptions = {
     help: 'Rate limit for copying and verifying chunks on each node. Reserves disk and network bandwidth for Raft.',
   },
   'chunks.tailCacheBytes': {
-    since: '0.1',
     field: 'spec.chunks.tailCacheSize',
     kind: 'bytes',
     derived: describeShare('chunks.tailCacheBytes'),
@@ -138,7 +126,6 @@ export const chunkOptions = {
     help: 'Memory for the indexes of chunks. Their filters use what is left.',
   },
   'chunks.blockCacheBytes': {
-    since: '0.1',
     field: 'spec.chunks.blockCacheSize',
     kind: 'bytes',
     derived: describeShare('chunks.blockCacheBytes'),
@@ -149,7 +136,6 @@ export const chunkOptions = {
       'of the thread’s Node.js heap or 3GiB, whichever is less.',
   },
   'chunks.diskCacheBytes': {
-    since: '0.1',
     field: 'spec.chunks.diskCacheSize',
     kind: 'bytes',
     default: gib,

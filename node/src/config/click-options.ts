@@ -6,7 +6,6 @@ import type { NodeOptionTable } from './node-option-spec.ts';
 /** Options for click analytics. */
 export const clickOptions = {
   'clicks.enabled': {
-    since: '0.3',
     field: 'spec.clicks.enabled',
     kind: 'enum',
     values: ['auto', 'true', 'false'],
@@ -14,7 +13,6 @@ export const clickOptions = {
     help: 'Count the redirects that this node serves. With auto, counting is on, except in some upgraded clusters.',
   },
   'clicks.foldMs': {
-    since: '0.5',
     field: 'spec.clicks.foldInterval',
     kind: 'durationMs',
     default: 3_600_000,
@@ -23,7 +21,6 @@ export const clickOptions = {
     help: 'Longest interval between folds, which move committed clicks into the rows of their links. It applies while many distinct links are visited; otherwise folds run every minute. A longer interval saves writes, but slows down statistics.',
   },
   'clicks.ignoreNetworks': {
-    since: '0.8',
     field: 'spec.clicks.ignoreNetworks',
     kind: 'list',
     default: [],
@@ -33,7 +30,6 @@ export const clickOptions = {
     help: 'Networks whose visits are redirected but not counted. They still use up a visit limit. Behind a proxy, also set redirect.trustedProxies.',
   },
   'clicks.ignoreParameter': {
-    since: '0.8',
     field: 'spec.clicks.ignoreParameter',
     kind: 'string',
     default: '',
@@ -44,7 +40,6 @@ export const clickOptions = {
     help: 'The name of a query parameter, such as nocount. Visits that have it are redirected but not counted. They still use up a visit limit.',
   },
   'clicks.indexBytes': {
-    since: '0.8',
     field: undefined,
     kind: 'bytes',
     default: 2 ** 30,
@@ -53,7 +48,6 @@ export const clickOptions = {
     help: 'Disk space for the click index, which speeds up statistics of many links. Above it, the oldest days are left out, and their statistics are slower. Changing it rebuilds the index, and 0 disables it.',
   },
   'clicks.keepDays': {
-    since: '0.4',
     field: 'spec.clicks.keepDays',
     kind: 'int',
     default: 0,
@@ -63,7 +57,6 @@ export const clickOptions = {
     help: 'How long the statistics of a day are kept. Older ones are deleted, even if they were counted before this was set. All-time totals are not affected. 0 keeps them indefinitely.',
   },
   'clicks.maxFlushMs': {
-    since: '0.4',
     field: 'spec.clicks.maxFlushInterval',
     kind: 'durationMs',
     default: 20_000,
@@ -72,7 +65,6 @@ export const clickOptions = {
     help: 'Longest interval between commits of click counts, which applies while many distinct links are visited. A crash loses the clicks of one interval. With 0, the interval is always counters.flushMs.',
   },
   'clicks.queueBytes': {
-    since: '0.3',
     field: 'spec.clicks.queueSize',
     kind: 'bytes',
     derived: describeShare('clicks.queueBytes'),
@@ -81,7 +73,6 @@ export const clickOptions = {
     help: 'Memory per redirect thread for visits that are waiting to be counted. Each visit takes as much memory as its request headers. Visits that do not fit are redirected but not counted.',
   },
   'clicks.unknownCodes': {
-    since: '0.9',
     field: undefined,
     kind: 'bool',
     default: true,

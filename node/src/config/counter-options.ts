@@ -7,7 +7,6 @@ const mebibyte = 1024 * 1024;
 /** Options for the buffers that hold additions to series. */
 export const counterOptions = {
   'counters.flushMs': {
-    since: '0.3',
     field: undefined,
     kind: 'durationMs',
     default: 2000,
@@ -16,7 +15,6 @@ export const counterOptions = {
     help: 'Interval at which buffered additions to series are committed. A crash loses the additions of one interval; a longer interval needs fewer writes.',
   },
   'counters.maxBytes': {
-    since: '0.3',
     field: undefined,
     kind: 'bytes',
     derived: describeShare('counters.maxBytes'),

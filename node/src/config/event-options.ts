@@ -5,7 +5,6 @@ import type { NodeOptionTable } from './node-option-spec.ts';
 /** Options for the audit log. */
 export const eventOptions = {
   'events.keepDays': {
-    since: '0.4',
     field: 'spec.events.keepDays',
     kind: 'int',
     default: 0,

@@ -14,7 +14,6 @@ const hostPatterns = {
 /** The `links.*` options of a node. */
 export const linkOptions = {
   'links.publicUrl': {
-    since: '0.3',
     field: 'spec.links.publicUrl',
     kind: 'string',
     default: '',
@@ -23,14 +22,12 @@ export const linkOptions = {
     help: 'Base URL of short links as visitors see it, such as https://go.example.com. The console uses it for short URLs and QR codes. If empty, the console uses redirect.address. If it has a path, the proxy must remove that path from requests.',
   },
   'links.rejectOwnPath': {
-    since: '0.8',
     field: 'spec.links.rejectOwnPath',
     kind: 'bool',
     default: false,
     help: 'If links.publicUrl has a path, reject destinations under it to prevent redirect loops. Otherwise, they cause a warning.',
   },
   'links.ownHosts': {
-    since: '0.1',
     field: 'spec.links.ownHosts',
     kind: 'list',
     default: [],
@@ -40,7 +37,6 @@ export const linkOptions = {
     help: 'Host names of this service. Links to them are rejected to prevent redirect loops.',
   },
   'links.codeLength': {
-    since: '0.1',
     field: 'spec.links.codeLength',
     kind: 'int',
     default: 8,
@@ -50,14 +46,12 @@ export const linkOptions = {
     help: 'Length of generated codes.',
   },
   'links.unambiguousCodes': {
-    since: '0.8',
     field: 'spec.links.unambiguousCodes',
     kind: 'bool',
     default: false,
     help: 'Generate codes without 0, o, 1 and l, which look alike in print.',
   },
   'links.reuseDeadCodes': {
-    since: '0.1',
     field: 'spec.links.reuseDeadCodes',
     kind: 'bool',
     default: false,
@@ -66,7 +60,6 @@ export const linkOptions = {
       'in the cluster policy.',
   },
   'links.historyDays': {
-    since: '0.3',
     field: 'spec.links.historyDays',
     kind: 'int',
     default: 30,
@@ -76,7 +69,6 @@ export const linkOptions = {
     help: 'How long earlier versions of a link and deleted links can be restored. 0 disables history.',
   },
   'links.keepExpiredDays': {
-    since: '0.5',
     field: 'spec.links.keepExpiredDays',
     kind: 'int',
     min: 0,
@@ -87,7 +79,6 @@ export const linkOptions = {
       'default is 0, except in some upgraded clusters.',
   },
   'links.schemes': {
-    since: '0.1',
     field: 'spec.links.schemes',
     kind: 'list',
     default: ['http', 'https'],
@@ -98,25 +89,21 @@ export const linkOptions = {
   },
   'links.allowedDestinations': {
     ...hostPatterns,
-    since: '0.4',
     field: 'spec.links.allowedDestinations',
     help: 'If not empty, new destinations must be on one of these hosts. `*.example.com` matches only subdomains.',
   },
   'links.blockedDestinations': {
     ...hostPatterns,
-    since: '0.4',
     field: 'spec.links.blockedDestinations',
     help: 'Hosts that are rejected as new destinations, even if links.allowedDestinations matches them.',
   },
   'links.fetchTitles': {
-    since: '0.5',
     field: 'spec.links.fetchTitles',
     kind: 'bool',
     default: false,
     help: 'Request each destination that is entered in the console, to suggest its title.',
   },
   'links.titleNetworks': {
-    since: '0.5',
     field: 'spec.links.titleNetworks',
     kind: 'list',
     default: [],

@@ -19,7 +19,6 @@ function checkBaseUrl(text: string): string | undefined {
 /** Options for the live port, which serves watches, streams and rooms. */
 export const liveOptions = {
   'live.address': {
-    since: '0.2',
     field: undefined,
     kind: 'string',
     unit: 'host:port',
@@ -29,7 +28,6 @@ export const liveOptions = {
       'the port of api.address plus 400 if it is free.',
   },
   'live.tlsAddress': {
-    since: '0.2',
     field: undefined,
     kind: 'string',
     default: '',
@@ -38,7 +36,6 @@ export const liveOptions = {
     help: 'Additional listen address for watches, streams and rooms over TLS, using tls.api.certFile. Disabled if empty.',
   },
   'live.publicUrl': {
-    since: '0.3',
     // The Ingress and HTTPRoute templates route by path, so watches are not redirected.
     field: undefined,
     kind: 'string',
@@ -48,7 +45,6 @@ export const liveOptions = {
     help: 'Base URL at which clients reach the live port, if a port mapping or proxy changes it. The HTTP API redirects watches there. Defaults to the host name in the request and the port of live.address.',
   },
   'live.origins': {
-    since: '0.2',
     // Watches require a token, so it is safe to allow any origin.
     field: undefined,
     kind: 'list',

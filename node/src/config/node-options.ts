@@ -9,7 +9,6 @@ const minuteMs = 60_000;
 /** Options for the node itself, such as its name, zone and weight. */
 export const nodeOptions = {
   'node.name': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     required: true,
@@ -19,7 +18,6 @@ export const nodeOptions = {
       'once and stored in data.dir.',
   },
   'node.region': {
-    since: '0.3',
     field: 'spec.region.name',
     kind: 'string',
     default: '',
@@ -29,21 +27,18 @@ export const nodeOptions = {
       'the node belongs to the first home region. A member cannot change its region.',
   },
   'node.zone': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     default: '',
     help: 'Failure zone of the node. The replicas of a shard are placed in different zones.',
   },
   'node.machine': {
-    since: '0.3',
     field: undefined,
     kind: 'string',
     default: '',
     help: 'Name of the machine that runs this node. Within a zone, shard replicas and chunk copies are placed on different machines. If empty, the node is assumed to have a machine of its own.',
   },
   'node.zoneFile': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     path: true,
@@ -54,7 +49,6 @@ export const nodeOptions = {
       'means that the node has no zone.',
   },
   'node.zoneWaitMs': {
-    since: '0.1',
     field: undefined,
     kind: 'durationMs',
     default: 30_000,
@@ -65,7 +59,6 @@ export const nodeOptions = {
       'starts without a zone and sets it when the file is written.',
   },
   'node.fenceFile': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     path: true,
@@ -75,7 +68,6 @@ export const nodeOptions = {
       'shuts down and a starting node waits. Reloaded when it changes.',
   },
   'node.dualStack': {
-    since: '0.2',
     field: undefined,
     kind: 'bool',
     default: false,
@@ -84,7 +76,6 @@ export const nodeOptions = {
       'has no IPv4. The operator enables this for its pods.',
   },
   'node.memoryBytes': {
-    since: '0.5',
     field: undefined,
     kind: 'bytes',
     derived: 'the container’s memory limit, if any',
@@ -95,7 +86,6 @@ export const nodeOptions = {
       'overloaded. It overrides a soft limit of the container, but not a lower hard limit.',
   },
   'node.weight': {
-    since: '0.1',
     field: undefined,
     kind: 'int',
     default: 100,

@@ -21,7 +21,6 @@ export function checkRegion(text: string): string | undefined {
 /** Options for the object store's location and credentials. */
 export const objectStoreOptions = {
   'objectStore.url': {
-    since: '0.1',
     field: 'spec.objectStore.url',
     kind: 'string',
     default: '',
@@ -33,7 +32,6 @@ export const objectStoreOptions = {
       'configuration file, file:FOLDER is relative to that file. If unset, all data stays on the nodes.',
   },
   'objectStore.endpoint': {
-    since: '0.1',
     field: 'spec.objectStore.endpoint',
     kind: 'string',
     default: '',
@@ -42,7 +40,6 @@ export const objectStoreOptions = {
     help: 'URL of an S3-compatible server or a private endpoint. Leave unset for AWS, Google Cloud and Azure.',
   },
   'objectStore.region': {
-    since: '0.1',
     field: 'spec.objectStore.region',
     kind: 'string',
     default: '',
@@ -50,7 +47,6 @@ export const objectStoreOptions = {
     help: 'Region of an S3 bucket. Defaults to AWS_REGION or the AWS CLI configuration, or to us-east-1 when an endpoint is set.',
   },
   'objectStore.pathStyle': {
-    since: '0.1',
     field: 'spec.objectStore.pathStyle',
     kind: 'enum',
     values: ['auto', 'true', 'false'],
@@ -58,7 +54,6 @@ export const objectStoreOptions = {
     help: 'Use path-style instead of virtual-hosted bucket URLs. auto uses path style only when an endpoint is set and, for Azure, its host name does not start with the account.',
   },
   'objectStore.credentialsFile': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     path: true,

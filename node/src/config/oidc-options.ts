@@ -10,7 +10,6 @@ const rolePattern = new RegExp(`^.+= *(${roles.join('|')})$`, 's');
 /** Options for single sign-on through an OpenID Connect provider. */
 export const oidcOptions = {
   'oidc.issuer': {
-    since: '0.4',
     field: 'spec.oidc.issuer',
     kind: 'string',
     default: '',
@@ -22,14 +21,12 @@ export const oidcOptions = {
     help: 'Issuer URL of the OpenID Connect provider. Enables single sign-on and authentication. Requires oidc.clientId and api.publicUrl.',
   },
   'oidc.clientId': {
-    since: '0.4',
     field: 'spec.oidc.clientId',
     kind: 'string',
     default: '',
     help: 'Client ID that is registered with the provider.',
   },
   'oidc.clientSecretFile': {
-    since: '0.4',
     field: undefined,
     kind: 'string',
     path: true,
@@ -37,7 +34,6 @@ export const oidcOptions = {
     help: 'File that contains the client secret. Read at each sign-in. Leave empty for a public client.',
   },
   'oidc.clientAuthentication': {
-    since: '0.5',
     field: 'spec.oidc.clientAuthentication',
     kind: 'enum',
     values: ['auto', 'client_secret_basic', 'client_secret_post'],
@@ -45,7 +41,6 @@ export const oidcOptions = {
     help: 'How nodes send the client secret. auto tries both methods and remembers the one that works.',
   },
   'oidc.caFile': {
-    since: '0.4',
     field: undefined,
     kind: 'string',
     path: true,
@@ -53,14 +48,12 @@ export const oidcOptions = {
     help: 'PEM file with a private CA that issued the provider’s certificate. Changes need no restart.',
   },
   'oidc.displayName': {
-    since: '0.4',
     field: 'spec.oidc.displayName',
     kind: 'string',
     default: 'SSO',
     help: 'Name of the provider on the console’s button "Sign in with …".',
   },
   'oidc.scopes': {
-    since: '0.4',
     field: 'spec.oidc.scopes',
     kind: 'list',
     default: ['openid', 'profile', 'email'],
@@ -69,14 +62,12 @@ export const oidcOptions = {
     help: 'Scopes to request. openid is always included.',
   },
   'oidc.groupsClaim': {
-    since: '0.4',
     field: 'spec.oidc.groupsClaim',
     kind: 'string',
     default: 'groups',
     help: 'Claim of the ID token or of UserInfo that lists a person’s groups. Dots select a nested claim.',
   },
   'oidc.roles': {
-    since: '0.4',
     field: 'spec.oidc.roles',
     kind: 'list',
     default: [],
@@ -89,7 +80,6 @@ export const oidcOptions = {
     help: 'Role of the members of each group. The most privileged matching role applies, and auditor outranks all but admin.',
   },
   'oidc.defaultRole': {
-    since: '0.4',
     field: 'spec.oidc.defaultRole',
     kind: 'enum',
     values: ['none', ...roles],
@@ -97,7 +87,6 @@ export const oidcOptions = {
     help: 'Role of people who are in none of the groups in oidc.roles. With none, they cannot sign in.',
   },
   'oidc.emailDomains': {
-    since: '0.4',
     field: 'spec.oidc.emailDomains',
     kind: 'list',
     default: [],
@@ -107,14 +96,12 @@ export const oidcOptions = {
     help: 'If set, only people with a verified email address in one of these domains can sign in.',
   },
   'oidc.trustEmail': {
-    since: '0.10',
     field: 'spec.oidc.trustEmail',
     kind: 'bool',
     default: false,
     help: 'Treats every email address from the provider as verified. Set it only if people cannot choose their own address there.',
   },
   'oidc.scimClaim': {
-    since: '0.5',
     field: 'spec.oidc.scimClaim',
     kind: 'enum',
     values: ['sub', 'oid'],
@@ -122,7 +109,6 @@ export const oidcOptions = {
     help: 'Claim that equals a person’s SCIM externalId. With oid, for Entra ID, existing users have no access until they sign in again.',
   },
   'oidc.keyGraceDays': {
-    since: '0.4',
     field: 'spec.oidc.keyGraceDays',
     kind: 'int',
     default: 30,

@@ -34,7 +34,6 @@ const dayMs = 24 * 60 * minuteMs;
 export const options = {
   ...nodeOptions,
   'data.dir': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     path: true,
@@ -45,7 +44,6 @@ export const options = {
   },
 
   'cluster.initialNodes': {
-    since: '0.1',
     field: undefined,
     kind: 'list',
     default: [],
@@ -57,7 +55,6 @@ export const options = {
       'existing member uses the list only to rediscover unreachable members.',
   },
   'cluster.join': {
-    since: '0.1',
     field: undefined,
     kind: 'list',
     default: [],
@@ -69,14 +66,12 @@ export const options = {
       'existing member uses them only to rediscover unreachable members.',
   },
   'cluster.exitIfBlocked': {
-    since: '0.6',
     field: undefined,
     kind: 'bool',
     default: false,
     help: 'Exit instead of waiting if the object store or the backup store prevents a new cluster from forming.',
   },
   'cluster.removalNoticeMs': {
-    since: '0.1',
     field: undefined,
     kind: 'durationMs',
     default: 0,
@@ -85,7 +80,6 @@ export const options = {
     help: 'How long a removed or fenced node keeps serving while /readyz returns 503, so that load balancers can drain it.',
   },
   'cluster.levelSoakMs': {
-    since: '0.2',
     field: undefined,
     kind: 'durationMs',
     default: 86_400_000,
@@ -96,7 +90,6 @@ export const options = {
       'then, you can roll back to the previous release. Ignored when the operator manages the cluster.',
   },
   'shards.initial': {
-    since: '0.1',
     field: 'spec.shards.initial',
     kind: 'int',
     default: 1,
@@ -105,7 +98,6 @@ export const options = {
     help: 'Number of shards in a new cluster. The key space is divided evenly among them.',
   },
   'shards.streams': {
-    since: '0.2',
     field: 'spec.shards.streams',
     kind: 'int',
     default: 0,
@@ -114,7 +106,6 @@ export const options = {
     help: 'Number of dedicated stream shards in a new cluster. With 0, streams are stored in the first shard.',
   },
   'shards.replicas': {
-    since: '0.1',
     field: 'spec.shards.replicas',
     kind: 'int',
     default: 3,
@@ -126,7 +117,6 @@ export const options = {
   ...balancingOptions,
 
   'ring.suspectAfterMs': {
-    since: '0.1',
     field: 'spec.ring.suspectAfter',
     kind: 'durationMs',
     default: 5000,
@@ -135,7 +125,6 @@ export const options = {
     help: 'Time without a heartbeat before a node is marked SUSPECT. Its caches then move to other nodes and start empty.',
   },
   'ring.downAfterMs': {
-    since: '0.1',
     field: 'spec.ring.downAfter',
     kind: 'durationMs',
     default: 15_000,
@@ -144,7 +133,6 @@ export const options = {
     help: 'Time without a heartbeat before a node is marked DOWN: requests go to other nodes, but no data is moved.',
   },
   'ring.outAfterMs': {
-    since: '0.1',
     field: 'spec.ring.outAfter',
     kind: 'durationMs',
     default: 10 * minuteMs,
@@ -153,7 +141,6 @@ export const options = {
     help: 'Time without a heartbeat before a node is marked OUT: its replicas and chunks are reassigned to other nodes.',
   },
   'ring.brakePercent': {
-    since: '0.1',
     field: 'spec.ring.brakePercent',
     kind: 'int',
     default: 34,
@@ -168,7 +155,6 @@ export const options = {
   ...redirectOptions,
   ...apiOptions,
   'grpc.address': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     default: '127.0.0.1:8082',
@@ -177,7 +163,6 @@ export const options = {
     help: 'Listen address for the gRPC API.',
   },
   'grpc.advertise': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     derived: 'host of peer.advertise, port of grpc.address',
@@ -186,7 +171,6 @@ export const options = {
     help: 'gRPC address that this node advertises.',
   },
   'grpc.tlsAddress': {
-    since: '0.2',
     field: undefined,
     kind: 'string',
     default: '',
@@ -197,7 +181,6 @@ export const options = {
   ...liveOptions,
   ...respOptions,
   'peer.address': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     default: '0.0.0.0:8083',
@@ -206,7 +189,6 @@ export const options = {
     help: 'Listen address for connections from other nodes.',
   },
   'peer.advertise': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     derived: 'this node’s entry in cluster.initialNodes, otherwise peer.address unless it is a wildcard',
@@ -215,7 +197,6 @@ export const options = {
     help: 'Address that other nodes use to connect to this node.',
   },
   'peer.simulatedRoundTripMs': {
-    since: '0.3',
     // Only `shortlink dev` simulates regions.
     field: undefined,
     kind: 'durationMs',
@@ -225,7 +206,6 @@ export const options = {
     help: 'Simulated round-trip time for testing regions on one machine. Messages to nodes in other regions are delayed by half of it. Set it on all nodes.',
   },
   'ops.address': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     default: '0.0.0.0:9090',
@@ -249,7 +229,6 @@ export const options = {
   ...linkOptions,
   ...webhookOptions,
   'idempotency.windowMs': {
-    since: '0.1',
     field: 'spec.links.idempotencyWindow',
     kind: 'durationMs',
     default: 10 * minuteMs,
@@ -258,7 +237,6 @@ export const options = {
     help: 'Minimum time for which the response to a request with an idempotency key is retained.',
   },
   'expiry.collectIntervalMs': {
-    since: '0.1',
     field: 'spec.links.expiryInterval',
     kind: 'durationMs',
     default: 10_000,
@@ -272,7 +250,6 @@ export const options = {
   ...raftOptions,
 
   'request.timeoutMs': {
-    since: '0.1',
     field: 'spec.limits.requestTimeout',
     kind: 'durationMs',
     default: 5000,
@@ -281,7 +258,6 @@ export const options = {
     help: 'Timeout for requests that do not set a deadline.',
   },
   'connections.idleTimeoutMs': {
-    since: '0.2',
     field: 'spec.limits.idleTimeout',
     kind: 'durationMs',
     default: minuteMs,
@@ -292,7 +268,6 @@ export const options = {
       'AWS, 600 s on Google Cloud) to avoid intermittent 502 errors.',
   },
   'shutdown.lameDuckMs': {
-    since: '0.1',
     field: 'spec.shutdown.lameDuck',
     kind: 'durationMs',
     default: 2000,
@@ -301,7 +276,6 @@ export const options = {
     help: 'How long the node keeps serving after SIGTERM while /readyz returns 503, so that load balancers can drain it.',
   },
   'shutdown.timeoutMs': {
-    since: '0.1',
     field: 'spec.shutdown.timeout',
     kind: 'durationMs',
     default: 20_000,
@@ -310,7 +284,6 @@ export const options = {
     help: 'Time allowed for graceful shutdown after shutdown.lameDuckMs. The process then exits regardless.',
   },
   'log.level': {
-    since: '0.1',
     field: 'spec.logLevel',
     kind: 'enum',
     values: ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'],
@@ -319,14 +292,12 @@ export const options = {
   },
   'log.levelFormat': {
     kind: 'enum',
-    since: '0.8',
     field: 'spec.logLevelFormat',
     values: ['number', 'name'],
     default: 'number',
     help: 'Format of the level field in the log: a number such as 40, or a name such as warn, which log collectors recognize.',
   },
   'log.slowRequestMs': {
-    since: '0.7',
     field: 'spec.logSlowRequestsAfter',
     kind: 'durationMs',
     default: 1000,
@@ -335,7 +306,6 @@ export const options = {
     help: 'API requests that take at least this long are logged. With 0, only server errors are.',
   },
   'rocksdb.cacheBytes': {
-    since: '0.1',
     field: 'spec.limits.storeCacheSize',
     kind: 'bytes',
     derived: describeShare('rocksdb.cacheBytes'),
@@ -344,7 +314,6 @@ export const options = {
     help: 'RocksDB block cache size, capped at 4095MiB.',
   },
   'rocksdb.memtableBytes': {
-    since: '0.1',
     field: 'spec.limits.memtableSize',
     kind: 'bytes',
     derived: describeShare('rocksdb.memtableBytes'),

@@ -12,7 +12,6 @@ const dayMs = 86_400_000;
 /** Options for the Raft groups: clocks, elections, logs and snapshots. */
 export const raftOptions = {
   'clock.maxJumpMs': {
-    since: '0.1',
     field: 'spec.limits.clockMaxJump',
     kind: 'durationMs',
     default: 10_000,
@@ -23,7 +22,6 @@ export const raftOptions = {
       'After startup, it also steps down if its clock is this far ahead of most reachable nodes.',
   },
   'clock.holdLinksAfterMs': {
-    since: '0.9',
     field: undefined,
     kind: 'durationMs',
     default: 7 * dayMs,
@@ -34,7 +32,6 @@ export const raftOptions = {
       'expired codes. With 0, every hold does.',
   },
   'raft.tickMs': {
-    since: '0.1',
     field: undefined,
     kind: 'durationMs',
     default: 100,
@@ -43,7 +40,6 @@ export const raftOptions = {
     help: 'Duration of a Raft tick.',
   },
   'raft.electionTicks': {
-    since: '0.1',
     field: undefined,
     kind: 'int',
     default: 10,
@@ -53,7 +49,6 @@ export const raftOptions = {
     help: 'Election timeout in ticks, randomized between this value and twice this value.',
   },
   'raft.heartbeatTicks': {
-    since: '0.1',
     field: undefined,
     kind: 'int',
     default: 1,
@@ -63,7 +58,6 @@ export const raftOptions = {
     help: 'Leader heartbeat interval in ticks.',
   },
   'raft.maxInflightBytes': {
-    since: '0.1',
     field: 'spec.limits.maxInflightSize',
     kind: 'bytes',
     derived: describeShare('raft.maxInflightBytes'),
@@ -72,7 +66,6 @@ export const raftOptions = {
     help: 'Maximum unacknowledged log bytes in flight to each follower.',
   },
   'raft.maxUncommittedBytes': {
-    since: '0.1',
     field: 'spec.limits.maxUncommittedSize',
     kind: 'bytes',
     derived: describeShare('raft.maxUncommittedBytes'),
@@ -81,7 +74,6 @@ export const raftOptions = {
     help: 'Maximum uncommitted log bytes per shard. Further writes are rejected as overloaded.',
   },
   'raft.compactEntries': {
-    since: '0.1',
     field: 'spec.limits.logEntries',
     kind: 'int',
     default: 100_000,
@@ -91,7 +83,6 @@ export const raftOptions = {
     help: 'Number of applied log entries retained for slow followers before the log is compacted.',
   },
   'raft.compactBytes': {
-    since: '0.1',
     field: 'spec.limits.logSize',
     kind: 'bytes',
     default: 64 * mib,
@@ -102,7 +93,6 @@ export const raftOptions = {
       'raft.compactEntries is reached.',
   },
   'snapshot.bytesPerSecond': {
-    since: '0.1',
     field: 'spec.limits.snapshotBandwidth',
     kind: 'bytes',
     default: 64 * mib,
@@ -112,7 +102,6 @@ export const raftOptions = {
     help: 'Rate limit for sending Raft snapshots, shared by all receivers.',
   },
   'stateHash.intervalEntries': {
-    since: '0.1',
     field: undefined,
     kind: 'int',
     default: 1000,

@@ -11,7 +11,6 @@ const minuteMs = 60_000;
 /** Options for redirects and the pages that visitors see. The CRD accepts only values that pass these checks. */
 export const redirectOptions = {
   'redirect.address': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     default: '0.0.0.0:8080',
@@ -20,7 +19,6 @@ export const redirectOptions = {
     help: 'Listen address for redirects.',
   },
   'redirect.advertise': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     derived: 'host of peer.advertise, port of redirect.address',
@@ -29,7 +27,6 @@ export const redirectOptions = {
     help: 'Redirect address that this node advertises.',
   },
   'redirect.status': {
-    since: '0.1',
     field: 'spec.redirect.status',
     kind: 'enum',
     values: [301, 302, 303, 307, 308],
@@ -37,14 +34,12 @@ export const redirectOptions = {
     help: 'HTTP status code for redirects. Clients may cache 301 and 308 indefinitely and miss later changes to the link.',
   },
   'redirect.statusWithQuery': {
-    since: '0.7',
     field: 'spec.redirect.statusWithQuery',
     kind: 'bool',
     default: false,
     help: 'Apply redirect.status and redirect.maxAgeSeconds to links whose only option is forwardQuery, instead of an uncached 302.',
   },
   'redirect.maxAgeSeconds': {
-    since: '0.1',
     field: 'spec.redirect.maxAgeSeconds',
     kind: 'int',
     default: 30,
@@ -54,14 +49,12 @@ export const redirectOptions = {
     help: 'How long clients may cache a redirect (Cache-Control max-age), capped at the link’s expiry. 0 sends no-store.',
   },
   'redirect.noindex': {
-    since: '0.8',
     field: 'spec.redirect.noindex',
     kind: 'bool',
     default: true,
     help: 'Send X-Robots-Tag: noindex with redirects. Error pages, forms and previews always have this header.',
   },
   'redirect.corsOrigin': {
-    since: '0.8',
     field: 'spec.redirect.corsOrigin',
     kind: 'string',
     default: '',
@@ -73,7 +66,6 @@ export const redirectOptions = {
     help: 'Origin whose pages may fetch short links, such as https://app.example.com, or `*` for all. If empty, no CORS header is sent.',
   },
   'redirect.threads': {
-    since: '0.1',
     field: 'spec.redirect.threads',
     kind: 'int',
     default: 1,
@@ -82,7 +74,6 @@ export const redirectOptions = {
     help: 'Worker threads that serve redirects.',
   },
   'redirect.cacheBytes': {
-    since: '0.1',
     field: 'spec.redirect.cacheSize',
     kind: 'bytes',
     derived: describeShare('redirect.cacheBytes'),
@@ -93,7 +84,6 @@ export const redirectOptions = {
       'or 3GiB, whichever is less. With 0, every redirect reads the database.',
   },
   'redirect.leases': {
-    since: '0.2',
     field: 'spec.redirect.leases',
     kind: 'bool',
     default: true,
@@ -102,7 +92,6 @@ export const redirectOptions = {
       'live-migrated: their clocks pause, so a visitor could be redirected to a link’s previous URL.',
   },
   'redirect.staleAfterMs': {
-    since: '0.2',
     field: undefined,
     kind: 'durationMs',
     default: 3000,
@@ -113,7 +102,6 @@ export const redirectOptions = {
       'Requires redirect.leases and the link cache.',
   },
   'redirect.staleMaxMs': {
-    since: '0.2',
     field: undefined,
     kind: 'durationMs',
     default: 60 * minuteMs,
@@ -122,7 +110,6 @@ export const redirectOptions = {
     help: 'Maximum age of the data in a stale redirect. Older data results in 503. 0 disables stale redirects.',
   },
   'redirect.maxConnections': {
-    since: '0.1',
     field: 'spec.redirect.maxConnections',
     kind: 'int',
     default: 10_000,
@@ -133,7 +120,6 @@ export const redirectOptions = {
       'the open file limit is too low.',
   },
   'redirect.goLinkDomains': {
-    since: '0.4',
     field: 'spec.redirect.goLinkDomains',
     kind: 'list',
     default: [],
@@ -146,7 +132,6 @@ export const redirectOptions = {
     help: 'Domains on which lower-case codes match in any case, and unknown codes lead to a page that offers to create them. Use default for the default domain. Also set api.publicUrl.',
   },
   'redirect.organization': {
-    since: '0.4',
     field: 'spec.redirect.organization',
     kind: 'string',
     default: '',
@@ -154,7 +139,6 @@ export const redirectOptions = {
     help: 'Name shown on the pages that visitors see, such as the password form.',
   },
   'redirect.contactUrl': {
-    since: '0.4',
     field: 'spec.redirect.contactUrl',
     kind: 'string',
     default: '',
@@ -163,7 +147,6 @@ export const redirectOptions = {
     help: 'Target of a contact link on the pages that visitors see, such as mailto:help@example.com.',
   },
   'redirect.logo': {
-    since: '0.5',
     field: 'spec.redirect.logo',
     kind: 'string',
     default: '',
@@ -173,7 +156,6 @@ export const redirectOptions = {
     help: 'Logo on the pages that visitors see: `data:image/png;base64,…` or another image type, up to 65,536 characters.',
   },
   'redirect.accentColor': {
-    since: '0.5',
     field: 'spec.redirect.accentColor',
     kind: 'string',
     default: '',
@@ -183,7 +165,6 @@ export const redirectOptions = {
     help: 'Color of buttons and links on the pages that visitors see, such as `"#1d5fd1"`. Links are darkened or lightened for contrast.',
   },
   'redirect.texts': {
-    since: '0.5',
     field: 'spec.redirect.texts',
     kind: 'string',
     default: '',
@@ -192,14 +173,12 @@ export const redirectOptions = {
     help: 'Sets texts of the pages that visitors see, in any language, with one line such as `de.continue: Los` for each, or with a mapping in the configuration file. Other lines are logged and ignored.',
   },
   'redirect.hideScheduledLinks': {
-    since: '0.5',
     field: 'spec.redirect.hideScheduledLinks',
     kind: 'bool',
     default: false,
     help: 'Show a link before its start time as an unknown code, instead of "Not available yet". The status is 404 in both cases.',
   },
   'redirect.countryFile': {
-    since: '0.3',
     field: undefined,
     kind: 'string',
     default: '',
@@ -207,7 +186,6 @@ export const redirectOptions = {
     help: 'MMDB file that maps IP addresses to countries, such as GeoLite2 Country or DB-IP Lite. It is reloaded when it changes. Without it or redirect.countryHeader, countries are unknown.',
   },
   'redirect.countryHeader': {
-    since: '0.8',
     field: 'spec.redirect.countryHeader',
     kind: 'string',
     default: '',
@@ -216,7 +194,6 @@ export const redirectOptions = {
     help: 'Request header in which a CDN reports the visitor’s country, such as CF-IPCountry. It is accepted only from redirect.trustedProxies, and takes precedence over redirect.countryFile.',
   },
   'redirect.missesPerMinute': {
-    since: '0.3',
     field: 'spec.redirect.missesPerMinute',
     kind: 'int',
     default: 0,
@@ -225,7 +202,6 @@ export const redirectOptions = {
     help: 'Maximum requests for unknown codes per minute from one /24 or /56 network, on each redirect thread. Above this limit, all requests from that network get 429. Behind a proxy, also set redirect.trustedProxies. 0 disables the limit.',
   },
   'redirect.trustedProxies': {
-    since: '0.3',
     field: 'spec.redirect.trustedProxies',
     kind: 'list',
     default: [],

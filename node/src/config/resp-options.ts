@@ -7,7 +7,6 @@ import type { NodeOptionTable } from './node-option-spec.ts';
 /** Options for the Redis (RESP) listener. */
 export const respOptions = {
   'resp.address': {
-    since: '0.3',
     field: undefined,
     kind: 'string',
     default: '',
@@ -16,7 +15,6 @@ export const respOptions = {
     help: 'Listen address for Redis clients (RESP). Disabled if empty.',
   },
   'resp.tlsAddress': {
-    since: '0.3',
     field: undefined,
     kind: 'string',
     default: '',

@@ -4,14 +4,12 @@ import type { NodeOptionTable } from './node-option-spec.ts';
 /** Options for the search index. */
 export const searchOptions = {
   'search.enabled': {
-    since: '0.3',
     field: 'spec.search.enabled',
     kind: 'bool',
     default: true,
     help: 'Serve link searches and tag counts. The index uses no resources until the first search, or the first write that stops a link.',
   },
   'search.nodes': {
-    since: '0.3',
     field: 'spec.search.nodes',
     kind: 'list',
     default: [],
@@ -19,7 +17,6 @@ export const searchOptions = {
     help: 'Names of the nodes that keep a search index; other nodes forward searches to them. If empty, every node keeps its own. Use the same value on all nodes.',
   },
   'search.maxLinks': {
-    since: '0.3',
     field: 'spec.search.maxLinks',
     kind: 'int',
     default: 2_000_000,

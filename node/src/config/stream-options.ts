@@ -9,7 +9,6 @@ const dayMs = 24 * 60 * 60_000;
 /** Options for streams, and for the disk space reserved for links and keys. */
 export const streamOptions = {
   'streams.maxBytes': {
-    since: '0.2',
     field: 'spec.limits.maxStreamSize',
     kind: 'bytes',
     default: tib,
@@ -18,7 +17,6 @@ export const streamOptions = {
     help: 'Maximum size of a stream, excluding deleted and trimmed messages. Appends that would exceed it are rejected.',
   },
   'streams.maxMessageBytes': {
-    since: '0.2',
     field: 'spec.limits.maxMessageSize',
     kind: 'bytes',
     default: 256 * mib,
@@ -29,7 +27,6 @@ export const streamOptions = {
       'Raft log. Messages in JSON streams are limited to 1MiB.',
   },
   'streams.minFreeBytes': {
-    since: '0.2',
     field: 'spec.limits.streamsMinFreeSize',
     kind: 'bytes',
     default: 0,
@@ -40,7 +37,6 @@ export const streamOptions = {
       'links and keys. 0 means 10% of the disk, up to 5 GiB.',
   },
   'data.minFreeBytes': {
-    since: '0.2',
     field: 'spec.limits.minFreeSize',
     kind: 'bytes',
     default: 0,
@@ -52,7 +48,6 @@ export const streamOptions = {
       'GiB.',
   },
   'streams.eraseWithinMs': {
-    since: '0.2',
     field: 'spec.chunks.eraseWithin',
     kind: 'durationMs',
     derived:

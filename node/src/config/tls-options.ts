@@ -4,7 +4,6 @@ import type { NodeOptionTable } from './node-option-spec.ts';
 /** The certificates for connections between nodes, and for the APIs. */
 export const tlsOptions = {
   'tls.peer.caFile': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     path: true,
@@ -14,7 +13,6 @@ export const tlsOptions = {
       'between nodes.',
   },
   'tls.peer.certFile': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     path: true,
@@ -22,7 +20,6 @@ export const tlsOptions = {
     help: 'PEM file with this node’s certificate.',
   },
   'tls.peer.keyFile': {
-    since: '0.1',
     field: undefined,
     kind: 'string',
     path: true,
@@ -30,7 +27,6 @@ export const tlsOptions = {
     help: 'PEM file with this node’s private key.',
   },
   'tls.api.certFile': {
-    since: '0.2',
     field: undefined,
     kind: 'string',
     path: true,
@@ -38,7 +34,6 @@ export const tlsOptions = {
     help: 'PEM file with the server certificate for the TLS listeners (the tlsAddress options of api, grpc, live and resp). Reloaded when it changes.',
   },
   'tls.api.keyFile': {
-    since: '0.2',
     field: undefined,
     kind: 'string',
     path: true,

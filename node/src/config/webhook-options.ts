@@ -5,7 +5,6 @@ import type { NodeOptionTable } from './node-option-spec.ts';
 /** The `webhooks.*` options of a node. */
 export const webhookOptions = {
   'webhooks.allowedNetworks': {
-    since: '0.4',
     field: 'spec.webhooks.allowedNetworks',
     kind: 'list',
     default: [],
