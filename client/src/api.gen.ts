@@ -3438,8 +3438,8 @@ export interface Ring {
     readonly movedShare: number;
     readonly bound: number;
   } | null;
-  /** The feature level; null if the meta group leader does not report one. */
-  readonly level: Level | null;
+  /** The feature level. */
+  readonly level: Level;
   readonly events: ReadonlyArray<RingEvent>;
 }
 

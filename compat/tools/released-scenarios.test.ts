@@ -27,6 +27,7 @@ beforeEach(() => {
   write('tree/package.json', '{ "type": "module" }');
   write('tree/vitest.config.ts', `export default { test: { name: 'processes', include: ['e2e/**/*.e2e.ts'] } };`);
   write('tree/e2e/scenarios/commands.e2e.ts', scenarios);
+  write('tree/e2e/harness/test-node.ts', '');
   write('tree/node/bin/shortlink', '#!/bin/sh\necho "released: $*"\n');
   write('today', '#!/bin/sh\necho "today: $*"\n');
   symlinkSync(join(projectRoot, 'node_modules'), join(directory, 'tree', 'node_modules'));

@@ -117,7 +117,7 @@ export class TestCluster implements AsyncDisposable {
       // After startup, ignore the exit code of `shortlink dev`. That command exits with an error if a test kills all
       // nodes before the command has seen them become ready.
       if (!this.#hasStarted && (this.#dev?.exitCode ?? 0) !== 0) throw new Error('shortlink dev failed');
-      for (const node of nodes) if (!(await node.isWritable())) return false;
+      for (const node of nodes) if (!(await node.isReady())) return false;
       return true;
     };
     try {

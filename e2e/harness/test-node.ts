@@ -136,21 +136,13 @@ export class TestNode {
     return health?.ready === true;
   }
 
-  async isWritable(): Promise<boolean> {
-    const health = await this.health();
-    return health?.ready === true && health.writable;
-  }
-
   /** Returns the response of /readyz, or undefined if the node does not respond. */
-  async health(): Promise<
-    { readonly ready: boolean; readonly writable: boolean; readonly waitingFor: string | null } | undefined
-  > {
+  async health(): Promise<{ readonly ready: boolean; readonly waitingFor: string | null } | undefined> {
     try {
       const response = await fetch(`${this.ops}/readyz`, { signal: AbortSignal.timeout(2000) });
-      const body = (await response.json()) as { ready?: unknown; writable?: unknown; waitingFor?: unknown };
+      const body = (await response.json()) as { ready?: unknown; waitingFor?: unknown };
       return {
         ready: response.ok,
-        writable: body.writable === true,
         waitingFor: typeof body.waitingFor === 'string' ? body.waitingFor : null,
       };
     } catch {

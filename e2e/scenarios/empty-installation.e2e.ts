@@ -27,7 +27,7 @@ it('after the loss of everything but the backups, an empty installation cannot h
   expect(`${exited.out}${exited.err}`).toContain(rejection);
   node.start();
   await eventually('the rejection', () => node.log.includes(rejection), 60_000);
-  expect(await node.isWritable()).toBe(false);
+  expect(await node.isReady()).toBe(false);
   await node.kill();
 
   node.start({ SHORTLINK_BACKUP_ALLOW_OTHER_CLUSTERS: 'true' });

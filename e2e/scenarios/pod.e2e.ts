@@ -78,7 +78,7 @@ it('a node loads a changed zone and changed tokens without a restart', async () 
     async () => (await node.health())?.waitingFor?.includes('zone to appear') === true,
   );
   replace('zone', 'east');
-  await eventually('readiness', async () => node.isWritable());
+  await eventually('readiness', async () => node.isReady());
   expect(await startup()).toBe(200);
   const pid = node.pid();
   expect(await cluster('first')).toEqual({ status: 200, zones: ['east'] });
@@ -99,7 +99,7 @@ it('a node loads a changed zone and changed tokens without a restart', async () 
 it('a fenced node exits after a notice period, and does not start again until the fence is removed', async () => {
   replace('zone', 'east');
   node.start();
-  await eventually('readiness', async () => node.isWritable());
+  await eventually('readiness', async () => node.isReady());
   replace('fenced', 'true');
   await eventually('the readiness probe to fail', async () => (await fetch(`${node.ops}/readyz`)).status === 503);
   expect((await cluster('first')).status).toBe(200);
@@ -111,16 +111,16 @@ it('a fenced node exits after a notice period, and does not start again until th
   );
   expect(node.isRunning()).toBe(false);
   replace('fenced', '');
-  await eventually('readiness', async () => node.isWritable());
+  await eventually('readiness', async () => node.isReady());
 });
 
 it('a node keeps its zone when it restarts without the zone file', async () => {
   replace('zone', 'east');
   node.start();
-  await eventually('readiness', async () => node.isWritable());
+  await eventually('readiness', async () => node.isReady());
   await node.terminate();
   rmSync(join(data, 'zone'));
   node.start();
-  await eventually('readiness', async () => node.isWritable());
+  await eventually('readiness', async () => node.isReady());
   expect((await cluster('first')).zones).toEqual(['east']);
 });

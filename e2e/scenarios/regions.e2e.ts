@@ -232,7 +232,7 @@ it(
         await api.updateLink({ code: own, body: { title: `round ${rounds}` } });
         expect(await visitAsBrowser(node, own)).toEqual({ location: url, isStale: false });
         expect(await visitAsBrowser(node, foreign)).toEqual({ location: url, isStale: true });
-        expect(await node.isWritable()).toBe(true);
+        expect(await node.isReady()).toBe(true);
       });
       await Promise.all([...work, sleep(5000)]);
     }

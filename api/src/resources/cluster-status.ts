@@ -140,7 +140,7 @@ const ring = z
       .object({ movedShare: z.number(), bound: z.number() })
       .nullable()
       .describe('The sampled share of chunk copies that the last ring change moves, and its upper bound.'),
-    level: level.nullable().describe('The feature level; null if the meta group leader does not report one.'),
+    level: level.describe('The feature level.'),
     events: z.array(ringEvent),
   })
   .meta({ id: 'Ring' });

@@ -58,7 +58,7 @@ test('pipelined requests share one rendering of the metrics, and too many close 
 test('a ready node responds with 200', async () => {
   expect(await get('/readyz')).toMatchObject({
     status: 200,
-    text: '{"ready":true,"waitingFor":null,"writable":true}\n',
+    text: '{"ready":true,"waitingFor":null}\n',
   });
 });
 
@@ -66,7 +66,7 @@ test('a node that is not ready reports what it is waiting for', async () => {
   readiness = { ready: false, waitingFor: 'node-2 and node-3' };
   expect(await get('/readyz')).toMatchObject({
     status: 503,
-    text: '{"ready":false,"waitingFor":"node-2 and node-3","writable":false}\n',
+    text: '{"ready":false,"waitingFor":"node-2 and node-3"}\n',
   });
 });
 
@@ -89,17 +89,15 @@ test('a node is not ready until its listeners are open', async () => {
   });
   const { port } = await early.listen({ host: '127.0.0.1', port: 0 });
   const request = async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).text();
-  expect(await request()).toBe('{"ready":false,"waitingFor":"its listeners to open","writable":false}\n');
+  expect(await request()).toBe('{"ready":false,"waitingFor":"its listeners to open"}\n');
   early.open();
-  expect(await request()).toBe('{"ready":true,"waitingFor":null,"writable":true}\n');
+  expect(await request()).toBe('{"ready":true,"waitingFor":null}\n');
   await early.close();
 });
 
 test('a draining node reports that it is not ready, and keeps serving the probe endpoints', async () => {
   await server.drain();
-  expect((await get('/readyz')).text).toBe(
-    '{"ready":false,"waitingFor":"the node is shutting down","writable":false}\n',
-  );
+  expect((await get('/readyz')).text).toBe('{"ready":false,"waitingFor":"the node is shutting down"}\n');
   expect((await get('/livez')).status).toBe(200);
 });
 

@@ -170,8 +170,7 @@ export class OpsServer {
 
   #readyPage(query: string): Page {
     const { ready, waitingFor = null, notice } = this.readiness;
-    // `writable` is an alias of `ready`, kept for backward compatibility.
-    const text = `${JSON.stringify({ ready, waitingFor, writable: ready, notice })}\n`;
+    const text = `${JSON.stringify({ ready, waitingFor, notice })}\n`;
     this.publish();
     return { status: this.shared.status(query), type: json, text };
   }

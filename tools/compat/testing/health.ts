@@ -29,7 +29,7 @@ export async function healthEntry(): Promise<Entry> {
 async function nodePages(isHealthy: boolean): Promise<Entry> {
   const server = new OpsServer({
     maxConnections: 10,
-    readiness: () => ({ ready: isHealthy, waitingFor: isHealthy ? undefined : 'a quorum', writable: isHealthy }),
+    readiness: () => ({ ready: isHealthy, waitingFor: isHealthy ? undefined : 'a quorum' }),
     isStarted: () => isHealthy,
     isLive: () => isHealthy,
     metrics: { contentType: metrics.contentType, render: async () => Promise.resolve(metrics.text) },

@@ -4,7 +4,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
-import { isRecord } from '@shortlink/common/cli/json.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { endWithLauncher } from '../node-process/end-with-launcher.ts';
 import { logTail, nodeArguments, startChild } from './child.ts';
@@ -57,12 +56,12 @@ export async function runNodes(nodes: readonly DevNode[], program: string, io: I
         if (!stop.signal.aborted) io.err(exitNotice(child, end.reason, children));
       });
     }
-    const writable = await firstWritable(children, stop.signal, io);
-    if (writable !== undefined) {
+    const ready = await firstReady(children, stop.signal, io);
+    if (ready !== undefined) {
       await awaitReaders(children, stop.signal, io);
       if (extras.resp === true) await createDevCache(nodes, stop.signal, io);
       if (extras.demo === true)
-        await addDemoData(writable.config, io, stop.signal).catch((error: unknown) => {
+        await addDemoData(ready.config, io, stop.signal).catch((error: unknown) => {
           if (!stop.signal.aborted) throw error;
         });
       if (!stop.signal.aborted) io.out('ready');
@@ -111,13 +110,13 @@ function exitNotice({ node, logFile }: Child, reason: string, all: readonly Chil
 
 /**
  * Waits until all running nodes accept writes, or until `stragglerMs` after the first one does.
- * @returns a writable node, or undefined if a signal arrived first or all nodes exited
+ * @returns a ready node, or undefined if a signal arrived first or all nodes exited
  */
-async function firstWritable(children: readonly Child[], stop: AbortSignal, io: Io): Promise<DevNode | undefined> {
+async function firstReady(children: readonly Child[], stop: AbortSignal, io: Io): Promise<DevNode | undefined> {
   let firstReadyAtMs: number | undefined;
   while (!stop.aborted) {
     const alive = children.filter((child) => child.end() === undefined);
-    const states = await Promise.all(alive.map((child) => acceptsWrites(child.node)));
+    const states = await Promise.all(alive.map((child) => isReady(child.node)));
     const ready = states.filter(Boolean).length;
     showProgress(io, 'nodes ready', ready, children.length);
     if (ready > 0) firstReadyAtMs ??= performance.now();
@@ -144,11 +143,8 @@ async function awaitReaders(children: readonly Child[], stop: AbortSignal, io: I
   for (const [region, members] of Map.groupBy(remote, ({ node }) => node.config.node.region)) {
     const isServing = async (): Promise<boolean> => {
       const alive = members.filter((child) => child.end() === undefined).map(({ node }) => node);
-      const [writable, leased] = [
-        await Promise.all(alive.map(acceptsWrites)),
-        await Promise.all(alive.map(holdsLease)),
-      ];
-      return alive.length === 0 || (writable.every(Boolean) && leased.some(Boolean));
+      const [ready, leased] = [await Promise.all(alive.map(isReady)), await Promise.all(alive.map(holdsLease))];
+      return alive.length === 0 || (ready.every(Boolean) && leased.some(Boolean));
     };
     while (!(await isServing())) {
       if (deadline.aborted)
@@ -174,13 +170,11 @@ async function metricsOf({ config }: DevNode): Promise<string> {
   }
 }
 
-/** Returns whether the node accepts writes. A starting node may serve redirects before it accepts writes. */
-async function acceptsWrites(node: DevNode): Promise<boolean> {
+async function isReady(node: DevNode): Promise<boolean> {
   try {
     const url = `http://${connectable(node.config.ops.address)}/readyz`;
     const response = await fetch(url, { signal: AbortSignal.timeout(probeMs) });
-    const health: unknown = await response.json();
-    return isRecord(health) && health['writable'] === true;
+    return response.ok;
   } catch {
     return false;
   }

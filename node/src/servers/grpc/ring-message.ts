@@ -28,7 +28,7 @@ export function ringMessage(report: RingReport) {
       isResponding,
     })),
     chunks: { total: BigInt(total), underReplicated: BigInt(underReplicated), moving: BigInt(moving) },
-    ...(report.level === undefined ? {} : { level: levelMessage(report.level) }),
+    level: levelMessage(report.level),
     ...(report.lastChange === undefined ? {} : { lastChange: report.lastChange }),
     events: report.events.map(({ id, timeMs, ringEpoch, kind, nodeId, shard, replicaId, reason }) => ({
       id: BigInt(id),

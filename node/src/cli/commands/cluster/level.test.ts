@@ -29,9 +29,9 @@ describe('level', () => {
     const api = await apiWithBodies(cluster);
     const { out, exitCode } = await runCli(['level', '--api', api.url]);
     expect(exitCode).toBe(0);
-    expect(out).toMatch(/^level +1: links and keys$/m);
+    expect(out).toMatch(/^level +1$/m);
     expect(out).toMatch(/^raised by +the nodes, or --raise$/m);
-    expect(out).toMatch(/^nodes that do not support it +a \(1\), b \(does not answer\)$/m);
+    expect(out).toMatch(/^nodes that do not support it +a \(1\), b \(not responding\)$/m);
   });
 
   test('with --raise, raises the feature level and then prints it', async () => {
@@ -40,11 +40,5 @@ describe('level', () => {
     expect(exitCode).toBe(0);
     expect(api.seen[0]).toMatchObject({ method: 'POST', url: '/api/v1/admin/level:raise', body: { level: 2 } });
     expect(JSON.parse(out)).toEqual(level);
-  });
-
-  test('reports level 1 while a node of release 0.1 leads the meta group', async () => {
-    const { level: _, ...ring } = cluster.ring;
-    const api = await apiWithBodies({ ...cluster, ring });
-    expect((await runCli(['level', '--api', api.url])).err).toContain('the cluster is at level 1');
   });
 });

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Level } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
-import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderPairs } from '@shortlink/common/cli/table.ts';
-import { featuresOfLevel } from '@shortlink/common/features.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
 import { readRing } from '../../client/read-ring.ts';
@@ -26,8 +24,6 @@ export const levelCommand = command({
     if (flags.raise !== undefined) await clientOf(api).raiseLevel({ body: { level: flags.raise } });
     const { cluster, status } = await readRing(api);
     const { level } = status;
-    if (level === null)
-      throw new CliError('unavailable', 'the leader of the meta group runs release 0.1, so the cluster is at level 1');
     const nameOf = (id: string): string => cluster.nodes.find((node) => node.id === id)?.name ?? id;
     printResult(io, flags.output, level, () => levelText(level, nameOf, status.operatorEpoch > 0));
   },
@@ -35,10 +31,9 @@ export const levelCommand = command({
 
 function levelText(level: Level, nameOf: (id: string) => string, hasOperator: boolean): string {
   const { current, possible } = level;
-  const behind = level.behind.map((node) => `${nameOf(node.nodeId)} (${node.level ?? 'does not answer'})`);
-  const added = featuresOfLevel(current).map(({ feature }) => feature);
+  const behind = level.behind.map((node) => `${nameOf(node.nodeId)} (${node.level ?? 'not responding'})`);
   return renderPairs({
-    level: `${current}: ${added.join('; ') || 'unknown to this program'}`,
+    level: current,
     'can be raised to': possible > current ? `${possible}, for ${level.possibleForMs} ms` : undefined,
     'raised by': hasOperator ? 'the operator of the cluster, or --raise' : 'the nodes, or --raise',
     newest: level.newest,

@@ -89,7 +89,7 @@ function ringJson(report: RingReport) {
       isResponding,
     })),
     chunks: { total: chunks.total, underReplicated: chunks.underReplicated, moving: chunks.moving },
-    level: level === undefined ? null : levelJson(level),
+    level: levelJson(level),
     lastChange: lastChange === undefined ? null : { movedShare: lastChange.movedShare, bound: lastChange.bound },
     events: events.map(({ id, timeMs, ringEpoch, kind, nodeId, shard, replicaId, reason }) => ({
       id,
