@@ -12,7 +12,6 @@ import type { RecordKind } from '../../core/statemachine/rows/record-row.ts';
 import { erasedHead, seriesHeadKey } from '../../core/statemachine/rows/series-row.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
-import { erasureReadType } from '../shared/erasure-read.ts';
 import { currentMap, retryMoved, shardOfCode } from '../shared/find-shard.ts';
 import { requestDedup } from '../shared/idempotency-keys.ts';
 import { linkOfSeries, linkSeries, linkSeriesRange, turnedAwaySeries } from '../shared/link-series.ts';
@@ -99,7 +98,8 @@ async function* recordIds(
   const range = linkSeriesRange(code, letter);
   const lt = recordSuffix(kind, range.lt);
   for (let gte = recordSuffix(kind, range.gte); ;) {
-    const operations = [{ type: erasureReadType(shards), gte, lt } as const];
+    // Expired records are included, because a correction of the time can bring them back.
+    const operations = [{ type: 'storedRecords', gte, lt } as const];
     const [page] = await retryMoved(async () =>
       shards.read(shardOfCode(currentMap(shards), code), operations, { ...options, consistency: 'linearizable' }),
     );

@@ -11,8 +11,6 @@ import type { AuditEvent } from '../../core/statemachine/rows/event-row.ts';
 import { recordSuffix } from '../../core/statemachine/rows/record-row.ts';
 import type { CallOptions, Consistency, Shards } from '../../ports/shards.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
-import { erasureReadType } from '../shared/erasure-read.ts';
-import type { RangeReadType } from '../shared/erasure-read.ts';
 import { currentMap, retryMoved, shardOfCode } from '../shared/find-shard.ts';
 import { ownDedup } from '../shared/idempotency-keys.ts';
 import { failureOf } from '../shared/result-errors.ts';
@@ -76,24 +74,24 @@ export async function redactEvents(
 ): Promise<boolean> {
   const { shards } = dependencies;
   let hasRedacted = false;
-  const readType = erasureReadType(shards);
-  for await (const records of eventRecords(shards, readType, code, options)) {
-    const commands = records.flatMap(({ value: stored, revision, expiresAtMs }) => {
+  // Expired records are included, because a correction of the time can bring them back.
+  for await (const records of eventRecords(shards, 'storedRecords', code, options)) {
+    const commands = records.flatMap(({ value: stored, expiresAtMs }) => {
       const event = decodeEvent(stored);
       if ((event.url ?? event.otherDestinations ?? event.creatorId) === undefined || event.revision > untilRevision)
         return [];
       const key = eventSuffix(code, event.id);
       const value = encodeEvent({ ...event, url: undefined, otherDestinations: undefined, creatorId: undefined });
       // An expired record matches no revision. The check can be omitted, because only redaction changes an event.
-      const ifRevision = readType === 'storedRecords' ? undefined : revision;
-      return [{ type: 'writeRecord', dedup: ownDedup(dependencies), key, value, expiresAtMs, ifRevision } as const];
+      return [
+        { type: 'writeRecord', dedup: ownDedup(dependencies), key, value, expiresAtMs, ifRevision: undefined } as const,
+      ];
     });
     hasRedacted ||= commands.length > 0;
     for (let at = 0; at < commands.length; at += recordsPerProposal) {
       const some = commands.slice(at, at + recordsPerProposal);
-      // A mismatch means that the event has expired, or that a concurrent purge has redacted it.
       for (const result of await shards.write(shardOfCode(currentMap(shards), code), some, options))
-        if (result.kind !== 'kv' && result.kind !== 'revisionMismatch') throw failureOf(result);
+        if (result.kind !== 'kv') throw failureOf(result);
     }
   }
   return hasRedacted;
@@ -101,7 +99,7 @@ export async function redactEvents(
 
 async function* eventRecords(
   shards: Shards,
-  type: RangeReadType,
+  type: 'recordRange' | 'storedRecords',
   code: string,
   options: CallOptions,
 ): AsyncGenerator<readonly RecordEntry[]> {
