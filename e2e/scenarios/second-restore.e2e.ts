@@ -49,7 +49,9 @@ it('an administrator who installs first and restores twice needs no cluster ID, 
   await expect.poll(async () => (await api.getCluster()).health.status, { timeout: 60_000 }).toBe('healthy');
   expect((await succeed(cluster, 'backup delete --replaced')).out).toContain('nothing to do');
 
-  const preview = await succeed(cluster, `${restore} --dry-run`);
+  const undecided = await cli(cluster, ...`${restore} --dry-run`.split(' '));
+  expect(undecided).toMatchObject({ exitCode: 1, err: expect.stringContaining('--backup real restores') });
+  const preview = await succeed(cluster, `${restore} --dry-run --cluster ${(await api.getCluster()).clusterId}`);
   expect(preview.out).toContain('It has 0 links');
   const flags = defined(/The newest has 1 link, .* pass (--backup real)$/m.exec(preview.err)?.[1], 'the warning');
   expect((await restoreAndStart(flags)).out).toContain('also supersedes');

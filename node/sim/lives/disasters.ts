@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The episodes that destroy a database, and normally end with a restore.
 import { defined } from '@shortlink/common/assert.ts';
+import { lastBackup } from './copies.ts';
 import { flipByte } from './faults.ts';
 import type { Life } from './life.ts';
-import { restore, runRestore } from './restore-command.ts';
+import { requireOffer, restore, runRestore } from './restore-command.ts';
 import { dayMs, daysText, minuteMs, sleep, trueTimeMs, yearMs } from './time.ts';
 
 /** The length of `{"checksum":"…","body":`. A document stays usable if only the JSON syntax around its body changes. */
@@ -40,10 +41,28 @@ export async function restoreBackup(life: Life): Promise<void> {
   if (losesObjects) cluster.stores = { ...cluster.stores, objects: cluster.newStore() };
   await sleep(world, ageMs);
   await life.checking('restored clusters work', async () => {
-    await restoreDespiteKill(life, [losesObjects && random.chance(0.5) ? '--replace' : '--backup=latest']);
+    await restoreDespiteKill(life, losesObjects && random.chance(0.5) ? [] : ['--backup=latest']);
     await users.checkService(cluster);
     await life.checkRecovery();
   });
+}
+
+/** The volumes are lost, and the object store is recovered from a copy that is older than the latest backup. */
+export async function revertObjects(life: Life): Promise<void> {
+  const { cluster, users, random } = life;
+  const objects = cluster.stores.objects.copy();
+  await users.write(cluster, 10);
+  await cluster.pass(2 * dayMs);
+  const newer = await lastBackup(cluster);
+  users.model.rollBack(defined(await life.promisedRecoveryPointMs(), 'the recovery point of a healthy cluster'));
+  life.note('all volumes are lost, and the object store is reverted by two days');
+  await cluster.wipe();
+  cluster.stores = { ...cluster.stores, objects };
+  await life.checking('current backups restore', async () => {
+    await requireOffer(cluster, random.chance(0.3) ? ['--replace'] : [], newer);
+    await restore(cluster, [`--backup=${newer.name}`]);
+  });
+  await life.checkRecovery();
 }
 
 /** A failing disk damages both the database and the object store. The administrator runs the command in the error. */

@@ -3,10 +3,14 @@
 import { expect, it } from 'vitest';
 import { runLife } from './run-life.ts';
 
-it.each(['cloneVolumes', 'revertVolumes', 'rehearse', 'damageDisk', 'installBeforeRestoring', 'restoreTwice'])(
-  'a node survives %s',
-  { timeout: 60_000 },
-  async (episode) => {
-    expect((await runLife({ seed: 1, episode })).violation).toBeUndefined();
-  },
-);
+it.each([
+  'cloneVolumes',
+  'revertVolumes',
+  'revertObjects',
+  'rehearse',
+  'damageDisk',
+  'installBeforeRestoring',
+  'restoreTwice',
+])('a node survives %s', { timeout: 60_000 }, async (episode) => {
+  expect((await runLife({ seed: 1, episode })).violation).toBeUndefined();
+});

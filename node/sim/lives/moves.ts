@@ -4,7 +4,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { awaitHealth, deleteAbandoned } from './administrator.ts';
 import { lastBackup, runBeside } from './copies.ts';
 import type { Life } from './life.ts';
-import { restore, runRestore } from './restore-command.ts';
+import { requireOffer, restore, runRestore } from './restore-command.ts';
 import { dayMs, minuteMs } from './time.ts';
 
 /** The machines are lost. The administrator sees a new installation start, and only then copies the backups there. */
@@ -12,25 +12,20 @@ export async function installBeforeRestoring(life: Life): Promise<void> {
   const { cluster, users, random } = life;
   users.model.rollBack(defined(await life.promisedRecoveryPointMs(), 'the recovery point of a healthy cluster'));
   const lost = await lastBackup(cluster);
-  const { output } = await runRestore(cluster, ['--replace', `--backup=${lost.name}`, '--dry-run']);
-  const links = defined(/It has (\d+ links?)/.exec(output)?.[1], 'the links of the backup');
   const { backups } = cluster.stores;
   life.note('the machines are lost, and new ones are installed before the backups are copied to them');
   await cluster.wipe();
   cluster.stores = { objects: cluster.newStore(), backups: cluster.newStore() };
   await cluster.start();
   await awaitHealth(cluster, 'unattended');
+  const emptyId = cluster.anyNode().engine.volume.clusterId;
   await cluster.crash();
   backups.copyTo(cluster.stores.backups);
-  const isDryRun = random.chance(0.3);
   await life.checking('current backups restore', async () => {
-    const first = await runRestore(cluster, isDryRun ? ['--replace', '--dry-run'] : ['--replace']);
-    const offer = first.output.split('\n').find((line) => line.includes(lost.clusterId) && line.includes(links));
-    const flags = /--backup \S+(?: --again)?/.exec(offer ?? '')?.[0];
-    if (flags === undefined) throw new Error(`the restore does not offer the backup with ${links}: ${first.output}`);
-    if (!isDryRun && random.chance(0.5)) {
-      life.note('the restored empty installation runs for a day');
-      await cluster.start();
+    await requireOffer(cluster, random.chance(0.3) ? ['--replace', '--dry-run'] : ['--replace'], lost);
+    if (random.chance(0.4)) {
+      life.note('the administrator chooses the empty installation by mistake, and it runs for a day');
+      await restore(cluster, ['--replace', `--cluster=${emptyId}`]);
       await cluster.pass(dayMs);
       await life.awaitDetection();
       const { chunks, call } = cluster.anyNode();
@@ -38,8 +33,8 @@ export async function installBeforeRestoring(life: Life): Promise<void> {
         throw new Error('the status does not warn of the backups that have the links');
       await cluster.crash();
     }
-    life.note(`the administrator restores with ${flags}`);
-    await restore(cluster, ['--replace', ...flags.split(' ')]);
+    life.note(`the administrator restores ${lost.name}`);
+    await restore(cluster, ['--replace', `--backup=${lost.name}`]);
   });
   await life.checkRecovery();
   if (!(await life.checkDocumentedRestore())) throw new Error('the empty installation was not superseded');

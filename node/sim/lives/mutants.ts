@@ -104,11 +104,20 @@ export const lifeMutants: readonly LifeMutant[] = [
     ],
   },
   {
-    name: 'the restore of an empty installation does not mention the backups with the links',
+    name: 'the restore of an empty installation succeeds beside the backups with the links',
     breaks: 'current backups restore',
     episode: 'installBeforeRestoring',
     likelySeed: 1,
-    source: [{ file: 'engine/recovery/restore/restore-summary.ts', from: 'await findOtherClusters(plan)', to: '[]' }],
+    source: [{ file: 'engine/recovery/restore/plan-restore.ts', from: 'related.length < heads.length', to: 'false' }],
+  },
+  {
+    name: 'a restore without --replace passes over a newer backup',
+    breaks: 'current backups restore',
+    episode: 'revertObjects',
+    likelySeed: 1,
+    source: [
+      { file: 'engine/recovery/restore/plan-restore.ts', from: 'if (!isChosen && ', to: 'if (options.replaces && ' },
+    ],
   },
   {
     name: 'a second restore leaves two current clusters',

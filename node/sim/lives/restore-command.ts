@@ -6,6 +6,7 @@ import { CliError, exitCodes } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { rebuildVolume } from '../../src/cli/commands/recovery/cluster-rebuild-volume.ts';
 import type { NodeVolume, VolumeRequest } from '../../src/cli/object-store/node-volume.ts';
+import type { BackupSummary } from '../../src/core/backup/backup-state.ts';
 import type { BackupStore } from '../../src/engine/cold/object-store/documents.ts';
 import { rebuildCluster } from '../../src/engine/recovery/restore/rebuild-cluster.ts';
 import type { RebuildContext } from '../../src/engine/recovery/restore/rebuild-context.ts';
@@ -48,6 +49,17 @@ export async function restore(
   if (!/It has \d+ links?, as of/.test(output)) throw new Error(`the restore does not state its time: ${output}`);
   await cluster.start();
   return output;
+}
+
+/** @throws Error unless the command stops, and offers the backup that has more data than it would restore. */
+export async function requireOffer(
+  cluster: Installation,
+  flags: readonly string[],
+  { name }: BackupSummary,
+): Promise<void> {
+  const { exitCode, output } = await runRestore(cluster, flags);
+  if (exitCode !== 1 || !output.includes(`--backup ${name}`))
+    throw new Error(`the restore exits with ${exitCode} instead of offering backup ${name}: ${output}`);
 }
 
 export async function runRestore(

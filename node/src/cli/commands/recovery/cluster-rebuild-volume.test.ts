@@ -28,10 +28,14 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
-async function restore(...flags: readonly string[]): ReturnType<typeof runCli> {
+function argvOf(flags: readonly string[]): string[] {
   const node = ['--node.name=one', `--data.dir=${data}`, '--cluster.initialNodes=one=127.0.0.1:8083'];
   const stores = [`--objectStore.url=file://${directory}/objects`, `--backup.url=${backupUrl}`];
-  return runCli(['cluster', 'rebuild-volume', ...node, ...stores, ...flags]);
+  return ['cluster', 'rebuild-volume', ...node, ...stores, ...flags];
+}
+
+async function restore(...flags: readonly string[]): ReturnType<typeof runCli> {
+  return runCli(argvOf(flags));
 }
 
 function nodeId(place: string = data): string {
@@ -45,8 +49,8 @@ it('an empty cluster does not form beside the backups', async () => {
   expect(err).toContain(`formation is refused: the backup store ${backupUrl} contains backups of cluster ${clusterId}`);
 });
 
-it('reports the cluster, the time and the number of links, and warns once', async () => {
-  const { exitCode, out, err } = await restore('--backup=latest', '--replace');
+it('uses the latest backup if the object store is empty, reports the cluster, the time and the number of links, and warns once', async () => {
+  const { exitCode, out, err } = await restore();
   expect(exitCode).toBe(0);
   expect(out).toContain(`backup first of cluster ${clusterId} was rebuilt`);
   expect(out).toMatch(/It has 12 links, as of \d{4}-[\d:.T-]+Z\./);
@@ -55,7 +59,12 @@ it('reports the cluster, the time and the number of links, and warns once', asyn
 
 it('leaves the volume unchanged without --replace, in a dry run, if the source is unusable, or while the node runs', async () => {
   const before = nodeId();
-  expect(await restore('--backup=first')).toMatchObject({ exitCode: 0, err: expect.stringContaining('add --replace') });
+  expect(await restore('--backup=first')).toMatchObject({ exitCode: 4, err: expect.stringContaining('add --replace') });
+  expect(await restore('--at=2030-01-31T14:05Z', '--dry-run')).toMatchObject({ exitCode: 4 });
+  expect(await restore('--backup=first', '--node.name=two')).toMatchObject({ exitCode: 2 });
+  expect(await restore()).toMatchObject({ exitCode: 0, out: expect.stringContaining('nothing to do') });
+  const inPod = await runCli(argvOf(['--backup=first']), { KUBERNETES_SERVICE_HOST: 'kubernetes' });
+  expect(inPod).toMatchObject({ exitCode: 0, out: expect.stringContaining('nothing to do') });
   const dryRun = await restore('--backup=first', '--replace', '--dry-run');
   expect(dryRun).toMatchObject({ exitCode: 0, out: expect.stringContaining('Nothing was changed.') });
   const unknown = await restore('--backup=nosuch', '--replace');
@@ -102,6 +111,6 @@ it.each([
     const retried = await runCli(argv, first);
     expect(retried.exitCode).toBe(caller === 'script' ? 0 : 1);
     expect(retried.err.includes('until you re-create')).toBe(caller !== 'script');
-    expect(await runCli([...argv, ...added], last)).toMatchObject({ exitCode: 0 });
+    expect(await runCli([...argv, ...added], last)).toMatchObject({ exitCode: caller === 'script' ? 4 : 0 });
   },
 );

@@ -50,10 +50,10 @@ export const clusterRebuildVolumeCommand: Command = {
   details: [
     'Like cluster rebuild, but for one configured node: restores data.dir as a single-node cluster that other ' +
       'nodes can join. Without --replace, it is safe to run before every start, because it does nothing if the volume already belongs ' +
-      'to a cluster or the node is not the only entry in cluster.initialNodes. A volume that never joined a cluster ' +
+      'to a cluster or the node is not the only entry in cluster.initialNodes. With --backup or --at, both cases are errors, except in a Kubernetes pod. A volume that never joined a cluster ' +
       'is replaced. On any node, the data of a salvaged cluster is first moved to the directory salvaged-CLUSTER.',
-    'Damaged objects are replaced with intact copies from the other store or from data.dir. With --replace, and ' +
-      'without --from, --at or --backup, the latest backup is restored if the object store has nothing better.',
+    'Damaged objects are replaced with intact copies from the other store or from data.dir. Without --from, --at, ' +
+      '--backup or --adopt, the latest backup is restored if the object store has nothing better. If a backup may have more than the object store, the command fails until you choose.',
   ],
   args: [],
   flags: { ...ownFlags, ...options },
@@ -79,23 +79,27 @@ export async function rebuildVolume(
   const choice = rebuildChoice(flags, sourceUrl(flags, config), config);
   const volume = volumeOf(config, io);
   const isDryRun = flags['dry-run'];
+  // An init container repeats its flags at every start, and on every node.
+  const mustRestore = (flags.backup ?? flags.at) !== undefined && !isPod(io);
   if (!isDryRun) await volume.setAsideSalvaged(choice.from);
   if (!isOnlyInitialNode(config)) {
     const reason = `${node.name} is not the only one listed in cluster.initialNodes, so it will join the cluster`;
-    if (flags.replace) throw new CliError('usage', `--replace cannot be used: ${reason}`);
+    if (flags.replace || mustRestore) throw new CliError('usage', `nothing was restored: ${reason}`);
     return io.out(`nothing to do: ${reason}`);
   }
   // A dry run with --replace does not open the volume, so the node may be running.
   const replaces = (isDryRun && flags.replace) || (await volume.holdsData(flags.replace));
   if (replaces && !flags.replace) {
-    if (!isPod(io)) io.err('shortlink: warning: nothing was restored; to replace the existing data, add --replace');
+    const message = 'nothing was restored; to replace the existing data, add --replace';
+    if (mustRestore) throw new CliError('conflict', message);
+    if (!isPod(io)) io.err(`shortlink: warning: ${message}`);
     return io.out(`nothing to do: there is a volume in ${data.dir}`);
   }
   const request = {
     ...choice,
     replaces,
     replacedNode: replaces ? volume.nodeId() : undefined,
-    choosesStore: flags.replace && flags.from === '' && flags.at === undefined,
+    choosesStore: flags.from === '' && flags.at === undefined && !flags.adopt,
     // Repeating an earlier restore is safe, because no other volume remains in use. Two clusters therefore cannot
     // adopt the same chunks.
     resumes: true,

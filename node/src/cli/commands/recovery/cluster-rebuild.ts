@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { mkdirSync, renameSync, rmSync } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
 import { command } from '@shortlink/common/cli/command.ts';
@@ -14,7 +15,7 @@ import type { GivenOptions } from '../../dev/layout.ts';
 import { existingNodes, planNodes, savedConfig, writeNode } from '../../dev/node-directories.ts';
 import type { PlannedNode } from '../../dev/node-directories.ts';
 import { readSettings, settingsFlag } from '../../dev/settings-flag.ts';
-import { warnOfMissingProtections } from '../../object-store/missing-protections.ts';
+import { hasAuthentication, warnOfMissingProtections } from '../../object-store/missing-protections.ts';
 import { rebuildChoice, rebuildFlags } from '../../object-store/rebuild-flags.ts';
 import {
   contentsText,
@@ -61,6 +62,8 @@ const flags = {
 
 /** Volumes are built in this directory and moved into place when complete. */
 const workDirectory = '.rebuild';
+/** Each node directory has its own copy, so that it can be moved to another machine. */
+const adminTokenFile = 'admin-token';
 
 export const clusterRebuildCommand = command({
   path: ['cluster', 'rebuild'],
@@ -69,9 +72,10 @@ export const clusterRebuildCommand = command({
     'Reads the manifests and checkpoints under URL, copies the chunks to the new cluster’s prefix, and creates ' +
       'the node directories DIR/node0, DIR/node1, …. Start the nodes with shortlink dev --data DIR. All links ' +
       'and keys in chunks or checkpoints are restored; later writes are lost. The output shows the time of each ' +
-      'shard’s last checkpoint. Node options are not restored: pass them with --set, especially auth.* and backup.*.',
+      'shard’s last checkpoint. Node options are not restored: pass them with --set, especially auth.* and backup.*. ' +
+      'If the data has API keys, users or audit events of tokens, and you set no authentication, each node gets a new admin token in its file admin-token.',
     'With --at, the cluster is restored to a time in its retention window. With --backup, only the backup store ' +
-      'is needed, and the new cluster keeps its objects in DIR unless objectStore.url is set. Both options undo later ' +
+      'is needed, and the new cluster keeps its objects in DIR unless objectStore.url is set. Without --copy, its backup.url defaults to URL. Both options undo later ' +
       'deletions and revocations, and make the codes of links created later available again.',
     'Unless you pass --copy, shut down the old cluster first. If it is still running, the restore fails, unless you pass --take-over. ' +
       'A marker that this command writes under its prefix then stops that cluster from ' +
@@ -93,11 +97,9 @@ export const clusterRebuildCommand = command({
     const overridden = Array.from(given.keys(), variableOf);
     const env = Object.fromEntries(Object.entries(io.env).filter(([name]) => !overridden.includes(name)));
     const indexes = Array.from({ length: values.nodes }, (_, i) => i);
-    const planned = planNodes(
-      [],
-      { data: values.data, indexes, basePort: values['base-port'], settings },
-      { ...io, env },
-    );
+    const plan = (options: GivenOptions): readonly PlannedNode[] =>
+      planNodes([], { data: values.data, indexes, basePort: values['base-port'], settings: options }, { ...io, env });
+    const planned = plan(settings);
     const first = defined(planned[0], 'first node');
     const choice = rebuildChoice(values, values.from, first.config);
     const work = join(values.data, workDirectory);
@@ -113,35 +115,48 @@ export const clusterRebuildCommand = command({
     rmSync(work, { recursive: true, force: true });
     mkdirSync(work, { recursive: true });
     const report = await runRebuild(io, async (output) => rebuildClusterAt({ ...request, ...output }));
-    for (const node of planned) {
-      renameSync(join(work, node.name), node.directory);
-      writeNode(node);
-    }
+    const needsToken = report.hadAuthentication && !hasAuthentication(savedConfig(first, first.text));
+    const final = needsToken ? plan(new Map([...settings, ['auth.adminTokenFile', adminTokenFile]])) : planned;
+    installNodes(final, work, needsToken ? randomBytes(32).toString('hex') : undefined);
     rmSync(work, { recursive: true, force: true });
     printProblems(report, io);
     const warnings = warnOfRollback(choice, report, io);
-    warnOfMissingProtections(savedConfig(first, first.text), 'in each config.yaml before you start the nodes', io);
+    warnOfMissingProtections(
+      savedConfig(first, defined(final[0], 'first node').text),
+      'in each config.yaml before you start the nodes',
+      io,
+    );
     const result = {
       data: values.data,
       nodes: planned.map(({ name, directory }) => ({ name, folder: directory })),
+      adminTokenFile: needsToken ? join(first.directory, adminTokenFile) : undefined,
       ...report,
     };
-    printResult(io, values.output, result, () => reportText(report, warnings, values));
+    printResult(io, values.output, result, () => reportText(result, warnings, values));
   },
 });
 
 type Values = RawValues<typeof flags>;
 
+/** Moves the volumes from `work` into place. A configuration file makes a node usable, so it is written last. */
+function installNodes(nodes: readonly PlannedNode[], work: string, adminToken: string | undefined): void {
+  for (const node of nodes) {
+    renameSync(join(work, node.name), node.directory);
+    if (adminToken !== undefined)
+      writeFileSync(join(node.directory, adminTokenFile), `${adminToken}\n`, { mode: 0o600 });
+    writeNode(node);
+  }
+}
+
 /** @throws CliError */
-function settingsOf({ from, data, adopt, backup }: Values, given: GivenOptions): GivenOptions {
+function settingsOf({ from, data, adopt, backup, copy }: Values, given: GivenOptions): GivenOptions {
   const target = given.get('objectStore.url');
   if (adopt && target !== undefined && target !== from)
     throw new CliError('usage', '--adopt uses the chunks in place, so objectStore.url must match --from');
+  if (backup !== undefined) return copy ? given : new Map([['backup.url', from], ...given]);
   // If the object store directory is next to the node directories, leave `objectStore.url` at its default, which is a
   // relative path. All the directories can then be moved together.
-  return target !== undefined || backup !== undefined || sharesObjects(from, data)
-    ? given
-    : new Map([...given, ['objectStore.url', from]]);
+  return target !== undefined || sharesObjects(from, data) ? given : new Map([...given, ['objectStore.url', from]]);
 }
 
 /** Returns the policy settings that the user specified. The rest are inherited from the old cluster. */
@@ -155,7 +170,7 @@ function policyOf([first]: readonly PlannedNode[], settings: GivenOptions): Rebu
 }
 
 function reportText(
-  report: RebuildReport,
+  report: RebuildReport & { readonly adminTokenFile: string | undefined },
   warnings: readonly string[],
   { data, nodes, at, backup, copy }: Values,
 ): string {
@@ -174,6 +189,11 @@ function reportText(
     shardTable(report),
     ...supersededParagraphs(report),
     ...(report.imported === true && hasAll ? [] : losses),
+    ...(report.adminTokenFile === undefined
+      ? []
+      : [
+          `The old cluster used authentication, so the new one does too. Its admin token is in ${report.adminTokenFile}.`,
+        ]),
     `Start it: shortlink dev --data ${data}`,
   ].join('\n\n');
 }

@@ -143,10 +143,27 @@ it('compares a backup with a state that has other shards, or belongs to another 
   expect(hasLaterWrites(backup, withShardId(0))).toBe(true);
 });
 
-it('does not choose between an intact state and a newer backup', async () => {
+it.each([{ choosesStore: true }, {}, { skipDamaged: true }, { adopt: true }, { copy: true }])(
+  'does not choose between an intact state and a newer backup with %o (M-I19)',
+  async (options) => {
+    const objects = copyOf(stores.earlier);
+    await expect(restore(contextOf(objects), options)).rejects.toThrow(/cloned or reverted.*--backup second/s);
+    expect(namesIn(objects)).toEqual(namesIn(stores.earlier));
+  },
+);
+
+it('restores less than a backup has only if both the store and the cluster are named', async () => {
   const context = contextOf(copyOf(stores.earlier));
-  await expect(restore(context, { choosesStore: true })).rejects.toThrow(/cloned or reverted.*--backup second/s);
-  expect(await restore(context)).toMatchObject({ links: 12, problems: [expect.stringContaining('--backup second')] });
+  await expect(restore(context, { choosesStore: true, cluster: sourceId })).rejects.toThrow(`--cluster ${sourceId}`);
+  const report = await restore(context, { cluster: sourceId });
+  expect(report).toMatchObject({ links: 12, problems: [expect.stringContaining('--backup second')] });
+});
+
+it.each([true, false])('does not restore a cluster beside the backups of an unrelated one', async (choosesStore) => {
+  const context = contextOf(copyOf(stores.objects), (await backedUpCluster({ seed: 77 })).backups);
+  await expect(restore(context, { choosesStore })).rejects.toThrow(/backups of another cluster.*--backup first/s);
+  const report = await restore(context, { choosesStore, cluster: sourceId });
+  expect(report).toMatchObject({ links: 13, otherClusters: [{ backup: 'first', links: 12 }] });
 });
 
 it('warns of a backup store that cannot be read', async () => {
@@ -204,9 +221,12 @@ async function withOtherHistory(domains?: readonly Domain[]): Promise<MemoryBuck
 
 it('does not choose between two histories, even if the object store has more writes', async () => {
   const context = contextOf(copyOf(stores.objects), await withOtherHistory());
-  const advice = /pass objectStore.url to --from.*discards that data.*--backup other/s;
+  const advice = /objectStore.url to --from.*discards that data.*--backup other/s;
   await expect(restore(context, { choosesStore: true })).rejects.toThrow(advice);
-  expect((await restore(context)).problems.join()).toMatch(/2 histories.*--backup other --again/);
+  await expect(restore(context)).rejects.toThrow(advice);
+  expect((await restore(context, { cluster: sourceId })).problems.join()).toMatch(
+    /2 histories.*--backup other --again/,
+  );
 });
 
 it('begins with the backup store if neither store has anything to restore', async () => {
@@ -237,7 +257,7 @@ it('asks for the name of a backup, not for a cluster, if one cluster has two his
 
 it.each([undefined, 'first', 'second'])('retires the hosts of a shorter history with --backup %s', async (backup) => {
   const context = contextOf(copyOf(stores.objects), await withOtherHistory([{ name: 'b.test', aliases: [] }]));
-  const { clusterId } = await restore(context, { backup });
+  const { clusterId } = await restore(context, { backup, cluster: sourceId });
   expect((await readMap(context, clusterId))?.retiredHosts).toEqual([{ host: 'b.test', domain: 'b.test' }]);
 });
 

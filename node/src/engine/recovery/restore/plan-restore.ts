@@ -4,7 +4,8 @@
 //
 // The plan starts from the state that the user asked for, and replaces its damaged objects with intact copies from the
 // other store or the old volume. If the user has not chosen a store, the latest backup takes the place of a lost or
-// damaged state, provided that this loses nothing more. Any other choice between two states is left to the user.
+// damaged state, provided that this loses nothing more. In any other case in which a backup may have more than that state,
+// the restore stops until the user chooses.
 import { latestBackup } from '@shortlink/common/backup-name.ts';
 import type { ClusterId, NodeId } from '@shortlink/common/ids.ts';
 import { checkpointPrefix, checkpointRowsPrefix, shardManifestPrefix } from '../../../core/backup/backup-names.ts';
@@ -135,6 +136,8 @@ async function planObjectStore(
     ? readLatest(context, clusterId)
     : readAtTime(context, clusterId, { atMs, others }));
   const related = atMs === undefined ? heads.filter((head) => isOfSameData(head, stored)) : [];
+  // If the user has named a cluster, `heads` has only its backups.
+  if (atMs === undefined && related.length < heads.length) throw besideOtherCluster(clusterId);
   const later = related.filter((head) => hasLaterWrites(head, stored));
   const better = related.length === 1 ? later.find((head) => hasAllWrites(head, stored)) : undefined;
   // An intact state that is behind a backup may be another history, with writes of its own.
@@ -146,7 +149,8 @@ async function planObjectStore(
   await assertConsent(context, stored, options, later);
   // Revisions do not order the states of different histories, because an idle one overtakes the other.
   const hasOtherHistory = related.filter((head) => head.clusterId === clusterId).length > 1;
-  if (choosesStore && !options.skipDamaged && (hasOtherHistory || later.length > 0)) throw undecided(stored);
+  const isChosen = !choosesStore && options.cluster !== undefined;
+  if (!isChosen && (hasOtherHistory || later.length > 0)) throw undecided(stored);
   if (options.hasObjectStore === false && stored.shards.some(({ manifest }) => manifest?.chunks[0] !== undefined))
     throw new RebuildError(`cluster ${clusterId} has chunks, so the new cluster requires objectStore.url`);
   const damaged = await verifyIfNeeded(context, stored, options, atMs !== undefined || options.replaces === true);
@@ -176,11 +180,19 @@ function onlyClusterOf(heads: readonly BackupManifest[]): ClusterId | undefined 
   return heads.length === 1 ? heads[0]?.clusterId : undefined;
 }
 
-function undecided({ problems }: StoredCluster): RebuildError {
+function besideOtherCluster(clusterId: ClusterId): RebuildError {
+  return new RebuildError(
+    `the backup store has backups of another cluster than ${clusterId}, which may be an installation that was started ` +
+      `before they were copied here. Choose a backup with --backup, or pass --cluster ${clusterId} to restore the ` +
+      'object store. Compare them first with --dry-run',
+  );
+}
+
+function undecided({ map, problems }: StoredCluster): RebuildError {
   const message =
     'the backup store has writes that the object store lacks, as after a volume was damaged, cloned or reverted. To keep ' +
-    'the data that was last running here, pass objectStore.url to --from. Choosing another history with --backup ' +
-    'discards that data. Compare them first with --dry-run';
+    `the data that was last running here, pass objectStore.url to --from, and add --cluster ${map.clusterId}. ` +
+    'Choosing another history with --backup discards that data. Compare them first with --dry-run';
   return new RebuildError([message, ...problems].join('\n'));
 }
 

@@ -16,6 +16,8 @@ import type { RestorePlan, SourceOptions } from './plan-restore.ts';
 import { newerCheckpointAtMs } from './read-backup.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 import { findReplaced } from './replaced-clusters.ts';
+import { sourcesOf } from './stored-rows.ts';
+import { showsAuthentication } from './undone-rows.ts';
 
 export interface RestoreSummary extends LinkCount {
   readonly from: ClusterId;
@@ -34,6 +36,8 @@ export interface RestoreSummary extends LinkCount {
   /** The clusters besides the source that have backups in the backup store. */
   readonly otherClusters: readonly OtherCluster[];
   readonly undone: Undone;
+  /** Whether the restored data shows that the old cluster authenticated its clients. */
+  readonly hadAuthentication: boolean;
   readonly shards: readonly { readonly shard: ShardId; readonly asOfMs: number | null }[];
   /** The damaged objects that were read from another place. */
   readonly replaced: readonly Replacement[];
@@ -60,6 +64,7 @@ export async function summarize(
   const isLatest = atMs === undefined && named === undefined && notes.length === 0;
   const replaced = replacementsIn(context.from);
   const linkCount = await countLinks(context, stored.shards, { copyTo, damaged });
+  const objects = stored.shards.map((shard) => sourcesOf(context, shard, { copyTo, damaged }));
   // A plan that has chosen the backup has already found the later checkpoints unusable.
   const newerAtMs = named === undefined || notes.length > 0 ? undefined : await newerCheckpointAtMs(context, stored);
   const isSourceSuperseded =
@@ -74,6 +79,7 @@ export async function summarize(
     otherClusters: await findOtherClusters(plan),
     ...linkCount,
     undone: await findUndone(context, stored, { copyTo, damaged, isLatest, ...linkCount }),
+    hadAuthentication: (await unlessUnreadable(async () => showsAuthentication(objects))) ?? true,
     shards: stored.shards.map(({ info, checkpoint }) => ({ shard: info.id, asOfMs: checkpoint?.takenAtMs ?? null })),
     replaced,
     damaged: [...damaged].map(([name, problem]) => ({ name, problem })),

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the blocks, shared reports and webhooks of stored states.
+// Reads the blocks, shared reports, webhooks and credentials of stored states.
 // All functions throw ChunkCorruptError, ObjectMissingError and ObjectStoreError.
 import { fromUtf8 } from '@shortlink/common/bytes.ts';
 import { hasFields, isListOf, isOptional, isText } from '@shortlink/common/shape.ts';
 import type { SortedRows } from '../../../core/chunk/rows/merge-rows.ts';
 import { readShape } from '../../../core/cluster/map-codec.ts';
+import { decodeEvent } from '../../../core/statemachine/rows/event-row.ts';
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { decodeLinkRow, isBlocked } from '../../../core/statemachine/rows/link-row.ts';
 import type { LinkRow } from '../../../core/statemachine/rows/link-row.ts';
@@ -19,6 +20,8 @@ export type StateObjects = readonly (readonly Source[])[];
 const isWebhookList = isListOf(
   hasFields<{ id: string; paused?: string | undefined }>({ id: isText, paused: isOptional(isText) }),
 );
+/** The credential of audited requests while authentication is disabled. */
+const anonymous = 'anonymous';
 const hasDomain = hasFields<{ domain: string }>({ domain: isText });
 
 /** Returns the codes of the restored links that are blocked only in the newer state. */
@@ -62,6 +65,15 @@ export async function pausedWebhooks(restored: StateObjects): Promise<readonly s
   });
 }
 
+/** Node options are not stored, but only a cluster with authentication has a use for keys and users, or audits tokens. */
+export async function showsAuthentication(state: StateObjects): Promise<boolean> {
+  for (const kind of ['apiKey', 'user', 'event'] as const) {
+    for await (const [, { value }] of recordsIn(state, kind))
+      if (kind !== 'event' || (decodeEvent(value).credential ?? anonymous) !== anonymous) return true;
+  }
+  return false;
+}
+
 async function codesWhere(state: StateObjects, matches: (row: LinkRow, code: string) => boolean): Promise<string[]> {
   const codes: string[] = [];
   for await (const rows of rowsOf(state, linkRange)) {
@@ -74,16 +86,20 @@ async function codesWhere(state: StateObjects, matches: (row: LinkRow, code: str
 }
 
 async function recordsOf(state: StateObjects, kind: RecordKind): Promise<ReadonlyMap<string, RecordRow>> {
+  const records = new Map<string, RecordRow>();
+  for await (const [id, record] of recordsIn(state, kind)) records.set(id, record);
+  return records;
+}
+
+async function* recordsIn(state: StateObjects, kind: RecordKind): AsyncGenerator<readonly [string, RecordRow]> {
   const gte = Uint8Array.of(namespaces.record, recordKinds[kind]);
   const lt = Uint8Array.of(namespaces.record, recordKinds[kind] + 1);
-  const records = new Map<string, RecordRow>();
   for await (const rows of rowsOf(state, { gte, lt })) {
     for (const { key, value } of rows) {
       const record = decodeRecordRow(value);
-      if (record !== undefined) records.set(recordIdOf(key.subarray(1)), record);
+      if (record !== undefined) yield [recordIdOf(key.subarray(1)), record];
     }
   }
-  return records;
 }
 
 async function* rowsOf(state: StateObjects, range: KeyRange): SortedRows {

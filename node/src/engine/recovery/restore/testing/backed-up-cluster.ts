@@ -5,6 +5,7 @@ import type { Command } from '../../../../core/statemachine/commands/table.ts';
 import { ChunkCluster } from '../../../cold/testing/chunk-cluster.ts';
 import { create, engineAt, write } from '../../../testing/engine-client.ts';
 import { during } from '../../../testing/large-messages.ts';
+import type { TestVolumes } from '../../../testing/test-cluster.ts';
 import { namesIn } from '../../backup/testing/keys.ts';
 
 export interface BackedUpCluster {
@@ -15,10 +16,15 @@ export interface BackedUpCluster {
 }
 
 /** Starts a cluster with 12 links. It had 13, but the first was deleted after it had moved to a chunk. */
-export async function backedUpCluster(): Promise<BackedUpCluster> {
+export async function backedUpCluster(volumes: TestVolumes = {}): Promise<BackedUpCluster> {
   const backups = new MemoryBucket();
   const policy = { intervalMs: 0, verifyIntervalMs: 0, keepMs: 86_400_000 };
-  const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 4096, backups: { bucket: backups, policy } });
+  const chunks = await ChunkCluster.start({
+    ...volumes,
+    nodes: 1,
+    sealAfterBytes: 4096,
+    backups: { bucket: backups, policy },
+  });
   const engine = engineAt(chunks.cluster, 0);
   const { driver, backups: requests } = defined(chunks.nodes[0], 'node');
   for (let i = 0; i < 10; i++) await write(chunks.cluster, engine, create(`cold${i}`, `https://x/${'a'.repeat(500)}`));
