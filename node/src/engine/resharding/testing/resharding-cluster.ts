@@ -43,9 +43,9 @@ export class ReshardingCluster {
 
   static async start(options: Partial<ChunkClusterOptions> = {}): Promise<ReshardingCluster> {
     const made = new ReshardingCluster(await ChunkCluster.start({ nodes: 1, ...options }));
-    const isRaised = ({ machine }: Replica): boolean =>
-      !(machine instanceof ShardMachine) || machine.level === newestLevel;
-    await made.chunks.untilAtRest('all shards reach the newest feature level', () =>
+    const wanted = options.config?.supportedLevel ?? newestLevel;
+    const isRaised = ({ machine }: Replica): boolean => !(machine instanceof ShardMachine) || machine.level === wanted;
+    await made.chunks.untilAtRest('all shards reach the requested feature level', () =>
       [...made.node.engine.replicas.byShard.values()].every(isRaised),
     );
     return made;
