@@ -9,17 +9,7 @@ import type {
   TextOptionSpec,
 } from './attribute-specs.ts';
 import { fitsUtf8, utf8 } from './bytes.ts';
-import {
-  blockCauseLevel,
-  clickResetLevel,
-  importMarkLevel,
-  recordLevel,
-  redirectSettingLevel,
-  rulePercentLevel,
-  teamLevel,
-  visitOptionLevel,
-} from './levels.ts';
-import { hasPercent, normalizeRule, rulesBytes, rulesProblem } from './redirect-rules.ts';
+import { normalizeRule, rulesBytes, rulesProblem } from './redirect-rules.ts';
 import type { RedirectRule } from './redirect-rules.ts';
 
 export type { AttributeSpec };
@@ -31,7 +21,6 @@ export type { AttributeSpec };
 export const publicAttributes = {
   title: {
     tag: 1,
-    level: recordLevel,
     kind: 'line',
     maxBytes: 512,
     flag: 'title',
@@ -40,7 +29,6 @@ export const publicAttributes = {
   },
   tags: {
     tag: 2,
-    level: recordLevel,
     kind: 'labels',
     maxBytes: 64,
     flag: 'tag',
@@ -49,7 +37,6 @@ export const publicAttributes = {
   },
   notes: {
     tag: 3,
-    level: recordLevel,
     kind: 'text',
     maxBytes: 4096,
     flag: 'notes',
@@ -65,7 +52,6 @@ export const publicAttributes = {
 export const booleanOptions = {
   forwardQuery: {
     tag: 9,
-    level: recordLevel,
     kind: 'flag',
     flag: 'forward-query',
     label: 'Forward query',
@@ -74,7 +60,6 @@ export const booleanOptions = {
   },
   forwardPath: {
     tag: 12,
-    level: visitOptionLevel,
     kind: 'flag',
     flag: 'forward-path',
     label: 'Forward path',
@@ -83,7 +68,6 @@ export const booleanOptions = {
   },
   confirmVisit: {
     tag: 14,
-    level: visitOptionLevel,
     kind: 'flag',
     flag: 'confirm-visit',
     label: 'Confirm visits',
@@ -100,7 +84,6 @@ export const booleanOptions = {
 export const textOptions = {
   expiredUrl: {
     tag: 6,
-    level: recordLevel,
     kind: 'line',
     maxBytes: 8192,
     format: 'uri',
@@ -109,7 +92,6 @@ export const textOptions = {
   },
   urlTemplate: {
     tag: 13,
-    level: visitOptionLevel,
     kind: 'line',
     maxBytes: 8192,
     format: undefined,
@@ -129,7 +111,6 @@ export const redirectStatusRule = `redirectStatus must be one of ${redirectStatu
 export const optionAttributes = {
   validFromMs: {
     tag: 5,
-    level: recordLevel,
     kind: 'number',
     /** 9999-12-31T23:59:59.999Z, the latest time that RFC 3339 can express. */
     max: 253_402_300_799_999,
@@ -137,20 +118,18 @@ export const optionAttributes = {
     description: 'Visitors get 404 until this time.',
   },
   /** The hash may be revealed only in an administrator's export. */
-  passwordHash: { tag: 7, level: recordLevel, kind: 'line', maxBytes: 160, apiName: 'password' },
+  passwordHash: { tag: 7, kind: 'line', maxBytes: 160, apiName: 'password' },
   maxVisits: {
     tag: 8,
-    level: recordLevel,
     kind: 'number',
     max: 1_000_000_000,
     description: 'The exact number of visits that are redirected; 1 makes a one-time link.',
   },
-  rules: { tag: 10, level: recordLevel, kind: 'rules' },
+  rules: { tag: 10, kind: 'rules' },
   /** The visits that counted towards `maxVisits` before the link was imported. */
-  importedVisits: { tag: 11, level: recordLevel, kind: 'number', max: 1_000_000_000, apiName: 'usedVisits' },
+  importedVisits: { tag: 11, kind: 'number', max: 1_000_000_000, apiName: 'usedVisits' },
   redirectStatus: {
     tag: 17,
-    level: redirectSettingLevel,
     kind: 'number',
     max: 308,
     description:
@@ -163,21 +142,20 @@ export const optionAttributes = {
 export const linkAttributes = {
   ...publicAttributes,
   /** See `link-origin.ts`. */
-  origin: { tag: 4, level: recordLevel, kind: 'line', maxBytes: 40 },
+  origin: { tag: 4, kind: 'line', maxBytes: 40 },
   /** See `import-mark.ts`. */
-  importMark: { tag: 19, level: importMarkLevel, kind: 'number', max: 3 },
+  importMark: { tag: 19, kind: 'number', max: 3 },
   /** The revision at which the link's clicks were last reset. See `reset-clicks.ts`. */
   resetRevision: {
     tag: 20,
-    level: clickResetLevel,
     kind: 'number',
     max: 9_007_199_254_740_991,
     apiName: 'clicksReset',
   },
   ...optionAttributes,
   /** See `link-block.ts`. */
-  block: { tag: 15, level: teamLevel, kind: 'number', max: 2, apiName: 'blocked' },
-  blockCause: { tag: 18, level: blockCauseLevel, kind: 'line', maxBytes: 320, apiName: 'blocked' },
+  block: { tag: 15, kind: 'number', max: 2, apiName: 'blocked' },
+  blockCause: { tag: 18, kind: 'line', maxBytes: 320, apiName: 'blocked' },
 } as const satisfies Record<string, StoredSpec>;
 
 /** Stores `rules` instead of their own tag if any rule has a percentage. */
@@ -269,19 +247,6 @@ const attributeNames: ReadonlySet<string> = new Set(linkAttributeNames);
 export function hasAnyAttribute(link: LinkAttributeChanges): boolean {
   for (const name in link) if (link[name as LinkAttributeName] !== undefined && attributeNames.has(name)) return true;
   return false;
-}
-
-/** Returns the highest feature level that the attributes need, and the field that needs it. */
-export function requiredLevelOf(
-  attributes: LinkAttributes,
-): { readonly level: number; readonly field: string } | undefined {
-  if (!hasAnyAttribute(attributes)) return undefined;
-  const name = linkAttributeNames.findLast((one) => attributes[one] !== undefined);
-  if (name === undefined) return undefined;
-  const { level } = linkAttributes[name];
-  if (level < rulePercentLevel && hasPercent(attributes.rules))
-    return { level: rulePercentLevel, field: 'rules[].percent' };
-  return { level, field: apiNameOf(name) };
 }
 
 /**

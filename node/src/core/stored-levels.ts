@@ -14,7 +14,7 @@ export const cacheLevel = 4;
 /** `putDomain` and `deleteDomain` are accepted. */
 export const domainLevel = 4;
 
-/** `setRegions`, `setShardHome` and a `putNode` with a region are accepted. */
+/** `setRegions` and a `putNode` with a region are accepted. */
 export const regionLevel = 4;
 
 /** `setBan` is accepted. */

@@ -1,18 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores bans in the cluster map, where every write can check them without a read.
 import { restrictionsMax } from '@shortlink/common/domains.ts';
-import { features, requiresLevel } from '@shortlink/common/features.ts';
-import { banLevel } from '../stored-levels.ts';
-import { levelOf } from './cluster-map.ts';
 import type { ClusterMap } from './cluster-map.ts';
 import type { BanCommand } from './meta-commands.ts';
 import { changed, rejected, unchanged } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
 
-export const banLevelError = requiresLevel(features.bans);
-
 export function applyBanCommand(state: MetaState, map: ClusterMap, { ban, isBanned }: BanCommand): Outcome {
-  if (levelOf(map) < banLevel) return rejected(state, banLevelError);
   const { bans = [] } = map;
   const others = bans.filter(({ kind, value }) => kind !== ban.kind || value !== ban.value);
   if (isBanned === others.length < bans.length) return unchanged(state, map);

@@ -2,20 +2,14 @@
 // Stores cache definitions and owners in the cluster map (docs/spec/caches.md).
 import { defined } from '@shortlink/common/assert.ts';
 import { cacheLimits } from '@shortlink/common/cache-limits.ts';
-import { features, requiresLevel } from '@shortlink/common/features.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
-import { cacheLevel } from '../stored-levels.ts';
 import { cacheNamed, ownerCandidates } from './caches.ts';
 import type { CacheCommand } from './caches.ts';
-import { levelOf } from './cluster-map.ts';
 import type { CacheDefinition, CacheInfo, ClusterMap } from './cluster-map.ts';
 import { changed, rejected, unchanged } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
 
-export const cacheLevelError = requiresLevel(features.caches);
-
 export function applyCacheCommand(state: MetaState, map: ClusterMap, command: CacheCommand): Outcome {
-  if (levelOf(map) < cacheLevel) return rejected(state, cacheLevelError);
   if (command.type === 'putCache') return putCache(state, map, command.cache);
   const cache = cacheNamed(map, command.name);
   if (command.type === 'deleteCache')

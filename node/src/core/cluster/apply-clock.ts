@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Records the cluster's time, begins and ends the retention hold, and corrects a time that is ahead (docs/spec/time.md).
-import { clockLevel, shortHoldLevel } from '../stored-levels.ts';
+import { shortHoldLevel } from '../stored-levels.ts';
 import { levelOf } from './cluster-map.ts';
 import type { ClusterMap } from './cluster-map.ts';
 import { eventsAgeFrom } from './event-age.ts';
 import type { ClockCommand } from './meta-commands.ts';
-import { changed, rejected, unchanged, validateLevel } from './meta-state.ts';
+import { changed, rejected, unchanged } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
 import { holdMs, isFuture, isRetentionHeld, largeJumpMs, longestGapMs, timeOffsetMs } from './retention-hold.ts';
 import type { ClusterClock } from './retention-hold.ts';
@@ -17,8 +17,6 @@ const afterShortGapMs = 24 * 3_600_000;
 
 /** `nowMs` is the timestamp of the entry, which may be earlier than the meta group's time. */
 export function applyClockCommand(state: MetaState, map: ClusterMap, command: ClockCommand, nowMs: number): Outcome {
-  const tooLow = validateLevel(map, clockLevel, 'retention holds and clock corrections');
-  if (tooLow !== undefined) return rejected(state, tooLow);
   const { clock = { recordedMs: nowMs } } = map;
   switch (command.type) {
     case 'recordTime':

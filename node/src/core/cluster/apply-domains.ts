@@ -8,8 +8,6 @@ import { defined } from '@shortlink/common/assert.ts';
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
 import { changedSite, siteLimits } from '@shortlink/common/domain-site.ts';
 import { defaultDomain, domainLimits, findDomain, hostsOf, restrictionsMax } from '@shortlink/common/domains.ts';
-import { features, requiresLevel } from '@shortlink/common/features.ts';
-import type { LevelRequirement } from '@shortlink/common/features.ts';
 import { defaultHostDropLevel, domainHostLevel, hostMoveLevel } from '../stored-levels.ts';
 import { levelOf } from './cluster-map.ts';
 import type { ClusterMap, Domain, RetiredHost } from './cluster-map.ts';
@@ -17,7 +15,6 @@ import type { DomainCommand } from './meta-commands.ts';
 import { changed, rejected, unchanged } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
 
-export const domainLevelError = requiresLevel(features.domains);
 const tooManyRetired = `the limit of ${domainLimits.retiredHosts} retired hosts has been reached; release some first`;
 
 interface Directory {
@@ -26,24 +23,22 @@ interface Directory {
   readonly sharedHosts: readonly string[];
 }
 
-const commandLevels: Readonly<Record<DomainCommand['type'], LevelRequirement>> = {
-  putDomain: features.domains,
-  deleteDomain: features.domains,
-  renameDomain: features.domainHosts,
-  updateDomainSite: features.domainSites,
-  forgetDomain: features.domainHosts,
-  recordPublicHost: features.domainHosts,
-  recordSharedHost: features.domainHosts,
-  releaseHost: features.domainHosts,
+const commandTypes: Readonly<Record<DomainCommand['type'], true>> = {
+  putDomain: true,
+  deleteDomain: true,
+  renameDomain: true,
+  updateDomainSite: true,
+  forgetDomain: true,
+  recordPublicHost: true,
+  recordSharedHost: true,
+  releaseHost: true,
 };
 
 export function isDomainCommand(command: { readonly type: string }): command is DomainCommand {
-  return Object.hasOwn(commandLevels, command.type);
+  return Object.hasOwn(commandTypes, command.type);
 }
 
 export function applyDomainCommand(state: MetaState, map: ClusterMap, command: DomainCommand): Outcome {
-  const requirement = commandLevels[command.type];
-  if (levelOf(map) < requirement.level) return rejected(state, requiresLevel(requirement));
   const keepsHosts = levelOf(map) >= domainHostLevel;
   const before = {
     domains: map.domains ?? [],
@@ -205,7 +200,7 @@ function unlessEmpty(hosts: readonly string[]): readonly string[] | undefined {
   return hosts.length === 0 ? undefined : hosts;
 }
 
-/** Keeps the newer settings that `domain` omits, so that a client that does not know them cannot reset them. */
+/** Keeps the stored `creators`, `reservedCodes`, `caseInsensitive`, `previewPage` and `site` if `domain` omits them. */
 function withKeptSettings(domain: Domain, domains: readonly Domain[]): Domain {
   const before = domains.find(({ name }) => name === domain.name);
   const { creators = before?.creators, reservedCodes = before?.reservedCodes } = domain;

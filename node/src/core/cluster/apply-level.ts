@@ -2,7 +2,8 @@
 // Raises the cluster's feature level, and determines which nodes must support the new level.
 import { assert } from '@shortlink/common/assert.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
-import { clockLevel, newestLevel, releaseFor } from '@shortlink/common/levels.ts';
+import { newestLevel, releaseFor } from '@shortlink/common/levels.ts';
+import { clockLevel } from '../stored-levels.ts';
 import { levelOf, mapVersionAt } from './cluster-map.ts';
 import type { ClusterMap } from './cluster-map.ts';
 import { changed, rejected, unchanged } from './meta-state.ts';
@@ -25,7 +26,7 @@ export function areLevelMembers(map: ClusterMap, members: readonly NodeId[]): bo
   return levelMembers(map).join() === members.toSorted().join();
 }
 
-/** Raises the level permanently. Older releases cannot read the data that is written afterwards. */
+/** Raises the level permanently. Nodes that do not support it cannot read the data that is written afterwards. */
 export function raiseLevel(
   state: MetaState,
   map: ClusterMap,
@@ -34,8 +35,7 @@ export function raiseLevel(
   if (to <= levelOf(map)) return unchanged(state, map);
   if (!areLevelMembers(map, members))
     return rejected(state, 'cluster membership changed after the feature level check');
-  // Assert only after the checks above, so that a command that has no effect cannot crash a replica on an older
-  // release.
+  // Assert only after the checks above, so that a command that has no effect cannot crash a replica.
   assert(to <= newestLevel, `the cluster was raised to level ${to}: this node needs ${releaseFor(to)}`);
   const { clock = { recordedMs: Math.floor(state.timeMs) } } = map;
   const next: ClusterMap = { ...map, version: mapVersionAt(to), level: to, ...(to >= clockLevel && { clock }) };

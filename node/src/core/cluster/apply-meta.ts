@@ -16,7 +16,9 @@ import {
   planResharding,
 } from './apply-resharding.ts';
 import { denyTokens } from './apply-revocations.ts';
+import { levelOf } from './cluster-map.ts';
 import type { ClusterMap } from './cluster-map.ts';
+import { levelOfCommand } from './command-level.ts';
 import { advancedToken, noHistoryToken } from './history-token.ts';
 import type { AdvanceHistory } from './history-token.ts';
 import { initialize } from './initialize.ts';
@@ -35,6 +37,8 @@ export function applyMetaCommand(before: MetaState, command: MetaCommand, timeMs
   if (command.type === 'initialize') return initialize(state, command.record);
   const map = state.map;
   if (map === undefined) return rejected(state, 'the cluster has not formed yet');
+  const level = levelOfCommand(command);
+  if (levelOf(map) < level) return rejected(state, `the command ${command.type} requires feature level ${level}`);
   if (command.type === 'recordTime' || command.type === 'confirmClock' || command.type === 'correctClock')
     return applyClockCommand(state, map, command, Math.floor(timeMs));
   return applyChange(state, map, command);

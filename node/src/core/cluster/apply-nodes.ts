@@ -2,7 +2,6 @@
 // Adds, drains and removes nodes in the cluster map, and marks them OUT or recovered.
 import type { NodeId } from '@shortlink/common/ids.ts';
 import { firstLevel, releaseFor } from '@shortlink/common/levels.ts';
-import { validateRegionLevel } from './apply-regions.ts';
 import { isSameDescription, levelOf, liveShards, acceptsData } from './cluster-map.ts';
 import type { ClusterMap, NodeDescription, NodeInfo } from './cluster-map.ts';
 import type { MetaCommand } from './meta-commands.ts';
@@ -79,9 +78,7 @@ export function putNode(
 export function validateNodeRegion(
   map: ClusterMap,
   node: Pick<NodeDescription, 'id' | 'name' | 'region'>,
-): { readonly reason: 'LevelTooLow' | 'RegionChanged' | 'NameTaken'; readonly message: string } | undefined {
-  const tooLow = node.region === undefined ? undefined : validateRegionLevel(map);
-  if (tooLow !== undefined) return { reason: 'LevelTooLow', message: tooLow };
+): { readonly reason: 'RegionChanged' | 'NameTaken'; readonly message: string } | undefined {
   const region = regionOf(map, node);
   const known = map.nodes.find(({ id }) => id === node.id);
   if (known !== undefined) {

@@ -4,18 +4,13 @@
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { isRegionName, regionNameRule } from '@shortlink/common/region-name.ts';
-import { regionLevel } from '../stored-levels.ts';
 import { acceptsData } from './cluster-map.ts';
 import type { ClusterMap, ShardInfo } from './cluster-map.ts';
 import type { RegionChange } from './meta-commands.ts';
-import { changed, rejected, unchanged, validateLevel } from './meta-state.ts';
+import { changed, rejected, unchanged } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
 import { firstHome, hasCodes, homeOf, nodesIn, regionNames, regionsOf } from './regions.ts';
 import { describeResharding } from './resharding-steps.ts';
-
-export function validateRegionLevel(map: ClusterMap): string | undefined {
-  return validateLevel(map, regionLevel, 'regions');
-}
 
 /**
  * Returns the reason why the change is invalid, or undefined if it is valid. This function does not check whether there
@@ -24,7 +19,7 @@ export function validateRegionLevel(map: ClusterMap): string | undefined {
 export function validateRegionChange(map: ClusterMap, { homes, readers }: RegionChange): string | undefined {
   if (readers !== undefined && (readers < 1 || readers > limits.readersMax))
     return `readers must be 1 to ${limits.readersMax}, got ${readers}`;
-  return validateRegionLevel(map) ?? (homes && validateHomes(map, homes));
+  return homes && validateHomes(map, homes);
 }
 
 function validateHomes(map: ClusterMap, homes: readonly string[]): string | undefined {
@@ -100,7 +95,7 @@ export function setShardHome(
   if (shard === undefined) return rejected(state, `shard ${id} not found`);
   if (homeOf(map, shard) === region) return unchanged(state, map);
   if (map.succession?.from.includes(id) === true) return rejected(state, busy(map.succession));
-  const problem = validateRegionLevel(map) ?? validateCapacity(map, region);
+  const problem = validateCapacity(map, region);
   if (problem !== undefined) return rejected(state, problem);
   if (!regionsOf(map).homes.includes(region))
     return rejected(state, `region ${region} is not a home; add it to the homes of the cluster first`);

@@ -1,22 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores the IDs of revoked tokens in the cluster map, in bounded space and without losing a revocation (ADR 0041).
-import { features, requiresLevel } from '@shortlink/common/features.ts';
 import { revocationLimits, parseTokenId } from '@shortlink/common/token-id.ts';
-import { clockLevel, signedTokenLevel } from '../stored-levels.ts';
+import { clockLevel } from '../stored-levels.ts';
 import { levelOf } from './cluster-map.ts';
 import type { ClusterMap, DeniedTokens } from './cluster-map.ts';
 import { changed, rejected, unchanged } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
 import { retentionNowMs, timeOffsetMs } from './retention-hold.ts';
 
-export const signedTokenLevelError = requiresLevel(features.signedTokens);
-
 export function denyTokens(
   state: MetaState,
   map: ClusterMap,
   { ids, nowMs }: { readonly ids: readonly string[]; readonly nowMs: number },
 ): Outcome {
-  if (levelOf(map) < signedTokenLevel) return rejected(state, signedTokenLevelError);
   // Use the earlier of the meta group's time and the receiving node's time (`nowMs`), so that a single fast clock
   // cannot expire a revocation.
   const expiryCutoffMs =

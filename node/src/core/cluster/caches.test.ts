@@ -34,7 +34,7 @@ describe('caches in the cluster map', () => {
 
   it('cannot be created below feature level 4, above the limit of 64 caches, or with a database number that is in use', () => {
     const full = run(empty, ...Array.from({ length: cacheLimits.count }, (_, i) => put(`c${i}`, 1, i)));
-    expect(problemOf(old, put('a'))).toBe('caches require feature level 4');
+    expect(problemOf(old, put('a'))).toBe('the command putCache requires feature level 4');
     expect(problemOf(full, put('a'))).toMatch(/limit of 64 caches/);
     expect(problemOf(full, put('c0', 1, 1))).toBe('database 1 is already assigned to cache c1');
   });

@@ -5,7 +5,7 @@ import { metaShardId } from '@shortlink/common/ids.ts';
 import type { RingMember } from '../placement/ring.ts';
 import type { ClusterEvent, EventLog } from './cluster-event.ts';
 import { withEvent } from './cluster-event.ts';
-import { findShard, levelOf, ringMembers } from './cluster-map.ts';
+import { findShard, ringMembers } from './cluster-map.ts';
 import type { ClusterMap, ReplicaInfo } from './cluster-map.ts';
 import type { HistoryToken } from './history-token.ts';
 import type { MetaResult, ReshardingTimes } from './meta-commands.ts';
@@ -92,11 +92,6 @@ export function recordEvent(state: MetaState, event: NewEvent): MetaState {
 
 export function unchanged(state: MetaState, map: ClusterMap): Outcome {
   return { state, result: { ok: true, epoch: map.epoch } };
-}
-
-/** Returns why a command has no effect if the map is below `level`. `feature` is a plural noun, such as "bans". */
-export function validateLevel(map: ClusterMap, level: number, feature: string): string | undefined {
-  return levelOf(map) < level ? `${feature} require feature level ${level}` : undefined;
 }
 
 export function rejected(state: MetaState, message: string): Outcome {

@@ -170,7 +170,7 @@ describe('home regions', () => {
   it.each<MetaCommand>([put('us0', 'us'), { type: 'setRegions', homes: ['eu'] }])(
     'need feature level 4 for the command %j',
     (command) => {
-      expect(rejection(formed({ nodes: 3, shards: 1 }), command)).toContain('regions require feature level 4');
+      expect(rejection(formed({ nodes: 3, shards: 1 }), command)).toContain('requires feature level 4');
     },
   );
 

@@ -4,12 +4,10 @@ import { defined } from '@shortlink/common/assert.ts';
 import { compareBytes, equalBytes, textOrUndefined, toHex } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { reshardingLevel } from '../stored-levels.ts';
 import { acceptsData } from './cluster-map.ts';
 import type { ClusterMap, ShardInfo, Resharding } from './cluster-map.ts';
 import { initialShardsMax } from './initial-splits.ts';
 import type { ReshardingPlan } from './meta-commands.ts';
-import { validateLevel } from './meta-state.ts';
 import { isRemote, withoutReaders } from './regions.ts';
 
 export type TargetRange = Pick<ShardInfo, 'start' | 'end' | 'isAutoCut'>;
@@ -38,8 +36,6 @@ export function targetRanges(map: ClusterMap, plan: ReshardingPlan, isAutomatic:
 
 /** Returns the reason why a split or merge cannot start under this map, or undefined if it can. */
 export function validateResharding(map: ClusterMap, plan: ReshardingPlan): string | undefined {
-  const tooLow = validateLevel(map, reshardingLevel, 'splits and merges');
-  if (tooLow !== undefined) return tooLow;
   if (map.succession !== undefined)
     return `the ${describeResharding(map.succession)} is still running; wait for it or cancel it`;
   const from = sourceShardsOf(map, plan);

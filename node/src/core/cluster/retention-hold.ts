@@ -2,7 +2,6 @@
 // Decides whether data may be deleted because of its age. A cluster cannot distinguish a clock that has jumped ahead
 // from a long downtime, so it holds retention after both. The map records a recent time at which the cluster was
 // running. Every thread can therefore detect a jump on its own, even before the meta group has recorded the hold.
-import { shortHoldLevel } from '../stored-levels.ts';
 
 export interface Hold {
   /** The recorded time before the jump. */
@@ -24,7 +23,7 @@ export interface ClusterClock {
   readonly eventsAgeFromMs?: number | undefined;
 }
 
-type MapClock = { readonly level?: number | undefined; readonly clock?: ClusterClock | undefined } | undefined;
+type MapClock = { readonly clock?: ClusterClock | undefined } | undefined;
 
 /** A clock that is further than this ahead of the recorded time holds retention. */
 export const largeJumpMs: number = 24 * 3_600_000;
@@ -62,8 +61,8 @@ export function isRetentionHeld(map: MapClock, nowMs: number): boolean {
  */
 export function areLinksHeld(map: MapClock, nowMs: number, afterMs = 0, shardTimeMs = 0): boolean {
   if (map?.clock === undefined || retentionHeldAtMs(map, nowMs, shardTimeMs) === undefined) return false;
-  const { clock, level = 0 } = map;
-  if (level < shortHoldLevel || afterMs === 0 || isFuture(Math.max(clock.recordedMs, shardTimeMs), nowMs)) return true;
+  const { clock } = map;
+  if (afterMs === 0 || isFuture(Math.max(clock.recordedMs, shardTimeMs), nowMs)) return true;
   // A gap also includes the time from the last record to the shutdown.
   return Math.max(longestGapMs(clock), nowMs - clock.recordedMs) > afterMs + recordEveryMs.normal;
 }

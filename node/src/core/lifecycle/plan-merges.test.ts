@@ -32,7 +32,6 @@ function plan(fields: Partial<MergeInput>) {
     placement,
     verifiers: ['n3', 'n1', 'n2'],
     verified: undefined,
-    hasProgressReports: true,
     nowMs: 2000,
     stepForMs: 0,
     ...fields,
@@ -133,13 +132,6 @@ describe('a merge', () => {
     expect(plan({ merge, self: 'n3', stepForMs: 90_000 })).toMatchObject({ kind: 'verify' });
     const few = { ...placement, nodes: ['n1', 'n2', 'n4'] };
     expect(plan({ merge, self: 'n3', stepForMs: 90_000, placement: few }), 'the copies come first').toBeUndefined();
-  });
-
-  it('without progress reports, gets no second verifier while the first may still be reading its many rows', () => {
-    const large = [{ object: testObject('o', { rows: 136_000_000 }), holders: ['n1', 'n3'] }];
-    const merge = { ...merged, result: merged.result && { ...merged.result, outputs: large } };
-    expect(plan({ merge, self: 'n2', hasProgressReports: false, nowMs: 60 * 60_000 })).toBeUndefined();
-    expect(plan({ merge, self: 'n2', hasProgressReports: false, ...later })).toMatchObject({ kind: 'verify' });
   });
 
   it('is not abandoned while it runs in another region', () => {

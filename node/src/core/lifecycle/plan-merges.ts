@@ -47,8 +47,6 @@ export interface MergeInput {
   readonly verifiers: readonly NodeId[];
   /** The ID of the merge that this node has verified successfully. */
   readonly verified: number | undefined;
-  /** Whether the feature level lets verifiers report their progress. */
-  readonly hasProgressReports: boolean;
   /** The wall clock. It may be wrong, so it affects only when steps are taken. */
   readonly nowMs: number;
   /**
@@ -71,8 +69,6 @@ export type MergeWork =
  * before a split times out.
  */
 const verifierTurnMs = 90_000;
-/** Without progress reports, a turn must last for a whole merge, including the pauses of a busy node. */
-const unreportedTurn = { minMs: 5 * 60_000, msPerRow: 0.05 };
 /** The leader abandons a merge after this time, even if the merging node is still a member. */
 const mergeTimeoutMs = 12 * 60 * 60_000;
 /**
@@ -88,9 +84,7 @@ export function planMerges(input: MergeInput): MergeWork | undefined {
   if (isLeader && isStuck(merge, input))
     return { kind: 'propose', command: { type: 'mergeAbandoned', merge: merge.id } };
   if (merge.result === undefined) return merge.node === self ? { kind: 'merge', record: merge } : undefined;
-  if (input.hasProgressReports) return planVerification(merge, merge.result, input, verifierTurnMs);
-  const rows = merge.result.outputs.reduce((sum, { object }) => sum + object.rows, merge.result.dropped.rows);
-  return planVerification(merge, merge.result, input, Math.max(unreportedTurn.minMs, rows * unreportedTurn.msPerRow));
+  return planVerification(merge, merge.result, input);
 }
 
 /**
@@ -109,7 +103,7 @@ export function planSlice(input: MergeInput, inputs: readonly ChunkRecord[]): Me
     return isLeader ? { kind: 'propose', command } : undefined;
   }
   // Shard time does not advance in a filling shard, so the age of a step is measured with this node's clock alone.
-  if (merge.result !== undefined) return planVerification(merge, merge.result, { ...input, nowMs: 0 }, verifierTurnMs);
+  if (merge.result !== undefined) return planVerification(merge, merge.result, { ...input, nowMs: 0 });
   if (merge.node === self) return { kind: 'merge', record: merge };
   return isLeader ? { kind: 'propose', command: { type: 'mergeAbandoned', merge: merge.id } } : undefined;
 }
@@ -124,12 +118,7 @@ function planBegin(input: MergeInput): MergeWork | undefined {
   return { kind: 'propose', command: { type: 'merge', node: self, inputs, chunkSetVersion } };
 }
 
-function planVerification(
-  record: MergeRecord,
-  result: MergeResult,
-  input: MergeInput,
-  turnMs: number,
-): MergeWork | undefined {
+function planVerification(record: MergeRecord, result: MergeResult, input: MergeInput): MergeWork | undefined {
   const { self, placement, verifiers, verified } = input;
   if (verified !== record.id) {
     const isAlone = placement.nodes.length === 1;
@@ -141,7 +130,7 @@ function planVerification(
     const stalledMs = latest === undefined ? ageOfStep(record, input) : input.stepForMs;
     // The verifier may have finished, and merely be waiting for the copies.
     const mayHaveFinished = latest !== undefined && lacksCopies(result, placement);
-    const isDue = turn === 0 || (turn > 0 && stalledMs >= turn * turnMs && !mayHaveFinished);
+    const isDue = turn === 0 || (turn > 0 && stalledMs >= turn * verifierTurnMs && !mayHaveFinished);
     return isDue ? { kind: 'verify', record, result } : undefined;
   }
   if (lacksCopies(result, placement)) return undefined;

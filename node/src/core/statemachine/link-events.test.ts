@@ -5,7 +5,6 @@ import { expect, it } from 'vitest';
 import { RetainedRows } from '../chunk/rows/retained-rows.ts';
 import { annotateCommands } from './annotate-commands.ts';
 import type { Command } from './commands/table.ts';
-import { encodeEntry } from './entry-codec.ts';
 import { withEvents } from './link-events.ts';
 import { withHistory } from './prepare.ts';
 import type { AuditEvent } from './rows/event-row.ts';
@@ -110,32 +109,15 @@ it('records an event for a change even if the same log entry then closes the sha
   expect(summary(audit(new TestShard(), ...commands))).toEqual(['link.created a']);
 });
 
-it('requests no events for a log entry if events are disabled, the feature level is too low, or no link changes', () => {
+it('requests no events for a log entry if events are disabled or no link changes', () => {
   const { memory: reader, scope, state } = new TestShard();
   const tier = { reader, scope, generations: state.generations };
-  const context = { tier, seenIndex: 0, shardLevel: 4, clusterLevel: 5, eventsKeepMs: keepMs, random };
+  const context = { tier, seenIndex: 0, eventsKeepMs: keepMs, random };
   const links = [createLink('a')];
   const keys = [kvPut('a', 'v')];
   expect(annotateCommands(links, context)).toHaveLength(2);
   expect(annotateCommands(links, { ...context, eventsKeepMs: 0 })).toBe(links);
-  expect(annotateCommands(links, { ...context, clusterLevel: 4 })).toBe(links);
   expect(annotateCommands(keys, context)).toBe(keys);
-});
-
-it('below feature level 6, an entry is encoded as if its commands had no credentials', () => {
-  const { memory: reader, scope, state } = new TestShard();
-  const tier = { reader, scope, generations: state.generations };
-  const fixed = { bytes: (length: number) => new Uint8Array(length) };
-  const create = createLink('a');
-  const ann = { name: 'ann', from: 0 };
-  const sent = [{ ...create, actors: [{ ...ann, credential: 'key:1', isRestricted: true }] }];
-  const encode = (commands: readonly Command[]) => encodeEntry({ timeMs: 1, idempotencyWindowMs: 1, commands });
-  const at = (level: number) => {
-    const levels = { shardLevel: 2, clusterLevel: level };
-    return encode(annotateCommands(sent, { tier, seenIndex: 0, ...levels, eventsKeepMs: keepMs, random: fixed }));
-  };
-  expect(at(5)).toEqual(encode(withEvents([{ ...create, actors: [ann] }], { keepMs }, fixed)));
-  expect(at(6)).toEqual(encode(withEvents(sent, { keepMs, hasDestinations: true }, fixed)));
 });
 
 it('the largest log entry still fits in a peer frame after events are added', () => {

@@ -9,8 +9,6 @@ import { isOwned } from './routing.ts';
 export interface PrepareContext extends DrawContext {
   /** How long link history is kept. If it is 0 or undefined, changes are not recorded. */
   readonly historyMs?: number | undefined;
-  /** Whether the feature level allows recording the former destinations of links. */
-  readonly keepsDestinations?: boolean | undefined;
 }
 
 export type Prepared =
@@ -34,9 +32,9 @@ export function prepareCommands(commands: readonly Command[], context: PrepareCo
     if (problem !== undefined) return { kind: 'invalid', command: index, problem };
     if (!isOwned(command, context.shardRange)) return { kind: 'wrongShard', command: index };
   }
-  const { historyMs = 0, keepsDestinations = false } = context;
+  const { historyMs = 0 } = context;
   const complete = commands.map((given) => {
-    const command = keepsDestinations ? withDestinations(given) : given;
+    const command = withDestinations(given);
     return historyMs === 0 ? command : withHistory(command, historyMs);
   });
   return drawMissing(complete, context);

@@ -4,13 +4,12 @@ import type { ErrorReason } from '@shortlink/common/error-reasons.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ErrorKind } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { isReplaced, levelOf } from '../../core/cluster/cluster-map.ts';
+import { isReplaced } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { encodeCommand } from '../../core/statemachine/command-codec.ts';
 import { isMaintenance } from '../../core/statemachine/commands/table.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import type { Changes } from '../../core/statemachine/reads/change-log.ts';
-import { visitReadOf } from '../../core/statemachine/reads/link-reads.ts';
 import { decodeReadResult, encodeReadOp } from '../../core/statemachine/reads/read-codec.ts';
 import type { ReadOp, ReadResult } from '../../core/statemachine/reads/reads.ts';
 import { resolutionOf } from '../../core/statemachine/reads/resolution.ts';
@@ -261,7 +260,7 @@ export class ShardsClient implements Shards {
         return check.isChanging(code) ? this.#whenReleased(check, code, resolution, deadlineMs) : resolution;
       });
     }
-    const operations = codes.map((code) => visitReadOf(code, levelOf(this.#map)));
+    const operations = codes.map((code) => ({ type: 'linkVisit', code }) as const);
     const forwarded =
       local === undefined ? await this.#readElsewhere(shard, operations, { consistency, deadlineMs }) : [];
     const isResolved = forwarded.length > 0 && forwarded.every(({ kind }) => kind !== 'moved');
@@ -269,7 +268,7 @@ export class ShardsClient implements Shards {
   }
 
   async #resolveUncached(shard: ShardId, codes: readonly string[], options: ReadOptions): Promise<LinkResolution[]> {
-    const operations = codes.map((code) => visitReadOf(code, levelOf(this.#map)));
+    const operations = codes.map((code) => ({ type: 'linkVisit', code }) as const);
     return (await this.read(shard, operations, options)).map(resolutionOf);
   }
 

@@ -9,6 +9,7 @@ import { ShardHousekeeping } from './shard-housekeeping.ts';
 
 it('removes expired records and their index entries, page by page', () => {
   const shard = new TestShard();
+  shard.state.level = minimumLevel;
   const codes = Array.from({ length: 600 }, (_, i) => `link${i}`);
   shard.applyAll(...codes.flatMap((code, i) => [createLink(code), withHistory(deleteLink(code), i === 0 ? 101 : 100)]));
   shard.timeMs += 100;

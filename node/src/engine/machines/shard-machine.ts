@@ -1,13 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
-import {
-  attributionLevel,
-  leaseLevel,
-  minimumLevel,
-  recordLevel,
-  unambiguousCodeLevel,
-} from '@shortlink/common/levels.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
 import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
 import { eventExtensionMs } from '../../core/cluster/event-age.ts';
 import type { ShardSize } from '../../core/cluster/shard-load.ts';
@@ -45,6 +39,7 @@ import { decodeShardState, encodeShardState, initialShardState } from '../../cor
 import type { ShardState } from '../../core/statemachine/state/shard-state.ts';
 import type { StateReader } from '../../core/statemachine/state/state-reader.ts';
 import { StateTx } from '../../core/statemachine/state/state-tx.ts';
+import { leaseLevel } from '../../core/stored-levels.ts';
 import type { KeyRange, KvEngine, WriteBatch } from '../../ports/kv-engine.ts';
 import type { Shortage } from '../../ports/peers.ts';
 import type { Random } from '../../ports/random.ts';
@@ -219,11 +214,10 @@ export class ShardMachine implements Machine {
   }
 
   #annotated(commands: readonly Command[], nowMs: number): readonly Command[] {
-    const { scope, eventsKeepMs, random, level, map } = this.#options;
+    const { scope, eventsKeepMs, random, map } = this.#options;
     const tier = { reader: this.#reader, scope, generations: this.#state.generations };
-    const levels = { shardLevel: this.level, clusterLevel: level() };
     const retention = { eventsKeepMs, eventExtensionMs: eventExtensionMs(map?.(), nowMs) };
-    return annotateCommands(commands, { tier, seenIndex: this.#writtenIndex, ...levels, ...retention, random });
+    return annotateCommands(commands, { tier, seenIndex: this.#writtenIndex, ...retention, random });
   }
 
   /** Rejects the writes that do not fit. Commands that free space and lifecycle steps are always accepted. */
@@ -360,15 +354,10 @@ export class ShardMachine implements Machine {
 
   #prepareContext(): PrepareContext | undefined {
     const shardRange = this.#options.range();
-    const { random, scope } = this.#options;
-    const level = Math.max(this.level, this.#options.level());
-    const keepsDestinations = level >= attributionLevel;
-    const historyMs = level >= recordLevel ? this.#options.historyMs : 0;
-    const unambiguousCodes = level >= unambiguousCodeLevel && this.#options.unambiguousCodes;
-    const settings = { historyMs, keepsDestinations, unambiguousCodes };
+    const { random, scope, historyMs, unambiguousCodes } = this.#options;
     return shardRange === undefined
       ? undefined
-      : { reader: this.#reader, state: this.#state, scope, shardRange, random, ...settings };
+      : { reader: this.#reader, state: this.#state, scope, shardRange, random, historyMs, unambiguousCodes };
   }
 
   /** Returns the view that a serving thread needs to read the rows directly. */

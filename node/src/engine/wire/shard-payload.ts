@@ -5,8 +5,7 @@ import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 
 /**
  * The read mode, which is the first byte of a read payload.
- * - `hot` is linearizable, but returns the result `cold` instead of reading chunks. A node that does not support this
- *   mode reads the chunks anyway.
+ * - `hot` is linearizable, but returns the result `cold` instead of reading chunks.
  * - `lease` reads links under a read lease; see `readLeased`.
  * - `gateway` reads no rows. It requests or returns a gateway lease; see `serveGateway`.
  */

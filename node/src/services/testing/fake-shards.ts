@@ -5,7 +5,7 @@ import { emptyBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { attributionLevel, newestLevel, recordLevel } from '@shortlink/common/levels.ts';
+import { newestLevel } from '@shortlink/common/levels.ts';
 import { sha256 } from '../../adapters/system/sha256.ts';
 import { applyMetaCommand } from '../../core/cluster/apply-meta.ts';
 import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
@@ -91,6 +91,8 @@ export class FakeShards implements Shards {
   level = newestLevel;
   /** The leaders' setting of `links.unambiguousCodes`. */
   unambiguousCodes = false;
+  /** If false, entries have no owner notes, like some in stored logs. */
+  notesOwners = true;
   /** How long events are kept. 0 disables the audit log. */
   eventsKeepMs = 0;
   /** If false, this node has no replicas, so it must fetch changes from other nodes. */
@@ -131,17 +133,13 @@ export class FakeShards implements Shards {
     const scope = { shard, slot: 1 };
     const random = { bytes: (length: number) => this.#bytes(length) };
     state.level = this.level;
-    const historyMs = this.level >= recordLevel ? 30 * 24 * 3_600_000 : 0;
-    const kept = {
-      historyMs,
-      keepsDestinations: this.level >= attributionLevel,
-      unambiguousCodes: this.unambiguousCodes,
-    };
+    const kept = { historyMs: 30 * 24 * 3_600_000, unambiguousCodes: this.unambiguousCodes };
     const prepared = prepareCommands(commands, { reader: rows, scope, state, shardRange: info, random, ...kept });
     if (prepared.kind !== 'prepared') throw new ServiceError('invalid', JSON.stringify(prepared));
     const tier = { reader: rows, scope, generations: state.generations };
-    const settings = { shardLevel: this.level, clusterLevel: this.level, eventsKeepMs: this.eventsKeepMs, random };
-    const all = annotateCommands(prepared.commands, { tier, seenIndex: state.appliedIndex, ...settings });
+    const settings = { eventsKeepMs: this.eventsKeepMs, random };
+    const annotated = annotateCommands(prepared.commands, { tier, seenIndex: state.appliedIndex, ...settings });
+    const all = annotated.filter(({ type }) => this.notesOwners || type !== 'noteOwners');
     const data = encodeEntry({ timeMs: this.nowMs, idempotencyWindowMs: 600_000, commands: all });
     const tx = new StateTx(rows, scope);
     const results = applyEntry(state, { index: state.appliedIndex + 1, term: 1, data }, tx);

@@ -38,10 +38,10 @@ it("if a change to another creator's link is rejected, the watcher receives no e
 });
 
 it.each(['connected', 'disconnected'])(
-  "below feature level 3, a deletion resets a %s watcher without revealing other creators' codes (W-I2)",
+  "in a log without owner notes, a deletion resets a %s watcher without revealing other creators' codes (W-I2)",
   async (where) => {
     const { shards, client, connect, write } = await newWorld();
-    shards.level = 2;
+    shards.notesOwners = false;
     for (const code of ['kept', 'lost']) await write(createLink(code, { creatorId: 'ann' }));
     await write(createLink('secret', { creatorId: 'bob' }));
     await write(updateLink('kept', { url: 'https://example.com/new' }));

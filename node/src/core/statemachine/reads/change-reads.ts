@@ -4,7 +4,6 @@ import { defined } from '@shortlink/common/assert.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { entryChecksumLevel, watchReadLevel } from '@shortlink/common/levels.ts';
 import { readTexts, writeTexts } from '../../lifecycle/fields-codec.ts';
 import { pointNamespaces, shardStateKey } from '../rows/keys.ts';
 import {
@@ -25,7 +24,6 @@ import type { ChangedRow, ReadOp, ReadOpOf, ReadResult, ReadResultOf } from './r
 
 export const changesRead: ReadSpec<ReadOpOf<'changes'>> = {
   number: 6,
-  level: watchReadLevel,
   write(writer, { after, withOwners }) {
     writeOptionalNumber(writer, after);
     writeFlag(writer, withOwners);
@@ -56,7 +54,6 @@ export const changesResult: ResultSpec<ReadResultOf<'changes'>> = {
 
 export const entryChecksumRead: ReadSpec<ReadOpOf<'entryChecksum'>> = {
   number: 90,
-  level: entryChecksumLevel,
   write: (writer, { index }) => void writer.varint(index),
   read: (reader) => ({ type: 'entryChecksum', index: reader.varint() }),
   revealedLink: () => 'none',
@@ -74,7 +71,6 @@ export const entryChecksumResult: ResultSpec<ReadResultOf<'entryChecksum'>> = {
 
 export const changedRowsRead: ReadSpec<ReadOpOf<'changedRows'>> = {
   number: 9,
-  level: watchReadLevel,
   write: (writer, { after, withOwners }) => writeFlag(writer.varint(after), withOwners),
   read: (reader) => ({ type: 'changedRows', after: reader.varint(), withOwners: readFlag(reader) }),
   revealedLink: () => 'any',

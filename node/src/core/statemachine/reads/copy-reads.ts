@@ -3,7 +3,6 @@
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { reshardingLevel } from '@shortlink/common/levels.ts';
 import { dedupKeysOf, specOf } from '../commands/table.ts';
 import { readCopiedRow, readRowName, writeCopiedRow, writeRowName } from '../rows/copied-row.ts';
 import type { RowName } from '../rows/copied-row.ts';
@@ -31,7 +30,6 @@ const touchedMaxBytes = 1024 * 1024;
 
 export const copyStateRead: ReadSpec<ReadOpOf<'copyState'>> = {
   number: 50,
-  level: reshardingLevel,
   write: (writer, { after }) => writeOptionalNumber(writer, after),
   read: (reader) => ({ type: 'copyState', after: readOptionalNumber(reader) }),
   // Delay the response until the `close` command is released (docs/spec/read-leases.md), which happens only after all
@@ -91,7 +89,6 @@ export const copyStateResult: ResultSpec<ReadResultOf<'copyState'>> = {
 
 export const copyRowsRead: ReadSpec<ReadOpOf<'copyRows'>> = {
   number: 51,
-  level: reshardingLevel,
   write: (writer, { wanted }) => writeList(writer, wanted, writeWanted),
   read: (reader) => ({ type: 'copyRows', wanted: readList(reader, readWanted) }),
   revealedLink: () => 'none',

@@ -2,7 +2,6 @@
 // Specifies the read of a page of a shard's events, in the order of their positions (`eventPosition`).
 import { compareBytes } from '@shortlink/common/bytes.ts';
 import { eventTypes } from '@shortlink/common/events.ts';
-import { eventLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { decodeEvent, encodeEvent } from '../rows/event-row.ts';
 import { getUint64, namespaces } from '../rows/keys.ts';
@@ -24,7 +23,6 @@ import { scanRows } from './tiers.ts';
 
 export const eventsRead: ReadSpec<EventsRead> = {
   number: 70,
-  level: eventLevel,
   write(writer, { gte, lt, reverse, limit, actor, types = [] }) {
     writeOptional(writer.bytes(gte), lt, (end) => writer.bytes(end));
     writeFlag(writer, reverse);

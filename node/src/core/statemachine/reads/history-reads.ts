@@ -2,7 +2,6 @@
 // Specifies the reads of a link's history and of the trash.
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { recordLevel } from '@shortlink/common/levels.ts';
 import { linkSuffix } from '../rows/keys.ts';
 import { decodeVersion, encodeVersion } from '../rows/link-history.ts';
 import type { LinkVersion } from '../rows/link-history.ts';
@@ -13,7 +12,6 @@ import type { ReadOpOf, ReadResultOf } from './reads.ts';
 
 export const linkHistoryRead: ReadSpec<ReadOpOf<'linkHistory'>> = {
   number: 13,
-  level: recordLevel,
   write: (writer, { code }) => void writer.text(code),
   read: (reader) => ({ type: 'linkHistory', code: reader.text() }),
   revealedLink: ({ code }) => ({ code }),
@@ -29,7 +27,6 @@ export const linkHistoryResult: ResultSpec<ReadResultOf<'linkHistory'>> = {
 
 export const trashRead: ReadSpec<ReadOpOf<'trash'>> = {
   number: 14,
-  level: recordLevel,
   write(writer, { creatorId, before, sinceMs, limit }) {
     writeOptional(writer, creatorId, (id) => writer.text(id));
     writeOptional(writer, before, (position) => writer.bytes(position));

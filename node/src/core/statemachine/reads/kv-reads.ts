@@ -3,7 +3,6 @@
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { textOrUndefined } from '@shortlink/common/bytes.ts';
-import { firstLevel } from '@shortlink/common/levels.ts';
 import {
   readFlag,
   readList,
@@ -19,7 +18,6 @@ import type { KvRow, ReadOpOf, ReadResultOf } from './reads.ts';
 
 export const kvGetRead: ReadSpec<ReadOpOf<'kvGet'>> = {
   number: 3,
-  level: firstLevel,
   write: (writer, { key }) => void writer.bytes(key),
   read: (reader) => ({ type: 'kvGet', key: reader.bytes() }),
   revealedLink: ({ key }) => {
@@ -43,7 +41,6 @@ export const kvResult: ResultSpec<ReadResultOf<'kv'>> = {
 
 export const kvRangeRead: ReadSpec<ReadOpOf<'kvRange'>> = {
   number: 4,
-  level: firstLevel,
   write(writer, operation) {
     writer.bytes(operation.gte);
     writeOptional(writer, operation.lt, (lt) => writer.bytes(lt));

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Specifies the read of all links of a shard in code order, from RocksDB and chunks.
 import { fromUtf8, keyAfter } from '@shortlink/common/bytes.ts';
-import { recordLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { linkSuffix, namespaces } from '../rows/keys.ts';
 import { decodeLinkRow, expiredUrlOf, isExpired } from '../rows/link-row.ts';
@@ -14,7 +13,6 @@ import { scanRows } from './tiers.ts';
 
 export const linkRangeRead: ReadSpec<ReadOpOf<'linkRange'>> = {
   number: 10,
-  level: recordLevel,
   write: (writer, { after, limit }) => void writer.text(after).varint(limit),
   read: (reader) => ({ type: 'linkRange', after: reader.text(), limit: readPositive(reader, 'limit') }),
   revealedLink: () => 'any',

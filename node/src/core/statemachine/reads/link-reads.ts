@@ -2,7 +2,6 @@
 // Specifies the reads of one link and of a creator's links.
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
-import { blockReadLevel, firstLevel, linkVisitLevel, reshardingLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { linkSuffix, namespaces } from '../rows/keys.ts';
@@ -28,7 +27,6 @@ import { getRow } from './tiers.ts';
 
 export const linkRead: ReadSpec<ReadOpOf<'link'>> = {
   number: 1,
-  level: firstLevel,
   write: (writer, { code }) => void writer.text(code),
   read: (reader) => ({ type: 'link', code: reader.text() }),
   revealedLink: ({ code }) => ({ code }),
@@ -39,7 +37,6 @@ export const linkRead: ReadSpec<ReadOpOf<'link'>> = {
 
 export const linkVisitRead: ReadSpec<ReadOpOf<'linkVisit'>> = {
   number: 73,
-  level: linkVisitLevel,
   write: (writer, { code }) => void writer.text(code),
   read: (reader) => ({ type: 'linkVisit', code: reader.text() }),
   revealedLink: ({ code }) => ({ code }),
@@ -54,11 +51,6 @@ export const linkVisitRead: ReadSpec<ReadOpOf<'linkVisit'>> = {
     return result.expiredUrl !== undefined && isAliasUrl(url) ? { ...result, aliasUrl: url } : result;
   },
 };
-
-/** Returns the read that resolves a code for a visitor, and that every node supports at this feature level. */
-export function visitReadOf(code: string, level: number): ReadOpOf<'link' | 'linkVisit'> {
-  return { type: level >= linkVisitLevel ? 'linkVisit' : 'link', code };
-}
 
 /** Returns the result of reading a link whose row has this value, at this shard time. */
 export function linkResultOf(
@@ -119,7 +111,6 @@ export const goneResult: ResultSpec<ReadResultOf<'gone'>> = {
 
 export const linkBlockRead: ReadSpec<ReadOpOf<'linkBlock'>> = {
   number: 66,
-  level: blockReadLevel,
   write: (writer, { code }) => void writer.text(code),
   read: (reader) => ({ type: 'linkBlock', code: reader.text() }),
   revealedLink: ({ code }) => ({ code }),
@@ -138,7 +129,6 @@ export const linkBlockResult: ResultSpec<ReadResultOf<'linkBlock'>> = {
 
 export const linksRead: ReadSpec<ReadOpOf<'links'>> = {
   number: 2,
-  level: firstLevel,
   write(writer, { creatorId, afterRevision, limit }) {
     writer.text(creatorId).varint(afterRevision).varint(limit);
   },
@@ -166,7 +156,6 @@ export const linksResult: ResultSpec<ReadResultOf<'links'>> = {
 
 export const linksByTimeRead: ReadSpec<ReadOpOf<'linksByTime'>> = {
   number: 52,
-  level: reshardingLevel,
   write: (writer, { creatorId, after, limit }) => void writer.text(creatorId).bytes(after).varint(limit),
   read(reader) {
     const creatorId = reader.text();

@@ -41,8 +41,6 @@ export type RevealedLink = { readonly code: string } | 'any' | 'none';
 export interface ReadSpec<Operation> {
   /** Identifies the type on the wire. Never change or reuse a number. */
   readonly number: number;
-  /** The feature level that a node must support to receive this read. */
-  readonly level: number;
   write(writer: ByteWriter, operation: Operation): void;
   /** @throws DecodeError if the operation is malformed or exceeds a limit. */
   read(reader: ByteReader): Operation;

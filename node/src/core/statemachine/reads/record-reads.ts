@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Specifies the reads of one record and of a page of records. Most of them treat expired records as nonexistent.
 import { prefixEnd } from '@shortlink/common/bytes.ts';
-import { clockLevel, recordLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { namespaces } from '../rows/keys.ts';
 import { decodeRecordRow, recordIdOf, recordKinds, recordTimeMs, unexpired } from '../rows/record-row.ts';
@@ -23,7 +22,6 @@ import type { Tiers } from './tiers.ts';
 
 export const recordRead: ReadSpec<ReadOpOf<'record'>> = {
   number: 11,
-  level: recordLevel,
   write: (writer, { key }) => void writer.bytes(key),
   read: (reader) => ({ type: 'record', key: reader.bytes() }),
   revealedLink: () => 'none',
@@ -37,7 +35,6 @@ export const recordRead: ReadSpec<ReadOpOf<'record'>> = {
 
 export const recordsRead: ReadSpec<ReadOpOf<'records'>> = {
   number: 12,
-  level: recordLevel,
   write: (writer, { gte, limit }) => void writer.bytes(gte).varint(limit),
   read: (reader) => ({ type: 'records', gte: reader.bytes(), limit: readPositive(reader, 'limit') }),
   revealedLink: () => 'none',
@@ -47,7 +44,6 @@ export const recordsRead: ReadSpec<ReadOpOf<'records'>> = {
 
 export const recordRangeRead: ReadSpec<ReadOpOf<'recordRange'>> = {
   number: 34,
-  level: recordLevel,
   write: (writer, { gte, lt }) => void writer.bytes(gte).bytes(lt),
   read: (reader) => ({ type: 'recordRange', gte: reader.bytes(), lt: reader.bytes() }),
   revealedLink: () => 'none',
@@ -56,7 +52,6 @@ export const recordRangeRead: ReadSpec<ReadOpOf<'recordRange'>> = {
 
 export const storedRecordsRead: ReadSpec<ReadOpOf<'storedRecords'>> = {
   number: 35,
-  level: clockLevel,
   write: (writer, { gte, lt }) => void writer.bytes(gte).bytes(lt),
   read: (reader) => ({ type: 'storedRecords', gte: reader.bytes(), lt: reader.bytes() }),
   revealedLink: () => 'none',

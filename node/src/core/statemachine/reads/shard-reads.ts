@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Specifies the read of a shard's generations and chunks, and the results that several reads share.
-import { firstLevel } from '@shortlink/common/levels.ts';
 import { readLifecycleView, writeLifecycleView } from '../../lifecycle/view-codec.ts';
 import { readLifecycle } from './read-lifecycle.ts';
 import type { ReadSpec, ResultSpec } from './read-spec.ts';
@@ -8,7 +7,6 @@ import type { ReadOpOf, ReadResultOf } from './reads.ts';
 
 export const lifecycleRead: ReadSpec<ReadOpOf<'lifecycle'>> = {
   number: 5,
-  level: firstLevel,
   write: (writer, { knownVersion }) => void writer.varint(knownVersion),
   read: (reader) => ({ type: 'lifecycle', knownVersion: reader.varint() }),
   revealedLink: () => 'none',

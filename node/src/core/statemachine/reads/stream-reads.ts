@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Specifies the reads of a stream's messages and of stream names.
 import { textOrUndefined } from '@shortlink/common/bytes.ts';
-import { watchReadLevel } from '@shortlink/common/levels.ts';
 import { decodeStreamHead, encodeStreamHead } from '../rows/stream-head.ts';
 import { streamPoint } from '../rows/stream-keys.ts';
 import {
@@ -21,7 +20,6 @@ import type { ReadOpOf, ReadResultOf } from './reads.ts';
 
 export const streamRead: ReadSpec<ReadOpOf<'stream'>> = {
   number: 7,
-  level: watchReadLevel,
   write(writer, { name, maxBytes, from, byShardTime = false }) {
     writer.text(name).varint(maxBytes);
     writeOptionalNumber(writer, from);
@@ -59,7 +57,6 @@ export const streamReadResult: ResultSpec<ReadResultOf<'streamRead'>> = {
 
 export const streamsRead: ReadSpec<ReadOpOf<'streams'>> = {
   number: 8,
-  level: watchReadLevel,
   write: (writer, { prefix, after, limit }) => void writer.text(prefix).text(after).varint(limit),
   read: (reader) => ({
     type: 'streams',

@@ -2,7 +2,6 @@
 // Specifies the read of the links that have expired, but have not been collected. It seeks in the expiry index of each
 // tier, and reads no link.
 import { compareBytes, emptyBytes, keyAfter } from '@shortlink/common/bytes.ts';
-import { coldExpiryLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { decodeIndexRow } from '../rows/index-row.ts';
 import { expiryIndexSuffix, namespaces } from '../rows/keys.ts';
@@ -15,7 +14,6 @@ const indexScanRows = 1000;
 
 export const uncollectedRead: ReadSpec<ReadOpOf<'uncollected'>> = {
   number: 72,
-  level: coldExpiryLevel,
   write: (writer, { gte }) => void writer.bytes(gte),
   read: (reader) => ({ type: 'uncollected', gte: reader.bytes() }),
   revealedLink: () => 'none',

@@ -4,26 +4,6 @@ import { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { concatBytes, fromUtf8, isUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import {
-  aliasRecordLevel,
-  attentionLevel,
-  attributionLevel,
-  clickLevel,
-  eventLevel,
-  expiredLinkLevel,
-  presetLevel,
-  recordIndexLevel,
-  recordLevel,
-  reuseLevel,
-  scimGroupLevel,
-  scimLevel,
-  reportKeyLevel,
-  sharedReportLevel,
-  submittedFormLevel,
-  teamLevel,
-  userLevel,
-  webhookLevel,
-} from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { decodeKvValue, encodeKvValue } from './kv-row.ts';
 import { readOptionalNumber, writeOptionalNumber } from './wire-fields.ts';
@@ -69,47 +49,6 @@ export const recordKinds = {
   qrDesign: 91,
 } as const;
 export type RecordKind = keyof typeof recordKinds;
-
-/** The feature level that introduced each kind. Nodes reject unknown kinds. */
-export const recordKindLevels: Readonly<Record<RecordKind, number>> = {
-  linkHistory: recordLevel,
-  apiKey: recordLevel,
-  session: recordLevel,
-  seriesHead: recordLevel,
-  seriesBucket: recordLevel,
-  countWriter: recordLevel,
-  user: userLevel,
-  team: teamLevel,
-  backupState: recordLevel,
-  topic: recordLevel,
-  consumerGroup: recordLevel,
-  linkVisits: recordLevel,
-  linkPurge: recordLevel,
-  expiredLinkScan: expiredLinkLevel,
-  reuseKey: reuseLevel,
-  linkAlias: aliasRecordLevel,
-  aliasScan: aliasRecordLevel,
-  submittedForm: submittedFormLevel,
-  clickSegment: clickLevel,
-  clickRow: clickLevel,
-  clickFloor: clickLevel,
-  formerDestinations: attributionLevel,
-  linkFlag: attentionLevel,
-  unknownCodes: attentionLevel,
-  dismissal: attentionLevel,
-  event: eventLevel,
-  webhook: webhookLevel,
-  webhookCursor: webhookLevel,
-  scimUser: scimLevel,
-  deactivation: scimLevel,
-  scimGroup: scimGroupLevel,
-  indexEntry: recordIndexLevel,
-  indexProgress: recordIndexLevel,
-  sharedReport: sharedReportLevel,
-  reportKey: reportKeyLevel,
-  utmPreset: presetLevel,
-  qrDesign: presetLevel,
-};
 
 export interface RecordRow {
   readonly value: Uint8Array;

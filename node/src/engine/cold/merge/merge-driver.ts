@@ -148,7 +148,6 @@ export class MergeDriver {
       verifiers:
         merge === undefined || isRemote(role.map, shard, role.self) ? [] : this.#verifiersOf(shard, merge, role),
       verified: this.#verified.get(shard),
-      hasProgressReports: true,
       nowMs: this.#context.clock.nowMs(),
       stepForMs: merge === undefined ? 0 : this.#stepForMs(shard, merge),
     };

@@ -4,7 +4,6 @@ import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
-import { actorLevel, auditLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { readFlag, writeFlag } from '../../rows/wire-fields.ts';
 
@@ -52,13 +51,6 @@ export function actorsOf(senders: readonly (Sender | undefined)[]): readonly Act
 export function actorAt({ actors }: WithActors, index = 0): Actor | undefined {
   const actor = actors?.findLast(({ from }) => from <= index);
   return actor?.name === '' ? undefined : actor;
-}
-
-/** Strips what nodes at this feature level cannot decode from the actors of the commands. */
-export function withActorsForLevel<T extends WithActors>(level: number, commands: readonly T[]): readonly T[] {
-  if (level < actorLevel) return commands.map((command) => ({ ...command, actors: undefined }));
-  if (level >= auditLevel || !commands.some(({ actors }) => hasCredentials(actors))) return commands;
-  return commands.map((command) => ({ ...command, actors: command.actors?.map(({ name, from }) => ({ name, from })) }));
 }
 
 export function hasCredentials(actors: WithActors['actors']): boolean {

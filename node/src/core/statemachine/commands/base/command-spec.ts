@@ -18,7 +18,7 @@ export interface CommandSpec<Command> {
   write(writer: ByteWriter, command: Command): void;
   /** @throws DecodeError */
   read(reader: ByteReader): Command;
-  /** Fields that were added after the type was released. */
+  /** The optional fields of the command's extended form. */
   readonly extension?: CommandExtension<Command>;
   /** Returns the command with link history recording enabled. The leader calls this before proposing. */
   withHistory?(command: Command, history: HistorySettings): Command;

@@ -14,7 +14,7 @@ export interface RecordEvents {
   readonly keepMs: number;
   /** The links that each command of the entry may change, in order. Each item reserves one event ID. */
   readonly codes: readonly string[];
-  /** Whether events record every destination, rather than only the link's URL. */
+  /** Absent in the basic form of the command, whose events record the link's URL but no other destination. */
   readonly hasDestinations?: boolean | undefined;
 }
 
