@@ -15,6 +15,7 @@ each operation that returns a result as \`api.OPERATION_ID()\`, and you can [gen
 
 - Authenticate with \`Authorization: Bearer TOKEN\`. To [act for a team](../teams.md#act-for-a-team), add \`X-Shortlink-Team: NAME\`.
 - Request bodies are uncompressed \`application/json\` in UTF-8. Unknown fields are rejected.
+- An unknown query parameter is rejected with 422, except in the steps of single sign-on.
 - Responses are UTF-8. If your HTTP library needs a charset in \`Content-Type\`, send \`Accept: application/json; charset=utf-8\`.
 - Responses may gain fields, so clients must ignore those that they do not know.
 - [Errors](errors.md) have a [Problem](#problem) body (RFC 9457). A 429 or 503 has \`Retry-After\`, and every response has \`X-Request-Id\`.

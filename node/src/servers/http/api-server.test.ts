@@ -176,7 +176,7 @@ describe('HTTP details', () => {
   test('the server accepts absolute request targets and any Host header', async () => {
     const get = (target: string, host: string) =>
       sendThenRead(`GET ${target} HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`);
-    expect(await get('http://go.example.com/openapi.json?x', 'a')).toMatch(/^HTTP\/1\.1 200 /);
+    expect(await get('http://go.example.com/openapi.json?', 'a')).toMatch(/^HTTP\/1\.1 200 /);
     expect(await get('http://go.example.com', 'a')).toMatch(/^HTTP\/1\.1 404 /);
     for (const host of ['b\u00c3\u00bccher.example', '::1', 'http://go.example.com', 'a, b'])
       expect(await get('/openapi.json', host)).toMatch(/^HTTP\/1\.1 200 /);

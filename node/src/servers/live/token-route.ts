@@ -12,6 +12,7 @@ import { audited } from '../http/request/audited-requests.ts';
 import { readJsonBody } from '../http/request/body.ts';
 import { credentialsOf } from '../http/request/request-credentials.ts';
 import { mayUseCookies } from '../shared/cors.ts';
+import { checkParameterNames } from '../shared/parameter-names.ts';
 import { browserCredentials } from './browser-credentials.ts';
 import type { LiveRequest, LiveRoute } from './live-route.ts';
 
@@ -42,11 +43,12 @@ export function tokenRoute(options: TokenRouteOptions): LiveRoute {
 
 async function serve(
   { authenticator, signed, origins }: TokenRouteOptions,
-  { message, body: source, response }: LiveRequest,
+  { message, body: source, response, query }: LiveRequest,
 ): Promise<void> {
   // Accept only the Authorization header, so that a cookie cannot be exchanged for a token that scripts can read.
   const principal = authenticator.principalOf(credentialsOf(message, message.headers.authorization));
   if (principal === undefined) throw missingToken();
+  checkParameterNames(new URLSearchParams(query), []);
   const { value } = await readJsonBody(source);
   // Loaded on first use, because nothing else in this thread needs Zod.
   const { newToken } = await import('@shortlink/api/resources/tokens.ts');
@@ -72,6 +74,7 @@ export function signOutRoute(
     predatesHostCheck: true,
     methods: ['DELETE'],
     handle: async ({ message, response, path, query }) => {
+      checkParameterNames(new URLSearchParams(query), ['access_token']);
       const id = path.slice(prefix.length);
       const principals = browserCredentials(message, query, origins).flatMap(
         (one) => authenticator.principalOf(one) ?? [],

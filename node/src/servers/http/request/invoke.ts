@@ -3,7 +3,6 @@
 // the handler and builds the response. A caller who cannot use the operation is rejected before the body is read.
 import { isPathParameter } from '@shortlink/api/operation.ts';
 import type { InputOf, Operation } from '@shortlink/api/operation.ts';
-import { lenientOperations } from '@shortlink/api/released.ts';
 import { compiled, dropAfterFirstError, validate, validateParameter } from '@shortlink/api/validate.ts';
 import { ackHeader } from '@shortlink/common/ack-level.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
@@ -23,6 +22,7 @@ import {
 } from '../../auth/authorization.ts';
 import type { Principal } from '../../auth/principals.ts';
 import { ageHeader, problemOfError } from '../../shared/error-body.ts';
+import { checkParameterNames } from '../../shared/parameter-names.ts';
 import { ReadAge } from '../../shared/read-age.ts';
 import type { JsonBody } from './body.ts';
 import { JsonText, RawResponse, StreamedText } from './handler.ts';
@@ -211,23 +211,16 @@ function admit({ operation, authentication }: ApiRequest): {
   return { principal, limited: principal };
 }
 
-function parametersOf({ id, operation, pathValues, query }: ApiRequest): Record<string, unknown> {
+function parametersOf({ operation, pathValues, query }: ApiRequest): Record<string, unknown> {
   // Operations that redirect read the query themselves. It is either passed on to the live listener, or comes from an
   // identity provider, which may add parameters of its own.
   if (operation.response.status >= 300) return {};
   if (operation.parameters === undefined && query === '') return {};
   const { parameters = {} } = operation;
-  if (!lenientOperations.has(id)) checkQueryEncoding(query);
+  checkQueryEncoding(query);
   const queryValues = new URLSearchParams(query);
   const known = Object.keys(parameters).filter((name) => !isPathParameter(operation, name));
-  const field = [...queryValues.keys()].find((name) => !known.includes(name));
-  if (field !== undefined && (known.length > 0 || !lenientOperations.has(id))) {
-    const expected = known.length === 0 ? 'this operation has none' : `expected one of: ${known.join(', ')}`;
-    throw new ServiceError('invalid', `${field} is not a known query parameter; ${expected}`, {
-      field,
-      reason: 'unknownField',
-    });
-  }
+  checkParameterNames(queryValues, known);
   const entries = Object.entries(parameters).map(([name, schema]) => {
     const inPath = pathValues.get(name);
     return [name, validateParameter(schema, inPath === undefined ? queryValues.getAll(name) : [inPath], name)] as const;

@@ -2,6 +2,7 @@
 // Parses the query strings of room requests.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { SubscribeRequest } from '../../../ports/rooms.ts';
+import { checkParameterNames } from '../../shared/parameter-names.ts';
 import { encodeRoomName, encodeRoomNames } from '../../shared/room-names.ts';
 
 /** @throws ServiceError invalid or malformed */
@@ -26,8 +27,6 @@ function parametersOf(query: string, known: readonly string[]): URLSearchParams 
     throw new ServiceError('malformed', 'the query is not percent-encoded UTF-8; write a percent sign as %25');
   }
   const parameters = new URLSearchParams(query);
-  const field = [...parameters.keys()].find((name) => name !== 'access_token' && !known.includes(name));
-  if (field === undefined) return parameters;
-  const message = `unknown query parameter "${field}"; expected one of: ${known.join(', ')}, access_token`;
-  throw new ServiceError('invalid', message, { field });
+  checkParameterNames(parameters, [...known, 'access_token']);
+  return parameters;
 }

@@ -87,7 +87,7 @@ it.each([
   ['messages?room=news', 'x', 403, 'write room=news'],
   ['members?room=news', undefined, 403, 'read room=news'],
   ['events?pattern=*', undefined, 403, 'read room=*'],
-  ['events?rooms=chat.a', undefined, 422, 'unknown query parameter "rooms"'],
+  ['events?rooms=chat.a', undefined, 422, 'rooms is not a known query parameter'],
   ['events?member=ann', undefined, 422, '1 to 1000 rooms or patterns'],
   ['messages?room=chat.a&room=chat.b', 'x', 422, 'exactly one room'],
   ['messages?room=chat.100%', 'x', 400, 'percent'],

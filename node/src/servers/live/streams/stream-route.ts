@@ -9,6 +9,7 @@ import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import type { Caller } from '../../../services/shared/dependencies.ts';
 import { TtlRefresher } from '../../../services/streams/ttl-refresher.ts';
 import { endResponse } from '../../shared/end-response.ts';
+import { checkParameterNames } from '../../shared/parameter-names.ts';
 import { acceptsOnlyEvents, respondWithRetry } from '../event-source.ts';
 import type { LiveRequest, LiveRoute } from '../live-route.ts';
 import { sendPieces } from './body.ts';
@@ -93,7 +94,11 @@ async function dispatch(
   const { name, query, message } = request;
   if (name.startsWith('__ds/'))
     throw new Rejection(501, 'subscriptions are not supported; read the stream with live=sse or live=long-poll');
-  if (message.method !== 'GET' && message.method !== 'HEAD') return writeStream(tools, request);
+  if (message.method !== 'GET' && message.method !== 'HEAD') {
+    // The protocol requires reads to ignore unknown parameters.
+    checkParameterNames(query, ['access_token']);
+    return writeStream(tools, request);
+  }
   if (message.method === 'HEAD') return describeStream(tools, request);
   if (query.has('position')) return readNumbered(tools, request, response);
   const live = query.get('live');
