@@ -24,4 +24,8 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
       'objects > labels and annotations > shortlink.dev/ports-pending > was removed',
     ],
   },
+  {
+    step: '`auth.strictHostCheck` defaults to true',
+    interfaces: ['options > node > auth.strictHostCheck > default changed from false to true'],
+  },
 ];

@@ -77,7 +77,7 @@ export const authOptions = {
   'auth.strictHostCheck': {
     field: undefined,
     kind: 'bool',
-    default: false,
-    help: 'Apply auth.allowedHosts to every HTTP API and live route. By default, watches, streams, tokens and the basic operations on links, keys and the cluster are exempt.',
+    default: true,
+    help: 'Without authentication, reject requests to the HTTP API and the live port for hosts that auth.allowedHosts does not allow. If false, a web site can control the node through DNS rebinding.',
   },
 } as const satisfies NodeOptionTable;

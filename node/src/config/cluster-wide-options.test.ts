@@ -22,7 +22,7 @@ it('lists each non-default cluster-wide option in a form that can be loaded agai
     'auth.adminTokenFile=/etc/short link/token',
     'auth.clientCaFile=/ca',
     'auth.allowedHosts=a.example,b.example',
-    'auth.strictHostCheck=true',
+    'auth.strictHostCheck=false',
     'objectStore.pathStyle=false',
     'backup.windowMs=1d',
     'backup.url=s3://backups/links',

@@ -7,7 +7,6 @@ import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:
 import type { SecureContextOptions, TlsOptions } from 'node:tls';
 import { bodyLimitsOf } from '@shortlink/api/operation.ts';
 import type { Operation } from '@shortlink/api/operation.ts';
-import { lenientOperations } from '@shortlink/api/released.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
 import { uncached } from '@shortlink/common/cache-control.ts';
 import type { HostPort } from '@shortlink/common/host-port.ts';
@@ -163,7 +162,7 @@ export class ApiServer {
     if (other !== undefined) return other;
     const { id, operation, pathValues } = this.#route(message.method ?? '', path);
     served.operation = id;
-    if (this.#options.strictHostCheck === true || !lenientOperations.has(id)) this.#checkHost(message);
+    this.#checkHost(message);
     // Browsers send a cross-origin POST without a CORS preflight unless the request has a JSON body, so any web page
     // can call POST operations that take no body.
     const skipsPreflight = operation.method === 'POST' && operation.body === undefined;

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
-import { lenientOperations } from '@shortlink/api/released.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import type { LifecycleCommand } from '../../core/statemachine/commands/table.ts';
@@ -35,8 +34,19 @@ afterAll(async () => {
 });
 
 /** The other operations are tested in the test files of their handlers. */
+const testedHere: ReadonlySet<string> = new Set([
+  ...['createLink', 'createLinks', 'listLinks', 'getLink', 'updateLink', 'deleteLink'],
+  ...['listKeys', 'getKey', 'putKey', 'deleteKey', 'change'],
+  ...['listStreams', 'getStream', 'configureStream', 'deleteStream'],
+  ...['listMessages', 'getMessage', 'trimStream', 'deleteMessage'],
+  ...['issueToken', 'denyToken', 'watch', 'getDescription'],
+  ...['getCluster', 'raiseLevel', 'removeNode', 'cancelRemoveNode', 'transferLeadership'],
+  ...['takeOperatorEpoch', 'holdNode', 'releaseNode', 'hastenNode'],
+  ...['uploadShard', 'uploadShards', 'listChunks', 'collectChunks', 'scrubChunks', 'getChunkJob'],
+]);
+
 const operations = (): readonly Operation[] =>
-  operationsIn(document).filter(({ operation }) => lenientOperations.has(String(operation['operationId'])));
+  operationsIn(document).filter(({ operation }) => testedHere.has(String(operation['operationId'])));
 
 function operationOf(id: string): Operation {
   const found = operations().find(({ operation }) => operation['operationId'] === id);

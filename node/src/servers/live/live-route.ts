@@ -30,8 +30,6 @@ export interface LiveRoute {
   readonly isFiniteRead?: (query: string) => boolean;
   readonly owns: (path: string) => boolean;
   readonly methods: readonly string[];
-  /** True for the routes of release 0.2, which accept any Host header unless `auth.strictHostCheck` is set. */
-  readonly predatesHostCheck?: true;
   /** Handles the request. An error thrown before the headers are sent becomes the response. */
   readonly handle: (request: LiveRequest) => Promise<void>;
   /** Ends current and future long-lived responses, for a graceful shutdown. */

@@ -136,9 +136,8 @@ export class LiveServer {
         'noSuchResource',
         'unknown path: this port serves only /api/v1/watch, /api/v1/rooms/{events,messages,members}, /api/v1/tokens and /streams/; use the API port for other requests',
       );
-    const { authenticator, origins, strictHostCheck } = this.#options;
-    if (!authenticator.isConfigured && (strictHostCheck === true || route.predatesHostCheck !== true))
-      checkHost(this.#options, message.headers);
+    const { authenticator, origins } = this.#options;
+    if (!authenticator.isConfigured) checkHost(this.#options, message.headers);
     const { method = '' } = message;
     if (method === 'OPTIONS') {
       response.writeHead(204, preflightHeaders(route.methods, message.headers)).end();

@@ -34,7 +34,6 @@ export function tokenRoute(options: TokenRouteOptions): LiveRoute {
   return {
     name: tokensPath,
     owns: (path) => path === tokensPath,
-    predatesHostCheck: true,
     methods: ['POST'],
     handle: async (request) => serve(options, request),
     drain: () => undefined,
@@ -71,7 +70,6 @@ export function signOutRoute(
   return {
     name: prefix,
     owns: (path) => path.startsWith(prefix),
-    predatesHostCheck: true,
     methods: ['DELETE'],
     handle: async ({ message, response, path, query }) => {
       checkParameterNames(new URLSearchParams(query), ['access_token']);

@@ -11,10 +11,7 @@ import { isFromOtherHost, isListedOrigin } from './cors.ts';
 export interface HostPolicy {
   /** The `auth.allowedHosts` option. */
   readonly allowedHosts?: readonly string[] | undefined;
-  /**
-   * The `auth.strictHostCheck` option. If true, the check also applies to the routes from
-   * releases 0.1 and 0.2, which are exempt by default.
-   */
+  /** The `auth.strictHostCheck` option. If false, `checkHost` accepts every host. */
   readonly strictHostCheck?: boolean | undefined;
   /** The `live.origins` option. Pages from listed origins pass both `checkHost` and `checkOrigin`. */
   readonly origins?: readonly string[] | undefined;
@@ -22,7 +19,7 @@ export interface HostPolicy {
 
 /** @throws ServiceError forbidden */
 export function checkHost(policy: HostPolicy, { host, origin = '' }: IncomingHttpHeaders): void {
-  if (host === undefined || isListedOrigin(policy.origins ?? [], origin)) return;
+  if (policy.strictHostCheck === false || host === undefined || isListedOrigin(policy.origins ?? [], origin)) return;
   const name = hostnameOf(host);
   const cannotRebind = isIP(name.replace(/^\[|\]$/g, '')) !== 0 || /(?:^|\.)localhost$/.test(name);
   if (cannotRebind || isListed(policy, name)) return;

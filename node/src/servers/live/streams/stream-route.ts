@@ -45,7 +45,6 @@ export function newStreamRoute(options: StreamRouteOptions): LiveRoute {
   return {
     name: root,
     owns: (path) => path.startsWith(root),
-    predatesHostCheck: true,
     isFiniteRead: (query) => !new URLSearchParams(query).has('live'),
     methods: ['GET', 'HEAD', 'POST', 'PUT', 'DELETE'],
     handle: async (request) => serve(tools, request),

@@ -52,7 +52,6 @@ export function watchRoute(options: WatchRouteOptions): LiveRoute {
   return {
     name: watchPath,
     owns: (path) => path === watchPath,
-    predatesHostCheck: true,
     methods: ['GET'],
     handle: async (request) => streams.serve(request),
     drain: () => streams.drain(),
