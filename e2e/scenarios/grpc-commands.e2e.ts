@@ -54,13 +54,14 @@ describe.skipIf(!hasOpenssl())('gRPC commands', () => {
     expect(await shell(script)).toEqual({ stdout: 'appended 1\nhello\n', stderr: '' });
   });
 
-  it('the commands explain a TLS mismatch, and warn before sending a token to a discovered plaintext port', async () => {
+  it('the commands explain a TLS mismatch, and use a discovered plaintext port only on request', async () => {
     const list = `"$SL" stream list --grpc 127.0.0.1:${grpcPort}`;
     await expect(shell(list)).rejects.toThrow('check that --grpc-tls');
     await expect(shell(`${list} --grpc-tls`)).rejects.toThrow('self-signed certificate');
     const discovering = `NODE_EXTRA_CA_CERTS=api.pem "$SL" stream list log --api https://127.0.0.1:${apiPort}`;
-    await expect(shell(`${discovering} --grpc-tls`)).rejects.toThrow('the port does not use TLS');
-    expect(await shell(discovering)).toEqual({ stdout: 'log\n', stderr: expect.stringContaining('unencrypted') });
+    await expect(shell(discovering)).rejects.toThrow('the port does not use TLS');
+    for (const flag of ['--grpc-plaintext', `--grpc 127.0.0.1:${grpcPort}`])
+      expect(await shell(`${discovering} ${flag}`)).toEqual({ stdout: 'log\n', stderr: '' });
   });
 
   it.runIf(process.platform === 'linux').each(['watch --stream log', 'stream follow log --from 1'])(

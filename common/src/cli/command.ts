@@ -71,8 +71,6 @@ interface CommandSpec<F extends OptionTable, A extends readonly ArgumentSpec[]> 
   readonly args: A;
   readonly flags: F;
   readonly ignoresSavedFlags?: true;
-  /** Returns a line to print on standard error before the command runs. */
-  readonly warning?: (flags: RawValues<NoInfer<F>>) => string | undefined;
   /** @throws CliError */
   readonly run: (invocation: Invocation<F, A>) => Promise<void>;
 }
@@ -110,8 +108,6 @@ export function command<const F extends OptionTable, const A extends readonly Ar
             : argumentOf(arg, parsed.positionals[i]),
         ]),
       );
-      const warning = spec.warning?.(resolved.values);
-      if (warning !== undefined) io.err(warning);
       const given = new Set(parsed.layer.raw.keys());
       return spec.run({ flags: resolved.values, given, saved, args: args as Arguments<A>, io });
     },

@@ -60,9 +60,13 @@ export const grpcFlags = {
   'grpc-tls': {
     kind: 'bool',
     default: false,
-    help: 'Use TLS for gRPC. Implied if a certificate file is given.',
+    help: 'Use TLS for gRPC. Implied if --api uses HTTPS, or a certificate file is given.',
   },
-  'grpc-plaintext': { kind: 'bool', default: false, help: 'Do not warn about plaintext gRPC when --api uses HTTPS.' },
+  'grpc-plaintext': {
+    kind: 'bool',
+    default: false,
+    help: 'Send gRPC requests and the token unencrypted, although --api uses HTTPS.',
+  },
   'grpc-ca-file': {
     kind: 'string',
     unit: 'FILE',
@@ -82,16 +86,6 @@ export const tlsFileFlags = ['grpc-ca-file', 'grpc-key-file', 'grpc-cert-file'] 
 /** Returns the name of a flag that selects TLS for gRPC, if any was given. */
 export function tlsFlagOf(flags: GrpcTlsFlags): string | undefined {
   return flags['grpc-tls'] ? 'grpc-tls' : tlsFileFlags.find((name) => flags[name] !== undefined);
-}
-
-/**
- * Returns a warning if gRPC would send the token unencrypted although `--api` uses HTTPS. This is not an error, because
- * nodes advertise their plaintext gRPC port, and scripts written for release 0.2 rely on that port.
- */
-export function plaintextWarning(flags: GrpcTlsFlags): string | undefined {
-  if (flags['grpc-plaintext'] || tlsFlagOf(flags) !== undefined || tokenOf(flags) === undefined) return undefined;
-  if (!flags.api.some((url) => /^https:/i.test(url))) return undefined;
-  return 'shortlink: warning: --api uses HTTPS, but gRPC sends the token unencrypted; pass --grpc-tls with the TLS port in --grpc, or --grpc-plaintext to hide this warning';
 }
 
 /** Flags of commands that write links, keys or streams. */

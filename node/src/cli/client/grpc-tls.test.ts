@@ -4,12 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { exitCodes } from '@shortlink/common/cli/exit-codes.ts';
 import { hasOpenssl, makePair } from '@shortlink/common/testing/certificates.ts';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { newAuthenticator } from '../../servers/auth/authenticator.ts';
 import { startGrpc } from '../../servers/grpc/testing/grpc-fixture.ts';
+import { apiToken, testTokens } from '../../servers/testing/api-fixture.ts';
 import { runCli } from '../testing/fake-io.ts';
-import { plaintextWarning } from './client-flags.ts';
-import { tlsContextOf } from './grpc-tls.ts';
 
 it.skipIf(!hasOpenssl())('authenticates with a client certificate, and rejects unusable TLS flags', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'shortlink-tls-'));
@@ -37,18 +36,23 @@ it.skipIf(!hasOpenssl())('authenticates with a client certificate, and rejects u
   expect((await list('--grpc-plaintext')).err).toContain('cannot be combined');
 });
 
-it('uses plaintext gRPC for addresses discovered over HTTPS, and warns if a token would be sent unencrypted', () => {
-  const files = { 'grpc-ca-file': undefined, 'grpc-cert-file': undefined, 'grpc-key-file': undefined };
-  const flags = {
-    ...files,
-    api: ['https://a.example'],
-    token: 't',
-    grpc: [],
-    'grpc-tls': false,
-    'grpc-plaintext': false,
-  };
-  expect(tlsContextOf(flags)).toBeUndefined();
-  expect(plaintextWarning(flags)).toContain('--grpc-tls');
-  for (const other of [{ 'grpc-tls': true }, { 'grpc-plaintext': true }, { token: undefined }, { api: ['http://a'] }])
-    expect(plaintextWarning({ ...flags, ...other })).toBeUndefined();
-});
+it.for(['key get a', 'key scan --cache c', 'stream list', 'stream get log 1', 'room publish chat hello'])(
+  'with an HTTPS --api, %s sends nothing to a plaintext port, unless --grpc-plaintext is given',
+  async (line) => {
+    const readTokens = vi.fn<() => typeof testTokens>(() => testTokens);
+    const grpc = await startGrpc({ authenticator: newAuthenticator(readTokens) });
+    readTokens.mockClear();
+    onTestFinished(async () => grpc.close());
+    // Only gRPC is used, because its address is given.
+    const addresses = [`--api=https://127.0.0.1:${grpc.port}`, `--grpc=127.0.0.1:${grpc.port}`];
+    const run = async (...flags: readonly string[]) =>
+      runCli([...line.split(' '), ...addresses, '--timeout=2s', ...flags], { SHORTLINK_TOKEN: apiToken });
+    expect(await run()).toMatchObject({
+      exitCode: exitCodes.unavailable.code,
+      err: expect.stringContaining('--grpc-plaintext'),
+    });
+    expect(readTokens).not.toHaveBeenCalled();
+    expect((await run('--grpc-plaintext')).err).not.toMatch(/TLS|unencrypted/);
+    expect(readTokens).toHaveBeenCalled();
+  },
+);

@@ -9,13 +9,18 @@ import { readSmallFile } from '@shortlink/common/read-small-file.ts';
 import { tlsFileFlags, tlsFlagOf } from './client-flags.ts';
 import type { GrpcTlsFlags } from './client-flags.ts';
 
-export const tlsHint = 'check that --grpc-tls and --grpc-ca-file match the port';
+export const tlsHint =
+  'check that --grpc-tls, --grpc-plaintext and --grpc-ca-file match the port; an HTTPS --api implies TLS';
 
 /** Returns undefined for plaintext. @throws CliError if the flags conflict or a file is unusable */
 export function tlsContextOf(flags: GrpcTlsFlags): SecureContext | undefined {
   const tlsFlag = tlsFlagOf(flags);
-  if (tlsFlag === undefined) return undefined;
-  if (flags['grpc-plaintext']) throw new CliError('usage', `--${tlsFlag} cannot be combined with --grpc-plaintext`);
+  if (flags['grpc-plaintext']) {
+    if (tlsFlag === undefined) return undefined;
+    throw new CliError('usage', `--${tlsFlag} cannot be combined with --grpc-plaintext`);
+  }
+  // A token that HTTPS protects must not travel unencrypted on another port.
+  if (tlsFlag === undefined && !flags.api.some((url) => /^https:/i.test(url))) return undefined;
   const [ca, key, cert] = tlsFileFlags.map((name) => readPem(name, flags[name]));
   if ((key === undefined) !== (cert === undefined))
     throw new CliError('usage', '--grpc-cert-file and --grpc-key-file must be used together');
@@ -36,7 +41,7 @@ function readPem(flag: string, path: string | undefined): Buffer | undefined {
 /** Adds advice to a connection error that suggests a TLS mismatch. */
 export function explainConnectionError(reason: string): string {
   if (/wrong version number|packet length too long/.test(reason))
-    return 'the port does not use TLS; pass the TLS port (grpc.tlsAddress) with --grpc';
+    return 'the port does not use TLS; pass the TLS port (grpc.tlsAddress) with --grpc, or --grpc-plaintext to send the token unencrypted';
   return /certificate|Failed to connect|ECONNRESET|EPIPE|Protocol error/.test(reason)
     ? `${reason}; ${tlsHint}`
     : reason;

@@ -17,7 +17,7 @@ import {
   salvageText,
 } from '@shortlink/common/salvage/salvage-command.ts';
 import { shellWord } from '@shortlink/common/shell-word.ts';
-import { apiOf, clientFlags, grpcFlags, plaintextWarning } from '../../client/client-flags.ts';
+import { apiOf, clientFlags, grpcFlags } from '../../client/client-flags.ts';
 import { readCluster } from '../../client/read-cluster.ts';
 import { printResult } from '../../output/print-result.ts';
 
@@ -42,7 +42,6 @@ export const clusterSalvageCommand = command({
     timeout: { ...clientFlags.timeout, help: 'Timeout for each request to a node.' },
     ...grpcFlags,
   },
-  warning: plaintextWarning,
   run: async ({ flags, saved, args, io }) => {
     if (saved.has('token'))
       throw new CliError(

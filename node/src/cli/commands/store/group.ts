@@ -6,7 +6,7 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { topicLimits } from '@shortlink/common/topic-limits.ts';
 import { clientOf } from '../../client/api-client.ts';
-import { ackFlags, apiOf, clientFlags, grpcFlags, plaintextWarning } from '../../client/client-flags.ts';
+import { ackFlags, apiOf, clientFlags, grpcFlags } from '../../client/client-flags.ts';
 import { cells } from '../../output/cells.ts';
 import { printResult } from '../../output/print-result.ts';
 import { untilStopped } from '../../output/until-stopped.ts';
@@ -33,7 +33,6 @@ export const groupConsume = command({
     api: clientFlags.api,
     token: clientFlags.token,
   },
-  warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     const { printTopic } = await import('../../client/group-client.ts');
     await untilStopped(io, async (running) => printTopic({ ...flags, ...args }, io, running));

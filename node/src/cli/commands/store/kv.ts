@@ -5,7 +5,7 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import type { Row, StreamRangeResponse } from '@shortlink/proto/kv.ts';
-import { ackFlags, clientFlags, grpcFlags, plaintextWarning, readFlags } from '../../client/client-flags.ts';
+import { ackFlags, clientFlags, grpcFlags, readFlags } from '../../client/client-flags.ts';
 import { withIdempotencyKey } from '../../client/retry-advice.ts';
 import { bytesJson, bytesText } from '../../output/bytes-text.ts';
 import { printResult } from '../../output/print-result.ts';
@@ -44,7 +44,6 @@ export const setCommand = command({
   summary: 'Set the value of a key',
   args: [keyArgument, { name: 'value', verbatim: true, help: 'the value, as text' }],
   flags: { ttl: ttlFlag, ...mutationFlags, ...kvFlags },
-  warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     if (args.value === '-' && io.hasPipedInput?.() === true)
       io.err(
@@ -78,7 +77,6 @@ export const getCommand = command({
     ...readFlags,
     output: { kind: 'enum', values: ['table', 'json', 'raw'], default: 'table', help: 'Output format.' },
   },
-  warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     if (flags.cache !== undefined)
       return (await cacheKeys(flags)).getCached({ cache: flags.cache, flags, io }, args.key);
@@ -100,7 +98,6 @@ export const deleteCommand = command({
   summary: 'Delete a key',
   args: [keyArgument],
   flags: { ...mutationFlags, ...kvFlags },
-  warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     if (flags.cache !== undefined)
       return (await cacheKeys(flags)).deleteCached({ cache: flags.cache, flags, io }, args.key);
@@ -141,7 +138,6 @@ export const scanCommand = command({
     ...kvFlags,
     ...readFlags,
   },
-  warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     const range = rangeOf(flags.prefix, args.start, args.end);
     if (flags.cache !== undefined) return (await cacheKeys(flags)).scanCached({ cache: flags.cache, flags, io }, range);

@@ -5,7 +5,7 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { visibleText } from '@shortlink/common/cli/visible-text.ts';
 import { counted } from '@shortlink/common/plural.ts';
-import { apiOf, clientFlags, grpcFlags, plaintextWarning } from '../../client/client-flags.ts';
+import { apiOf, clientFlags, grpcFlags } from '../../client/client-flags.ts';
 import { printResult } from '../../output/print-result.ts';
 import { clusterTimeoutMs, untilStopped } from '../../output/until-stopped.ts';
 
@@ -18,7 +18,6 @@ export const roomPublish = command({
   details: ['Messages are not stored, and a failed request is not retried.'],
   args: [roomArgument, { name: 'message', help: 'message text', repeated: true, verbatim: true }],
   flags: roomFlags,
-  warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     if (args.message.length === 0) throw new CliError('usage', 'nothing to publish: pass at least one message');
     const { publishOnce } = await import('../../client/room-client.ts');
@@ -42,7 +41,6 @@ export const roomFollow = command({
     api: clientFlags.api,
     token: clientFlags.token,
   },
-  warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     if (args.room.length === 0) throw new CliError('usage', 'nothing to follow: pass at least one room');
     if (!flags.pattern && args.room.some((room) => room.includes('*')))
@@ -74,7 +72,6 @@ export const roomMembers = command({
   summary: 'List the members of a room',
   args: [roomArgument],
   flags: roomFlags,
-  warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     const { listMembers } = await import('../../client/room-client.ts');
     const { members, subscribers, isComplete } = await listMembers(flags, args.room);

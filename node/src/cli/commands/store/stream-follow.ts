@@ -2,7 +2,7 @@
 // `shortlink stream follow`: prints new messages until interrupted.
 import { command } from '@shortlink/common/cli/command.ts';
 import { jsonLine } from '@shortlink/common/cli/visible-text.ts';
-import { apiOf, clientFlags, grpcFlags, plaintextWarning } from '../../client/client-flags.ts';
+import { apiOf, clientFlags, grpcFlags } from '../../client/client-flags.ts';
 import type { GrpcFlags } from '../../client/grpc-access.ts';
 import { clusterTimeoutMs, untilStopped } from '../../output/until-stopped.ts';
 import { fromFlag, nameArgument } from './stream.ts';
@@ -21,7 +21,6 @@ export const streamFollow = command({
     api: clientFlags.api,
     token: clientFlags.token,
   },
-  warning: plaintextWarning,
   run: async ({ flags, args: { name }, io }) => {
     const { followMessages } = await import('../../client/stream-client.ts');
     const { grpcAddresses, metadataOf } = await import('../../client/grpc-access.ts');

@@ -2,7 +2,6 @@
 // `shortlink stream read`: prints existing messages, page by page.
 import { command } from '@shortlink/common/cli/command.ts';
 import type { Message } from '@shortlink/proto/streams.ts';
-import { plaintextWarning } from '../../client/client-flags.ts';
 import { listPrinter } from '../../output/list-printer.ts';
 import { fromFlag, nameArgument, streamFlags } from './stream.ts';
 
@@ -16,7 +15,6 @@ export const streamRead = command({
     limit: { kind: 'int', default: 1000, min: 1, max: 1_000_000, help: 'Maximum number of messages.' },
     ...streamFlags,
   },
-  warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     const { withStreams, newStreamRequest } = await import('../../client/stream-client.ts');
     const { goneLines, messageCells, messageJson } = await import('../../output/stream-text.ts');

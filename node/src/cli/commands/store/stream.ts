@@ -6,7 +6,7 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { visibleText } from '@shortlink/common/cli/visible-text.ts';
 import type { OptionTable } from '@shortlink/common/options.ts';
-import { ackFlags, ackOf, clientFlags, grpcFlags, plaintextWarning } from '../../client/client-flags.ts';
+import { ackFlags, ackOf, clientFlags, grpcFlags } from '../../client/client-flags.ts';
 import { withIdempotencyKey } from '../../client/retry-advice.ts';
 import { printResult } from '../../output/print-result.ts';
 
@@ -48,7 +48,6 @@ export const streamAppend = command({
     },
     ...writeFlags,
   },
-  warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     if (flags.file !== undefined && args.message.length > 0)
       throw new CliError('usage', 'message arguments cannot be combined with --file');
@@ -87,7 +86,6 @@ export const streamGet = command({
   details: ['Works for messages of any size. Fails if the message cannot be read completely.'],
   args: [nameArgument, { name: 'number', help: 'message number' }],
   flags: streamFlags,
-  warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     const { readPieces } = await import('../../client/value-client.ts');
     await readPieces(flags, { stream: args.name, number: messageNumber(args.number) }, async (piece) => {
@@ -103,7 +101,6 @@ export const streamList = command({
   summary: 'List stream names',
   args: [{ name: 'prefix', help: 'list only names with this prefix', optional: true, verbatim: true }],
   flags: streamFlags,
-  warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     const { withStreams, newStreamRequest } = await import('../../client/stream-client.ts');
     const names: string[] = [];
@@ -123,7 +120,6 @@ export const streamTrim = command({
   summary: 'Delete the oldest messages of a stream',
   args: [nameArgument, { name: 'number', help: 'number of the first message to keep' }],
   flags: writeFlags,
-  warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     const { withStreams, newStreamRequest } = await import('../../client/stream-client.ts');
     const request = newStreamRequest.trim({ stream: args.name, firstNumber: messageNumber(args.number) });
@@ -159,7 +155,6 @@ export const streamConfigure = command({
     fence: { kind: 'string', verbatim: true, help: 'New fencing token. An empty value removes it.' },
     ...writeFlags,
   },
-  warning: plaintextWarning,
   run: async ({ flags, args: { name: stream }, io }) => {
     const { withStreams, newStreamRequest } = await import('../../client/stream-client.ts');
     const { fence, 'keep-messages': messages, 'keep-for': keptMs, 'keep-bytes': bytes } = flags;
@@ -195,7 +190,6 @@ export const streamDelete = command({
   summary: 'Delete a stream and its messages',
   args: [nameArgument],
   flags: writeFlags,
-  warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     const { withStreams, newStreamRequest } = await import('../../client/stream-client.ts');
     const request = newStreamRequest.delete({ stream: args.name });

@@ -4,7 +4,7 @@ import { utf8 } from '@shortlink/common/bytes.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { checkOwners } from '../../client/check-owners.ts';
-import { apiOf, clientFlags, grpcFlags, plaintextWarning } from '../../client/client-flags.ts';
+import { apiOf, clientFlags, grpcFlags } from '../../client/client-flags.ts';
 import { codesOf } from '../../client/typed-codes.ts';
 import { clusterTimeoutMs, untilStopped } from '../../output/until-stopped.ts';
 
@@ -37,7 +37,6 @@ export const watchCommand = command({
     api: clientFlags.api,
     token: clientFlags.token,
   },
-  warning: plaintextWarning,
   run: async ({ flags, args, io }) => {
     const watched = {
       codes: await codesOf(apiOf({ ...flags, timeout: clusterTimeoutMs }), args.code),
