@@ -1051,8 +1051,9 @@ spec:
                 domains:
                   type: array
                   description: >-
-                    Domains that the operator creates or adopts, and whose settings it enforces. Other domains are left
-                    alone, and removing an entry leaves its domain in place.
+                    Domains that the operator creates or adopts, and whose settings it enforces. An adoption that would clear
+                    a setting is rejected. Other domains are left alone, and removing an entry leaves its domain in
+                    place.
                   maxItems: 101
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [name]

@@ -77,8 +77,8 @@ export interface ShortLinkClusterSpec {
   /** Which ShortLinkAPIKey resources get a key. By default, none does. */
   readonly keyResources?: KeyResourcesSpec;
   /**
-   * Domains that the operator creates or adopts, and whose settings it enforces. Other domains are left alone, and
-   * removing an entry leaves its domain in place.
+   * Domains that the operator creates or adopts, and whose settings it enforces. An adoption that would clear a setting
+   * is rejected. Other domains are left alone, and removing an entry leaves its domain in place.
    */
   readonly domains?: readonly DomainsItemSpec[];
   /** Delivery of events to webhooks. */

@@ -241,7 +241,7 @@ export interface Domain {
   /** Whether `/CODE+` shows the destination of a link. */
   readonly previewPage?: boolean | undefined;
   readonly site?: DomainSite | undefined;
-  /** True if the Kubernetes operator declares the domain. Any other write clears it, until the operator reverts that. */
+  /** True if the Kubernetes operator declares the domain. A rename clears it, until the operator adopts the domain again. */
   readonly managed?: boolean | undefined;
 }
 

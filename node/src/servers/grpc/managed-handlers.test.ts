@@ -123,6 +123,7 @@ describe('managed domains', () => {
     for (const declared of [{ name, site: sampleSite }, { name, site: sampleSite }, { name }]) await sync(declared);
     expect(audited()).toMatchObject([{ details: { organization: 'Second' } }]);
     await sync(untidy);
+    await sync({ name });
     await sync();
     expect(await sync({ name, site: { assetLinks: '{}' } })).toMatchObject([{ name }]);
     expect(await site()).toEqual(sampleSite);
@@ -130,6 +131,39 @@ describe('managed domains', () => {
     expect(await site()).toEqual({ accentColor: '#ff0000' });
     await sync({ name, site: {} });
     expect(await site()).toBeUndefined();
+  });
+
+  const existing = {
+    aliases: ['www.brand.example'],
+    primaryHost: 'new.example',
+    rootUrl: 'https://example.com/',
+    notFoundUrl: 'https://example.com/missing',
+    creators: ['k8s:marketing/*'],
+    reservedCodes: ['login'],
+    caseInsensitive: true,
+    previewPage: true,
+  };
+
+  it.each(Object.entries(existing))('do not adopt a domain whose %s they would clear', async (field, value) => {
+    const { sync, stored, domains } = await start();
+    const brand = { name: 'brand.example', ...existing };
+    await domains.put(brand, call);
+    const before = await stored();
+    const rejection = [{ name: brand.name, reason: expect.stringContaining(`${field}: ${JSON.stringify(value)}`) }];
+    expect(await sync({ name: brand.name })).toMatchObject(rejection);
+    expect(await sync({ ...brand, [field]: undefined })).toMatchObject(rejection);
+    expect(await stored()).toEqual(before);
+    expect(await sync(brand)).toEqual([]);
+    expect(await stored()).toEqual([{ ...before[0], managed: true }]);
+    expect(await sync({ ...brand, [field]: undefined })).toEqual([]);
+  });
+
+  it.each(['aliases', 'reservedCodes'])('do not adopt a domain if their %s lack an entry', async (field) => {
+    const { sync, domains } = await start();
+    await domains.put({ name, aliases: [], [field]: ['a.example', 'b.example'] }, call);
+    expect(await sync({ name, [field]: ['a.example'] })).toMatchObject([
+      { reason: expect.stringContaining('b.example') },
+    ]);
   });
 
   it('report once how many links a dropped alias strands', async () => {

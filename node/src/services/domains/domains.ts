@@ -80,7 +80,8 @@ export class DomainService {
   async put(given: Domain, options: WriteOptions): Promise<SavedDomain> {
     const domain = this.#check(given);
     const before = await this.list(options);
-    await this.#change({ type: 'putDomain', domain }, options);
+    const managed = findDomain(before.domains, domain.name)?.managed;
+    await this.#change({ type: 'putDomain', domain: { ...domain, managed } }, options);
     const map = await this.list(options);
     const after = findDomain(map.domains, domain.name) ?? domain;
     const warnings = [
@@ -94,8 +95,11 @@ export class DomainService {
 
   /** Unlike `put`, does not check the other settings again, which a later ban could reject. */
   async setCreators(domain: Domain, creators: readonly string[], options: WriteOptions): Promise<void> {
-    const { name, aliases, rootUrl, notFoundUrl } = await this.find(domain.name, options);
-    await this.#change({ type: 'putDomain', domain: { name, aliases, rootUrl, notFoundUrl, creators } }, options);
+    const { name, aliases, rootUrl, notFoundUrl, managed } = await this.find(domain.name, options);
+    await this.#change(
+      { type: 'putDomain', domain: { name, aliases, rootUrl, notFoundUrl, creators, managed } },
+      options,
+    );
   }
 
   /** Changes the host that short URLs show. The previous one keeps serving the domain. */

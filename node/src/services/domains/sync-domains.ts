@@ -35,6 +35,7 @@ export async function syncDomains(
     if (names.indexOf(domain.name) !== names.lastIndexOf(domain.name))
       throw new ServiceError('invalid', `${domain.name} is declared more than once`);
     const before = stored.find(({ name }) => name === domain.name);
+    if (before !== undefined && before.managed !== true) checkAdoption(before, domain);
     // An omitted site is kept, because it may have been set through the API.
     const site = domain.site === undefined ? before?.site : changedSite(undefined, domain.site);
     if (before !== undefined && settingsText(before) === settingsText({ ...domain, site })) return;
@@ -48,6 +49,28 @@ export async function syncDomains(
     if (rejected.size === pending.length) return [...rejected].map(([{ name }, reason]) => ({ name, reason }));
     pending = [...rejected.keys()];
   }
+}
+
+/**
+ * Printed URLs and restrictions depend on the settings of an existing domain, so its first declaration may replace them,
+ * but not omit them. @throws ServiceError conflict
+ */
+function checkAdoption(stored: Domain, declared: Domain): void {
+  const lacks = (list: 'aliases' | 'reservedCodes'): boolean =>
+    (stored[list] ?? []).some((entry) => declared[list]?.includes(entry) !== true);
+  const clears = (field: keyof Domain): boolean => isSet(stored[field]) && !isSet(declared[field]);
+  const others = ['primaryHost', 'rootUrl', 'notFoundUrl', 'creators', 'caseInsensitive', 'previewPage'] as const;
+  const fields = [...(['aliases', 'reservedCodes'] as const).filter(lacks), ...others.filter(clears)];
+  if (fields.length === 0) return;
+  const settings = fields.map((field) => `${field}: ${JSON.stringify(stored[field])}`).join(', ');
+  throw new ServiceError(
+    'conflict',
+    `the domain already exists, and adopting it would clear settings; copy these into its entry: ${settings}`,
+  );
+}
+
+function isSet(value: unknown): boolean {
+  return Array.isArray(value) ? value.length > 0 : value !== undefined && value !== false;
 }
 
 async function rejectionsOf(
