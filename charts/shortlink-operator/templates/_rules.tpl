@@ -56,7 +56,7 @@
 # Manage each cluster’s admin token, CA and certificate, and the Secrets of API keys. Secrets are accessed by name and never listed.
 - apiGroups: ['']
   resources: [secrets]
-  verbs: [get, create, patch]
+  verbs: [get, create, patch, delete]
 # Request certificates from cert-manager in mode CertManager.
 - apiGroups: [cert-manager.io]
   resources: [certificates]

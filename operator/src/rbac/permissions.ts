@@ -85,7 +85,7 @@ export const clusterPermissions: readonly Permission[] = [
   },
   {
     resource: resources.secret,
-    verbs: ['get', 'create', 'patch'],
+    verbs: ['get', 'create', 'patch', 'delete'],
     reason:
       'Manage each cluster’s admin token, CA and certificate, and the Secrets of API keys. Secrets are accessed by name and never listed.',
   },

@@ -17,6 +17,7 @@ import type { KubeObject } from '../ports/kube-api.ts';
 import type { Applier } from '../runtime/writes/applier.ts';
 import type { SecretsRead } from './certificates/read-secrets.ts';
 import type { CachedObjects, Caches } from './kube/caches.ts';
+import { mountedSecret } from './kube/kube-views.ts';
 import type { ConfigMapObject, ServiceObject, StatefulSetObject } from './kube/kube-views.ts';
 import type { UnsupportedRelease } from './unsupported-release.ts';
 
@@ -98,7 +99,8 @@ export function desiredState({
     ...applied.filter((one) => isOutdated(one, inCache(one))),
   ].map(nameOf);
   const unwanted = absent.map(({ resource, name: object }) => caches.get(resource, { namespace, name: object }));
-  const stray = [...unwanted, ...request.unwanted].flatMap((found) => strayOf(cluster, found) ?? []);
+  const replaced = unusedTokens(secrets, cached.pods, health);
+  const stray = [...unwanted, ...request.unwanted, replaced].flatMap((found) => strayOf(cluster, found) ?? []);
   return {
     input,
     objects,
@@ -119,6 +121,19 @@ function retainedConfigs(
   const hashes = pods.flatMap(({ metadata }) => metadata.annotations?.[podHashAnnotation] ?? []);
   const keys = new Set(hashes.filter((hash) => hash !== wantedHash).map(rolloutConfigKey));
   return Object.fromEntries(Object.entries(config?.data ?? {}).filter(([key]) => keys.has(key)));
+}
+
+/**
+ * Returns the generated Secret once its token has been replaced on all pods, and no pod can return to it. If it stayed,
+ * removing `spec.apiTokens.secretRef` would make that token valid again.
+ */
+function unusedTokens(
+  { replacedTokens }: SecretsRead,
+  pods: CachedObjects['pods'],
+  { previous }: Pick<Facts, 'previous'>,
+): KubeObject | undefined {
+  const needed = [previous?.pod.tokensSecret, ...pods.map((pod) => mountedSecret(pod, 'tokens'))];
+  return replacedTokens === undefined || needed.includes(replacedTokens.metadata.name) ? undefined : replacedTokens;
 }
 
 function claimTemplateOf(set: StatefulSetObject | undefined): Facts['claimTemplate'] {

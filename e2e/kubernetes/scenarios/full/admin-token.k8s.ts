@@ -44,6 +44,7 @@ scenario('the admin token can be moved to another Secret, and rotated', { limitM
     await cluster.untilConverged(limitMs);
   });
   await untilReplaced(generated, own);
+  expect(await objects.get(kinds.secrets, { namespace, name: 'links-admin-token' })).toBeUndefined();
 
   const pods = await cluster.podUids();
   const rotated = await writeToken('own');

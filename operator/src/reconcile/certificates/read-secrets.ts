@@ -23,6 +23,8 @@ export interface SecretsRead {
   readonly tls: TlsIntent | undefined;
   /** The admin token Secret, whether the operator generated it or the spec references it. */
   readonly tokens: SecretObject | undefined;
+  /** The generated admin token Secret, if it still exists although the spec references another one. */
+  readonly replacedTokens?: SecretObject | undefined;
   readonly authority: SecretObject | undefined;
   readonly nodes: SecretObject | undefined;
   /** The other certificate Secrets that pods mount until a rolling update has replaced them. */
@@ -85,6 +87,7 @@ export async function readSecrets(
     tokens: await (secretRef === undefined
       ? secret(adminToken)
       : cachedReads.get(resources.secret, { namespace, name: secretRef.name }, signal)),
+    replacedTokens: (secretRef?.name ?? adminToken) === adminToken ? undefined : await secret(adminToken),
     authority: tls?.mode === 'Managed' ? await secret(tls.authoritySecret) : undefined,
     nodes,
     previousNodes: previous.filter((one) => one !== undefined),

@@ -98,12 +98,18 @@ describe('the Secret', () => {
     expect(rig.secret()?.metadata.annotations).toMatchObject({ replicate: 'b', 'shortlink.dev/rotation': '0' });
   });
 
-  it('is recreated after its deletion, while running pods keep access for the overlap', async () => {
+  it('is recreated after its deletion, and the previous token stops working at once', async () => {
     const first = await issue();
     rig.deleteSecret();
     await rig.settle(minuteMs);
     expect(rig.token()).not.toBe(first);
     expect((await rig.keyOf(rig.token()))?.id).toBe(rig.get()?.status?.keyID);
+    expect(await rig.keyOf(first)).toBeUndefined();
+  });
+
+  it('can be renamed, while running pods keep access for the overlap', async () => {
+    const first = await issue();
+    await rig.apply({ secretName: 'renamed' });
     expect((await rig.keyOf(first))?.expiresAtMs).toBe(rig.double.clock.nowMs() + 24 * 60 * minuteMs);
   });
 
@@ -147,11 +153,12 @@ describe('rotation', () => {
     await issue();
     const { data } = rig.secret() ?? expect.unreachable();
     const first = rig.token();
-    await issue({ rotation: { counter: 1 } });
+    const second = await issue({ rotation: { counter: 1 } });
     rig.client.update(resources.secret, { ...(rig.secret() ?? expect.unreachable()), ...{ data } });
     await rig.settle(minuteMs);
     expect(rig.token()).not.toBe(first);
     expect((await rig.keyOf(first))?.expiresAtMs).toBeDefined();
+    expect(await rig.keyOf(second)).toBeUndefined();
   });
 });
 

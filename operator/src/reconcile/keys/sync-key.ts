@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Makes the keys of one ShortLinkAPIKey match it. A token is known only when its key is created, so the Secret decides
 // which key is current. If the Secret has no valid token for the requested rotation, a key is created and then stored.
-// Only after that are the other keys retired: the one that was replaced gets an expiry time, and the rest are revoked.
+// Only after that are the other keys retired: one that was replaced on request gets an expiry time, and the rest are revoked.
 // A crash between these steps leaves a key whose token is in no Secret, and the next sync revokes it.
 import { durationMs } from '../../crd/duration.ts';
 import type { ShortLinkAPIKey } from '../../crd/shortlink-api-key.gen.ts';
@@ -56,7 +56,9 @@ export async function syncKey(sync: KeySync, signal: AbortSignal): Promise<KeyOu
 export async function syncCopy(sync: CopySync, key: ManagedKey, signal: AbortSignal): Promise<void> {
   await updateSettings(sync, key, signal);
   const content = await sync.secret.read(signal);
-  if (typeof content === 'string' || content.token === '') await retire(sync, key, sync.resource.status?.keyID, signal);
+  const { resource, secret } = sync;
+  if (typeof content === 'string') await retire(sync, key, resource.status?.keyID, signal);
+  else if (content.token === '') await retire(sync, key, keyInUse(resource, secret.name, [key], content), signal);
   else if (key.tokenHash !== sync.sha256(content.token)) await retire(sync, key, content.previousId, signal);
 }
 
@@ -80,14 +82,27 @@ async function storeCurrent(
     await secret.write(content, signal);
     return { id: current.id, previousId: content.previousId };
   }
-  // If the Secret was deleted, running pods still use the key in the status.
-  const previousId = current?.id ?? resource.status?.keyID ?? '';
+  const previousId = current?.id ?? keyInUse(resource, secret.name, existing, content) ?? '';
   // Without this check, every retry of a rejected write would create another key.
   await secret.checkWritable({ rotation, previousId }, signal);
   const { id, token } = await keys.create(creatorOf(resource), settingsOf(resource, role, undefined), signal);
   await secret.write({ token, rotation, previousId }, signal);
   onIssued(id);
   return { id, previousId };
+}
+
+/**
+ * Returns the key that gets the overlap although the Secret has no valid token: if the spec names another Secret, or the
+ * resource has moved to a cluster that lacks its key. Deleting the Secret or changing its token withdraws the key.
+ */
+function keyInUse(
+  { status }: ShortLinkAPIKey,
+  secretName: string,
+  existing: readonly ManagedKey[],
+  { token }: SecretContent,
+): string | undefined {
+  const hasMoved = token !== '' && existing.every(({ id }) => id !== status?.keyID);
+  return hasMoved || status?.secretName !== secretName ? status?.keyID : undefined;
 }
 
 /**
