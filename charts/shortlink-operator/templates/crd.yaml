@@ -203,8 +203,9 @@ spec:
                     storageClassName:
                       type: string
                       description: >-
-                        Storage class of the volumes. Defaults to the default StorageClass. After a change, the operator
-                        replaces the volumes one at a time, unless a shard has only one replica.
+                        Storage class of the volumes. If unset, existing volumes keep their class, and a new cluster gets
+                        the default StorageClass. After a change to another name, the operator replaces the volumes one
+                        at a time, unless a shard has only one replica.
                       minLength: 1
                       maxLength: 253
                     labels:

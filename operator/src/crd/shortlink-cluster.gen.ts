@@ -192,8 +192,9 @@ export interface StorageSpec {
    */
   readonly size: string;
   /**
-   * Storage class of the volumes. Defaults to the default StorageClass. After a change, the operator replaces the
-   * volumes one at a time, unless a shard has only one replica.
+   * Storage class of the volumes. If unset, existing volumes keep their class, and a new cluster gets the default
+   * StorageClass. After a change to another name, the operator replaces the volumes one at a time, unless a shard has
+   * only one replica.
    */
   readonly storageClassName?: string;
   /** Additional labels of the volume claims. */

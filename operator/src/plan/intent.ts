@@ -47,8 +47,10 @@ export interface Intent {
   /** The arguments with which pods restore their volume; undefined if the cluster starts empty. */
   readonly rebuildArguments?: readonly string[] | undefined;
   readonly volumeBytes: number;
-  /** Undefined for the default storage class. */
+  /** The class to which existing volumes must move; undefined if the spec names none. */
   readonly storageClass?: string | undefined;
+  /** The class of new volumes if the spec names none; undefined for the default class. */
+  readonly keptClass?: string | undefined;
   /** The record of the labels and annotations that are declared for claims, if any. */
   readonly claimDeclaration?: string | undefined;
   /** Whether volumes are deleted together with the cluster. */

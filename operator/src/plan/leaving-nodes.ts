@@ -77,7 +77,7 @@ export function planCancelledDrains(observed: Observed, intent: Intent): PlanPar
     const isWanted = ordinal !== undefined && ordinal < intent.replicas && !intent.drainedPods.includes(node.name);
     if (!isWanted || !node.isDraining || isSuperseded(observed, node) || node.liveness !== 'alive') return [];
     const claim = claimOf(observed, ordinal);
-    if (claim !== undefined && hasOutdatedClass(observed, intent, claim)) return [];
+    if (claim !== undefined && hasOutdatedClass(intent, claim)) return [];
     const reason = `node ${node.name} is needed again: spec.replicas is ${intent.replicas}, and it is not listed in spec.drainedNodes`;
     return [{ action: { kind: 'cancelRemoveNode', nodeId: node.id }, reason }];
   });

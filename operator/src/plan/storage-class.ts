@@ -27,9 +27,10 @@ export function planStorageClass(observed: Observed, intent: Intent): PlanPart {
   const { claims, clusterState, statefulSet, storageClasses = [] } = observed;
   const [claim] = claims
     .filter(({ ordinal }) => ordinal < intent.replicas && !hasLeft(observed, intent, ordinal))
-    .filter((one) => hasOutdatedClass(observed, intent, one))
+    .filter((one) => hasOutdatedClass(intent, one))
     .toSorted((a, b) => Number(b.isDeleting) - Number(a.isDeleting) || b.ordinal - a.ordinal);
-  if (claim === undefined || statefulSet?.claimClass !== intent.storageClass) return { steps: [] };
+  if (claim === undefined || statefulSet?.claimClass !== (intent.storageClass ?? intent.keptClass))
+    return { steps: [] };
   const { storageClass } = intent;
   if (storageClass !== undefined && storageClasses.length > 0 && !storageClasses.includes(storageClass))
     return rejected(`StorageClass ${storageClass} does not exist; create it`);

@@ -29,7 +29,7 @@ export function planVolumes(observed: Observed, intent: Intent): PlanPart {
       return { action: { kind: 'growClaim', claim: claim.name, bytes: volumeBytes }, reason };
     });
   const fixed = small
-    .filter((claim) => claim.canGrow !== true && !hasOutdatedClass(observed, intent, claim))
+    .filter((claim) => claim.canGrow !== true && !hasOutdatedClass(intent, claim))
     .map((claim) => `volume ${claim.name} stays at ${quantityText(claim.requestedBytes)}: ${growthProblem(claim)}`);
   const excess = planExcess(bound, volumeBytes);
   const rejections = [...fixed, ...excess.rejections];
@@ -48,7 +48,8 @@ export function planVolumes(observed: Observed, intent: Intent): PlanPart {
 /** Gives the StatefulSet's claim template the storage class, labels and annotations in the spec. */
 export function planClaimTemplate(observed: Observed, intent: Intent): PlanPart {
   const { claimClass, claimDeclaration } = observed.statefulSet ?? {};
-  if (claimClass !== intent.storageClass) return { steps: recreateStatefulSet(observed, intent, 'storage class') };
+  if (claimClass !== (intent.storageClass ?? intent.keptClass))
+    return { steps: recreateStatefulSet(observed, intent, 'storage class') };
   return {
     steps: claimDeclaration === intent.claimDeclaration ? [] : recreateStatefulSet(observed, intent, 'metadata'),
   };

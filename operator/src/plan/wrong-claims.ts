@@ -38,7 +38,7 @@ function differenceOf(
   // Keep a claim that the current StatefulSet created, because it would be recreated identically. Such a claim can
   // still differ from the spec, for example if a webhook sets its storage class.
   if (statefulSet !== undefined && createdMs >= statefulSet.createdMs) return undefined;
-  const wantedClass = intent.storageClass ?? defaultStorageClass;
+  const wantedClass = intent.storageClass ?? intent.keptClass ?? defaultStorageClass;
   if (storageClass !== wantedClass)
     return `requests ${classText(storageClass)}, but the spec requires ${classText(wantedClass)}`;
   const wantedBytes = statefulSet?.claimBytes ?? intent.volumeBytes;

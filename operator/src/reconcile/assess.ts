@@ -2,6 +2,7 @@
 import type { Random } from '@shortlink/common/random.ts';
 import type { ShortLinkCluster, ShortLinkClusterStatus } from '../crd/shortlink-cluster.gen.ts';
 import { clusterInputOf } from '../desired/cluster-input-of.ts';
+import type { ClusterInput } from '../desired/cluster-input.ts';
 import { claimMetadata } from '../desired/declared-metadata.ts';
 import { declaredAnnotation } from '../desired/names.ts';
 import { rebuildArguments } from '../desired/pod-template.ts';
@@ -9,6 +10,7 @@ import { evictionPolicy } from '../plan/eviction-policy.ts';
 import { makePlan } from '../plan/make-plan.ts';
 import type { CertificatesState, Observed } from '../plan/observed.ts';
 import type { Plan } from '../plan/step.ts';
+import { keptClass } from '../plan/target-class.ts';
 import type { UploadReport } from '../ports/cluster-api.ts';
 import type { Applier } from '../runtime/writes/applier.ts';
 import type { SecretsRead } from './certificates/read-secrets.ts';
@@ -88,7 +90,7 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
   const { detachedUrl } = decideStore(cluster, evidence);
   const detaches = detachedUrl !== undefined;
   const effective = detaches ? withoutStore(cluster) : cluster;
-  const specInput = clusterInputOf(effective, image);
+  const specInput = withDefaultClass(clusterInputOf(effective, image), keptClass(found));
   const clusterInput = detaches ? detachedInput(specInput, detachedUrl, formed) : specInput;
   const { record, isRolledOut = false, ...rollout } = workingTemplate(cluster, clusterInput, found);
   const unsupported = unsupportedRelease(cluster, clusterInput.pod, evidence);
@@ -125,10 +127,15 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
     templateRejection: (detaches ? undefined : wrongStore) ?? wrongRelease,
     releaseRejection: unsupported?.rejection,
     rebuildArguments: rebuildArguments(wanted.input),
+    keptClass: keptClass(found),
     claimDeclaration: claimMetadata(wanted.input).annotations?.[declaredAnnotation],
     uploadReason: due?.because,
     tls: input.secrets.tls,
   };
   const records = { objectStore, ...(record !== undefined && { workingTemplate: record }) };
   return { image, wanted, patches, observed, due, records, plan: makePlan(observed, intentOf(cluster, settled)) };
+}
+
+function withDefaultClass(input: ClusterInput, name: string | undefined): ClusterInput {
+  return { ...input, storage: { ...input.storage, storageClassName: input.storage.storageClassName ?? name } };
 }

@@ -19,6 +19,7 @@ export function intentOf(
     | 'templateRejection'
     | 'rebuildArguments'
     | 'claimDeclaration'
+    | 'keptClass'
     | 'releaseRejection'
     | 'uploadReason'
     | 'tls'

@@ -37,14 +37,14 @@ interface Target {
 export function metadataPatches(
   cluster: ShortLinkCluster,
   wanted: DesiredState,
-  observed: Pick<Observed, 'pods' | 'claims' | 'statefulSet' | 'defaultStorageClass'>,
+  observed: Pick<Observed, 'pods' | 'claims' | 'statefulSet'>,
   { cached, secrets }: { readonly cached: CachedObjects; readonly secrets: SecretsRead },
 ): ReadonlyMap<string, PendingPatch> {
   const { input } = wanted;
   const image = imageRecord(cluster, wanted, observed.pods);
   const ofClaims = observed.claims.map((claim): Target => {
-    const target = unrecordedClass(observed, { storageClass: input.storage.storageClassName }, claim);
-    const own = { ...image, ...(target === undefined ? {} : { [targetClassAnnotation]: target }) };
+    const target = unrecordedClass(observed, { storageClass: cluster.spec.storage.storageClassName }, claim);
+    const own = { ...image, ...store, ...(target === undefined ? {} : { [targetClassAnnotation]: target }) };
     return { resource: claims, object: named(cached.claims, claim.name), declared: claimMetadata(input), own };
   });
   const ofPods = observed.pods.map(({ name }): Target => ({

@@ -43,15 +43,37 @@ describe('a change of the storage class', { tags: ['integration'] }, () => {
     expect(operator.points.passed.filter((effect) => effect === 'removeNode')).toHaveLength(drains);
   });
 
-  it('can be reverted while a claim is being deleted', async () => {
+  /** Starts a change, and returns while the second of three claims is being deleted. */
+  async function halfChanged(): Promise<Scene> {
     const scene = await formed();
-    const [first] = scene.uids(claims);
     await scene.want({ storage });
     const isSecondDeleted = () => scene.double.core.list(claims)[1]?.metadata.deletionTimestamp !== undefined;
     for (let i = 0; i < 200 && !isSecondDeleted(); i++) await scene.round();
-    await scene.want({ storage: { size: '1Gi' } });
+    return scene;
+  }
+
+  it('can be reverted while a claim is being deleted', async () => {
+    const scene = await halfChanged();
+    const [first] = scene.uids(claims);
+    await scene.want({ storage: { ...storage, storageClassName: 'standard' } });
     await expectClass(scene, 'standard');
     expect([scene.uids(claims)[0], scene.nodes.model.forgotten.size]).toEqual([first, 3]);
+  });
+
+  it('stops after the current volume if the field is removed', async () => {
+    const scene = await halfChanged();
+    await scene.want({ storage: { size: '1Gi' } });
+    expect((await scene.settle()).status).toMatchObject({ summary: 'Healthy' });
+    const all: readonly ClaimObject[] = scene.double.core.list(claims);
+    expect(all.map(({ spec }) => spec?.storageClassName)).toEqual(['standard', 'fast', 'fast']);
+  });
+
+  it('leaves no mistyped class behind if the field is removed', async () => {
+    const scene = await formed();
+    await scene.want({ storage: { ...storage, storageClassName: 'fats' } });
+    await scene.settle();
+    await scene.want({ storage: { size: '1Gi' }, replicas: 4 });
+    await expectClass(scene, 'standard');
   });
 
   it('is rejected without a restart if the class does not exist, and can be corrected during a suspension', async () => {
