@@ -1817,7 +1817,7 @@ export interface Cluster {
     readonly waitingFor: string | null;
     /** Present if the node will not become ready without an administrator’s action. */
     readonly obstacle?: {
-      /** `salvaged`, `removed`, `wrongRegion` or `storeInUse`. */
+      /** `salvaged`, `removed`, `wrongRegion`, `storeInUse` or `noObjectStore`. */
       readonly reason: string;
       readonly message: string;
     };

@@ -16,6 +16,6 @@ export type ErrorReason = keyof typeof errorReasons;
 
 /** Why a node will not become ready without an administrator's action. */
 export interface Obstacle {
-  readonly reason: 'salvaged' | 'removed' | 'wrongRegion' | 'storeInUse';
+  readonly reason: 'salvaged' | 'removed' | 'wrongRegion' | 'storeInUse' | 'noObjectStore';
   readonly message: string;
 }

@@ -43,6 +43,8 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
   problems: NodeReport['problems'] = [];
   /** Returns the problems that a pod's node reports. */
   problemsOf: (pod: Pod) => NodeReport['problems'] = () => this.problems;
+  /** Returns why a pod's node is not ready, although it takes part in its shards. */
+  obstacleOf: (pod: Pod) => NodeReport['obstacle'] = () => undefined;
   /** Undefined makes the request fail, as an unavailable shard does. */
   uploadReports: readonly UploadReport[] | undefined = [];
   backupReport: BackupReport = {
@@ -136,7 +138,8 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     const isMember = this.#isKnown(running.nodeId) && this.model.shards.length > 0;
     if (isMember) this.#raiseToMinimum();
     const isTooLow = this.#hasMinimum(pod) && this.model.level.current < minimumLevel;
-    return { state: 'running', isReady: response.isReady && isMember && !this.#isRejected(pod) && !isTooLow };
+    const isBlocked = this.#isRejected(pod) || isTooLow || this.obstacleOf(pod) !== undefined;
+    return { state: 'running', isReady: response.isReady && isMember && !isBlocked };
   }
 
   #hasMinimum(pod: Pod): boolean {
@@ -243,12 +246,14 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     const wasMember = model.regions !== undefined && model.forgotten.has(nodeId);
     const meta = model.shards[0];
     const hasMeta = meta !== undefined && model.hasQuorum(meta) && meta.leader !== undefined;
+    const obstacle = this.obstacleOf(pod);
     const own = model.shards.filter(({ replicas }) => replicas.includes(nodeId));
     return {
       nodeId,
       name: pod.metadata.name,
       version: this.oldImages.get(imageOf(pod))?.version ?? this.version,
-      waitingFor: '',
+      waitingFor: obstacle === undefined ? '' : `nothing: ${obstacle.message}`,
+      obstacle,
       map: isMember || wasMember ? this.#map() : undefined,
       replicas: own.map(({ id }) => ({ shard: id, commitIndex: 10, appliedIndex: 10, isHealthy: true })),
       leaders: model.shards.flatMap(({ id, leader }) => (leader === undefined ? [] : [{ shard: id, nodeId: leader }])),

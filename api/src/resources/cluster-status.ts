@@ -209,7 +209,7 @@ export const cluster = z
       waitingFor: textOrNull,
       obstacle: z
         .object({
-          reason: z.string().describe('`salvaged`, `removed`, `wrongRegion` or `storeInUse`.'),
+          reason: z.string().describe('`salvaged`, `removed`, `wrongRegion`, `storeInUse` or `noObjectStore`.'),
           message: z.string(),
         })
         .optional()

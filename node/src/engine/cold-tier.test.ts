@@ -88,6 +88,26 @@ it("every node can read a cold link, and the link's code stays reserved even aft
   expect(await write(cluster, engineAt(cluster, 2), create('d', 'https://d/'))).toMatchObject({ kind: 'link' });
 });
 
+it('a node without an object store is not ready once its shard has chunks, but an unreachable store is no obstacle', async () => {
+  const cluster = await formedCluster(3, { staleMaxMs: 60_000 });
+  const chunks = new TestChunks();
+  cluster.coldTier = chunks;
+  await write(cluster, engineAt(cluster, 0), create('a', 'https://a/'));
+  await cluster.stop(2);
+  const lacking = cluster.start(2, { lacksObjectStore: true });
+  await cluster.until('the node to be ready without chunks', () => lacking.health().ready);
+  await chunks.retire(cluster, 1);
+  await cluster.until('the node to notice the chunk', () => !lacking.health().ready);
+  expect(lacking.health()).toEqual({
+    ready: false,
+    waitingFor: expect.stringContaining('set objectStore.url'),
+    obstacle: { reason: 'noObjectStore', message: expect.stringContaining('shard 1') },
+  });
+  chunks.responses.push({ kind: 'unavailable', message: 'the object store is unavailable' });
+  await expect(read(cluster, engineAt(cluster, 0), 'a')).rejects.toThrow('unavailable');
+  expect(engineAt(cluster, 0).health().ready).toBe(true);
+});
+
 it('returns unavailable instead of notFound while chunks are unreachable', async () => {
   const { cluster, chunks } = await coldCluster();
   await write(cluster, engineAt(cluster, 0), create('a', 'https://a/'));

@@ -25,7 +25,7 @@ export interface HealthDeps {
   readonly router: Router;
   readonly peers: Peers;
   readonly quorumLoss: QuorumLossDetector;
-  readonly config: Pick<EngineConfig, 'staleMaxMs' | 'tickMs'>;
+  readonly config: Pick<EngineConfig, 'staleMaxMs' | 'tickMs' | 'lacksObjectStore'>;
 }
 
 /** Returns the readiness check behind `/readyz`. A node is ready while it can reach a leader of every shard. */
@@ -38,8 +38,8 @@ export function healthCheck(deps: HealthDeps): () => EngineHealth {
       const servesStale = departure === 'survivor' && shards.every((shard) => canReadStale(deps, shard));
       return { ...blockedBy({ reason: 'salvaged', message: departureTexts[departure] }), servesStale };
     }
-    const outside = withoutMembership(deps);
-    if (outside !== undefined) return outside;
+    const blocked = withoutMembership(deps) ?? withoutObjectStore(deps);
+    if (blocked !== undefined) return blocked;
     const unreachable = requiredShards(deps).filter((shard) => !isReachable(deps, shard.id));
     const [first] = unreachable;
     const behind = wasReady || first !== undefined ? undefined : shardBelowMinimum(deps);
@@ -106,6 +106,17 @@ function withoutMembership({ formation, volume, self }: HealthDeps): EngineHealt
       ? 'this node was removed from the cluster; stop it, empty its data.dir and start it again to join as a new node'
       : 'this node is being removed from the cluster; use another node';
   return blockedBy({ reason: 'removed', message });
+}
+
+/** Only the configuration counts. A store that is unreachable may return, and local copies serve its chunks meanwhile. */
+function withoutObjectStore({ config, replicas }: HealthDeps): EngineHealth | undefined {
+  if (config.lacksObjectStore !== true) return undefined;
+  for (const [id, { canRead, machine }] of replicas.byShard) {
+    if (!canRead || !(machine instanceof ShardMachine) || machine.size().chunkBytes === 0) continue;
+    const message = `shard ${id} has data in an object store, but this node has none configured; set objectStore.url to the cluster's store`;
+    return blockedBy({ reason: 'noObjectStore', message });
+  }
+  return undefined;
 }
 
 function blockedBy(obstacle: Obstacle): EngineHealth {

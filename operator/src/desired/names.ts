@@ -13,7 +13,10 @@ export const zoneAnnotation = 'shortlink.dev/zone';
 export const fenceAnnotation = 'shortlink.dev/fenced';
 /** A pod annotation with the hash of the input from which the pod was built. */
 export const podHashAnnotation = 'shortlink.dev/pod-hash';
-/** On a pod, the URL of the node's object store, if it has one. On the StatefulSet, the URL of a detached store. */
+/**
+ * On a pod, the URL of the node's object store, if it has one. On the StatefulSet, the URL of a detached store. On a
+ * claim, the URL of the store that its cluster has used.
+ */
 export const objectStoreAnnotation = 'shortlink.dev/object-store';
 /**
  * Annotations on the node certificate's Secret. They record the time at which the newest CA was added to the trust

@@ -22,7 +22,9 @@ export function disruptionProblem(observed: Observed, intent: Intent, ordinal: n
  * the pod may restart even while other nodes are down, because each of these nodes may need a new pod to recover.
  */
 export function restartProblem(observed: Observed, intent: Intent, ordinal: number): string | undefined {
-  return problemOf(observed, intent, ordinal, (clusterState, node) =>
+  // Pods that only lack the object store keep the quorum, and stay unready until each has been replaced.
+  const pods = observed.pods.map((pod) => (pod.lacksStore === true ? { ...pod, isReady: true } : pod));
+  return problemOf({ ...observed, pods }, intent, ordinal, (clusterState, node) =>
     node !== undefined && isDown(node)
       ? undefined
       : (pendingChange(clusterState, node) ?? peerHostProblem(observed, intent, node)),

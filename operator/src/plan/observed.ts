@@ -85,6 +85,8 @@ export interface PodState extends ObjectVersion {
   readonly waitsFor: string | undefined;
   /** A sentence that replaces `waitsFor` if waiting will not help, for example because the node was removed. */
   readonly obstacle?: string | undefined;
+  /** Whether the pod is unready because its node has chunks but no object store. It still takes part in its shards. */
+  readonly lacksStore?: boolean | undefined;
   /** The time at which the pod became unready; undefined if it is ready or has not run yet. */
   readonly unreadySinceMs?: number | undefined;
   /**
@@ -118,6 +120,8 @@ export interface ClaimState extends ObjectVersion {
   readonly nodeId: string | undefined;
   /** The ID of that node's cluster; undefined until it is recorded. A claim can have only a node ID. */
   readonly clusterId?: string | undefined;
+  /** The URL of the object store that this cluster has used; undefined until it is recorded. */
+  readonly objectStoreUrl?: string | undefined;
   /** Whether the claim is deleted together with the cluster. */
   readonly isOwnedByCluster: boolean;
   /** Why the volume is not expanding, according to the claim's conditions. */

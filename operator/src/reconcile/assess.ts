@@ -113,7 +113,7 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
     strayObjects: wanted.stray,
   };
   const { initialNodeCount, templateHash } = wanted;
-  const wrongStore = storeRejection(cluster, objectStore);
+  const wrongStore = storeRejection(cluster, objectStore, found.claims);
   const wrongRelease = unsupported?.keepsTemplate === true ? unsupported.rejection : undefined;
   // A detached store that has proved to be used returns only once the change is reverted.
   const lacksStore = wrongStore !== undefined && found.pods.some(({ objectStoreUrl }) => objectStoreUrl === undefined);

@@ -4,7 +4,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
 import type { Metadata } from '../desired/cluster-input.ts';
 import { claimMetadata, declarationPatch, declaredMetadata, podMetadata } from '../desired/declared-metadata.ts';
-import { keptByArgoCd, targetClassAnnotation } from '../desired/names.ts';
+import { keptByArgoCd, objectStoreAnnotation, targetClassAnnotation } from '../desired/names.ts';
 import { resources } from '../desired/resources.ts';
 import type { Observed } from '../plan/observed.ts';
 import { unrecordedClass } from '../plan/target-class.ts';
@@ -42,6 +42,8 @@ export function metadataPatches(
 ): ReadonlyMap<string, PendingPatch> {
   const { input } = wanted;
   const image = imageRecord(cluster, wanted, observed.pods);
+  const { url, used = false } = cluster.status?.objectStore ?? {};
+  const store = used && url !== undefined ? { [objectStoreAnnotation]: url } : {};
   const ofClaims = observed.claims.map((claim): Target => {
     const target = unrecordedClass(observed, { storageClass: cluster.spec.storage.storageClassName }, claim);
     const own = { ...image, ...store, ...(target === undefined ? {} : { [targetClassAnnotation]: target }) };

@@ -12,6 +12,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import type { ObjectStoreStatus, ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
 import type { ClusterInput } from '../desired/cluster-input.ts';
+import type { ClaimState } from '../plan/observed.ts';
 import { storeFacts } from './object-store-facts.ts';
 import type { StoreEvidence, StoreFacts } from './object-store-facts.ts';
 
@@ -88,8 +89,19 @@ export function unobservedStoreStatus(cluster: ShortLinkCluster): ObjectStoreSta
   return before?.url === '' ? { url: cluster.spec.objectStore?.url ?? '', used: false } : before;
 }
 
-export function storeRejection({ spec }: ShortLinkCluster, { url, used }: ObjectStoreStatus): string | undefined {
-  if (url === (spec.objectStore?.url ?? '')) return undefined;
+export function storeRejection(
+  { spec }: ShortLinkCluster,
+  { url, used }: ObjectStoreStatus,
+  claims: readonly ClaimState[],
+): string | undefined {
+  if (url === (spec.objectStore?.url ?? '')) return url === '' ? omittedStore(claims) : undefined;
   const cause = used ? `the nodes have stored data in ${url}` : `no node reports whether ${url} has been used`;
   return `${cause}, so the pods are left unchanged: set spec.objectStore.url to that URL again`;
+}
+
+/** The claims outlive the resource and its status. Another URL is accepted, because the objects may have been copied. */
+function omittedStore(claims: readonly ClaimState[]): string | undefined {
+  const claim = claims.find(({ objectStoreUrl, isDeleting }) => objectStoreUrl !== undefined && !isDeleting);
+  if (claim === undefined) return undefined;
+  return `the cluster on volume ${claim.name} has stored data in ${claim.objectStoreUrl}, so no pod is started without that store: set spec.objectStore`;
 }

@@ -155,6 +155,27 @@ it(
   },
 );
 
+it(
+  'pods that lack the store of their chunks are not ready, and get it one at a time',
+  { tags: ['integration'] },
+  async () => {
+    const world = new StoreScene();
+    const { scene } = world;
+    await create(world, 'new cluster', right);
+    // The operator has not seen the store pass its check, so the claims do not record it.
+    await world.runWithoutOperator();
+    await world.recreate({ objectStore: undefined });
+    await world.wait(90_000);
+    expect([world.pods().length, world.readyPods()]).toEqual([3, []]);
+    const degraded = (await scene.cluster()).status?.conditions?.find(({ type }) => type === 'Degraded');
+    expect(degraded?.message).toContain('set objectStore.url');
+
+    expect(await world.apply({ objectStore: right })).toEqual([]);
+    await scene.settle(() => scene.nodes.model.assertQuorums('while the pods get the store'));
+    await expectRightStore(world, 'the correction');
+  },
+);
+
 it('a region keeps a failing store in which the cluster has objects', { tags: ['integration'] }, async () => {
   const world = new StoreScene();
   world.hasOutage = true;

@@ -52,6 +52,7 @@ export function engineConfig(config: Config): EngineConfig {
     compactEntries: raft.compactEntries,
     compactBytes: raft.compactBytes,
     maxHotBytes: config.objectStore.url === '' ? undefined : config.chunks.maxHotBytes,
+    lacksObjectStore: config.objectStore.url === '',
     hasBackupStore: config.backup.url !== '',
     drainUploadMs: config.objectStore.url === '' ? 0 : config.chunks.drainUploadMs,
     removalNoticeMs: config.cluster.removalNoticeMs,

@@ -146,6 +146,7 @@ function podState(
     problem: isFenced ? 'it is fenced' : problems.filter((one) => one !== undefined).join('; ') || undefined,
     waitsFor: waitingFor === '' ? undefined : waitingFor,
     obstacle: obstacleText(report),
+    lacksStore: report?.obstacle?.reason === 'noObjectStore',
     unreadySinceMs: unreadySinceMs(pod),
     ...(joins === true && { isNewcomer: isNewcomer(report, claim) }),
     isInMesh: containersOf(pod).some((container) => meshProxies.has(container.name)),
@@ -302,7 +303,7 @@ function claimState(
   claim: ClaimObject,
   classes: readonly StorageClassObject[],
 ): ClaimState | undefined {
-  const { name, annotations, deletionTimestamp } = claim.metadata;
+  const { name, annotations = {}, deletionTimestamp } = claim.metadata;
   const ordinal = name.startsWith('data-') ? ordinalOf(cluster, name.slice('data-'.length)) : undefined;
   if (ordinal === undefined) return undefined;
   const storageClass = classes.find(({ metadata }) => metadata.name === claim.spec?.storageClassName);
@@ -319,13 +320,14 @@ function claimState(
     capacityBytes: claim.status?.phase === 'Bound' ? bytesOf(claim.status.capacity?.storage) : undefined,
     hadVolume: hadVolume(claim),
     storageClass: claim.spec?.storageClassName,
-    targetClass: annotations?.[targetClassAnnotation],
+    targetClass: annotations[targetClassAnnotation],
     createdMs: createdMs(claim),
     canGrow: storageClass === undefined ? undefined : storageClass.allowVolumeExpansion === true,
     isLost: claim.status?.phase === 'Lost',
     isDeleting: deletionTimestamp !== undefined,
-    nodeId: annotations?.[nodeIdAnnotation],
-    clusterId: annotations?.[clusterIdAnnotation],
+    nodeId: annotations[nodeIdAnnotation],
+    clusterId: annotations[clusterIdAnnotation],
+    objectStoreUrl: annotations[objectStoreAnnotation],
     isOwnedByCluster: claim.metadata.ownerReferences?.some(({ uid }) => uid === clusterUid) === true,
     resizeProblem: informative?.message || (informative ?? resizing[0])?.type,
   };

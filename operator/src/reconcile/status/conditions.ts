@@ -277,8 +277,9 @@ function degradedCause(
   return undefined;
 }
 
-/** Returns whether a pod has been unready for longer than a normal startup takes. */
-function isLate({ isReady, unreadySinceMs }: PodState, nowMs: number): boolean {
+/** Returns whether a pod has been unready for longer than a normal startup takes, or cannot become ready. */
+function isLate({ isReady, unreadySinceMs, lacksStore }: PodState, nowMs: number): boolean {
+  if (lacksStore === true) return true;
   return !isReady && unreadySinceMs !== undefined && nowMs - unreadySinceMs > startMs;
 }
 

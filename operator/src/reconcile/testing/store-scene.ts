@@ -36,6 +36,10 @@ export class StoreScene extends RollbackScene {
     super(seed);
     const { nodes } = this.scene;
     nodes.problemsOf = (pod) => this.#problemsOf(pod);
+    nodes.obstacleOf = (pod) =>
+      this.usedUrl !== undefined && storeOf(pod) === undefined
+        ? { reason: 'noObjectStore', message: 'set objectStore.url' }
+        : undefined;
     nodes.joinProblem = (pod) => this.#joinProblem(pod);
     nodes.scripted.waitReason = (pod) => {
       this.givenUrls.add(storeOf(pod));

@@ -189,7 +189,7 @@ export const HealthProblemSchema: GenMessage<HealthProblem> = /*@__PURE__*/
  */
 export type Obstacle = Message<"shortlink.admin.v1.Obstacle"> & {
   /**
-   * salvaged, removed, wrongRegion or storeInUse.
+   * salvaged, removed, wrongRegion, storeInUse or noObjectStore.
    *
    * @generated from field: string reason = 1;
    */
