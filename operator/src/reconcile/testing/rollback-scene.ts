@@ -7,6 +7,7 @@ import { configFileOf } from '../../../testing/node-files.ts';
 import type { Fields } from '../../crd/schema.ts';
 import { celValidator } from '../../crd/testing/cel-validator.ts';
 import { isTrue } from '../kube/kube-views.ts';
+import { clusters } from '../kube/watched.ts';
 import { Scene } from './scene.ts';
 
 export const crd = readCrd(join(import.meta.dirname, '../../../..'));
@@ -33,6 +34,16 @@ export class RollbackScene {
     const violations = await this.violationsOf(change);
     if (violations.length === 0) await this.scene.want(change);
     return violations;
+  }
+
+  /** Deletes the resource, which retains its volumes, and creates it with these changes. */
+  async recreate(
+    change: Readonly<Record<string, unknown>>,
+    propagation: 'Background' | 'Orphan' = 'Background',
+  ): Promise<void> {
+    this.scene.double.core.delete(clusters, { namespace, name: 'links' }, { propagation });
+    await this.scene.double.run(60_000, 5000);
+    await this.scene.want(change);
   }
 
   pods(): readonly Pod[] {

@@ -74,16 +74,6 @@ export class StoreScene extends RollbackScene {
     assert((await this.scene.cluster()).status?.objectStore === undefined, 'the status must be empty');
   }
 
-  /** Deletes the resource, which retains its volumes, and creates it with these changes. */
-  async recreate(
-    change: Readonly<Record<string, unknown>>,
-    propagation: 'Background' | 'Orphan' = 'Background',
-  ): Promise<void> {
-    this.scene.double.core.delete(clusters, key, { propagation });
-    await this.scene.double.run(60_000, 5000);
-    await this.scene.want(change);
-  }
-
   #write(url: string): void {
     this.usedUrl = url;
     const shard = { shard: 1, waiting: 0, oldestStartMs: undefined, chunkCount: 1, chunkBytes: 1 };
