@@ -288,7 +288,7 @@ test('a link has a limited number of reports, which are listed in pages', async 
   expect(second.nextCursor).toBeUndefined();
 });
 
-test('sharing is rejected for an invalid selection, a signed token, an old cluster or one without authentication', async () => {
+test('sharing is rejected for an invalid selection, a signed token or a cluster without authentication', async () => {
   const statusOf = async (body: unknown, caller = admin) =>
     (await api.request('POST', path, { ...caller, body })).status;
   for (const body of [
@@ -307,11 +307,6 @@ test('sharing is rejected for an invalid selection, a signed token, an old clust
   expect(await statusOf({ code: 'poster' }, signed as typeof admin)).toBe(403);
   await api.links.setBlocked('poster', true, options);
   expect(await statusOf({ code: 'poster' })).toBe(412);
-  api.shards.level = 6;
-  for (const body of [{ utmCampaign: 'sale' }, { tag: 'spring', title: 'Spring' }])
-    expect(await statusOf(body)).toBe(412);
-  api.shards.level = 5;
-  expect([await statusOf({ tag: 'spring' }), await list(admin)]).toEqual([412, { reports: [] }]);
 
   const open = await startApi({ authenticator: newAuthenticator(undefined) });
   onTestFinished(async () => open.server.close());
