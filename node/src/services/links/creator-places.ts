@@ -46,7 +46,7 @@ export function positionOfLink({ createdAtMs, createRevision, code }: Link): Uin
   return creationPosition({ createdAtMs, createRevision, code: utf8(code) });
 }
 
-export function placeOfRevision(revision: Revision): Uint8Array {
+function placeOfRevision(revision: Revision): Uint8Array {
   const place = new Uint8Array(revisionBytes);
   setUint64(place, 0, revision);
   return place;
