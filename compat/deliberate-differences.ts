@@ -28,4 +28,12 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     step: '`auth.strictHostCheck` defaults to true',
     interfaces: ['options > node > auth.strictHostCheck > default changed from false to true'],
   },
+  {
+    step: '`key scan` and `link tags` list everything',
+    interfaces: [
+      'commands > shortlink > link tags > --limit > default changed from 100 to none',
+      'commands > shortlink > key scan > --limit > default changed from 1000 to 0',
+      'commands > shortlink > scan > --limit > default changed from 1000 to 0',
+    ],
+  },
 ];

@@ -27,7 +27,7 @@ export const timestampMs = timestamp.transform((text, context) => {
 export const cursor = z.string().optional().describe('The cursor returned with the previous page.');
 export const nextCursor = z.string().optional().describe('Cursor for the next page; absent on the last page.');
 export const cursorOrNull = z.string().nullable().describe('The same as nextCursor, but null on the last page.');
-/** For the pages that were released with `cursor`. New pages have only `nextCursor`. */
+/** For the pages that also have `cursor`. New pages have only `nextCursor`. */
 export const bothCursors = { cursor: cursorOrNull, nextCursor };
 
 export function pageLimit(minimum: number, maximum: number): z.ZodDefault<z.ZodInt> {

@@ -275,6 +275,8 @@ export interface Methods {
     readonly sort?: "links" | "clicks" | undefined;
     /** Maximum number of tags. */
     readonly limit?: number | undefined;
+    /** The cursor returned with the previous page. */
+    readonly cursor?: string | undefined;
   }, options?: CallOptions) => Promise<TagList>;
   /** Get click statistics. Returns the statistics of one link, or of the links that the caller may read and that match every selector. Filters narrow all figures of the period to the same visits. The period consists of whole days in timeZone. */
   readonly getClicks: (input?: {
@@ -3893,6 +3895,8 @@ export interface TagCount {
 
 export interface TagList {
   readonly tags: ReadonlyArray<TagCount>;
+  /** Cursor for the next page; absent on the last page. */
+  readonly nextCursor?: string;
   /** False if the search index is being built, is behind a shard, or has exceeded its size limit. */
   readonly complete: boolean;
   /** Why a filter value can match nothing. */

@@ -7,7 +7,16 @@ import { z } from 'zod';
 import { dayOrTime } from '../day-or-time.ts';
 import { operation } from '../operation.ts';
 import { read } from '../permissions.ts';
-import { boundedArray, cursor, describedEnum, filterWarnings, natural, positive, timestamp } from '../schemas.ts';
+import {
+  boundedArray,
+  cursor,
+  describedEnum,
+  filterWarnings,
+  natural,
+  nextCursor,
+  positive,
+  timestamp,
+} from '../schemas.ts';
 import { keptUntil } from './link-history.ts';
 import { link, linkStatus } from './links.ts';
 
@@ -108,7 +117,7 @@ export const searchOperations = {
           total: natural
             .optional()
             .describe(`The matches on all pages, if requested. Counting stops at ${limits.searchMaxTotal}.`),
-          nextCursor: z.string().optional().describe('Cursor for the next page; absent on the last page.'),
+          nextCursor,
           complete,
           truncated,
           truncatedAt: timestamp
@@ -149,6 +158,7 @@ export const searchOperations = {
       status,
       sort: z.enum(['links', 'clicks']).default('links').describe('Order by the number of links, or by their clicks.'),
       limit: limit.default(100).describe('Maximum number of tags.'),
+      cursor,
     },
     response: {
       status: 200,
@@ -164,6 +174,7 @@ export const searchOperations = {
               })
               .meta({ id: 'TagCount' }),
           ),
+          nextCursor,
           complete,
           warnings: filterWarnings,
         })

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Renames a tag, or removes it, on every link that the user can edit.
 import type { Api } from '@shortlink/client';
+import { allTags } from '@shortlink/client/tags.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { allReports } from '../clicks/report-subject.ts';
@@ -18,7 +19,7 @@ import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
 import { matching } from '../ui/filter-picker.tsx';
 import { Loaded } from '../ui/states.tsx';
-import { findAll, listedStatuses, pageMax } from './find-links.ts';
+import { findAll, listedStatuses } from './find-links.ts';
 
 interface Change {
   readonly tag: string;
@@ -29,7 +30,7 @@ export function TagsDialog({ onClose }: { readonly onClose: () => void }): VNode
   const [text, setText] = useState('');
   const [change, setChange] = useState<Change>();
   const query = useQuery('tags', async (options) =>
-    api.listTags({ ...editableScope(), limit: pageMax, status: listedStatuses }, options),
+    allTags(api, { ...editableScope(), status: listedStatuses }, options),
   );
   const existing = query.data?.tags.map(({ tag }) => tag) ?? [];
   if (change !== undefined) return <ChangeDialog {...change} existing={existing} onClose={onClose} />;

@@ -140,7 +140,7 @@ export interface SearchIndex {
   /** Runs `query` as if the index also had these links. Its changes to the index are undone. */
   including<T>(links: readonly IndexedLink[], query: () => T): T;
   /** Returns the most used tags of one creator, or of all creators. */
-  countTags(filter: TagFilter, limit: number): readonly TagCount[];
+  countTags(filter: TagFilter, limit: number, after?: TagCount): readonly TagCount[];
   /** Returns the creators with the most links. */
   countCreators(filter: TagFilter, limit: number): readonly CreatorCount[];
   /** Raises click totals, ignoring lower ones and links that are not in the index. */
@@ -156,7 +156,7 @@ export interface SearchIndex {
   /** Returns the codes on the same domain of which `code` may be a misprint, the most likely first. */
   similarCodes(code: string, limit: number): readonly string[];
   /** Like `countTags`, but with the most clicked tags first. */
-  rankTags(filter: TagFilter, limit: number): readonly TagCount[];
+  rankTags(filter: TagFilter, limit: number, after?: TagCount): readonly TagCount[];
   /** Drops updates that were not committed. */
   close(): void;
 }

@@ -53,6 +53,8 @@ const afterAllCodes = '\u{10FFFF}';
  */
 const inRange = "code >= coalesce(CAST(? AS TEXT), '') AND code < CAST(? AS TEXT)";
 
+const beforeAllTags: TagCount = { tag: '', count: Infinity, clicks: Infinity };
+
 export class SqliteIndex implements SearchIndex {
   linkCount: number;
   readonly #db: DatabaseSync;
@@ -201,10 +203,13 @@ export class SqliteIndex implements SearchIndex {
     }
   }
 
-  countTags(filter: TagFilter, limit: number): readonly TagCount[] {
+  countTags(filter: TagFilter, limit: number, after = beforeAllTags): readonly TagCount[] {
     const { where, values } = tagCondition(filter);
-    return this.#sql(`SELECT tag, sum(count) AS n FROM tags ${where} GROUP BY tag ORDER BY n DESC, tag LIMIT ?`)
-      .all(...values, limit)
+    const sql = `
+      SELECT tag, sum(count) AS n FROM tags ${where}
+      GROUP BY tag HAVING (-n, tag) > (?, ?) ORDER BY n DESC, tag LIMIT ?`;
+    return this.#sql(sql)
+      .all(...values, -after.count, after.tag, limit)
       .map((row) => ({ tag: String(row['tag']), count: Number(row['n']) }));
   }
 
@@ -247,13 +252,13 @@ export class SqliteIndex implements SearchIndex {
     return similarCodes(code, (from) => seek.get(from)?.['code']?.toString()).slice(0, limit);
   }
 
-  rankTags(filter: TagFilter, limit: number): readonly TagCount[] {
+  rankTags(filter: TagFilter, limit: number, after = beforeAllTags): readonly TagCount[] {
     const { where, values } = tagCondition(filter);
     const sql = `
       SELECT tag, sum(count) AS n, total(total) AS clicks FROM tags LEFT JOIN tag_clicks USING (creator, tag, status) ${where}
-      GROUP BY tag ORDER BY clicks DESC, n DESC, tag LIMIT ?`;
+      GROUP BY tag HAVING (-clicks, -n, tag) > (?, ?, ?) ORDER BY clicks DESC, n DESC, tag LIMIT ?`;
     return this.#sql(sql)
-      .all(...values, limit)
+      .all(...values, -(after.clicks ?? 0), -after.count, after.tag, limit)
       .map((row) => ({ tag: String(row['tag']), count: Number(row['n']), clicks: Number(row['clicks']) }));
   }
 

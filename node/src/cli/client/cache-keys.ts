@@ -11,7 +11,7 @@ import type { Entry } from '@shortlink/proto/caches.ts';
 import { bytesJson, bytesText } from '../output/bytes-text.ts';
 import { printResult } from '../output/print-result.ts';
 import type { GrpcFlags } from './grpc-access.ts';
-import { exitCodeOfStreams, withService, withServiceOnce } from './grpc-call.ts';
+import { withService, withServiceOnce } from './grpc-call.ts';
 
 interface CacheCall<Flags = object, Output = 'table' | 'json'> {
   readonly cache: string;
@@ -37,12 +37,7 @@ export async function getCached(
   key: string,
 ): Promise<void> {
   const request = create(method.get.input, { cache, key: utf8(key) });
-  const { entry } = await withService(
-    CacheService,
-    flags,
-    ({ client, options }) => client.get(request, options),
-    exitCodeOfStreams,
-  );
+  const { entry } = await withService(CacheService, flags, ({ client, options }) => client.get(request, options));
   if (entry === undefined) throw keyNotFound(cache, key);
   if (flags.output === 'raw') io.outBytes(entry.value);
   else printResult(io, flags.output, entryJson(entry), () => bytesText(entry.value));
@@ -62,21 +57,16 @@ export async function scanCached(
   { gte, lt }: { readonly gte: Uint8Array; readonly lt: Uint8Array },
 ): Promise<void> {
   const max = flags.limit === 0 ? Infinity : flags.limit;
-  const entries = await withService(
-    CacheService,
-    flags,
-    async ({ client, options }) => {
-      const found: Entry[] = [];
-      for (let start: Uint8Array | undefined = gte; start !== undefined && found.length < max;) {
-        const limit = Math.min(cacheLimits.pageMaxEntries, max - found.length);
-        const page = await client.scan(create(method.scan.input, { cache, start, end: lt, limit }), options);
-        found.push(...page.entries);
-        start = page.next;
-      }
-      return flags['keys-only'] ? found.map((entry) => ({ ...entry, value: new Uint8Array(0) })) : found;
-    },
-    exitCodeOfStreams,
-  );
+  const entries = await withService(CacheService, flags, async ({ client, options }) => {
+    const found: Entry[] = [];
+    for (let start: Uint8Array | undefined = gte; start !== undefined && found.length < max;) {
+      const limit = Math.min(cacheLimits.pageMaxEntries, max - found.length);
+      const page = await client.scan(create(method.scan.input, { cache, start, end: lt, limit }), options);
+      found.push(...page.entries);
+      start = page.next;
+    }
+    return flags['keys-only'] ? found.map((entry) => ({ ...entry, value: new Uint8Array(0) })) : found;
+  });
   const rows = entries.map(({ key, value, ttlMs }) => [
     bytesText(key),
     ttlMs === undefined ? '' : `${Math.ceil(Number(ttlMs) / 1000)}s`,

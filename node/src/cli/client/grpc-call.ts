@@ -46,7 +46,6 @@ export async function withService<S extends DescService, T>(
   contract: S,
   flags: GrpcFlags,
   run: (call: GrpcCall<S>) => Promise<T>,
-  exitFor: (failure: GrpcFailure) => ExitName = ({ code }) => exitOf(code),
 ): Promise<T> {
   const deadline = Date.now() + flags.timeout;
   const metadata = metadataOf(flags);
@@ -58,7 +57,7 @@ export async function withService<S extends DescService, T>(
     try {
       return { result: await run({ address, client: serviceClient(contract, client), options }) };
     } catch (error) {
-      return failureOf(error, address, exitFor);
+      return failureOf(error, address);
     } finally {
       client.close();
     }
@@ -78,7 +77,7 @@ export async function withServiceOnce<S extends DescService, T>(
     await call.client.check(create(HealthCheckRequestSchema), call.options);
     return call.address;
   });
-  return withService(contract, { ...flags, grpc: [address] }, run, exitCodeOfStreams);
+  return withService(contract, { ...flags, grpc: [address] }, run);
 }
 
 /**
@@ -105,9 +104,9 @@ function watched(signal: AbortSignal, onMessage: () => void): Interceptor {
 }
 
 /** @throws CliError for a failure that failover would not fix */
-function failureOf(error: unknown, address: string, exitFor: (failure: GrpcFailure) => ExitName): Failure {
+function failureOf(error: unknown, address: string): Failure {
   const failed = grpcFailure(error);
-  const exit = exitFor(failed);
+  const exit = exitOfFailure(failed);
   const failure = `${address}: ${failed.reason}`;
   if (exit !== 'unavailable' || failed.isCommitted) throw new CliError(exit, failure, { cause: error });
   return { failure, isConnectionRefused: false };
@@ -118,12 +117,8 @@ function exitOf(code: number): ExitName {
   return Object.entries(exits).find(([one]) => Number(one) === code)?.[1] ?? 'failed';
 }
 
-/**
- * Chooses the exit code for stream commands. The error kinds `tooLarge` and `overloaded` share a gRPC status, but
- * `tooLarge` is not retryable and needs a different exit code. The key-value commands do not use this function, because
- * they keep the exit codes of release 0.1.
- */
-export function exitCodeOfStreams({ code, kind }: GrpcFailure): ExitName {
+/** The error kinds `tooLarge` and `overloaded` share a gRPC status, but `tooLarge` is not retryable. */
+export function exitOfFailure({ code, kind }: GrpcFailure): ExitName {
   return kind === 'tooLarge' ? 'usage' : exitOf(code);
 }
 

@@ -17,7 +17,7 @@ import { followWithFailover } from './follow-with-failover.ts';
 import type { SubscriptionOptions } from './follow-with-failover.ts';
 import { grpcAddresses, grpcFailure, metadataOf, newGrpcClient } from './grpc-access.ts';
 import type { GrpcFlags } from './grpc-access.ts';
-import { exitOfSubscription, exitCodeOfStreams, withService } from './grpc-call.ts';
+import { exitOfSubscription, exitOfFailure, withService } from './grpc-call.ts';
 import { tlsContextOf } from './grpc-tls.ts';
 
 const connectTimeoutMs = 1000;
@@ -41,7 +41,7 @@ export async function publishOnce(flags: GrpcFlags, room: string, data: readonly
       return (await serviceClient(RoomService, client).publish(request, options)).subscribers.at(-1) ?? 0;
     } catch (error) {
       const failure = grpcFailure(error);
-      throw new CliError(exitCodeOfStreams(failure), `${address}: ${failure.reason}`, { cause: error });
+      throw new CliError(exitOfFailure(failure), `${address}: ${failure.reason}`, { cause: error });
     } finally {
       client.close();
     }

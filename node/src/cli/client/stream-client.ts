@@ -24,14 +24,14 @@ import { followWithFailover } from './follow-with-failover.ts';
 import type { SubscriptionOptions } from './follow-with-failover.ts';
 import type { GrpcFlags } from './grpc-access.ts';
 import { grpcFailure, newGrpcClient } from './grpc-access.ts';
-import { exitOfSubscription, exitCodeOfStreams, withService } from './grpc-call.ts';
+import { exitOfSubscription, withService } from './grpc-call.ts';
 import type { GrpcCall } from './grpc-call.ts';
 
 export function withStreams<T>(
   flags: GrpcFlags,
   run: (call: GrpcCall<typeof StreamService>) => Promise<T>,
 ): Promise<T> {
-  return withService(StreamService, flags, run, exitCodeOfStreams);
+  return withService(StreamService, flags, run);
 }
 
 /** Constructors for the request messages. */

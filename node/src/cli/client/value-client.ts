@@ -18,7 +18,7 @@ import { ackOf, apiOf } from './client-flags.ts';
 import { grpcAddresses, grpcFailure, metadataOf, newGrpcClient } from './grpc-access.ts';
 import type { GrpcFlags } from './grpc-access.ts';
 import { ackInterceptor } from './grpc-ack.ts';
-import { exitCodeOfStreams } from './grpc-call.ts';
+import { exitOfFailure } from './grpc-call.ts';
 import { tlsContextOf, tlsHint } from './grpc-tls.ts';
 
 /** Transfers have no deadline, so keepalive pings detect a hung node. */
@@ -122,7 +122,7 @@ async function withNode<T>(flags: GrpcFlags, run: (client: Client, metadata: Met
       return await run(client, metadata);
     } catch (error) {
       const failure = grpcFailure(error);
-      throw new CliError(exitCodeOfStreams(failure), `${address}: ${failure.reason}`, { cause: error });
+      throw new CliError(exitOfFailure(failure), `${address}: ${failure.reason}`, { cause: error });
     } finally {
       client.close();
     }

@@ -43,6 +43,7 @@ export interface IndexRequest {
   /** Requests the number of matches, up to this many. */
   readonly countUpTo?: number | undefined;
   readonly after?: SearchHit | undefined;
+  readonly afterTag?: TagCount | undefined;
   readonly limit: number;
 }
 
@@ -66,6 +67,12 @@ export const isHit: Shape<SearchHit> = hasFields<SearchHit>({
   clicks: isOptional(isCount),
   lastClickMs: isOptional(isCount),
   isExact: isOptional(isFlag),
+});
+
+export const isTagCount: Shape<TagCount> = hasFields<TagCount>({
+  tag: isText,
+  count: isCount,
+  clicks: isOptional(isCount),
 });
 
 const isFilter = hasFields<LinkFilter>({
@@ -101,13 +108,14 @@ export const isIndexRequest: Shape<IndexRequest> = hasFields<IndexRequest>({
   byRelevance: isOptional(isFlag),
   countUpTo: isOptional(isCount),
   after: isOptional(isHit),
+  afterTag: isOptional(isTagCount),
   limit: isWithin(1, limits.listMaxLinks + 1),
 });
 
 export const isIndexResponse: Shape<IndexResponse> = hasFields<IndexResponse>({
   hits: isListOf(isHit),
   codes: isOptional(isListOf(isListOf(isText))),
-  tags: isListOf(hasFields<TagCount>({ tag: isText, count: isCount, clicks: isOptional(isCount) })),
+  tags: isListOf(isTagCount),
   creators: isOptional(isListOf(hasFields<CreatorCount>({ creatorId: isText, count: isCount }))),
   total: isOptional(isCount),
   summary: isOptional(hasFields<LinkSummary>({ links: isCount, imported: isCount, clicks: isOptional(isCount) })),
@@ -116,7 +124,7 @@ export const isIndexResponse: Shape<IndexResponse> = hasFields<IndexResponse>({
   truncatedAtMs: isOptional(isCount),
 });
 
-export function encodeIndexMessage(message: IndexRequest | IndexResponse | SearchHit): Uint8Array {
+export function encodeIndexMessage(message: IndexRequest | IndexResponse | SearchHit | TagCount): Uint8Array {
   return utf8(JSON.stringify(message));
 }
 

@@ -211,7 +211,8 @@ function resultsWith({ index }: OpenIndex, request: IndexRequest, evicted: Evict
 function resultsOf(index: SearchIndex, request: IndexRequest): Results {
   const { type, filter, each, summarize, byClicks = false, countUpTo, limit, after } = request;
   if (type === 'creators') return { hits: [], tags: [], creators: index.countCreators(filter, limit) };
-  if (type === 'tags') return { hits: [], tags: index[byClicks ? 'rankTags' : 'countTags'](filter, limit) };
+  if (type === 'tags')
+    return { hits: [], tags: index[byClicks ? 'rankTags' : 'countTags'](filter, limit, request.afterTag) };
   if (each !== undefined) {
     const codes = each.map((one) => index.find(one, limit).map(({ code }) => code));
     return { hits: [], tags: [], codes };

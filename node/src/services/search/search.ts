@@ -7,15 +7,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { aliasUrl, isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { isLive, linkStatuses, liveStatuses } from '@shortlink/common/link-status.ts';
-import type {
-  CreatorCount,
-  LinkFilter,
-  LinkSummary,
-  SearchHit,
-  SummaryFilter,
-  TagCount,
-  TagFilter,
-} from '../../ports/search-index.ts';
+import type { CreatorCount, LinkFilter, LinkSummary, SearchHit, SummaryFilter } from '../../ports/search-index.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { checkHost } from '../links/fields/link-domains.ts';
 import { checkCreatorId } from '../links/fields/link-fields.ts';
@@ -31,6 +23,8 @@ import { linksPerRead, readLinks } from './read-links.ts';
 import type { LinkSource, LinkState } from './read-links.ts';
 import { withCodes } from './short-urls.ts';
 import type { ShortUrlBases } from './short-urls.ts';
+import { readTagPage } from './tag-pages.ts';
+import type { TagPage, TagQuery } from './tag-pages.ts';
 
 export interface SearchFilter extends LinkFilter {
   /** If true, `domain` is not resolved as a host. The name of a removed domain can become a host of another one. */
@@ -78,11 +72,6 @@ export interface SearchSummary extends Pick<SummaryFilter, 'excludeBlocked'> {
   readonly complete: boolean;
 }
 
-export interface TagPage {
-  readonly tags: readonly TagCount[];
-  readonly complete: boolean;
-}
-
 export interface CreatorPage {
   readonly creators: readonly CreatorCount[];
   readonly complete: boolean;
@@ -107,7 +96,7 @@ export interface SearchService {
   aliasesOf(codes: readonly string[], options: CallOptions): Promise<Pick<SearchPage, 'links' | 'complete'>>;
   /** Returns the likely corrections of each code, the best first. The caller must read and check the links. */
   similarCodes(codes: readonly string[], limit: number, options: CallOptions): Promise<readonly (readonly string[])[]>;
-  tags(query: TagFilter & Pick<SearchQuery, 'byClicks' | 'limit'>, options: SearchOptions): Promise<TagPage>;
+  tags(query: TagQuery, options: SearchOptions): Promise<TagPage>;
   creators(query: Pick<SearchQuery, 'statuses' | 'limit'>, options: SearchOptions): Promise<CreatorPage>;
 }
 
@@ -166,10 +155,7 @@ export function newSearchService(
     aliasesOf: async (codes, { deadlineMs }) => findAliases(dependencies, queryIndex, codes, { deadlineMs }),
     similarCodes: async (similarTo, limit, { deadlineMs }) =>
       (await queryIndex({ type: 'links', filter: {}, similarTo, limit }, { deadlineMs })).codes ?? [],
-    tags: async ({ byClicks, limit, ...filter }, options) => {
-      const { tags, complete } = await queryIndex({ type: 'tags', filter, byClicks, limit }, options);
-      return { tags, complete };
-    },
+    tags: async (query, options) => readTagPage(async (request) => queryIndex(request, options), query),
     creators: async ({ statuses = liveStatuses, limit }, options) => {
       const { creators = [], complete } = await queryIndex({ type: 'creators', filter: { statuses }, limit }, options);
       return { creators, complete };

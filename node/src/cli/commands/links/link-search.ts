@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Searches links and counts tags (`shortlink link search`, `shortlink link tags`).
 import type { FoundLink } from '@shortlink/client/api.gen.ts';
+import { allTags } from '@shortlink/client/tags.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
@@ -114,15 +115,17 @@ export const linkTags = command({
   args: [],
   flags: {
     'creator-id': creatorFlag,
-    limit: { ...limitFlag, default: 100, help: 'Maximum number of tags.' },
+    limit: { ...limitFlag, help: 'List only this many of the most used tags, instead of all.' },
     ...teamFlags,
     ...clientFlags,
   },
   run: async ({ flags, io }) => {
-    const result = await queryClientOf(apiOf(flags), io).listTags({
-      creatorId: flags['creator-id'],
-      limit: flags.limit,
-    });
+    const client = queryClientOf(apiOf(flags), io);
+    const query = { creatorId: flags['creator-id'] };
+    const result =
+      flags.limit === undefined
+        ? await allTags(client, query)
+        : await client.listTags({ ...query, limit: flags.limit });
     const rows = result.tags.map(({ tag, count }) => cells(tag, count));
     printResult(io, flags.output, result, () => renderTable(['tag', 'links'], rows));
     if (rows.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);

@@ -7,6 +7,7 @@ import { create } from '@bufbuild/protobuf';
 import { Client, credentials, Server, ServerCredentials } from '@grpc/grpc-js';
 import type { ServerWritableStream } from '@grpc/grpc-js';
 import { utf8 } from '@shortlink/common/bytes.ts';
+import { limits } from '@shortlink/common/limits.ts';
 import { serviceClient, serviceDefinition } from '@shortlink/proto/grpc-service.ts';
 import { KvService, PutRequestSchema, StreamRangeResponseSchema } from '@shortlink/proto/kv.ts';
 import type { StreamRangeResponse } from '@shortlink/proto/kv.ts';
@@ -53,6 +54,19 @@ test('sets, reads and deletes a value', async () => {
   expect(await run(['scan', '--consistency', 'lease'])).toMatchObject({ exitCode: 0 });
   expect(await run(['delete', 'colour'])).toMatchObject({ exitCode: 0 });
   expect(await run(['get', 'colour'])).toMatchObject({ exitCode: 3 });
+});
+
+test('a value that is too large is a usage error, which another node would reject too', async () => {
+  const result = await run(['set', 'a', 'x'.repeat(limits.kvValueMaxBytes + 1)]);
+  expect(result).toMatchObject({ exitCode: 2, err: expect.not.stringContaining('--idempotency-key') });
+});
+
+test('a scan lists every key, unless it has a limit', { tags: ['integration'] }, async () => {
+  for (let i = 0; i < 1200; i++) await grpc.kv.put({ key: utf8(`k${i}`), value: utf8('v') }, { deadlineMs: Infinity });
+  const scan = async (...flags: string[]): Promise<unknown> =>
+    JSON.parse((await run(['scan', '--output=json', ...flags])).out);
+  expect(await scan()).toHaveLength(1200);
+  expect(await scan('--limit=7')).toHaveLength(7);
 });
 
 test('stale reads report their age on stderr, even for a missing key', async () => {

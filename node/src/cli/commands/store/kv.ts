@@ -130,7 +130,7 @@ export const scanCommand = command({
     'keys-only': { kind: 'bool', default: false, help: 'Omit the values.' },
     limit: {
       kind: 'int',
-      default: 1000,
+      default: 0,
       min: 0,
       max: 4_294_967_295,
       help: 'Maximum number of keys; 0 means unlimited.',

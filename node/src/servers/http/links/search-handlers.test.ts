@@ -45,6 +45,19 @@ test.each([
   expect(await api.request('GET', `${search}?${field}=${value}`)).toMatchObject({ status: 422, body: { field } });
 });
 
+test.each(['links', 'clicks'])('the tags by %s have a cursor until their last page', async (sort) => {
+  const read = async (query: string) => api.request('GET', `/api/v1/tags?limit=2&${query}`);
+  const first = asObject((await read(`sort=${sort}`)).body);
+  expect(first).toMatchObject({ tags: [{ tag: 'shared' }, { tag: 'ann' }], nextCursor: expect.any(String) });
+  const cursor = `cursor=${String(first['nextCursor'])}`;
+  expect((await read(`sort=${sort}&${cursor}`)).body).toEqual({
+    tags: [expect.objectContaining({ tag: 'bob' })],
+    complete: true,
+  });
+  for (const query of [`sort=${sort === 'links' ? 'clicks' : 'links'}&${cursor}`, 'cursor=!'])
+    expect(await read(query)).toMatchObject({ status: 422, body: { field: 'cursor' } });
+});
+
 test.each([search, '/api/v1/tags', '/api/v1/creators'])(
   '%s rejects a token whose grants cover only specific links',
   async (path) => {

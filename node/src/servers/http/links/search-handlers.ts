@@ -65,9 +65,9 @@ export function searchHandlers(
     }),
     listCreators: async ({ limit, ...given }, { options }) =>
       search.creators({ statuses: filterOf(given).statuses, limit }, options),
-    listTags: withFilterWarnings(async ({ sort, limit, ...given }, { options }) => {
+    listTags: withFilterWarnings(async ({ sort, cursor, limit, ...given }, { options }) => {
       const { creatorId, statuses } = filterOf(given);
-      return search.tags({ creatorId, statuses, byClicks: sort === 'clicks', limit }, options);
+      return search.tags({ creatorId, statuses, byClicks: sort === 'clicks', cursor, limit }, options);
     }),
   };
 }
