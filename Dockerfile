@@ -17,6 +17,7 @@ COPY api/package.json api/
 COPY client/package.json client/
 COPY common/package.json common/
 COPY console/package.json console/
+COPY importer/package.json importer/
 COPY proto/package.json proto/
 COPY node/package.json node/
 COPY operator/package.json operator/
@@ -51,7 +52,7 @@ COPY --from=binding-build /binding /
 # The workspace `console` provides the bundler.
 FROM packages AS modules
 RUN npm ci --ignore-scripts --no-audit --no-fund \
-  --workspace=api --workspace=client --workspace=common --workspace=console --workspace=proto --workspace=node --workspace=operator
+  --workspace=api --workspace=client --workspace=common --workspace=console --workspace=importer --workspace=proto --workspace=node --workspace=operator
 
 FROM modules AS rocksdb
 ARG TARGETARCH
@@ -69,6 +70,7 @@ FROM sources AS node-bundles
 COPY api api
 COPY client client
 COPY console console
+COPY importer importer
 COPY docs/team-setup.md docs/
 COPY node node
 RUN node tools/image/write-bundles.ts node /out

@@ -93,7 +93,7 @@ export default defineConfig({
       {
         test: {
           name: 'unit',
-          include: ['{api,client,common,console,proto,node}/**/*.test.ts'],
+          include: ['{api,client,common,console,importer,proto,node}/**/*.test.ts'],
           ...withoutProcesses,
           exclude: [...withoutProcesses.exclude, isolated, ...tooling],
         },

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The files whose import is recorded. They share one cluster, so each has codes of its own. Never change a recorded one.
-import { workbookOf } from '../../client/src/testing/workbooks.ts';
+import { workbookOf } from '../../importer/src/testing/workbooks.ts';
 
 export interface ImportFile {
   readonly content: string | Uint8Array;

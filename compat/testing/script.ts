@@ -3,10 +3,10 @@
 // parsed output, without prose and without the values that differ in each run.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readCsv } from '../../client/src/import-export/formats/csv.ts';
 import { follow } from '../../e2e/harness/links-api.ts';
 import type { TestCluster } from '../../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../../e2e/harness/test-node.ts';
+import { readCsv } from '../../importer/src/formats/csv.ts';
 import type { runCli } from '../../node/src/cli/testing/fake-io.ts';
 import type { ImportFile } from './import-files.ts';
 

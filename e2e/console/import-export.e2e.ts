@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { readFileSync } from 'node:fs';
-import { workbookOf } from '@shortlink/client/testing/workbooks.ts';
+import { workbookOf } from '@shortlink/importer/testing/workbooks.ts';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { useSite } from './testing/site.ts';

@@ -5,7 +5,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { join } from 'node:path';
-import { readRows } from '@shortlink/client/testing/read-import.ts';
+import { readRows } from '@shortlink/importer/testing/read-import.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { findNginx } from '../harness/nginx.ts';

@@ -2,22 +2,22 @@
 // Fuzz targets for the files that users import.
 import { parse as parseToml } from 'smol-toml';
 import * as yaml from 'yaml';
-import { bookmarkEntries } from '../../client/src/import-export/formats/bookmarks.ts';
-import { cellsOf } from '../../client/src/import-export/formats/csv.ts';
-import { formatOf } from '../../client/src/import-export/formats/detect-format.ts';
-import { listsOf, parseJson, parseYaml } from '../../client/src/import-export/formats/documents.ts';
-import { detailsOf } from '../../client/src/import-export/formats/hyperlinks.ts';
-import { entriesOfLine, jsonLayout, jsonRows } from '../../client/src/import-export/formats/json-rows.ts';
-import { Dump } from '../../client/src/import-export/formats/sql-dump.ts';
-import { findLayout, rowsOfTable } from '../../client/src/import-export/formats/table.ts';
-import { Budget } from '../../client/src/import-export/model/bounds.ts';
-import { Notices } from '../../client/src/import-export/model/source.ts';
-import type { Entry, SourceRow } from '../../client/src/import-export/model/source.ts';
-import { linksOf } from '../../client/src/import-export/rows/link-rows.ts';
-import { matcherOf } from '../../client/src/import-export/rules/patterns.ts';
-import { apacheRows } from '../../client/src/import-export/web-servers/apache.ts';
-import { nginxRows } from '../../client/src/import-export/web-servers/nginx.ts';
-import { netlifyRows, redirectLines, siteRows } from '../../client/src/import-export/web-servers/site-redirects.ts';
+import { bookmarkEntries } from '../../importer/src/formats/bookmarks.ts';
+import { cellsOf } from '../../importer/src/formats/csv.ts';
+import { formatOf } from '../../importer/src/formats/detect-format.ts';
+import { listsOf, parseJson, parseYaml } from '../../importer/src/formats/documents.ts';
+import { detailsOf } from '../../importer/src/formats/hyperlinks.ts';
+import { entriesOfLine, jsonLayout, jsonRows } from '../../importer/src/formats/json-rows.ts';
+import { Dump } from '../../importer/src/formats/sql-dump.ts';
+import { findLayout, rowsOfTable } from '../../importer/src/formats/table.ts';
+import { Budget } from '../../importer/src/model/bounds.ts';
+import { Notices } from '../../importer/src/model/source.ts';
+import type { Entry, SourceRow } from '../../importer/src/model/source.ts';
+import { linksOf } from '../../importer/src/rows/link-rows.ts';
+import { matcherOf } from '../../importer/src/rules/patterns.ts';
+import { apacheRows } from '../../importer/src/web-servers/apache.ts';
+import { nginxRows } from '../../importer/src/web-servers/nginx.ts';
+import { netlifyRows, redirectLines, siteRows } from '../../importer/src/web-servers/site-redirects.ts';
 import { textTarget } from '../base/target.ts';
 import type { Target } from '../base/target.ts';
 

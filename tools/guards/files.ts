@@ -6,7 +6,7 @@ import { join } from 'node:path';
 export const root = join(import.meta.dirname, '../..');
 export const cacheDirectory = join(root, '.data/guards');
 
-const productFiles = '{api,client,common,console,node,operator}/src/**/*.{ts,tsx}';
+const productFiles = '{api,client,common,console,importer,node,operator}/src/**/*.{ts,tsx}';
 
 export function readSource(file: string): string {
   return readFileSync(join(root, file), 'utf8');

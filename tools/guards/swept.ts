@@ -9,7 +9,8 @@ export const sweptSince = '1f290bf49';
 /** The files whose older guards have been swept too, entirely or in part. */
 const sweptFiles = [
   'api/src/{permissions,policy}.ts',
-  '{client/src,node/src/services}/import-export/**',
+  'importer/src/**',
+  'node/src/services/import-export/**',
   'node/src/{core/backup,engine/recovery/backup,engine/recovery/restore}/**',
   'node/src/core/chunk/links/link-columns.ts',
   'node/src/engine/resharding/resharding-driver.ts',

@@ -11,7 +11,8 @@ export const allowed: Readonly<
 > = {
   // Runs in browsers.
   client: { values: [] },
-  console: { values: ['client'], types: ['api'] },
+  importer: { values: ['client', 'common'] },
+  console: { values: ['client', 'importer'], types: ['api'] },
   common: { values: [] },
   api: { values: ['common'] },
   proto: { values: [] },
@@ -26,6 +27,7 @@ export const allowed: Readonly<
   cli: {
     values: [
       'client',
+      'importer',
       'main',
       'offline',
       'servers',

@@ -38,7 +38,7 @@ function matchesText(source: string): boolean {
 }
 
 test('only the listed files match message text', () => {
-  const product = /^(?:api|client|common|console|node|operator|proto)\/src\/.*\.tsx?$/;
+  const product = /^(?:api|client|common|console|importer|node|operator|proto)\/src\/.*\.tsx?$/;
   const files = sourceFiles().filter((path) => product.test(path) && !isGenerated(path) && !isTest(path));
   expect(files.filter((path) => matchesText(readSource(path))).toSorted()).toEqual(Object.keys(exceptions).toSorted());
 });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
-import { csvLine } from '@shortlink/client/import-export/formats/csv.ts';
+import { csvLine } from '@shortlink/importer/formats/csv.ts';
 import type { VNode } from 'preact';
 import { api, hasStatus } from '../state/api.ts';
 import { route, setParam } from '../state/route.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Prepares the API's CSV of clicks per link for a reader. The API streams its rows, so it cannot sort them.
-import { cellsOf } from '@shortlink/client/import-export/formats/csv.ts';
+import { cellsOf } from '@shortlink/importer/formats/csv.ts';
 
 /** A quoted cell can contain line breaks. */
 const record = /(?:"[^"]*"|[^"\n])+/g;

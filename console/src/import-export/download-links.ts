@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { exportLinks } from '@shortlink/client/import-export/export-links.ts';
-import type { ExportFilter, ExportFormat } from '@shortlink/client/import-export/export-links.ts';
+import { exportLinks } from '@shortlink/importer/export-links.ts';
+import type { ExportFilter, ExportFormat } from '@shortlink/importer/export-links.ts';
 import { shortUrl } from '../addresses/short-url.ts';
 import { api } from '../state/api.ts';
 import { saveFile } from '../state/save-file.ts';

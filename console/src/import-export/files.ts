@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Connects the client's import to the browser's files.
-import { csvLine } from '@shortlink/client/import-export/formats/csv.ts';
-import type { ImportFile, Parsers, ReadOptions } from '@shortlink/client/import-export/model/source.ts';
-import { openImport } from '@shortlink/client/import-export/open-import.ts';
-import type { OpenImport } from '@shortlink/client/import-export/open-import.ts';
-import { rejectedRowsCsv } from '@shortlink/client/import-export/rejected-rows.ts';
-import type { RowReport } from '@shortlink/client/import-export/run-import.ts';
+import { csvLine } from '@shortlink/importer/formats/csv.ts';
+import type { ImportFile, Parsers, ReadOptions } from '@shortlink/importer/model/source.ts';
+import { openImport } from '@shortlink/importer/open-import.ts';
+import type { OpenImport } from '@shortlink/importer/open-import.ts';
+import { rejectedRowsCsv } from '@shortlink/importer/rejected-rows.ts';
+import type { RowReport } from '@shortlink/importer/run-import.ts';
 import { shortUrl } from '../addresses/short-url.ts';
 import { saveCsvFile, saveFile } from '../state/save-file.ts';
 

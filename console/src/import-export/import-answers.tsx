@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The answers to the importer's question about a column.
-import type { Field } from '@shortlink/client/import-export/model/headings.ts';
-import { indexOfColumn, withAnswer } from '@shortlink/client/import-export/model/questions.ts';
-import type { Answer } from '@shortlink/client/import-export/model/source.ts';
+import type { Field } from '@shortlink/importer/model/headings.ts';
+import { indexOfColumn, withAnswer } from '@shortlink/importer/model/questions.ts';
+import type { Answer } from '@shortlink/importer/model/source.ts';
 import type { VNode } from 'preact';
 import { labelOfField } from '../text/field-labels.ts';
 import { Button } from '../ui/button.tsx';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { ExportFormat } from '@shortlink/client/import-export/export-links.ts';
+import type { ExportFormat } from '@shortlink/importer/export-links.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { canEdit } from '../state/session.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows how a file is read and what importing it does, then the progress and the report.
-import { ImportError } from '@shortlink/client/import-export/model/source.ts';
-import type { RowReport } from '@shortlink/client/import-export/run-import.ts';
+import { ImportError } from '@shortlink/importer/model/source.ts';
+import type { RowReport } from '@shortlink/importer/run-import.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { capitalize, plural } from '../text/format.ts';

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The first links of a file. Above each field, the user chooses the column that it is read from.
 import type { Api } from '@shortlink/client';
-import { utmFields, utmParameters } from '@shortlink/client/import-export/fields/campaigns.ts';
-import type { Field } from '@shortlink/client/import-export/model/headings.ts';
 import { parameterOf, withParameter } from '@shortlink/client/url-parameters.ts';
+import { utmFields, utmParameters } from '@shortlink/importer/fields/campaigns.ts';
+import type { Field } from '@shortlink/importer/model/headings.ts';
 import type { ComponentChildren, VNode } from 'preact';
 import { OwnerName } from '../owners/owner-name.tsx';
 import { formatTime } from '../text/format.ts';

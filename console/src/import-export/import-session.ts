@@ -3,14 +3,14 @@
 // the user is elsewhere. Each change of the file or its settings starts a dry run.
 import type { Api } from '@shortlink/client';
 import { defaultDomain } from '@shortlink/client/codes.ts';
-import { ImportOwners } from '@shortlink/client/import-export/import-owners.ts';
-import type { ReadOptions } from '@shortlink/client/import-export/model/source.ts';
-import type { OpenImport } from '@shortlink/client/import-export/open-import.ts';
-import { isRejected } from '@shortlink/client/import-export/rejected-rows.ts';
-import { fixedQueryWarning } from '@shortlink/client/import-export/rows/link-rows.ts';
-import type { LinkRow } from '@shortlink/client/import-export/rows/link-rows.ts';
-import { changeNotices, hostNotices, noCounts, runImport } from '@shortlink/client/import-export/run-import.ts';
-import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/client/import-export/run-import.ts';
+import { ImportOwners } from '@shortlink/importer/import-owners.ts';
+import type { ReadOptions } from '@shortlink/importer/model/source.ts';
+import type { OpenImport } from '@shortlink/importer/open-import.ts';
+import { isRejected } from '@shortlink/importer/rejected-rows.ts';
+import { fixedQueryWarning } from '@shortlink/importer/rows/link-rows.ts';
+import type { LinkRow } from '@shortlink/importer/rows/link-rows.ts';
+import { changeNotices, hostNotices, noCounts, runImport } from '@shortlink/importer/run-import.ts';
+import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/importer/run-import.ts';
 import { shownHost } from '../addresses/short-url.ts';
 import { setJob } from '../jobs/jobs.ts';
 import { api } from '../state/api.ts';

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The controls that decide how a file is read.
-import { utmFields } from '@shortlink/client/import-export/fields/campaigns.ts';
-import type { Field } from '@shortlink/client/import-export/model/headings.ts';
-import { indexOfColumn } from '@shortlink/client/import-export/model/questions.ts';
-import { separators } from '@shortlink/client/import-export/model/source.ts';
-import type { ReadOptions, Separator } from '@shortlink/client/import-export/model/source.ts';
+import { utmFields } from '@shortlink/importer/fields/campaigns.ts';
+import type { Field } from '@shortlink/importer/model/headings.ts';
+import { indexOfColumn } from '@shortlink/importer/model/questions.ts';
+import { separators } from '@shortlink/importer/model/source.ts';
+import type { ReadOptions, Separator } from '@shortlink/importer/model/source.ts';
 import type { VNode } from 'preact';
 import { DomainSelect } from '../domains/domain-select.tsx';
 import { useDomains } from '../state/domains.ts';

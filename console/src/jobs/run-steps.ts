@@ -2,7 +2,7 @@
 // Runs writes to many links, a few at a time. A small change ends in a toast. A large one is a job, which shows its
 // progress, can be stopped, and keeps its outcome and Undo until it is dismissed. So does a change with warnings
 // or unknown outcomes.
-import { csvLine } from '@shortlink/client/import-export/formats/csv.ts';
+import { csvLine } from '@shortlink/importer/formats/csv.ts';
 import { hasStatus } from '../state/api.ts';
 import { nodeSettings } from '../state/node-settings.ts';
 import { saveFile } from '../state/save-file.ts';

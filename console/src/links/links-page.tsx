@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
-import type { ExportFilter, ExportFormat } from '@shortlink/client/import-export/export-links.ts';
+import type { ExportFilter, ExportFormat } from '@shortlink/importer/export-links.ts';
 import type { VNode } from 'preact';
 import { AttentionCard } from '../attention/attention-card.tsx';
 import { SetupChecklist } from '../cluster/setup-checklist.tsx';

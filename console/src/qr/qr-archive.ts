@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Saves the QR codes of many links as a ZIP file, in a job that shows its progress and can be stopped.
 import type { Api } from '@shortlink/client';
-import { csvLine } from '@shortlink/client/import-export/formats/csv.ts';
+import { csvLine } from '@shortlink/importer/formats/csv.ts';
 import { Zip, ZipDeflate } from 'fflate';
 import { scannedUrl, shortUrl } from '../addresses/short-url.ts';
 import { setJob } from '../jobs/jobs.ts';

@@ -31,7 +31,7 @@ export interface Materials {
 
 /** For each program, the workspaces whose dependencies are in its bundle. */
 export const bundledWorkspaces: Readonly<Record<string, readonly string[]>> = {
-  node: ['api', 'common', 'console', 'node', 'proto'],
+  node: ['api', 'common', 'console', 'importer', 'node', 'proto'],
   operator: ['common', 'operator', 'proto'],
 };
 

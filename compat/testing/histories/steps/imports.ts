@@ -2,9 +2,9 @@
 // The steps that export links, change the file as other programs do, and import it.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { cellsOf } from '@shortlink/client/import-export/formats/csv.ts';
 import { assert } from '@shortlink/common/assert.ts';
 import { joinCode } from '@shortlink/common/domains.ts';
+import { cellsOf } from '@shortlink/importer/formats/csv.ts';
 import { print } from '../model/check-links.ts';
 import { tag } from '../model/links.ts';
 import type { Link } from '../model/links.ts';

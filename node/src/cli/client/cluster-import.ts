@@ -2,11 +2,11 @@
 // The steps around an import into a running cluster: it resolves the owner, previews an update, and adds domains.
 import type { Methods } from '@shortlink/client/api.gen.ts';
 import { hostsOf } from '@shortlink/client/codes.ts';
-import type { ImportSummary } from '@shortlink/client/import-export/run-import.ts';
 import { OwnerResolver } from '@shortlink/client/owners.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { visibleText } from '@shortlink/common/cli/visible-text.ts';
+import type { ImportSummary } from '@shortlink/importer/run-import.ts';
 import { checkHost } from '../../services/links/fields/link-domains.ts';
 import { asServiceError } from '../../services/shared/result-errors.ts';
 import { confirm } from '../output/preview.ts';

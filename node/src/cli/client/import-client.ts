@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs `shortlink import`.
-import type { ImportOwners } from '@shortlink/client/import-export/import-owners.ts';
-import { adviceOf } from '@shortlink/client/import-export/model/questions.ts';
-import { ImportError } from '@shortlink/client/import-export/model/source.ts';
-import type { ImportFile, Parsers, ReadOptions } from '@shortlink/client/import-export/model/source.ts';
-import { openImport } from '@shortlink/client/import-export/open-import.ts';
-import { changeNotices, hostNotices, runImport } from '@shortlink/client/import-export/run-import.ts';
-import type { ImportOptions, ImportSummary } from '@shortlink/client/import-export/run-import.ts';
 import { CliError, systemFailure } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { visibleText } from '@shortlink/common/cli/visible-text.ts';
+import type { ImportOwners } from '@shortlink/importer/import-owners.ts';
+import { adviceOf } from '@shortlink/importer/model/questions.ts';
+import { ImportError } from '@shortlink/importer/model/source.ts';
+import type { ImportFile, Parsers, ReadOptions } from '@shortlink/importer/model/source.ts';
+import { openImport } from '@shortlink/importer/open-import.ts';
+import { changeNotices, hostNotices, runImport } from '@shortlink/importer/run-import.ts';
+import type { ImportOptions, ImportSummary } from '@shortlink/importer/run-import.ts';
 import { ImportReport } from './import-report.ts';
 import { withInputFile } from './input-file.ts';
 import type { InputOptions } from './input-file.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Prints the rows of an import's report as they arrive, so that memory use does not grow with the file.
-import type { RowReport } from '@shortlink/client/import-export/run-import.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { jsonLine, visibleText } from '@shortlink/common/cli/visible-text.ts';
+import type { RowReport } from '@shortlink/importer/run-import.ts';
 
 /** The text report of an update holds back this many lines, so that the links that were edited here come first. */
 const heldMax = 100_000;

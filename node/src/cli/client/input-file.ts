@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { addAbortSignal } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import type { ImportFile, ReadOptions } from '@shortlink/client/import-export/model/source.ts';
 import { assert } from '@shortlink/common/assert.ts';
+import type { ImportFile, ReadOptions } from '@shortlink/importer/model/source.ts';
 
 /** More than the importer reads to find the columns, in any encoding. */
 const headMaxBytes = 16 * 1024 * 1024;

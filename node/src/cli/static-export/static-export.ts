@@ -2,14 +2,14 @@
 // Streams the links of one domain into a static site or an nginx configuration, and reports those that it omits.
 import type { Domain, ExportedLink, Methods } from '@shortlink/client/api.gen.ts';
 import { hostNameOf } from '@shortlink/client/codes.ts';
-import { exportPages } from '@shortlink/client/import-export/export-links.ts';
-import type { ExportFilter } from '@shortlink/client/import-export/export-links.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { defaultDomain, findDomain } from '@shortlink/common/domains.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { hasPlaceholder, withRequestPath } from '@shortlink/common/url-template.ts';
+import { exportPages } from '@shortlink/importer/export-links.ts';
+import type { ExportFilter } from '@shortlink/importer/export-links.ts';
 import { hostMatcher, withoutDestinations } from '../../services/bans/domain-destinations.ts';
 import { longProgress } from '../output/long-progress.ts';
 import { codeProgress } from './code-progress.ts';

@@ -3,13 +3,13 @@
 import { createWriteStream } from 'node:fs';
 import { rename, rm, stat } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
-import { exportFormats, exportLinks } from '@shortlink/client/import-export/export-links.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError, systemFailure } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { counted } from '@shortlink/common/plural.ts';
+import { exportFormats, exportLinks } from '@shortlink/importer/export-links.ts';
 import { queryClientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { RowReport } from '@shortlink/client/import-export/run-import.ts';
+import type { RowReport } from '@shortlink/importer/run-import.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { apiToken, startApi } from '../../../servers/testing/api-fixture.ts';
 import { runCli } from '../../testing/fake-io.ts';

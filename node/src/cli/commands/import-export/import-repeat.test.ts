@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { writeFileSync } from 'node:fs';
-import type { RowReport } from '@shortlink/client/import-export/run-import.ts';
+import type { RowReport } from '@shortlink/importer/run-import.ts';
 import { expect, test } from 'vitest';
 import { adminToken } from '../../../servers/testing/api-fixture.ts';
 import { runCli } from '../../testing/fake-io.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
-import type { RowReport } from '@shortlink/client/import-export/run-import.ts';
+import type { RowReport } from '@shortlink/importer/run-import.ts';
 import { expect, test } from 'vitest';
 import { adminToken } from '../../../servers/testing/api-fixture.ts';
 import { start } from '../../testing/import-fixture.ts';

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // `shortlink import`: imports links from the files of other shorteners, spreadsheets and web servers.
-import { ImportOwners } from '@shortlink/client/import-export/import-owners.ts';
-import { fields } from '@shortlink/client/import-export/model/headings.ts';
-import { importFormats, separators } from '@shortlink/client/import-export/model/source.ts';
-import type { Separator } from '@shortlink/client/import-export/model/source.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { domainLimits } from '@shortlink/common/domains.ts';
 import { checkObjectStoreUrl, objectStoreUrlForms } from '@shortlink/common/object-store-url.ts';
+import { ImportOwners } from '@shortlink/importer/import-owners.ts';
+import { fields } from '@shortlink/importer/model/headings.ts';
+import { importFormats, separators } from '@shortlink/importer/model/source.ts';
+import type { Separator } from '@shortlink/importer/model/source.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { ackFlags, apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { settingsFlag } from '../../dev/settings-flag.ts';

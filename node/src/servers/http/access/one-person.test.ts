@@ -2,10 +2,10 @@
 import { Readable } from 'node:stream';
 import type { Operations } from '@shortlink/api/operation.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
-import { ImportOwners } from '@shortlink/client/import-export/import-owners.ts';
 import { withdrawAccess } from '@shortlink/client/people.ts';
 import { Transport } from '@shortlink/client/transport.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { ImportOwners } from '@shortlink/importer/import-owners.ts';
 import { describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
 import { adminToken } from '../../testing/api-fixture.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
-import { csvLine } from '@shortlink/client/import-export/formats/csv.ts';
+import { csvLine } from '@shortlink/importer/formats/csv.ts';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { userAgents } from '../../../../../e2e/harness/user-agents.ts';
 import { clickCsv, exportText } from '../../../services/clicks/export/click-csv.ts';

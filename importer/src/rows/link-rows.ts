@@ -1,0 +1,299 @@
+// SPDX-License-Identifier: Apache-2.0
+// Interprets the fields of a row as links. A value that is only informative never blocks a link; one that restricts
+// access does.
+import type { ImportedLink } from '@shortlink/client/api.gen.ts';
+import { mapBooleanOptions } from '@shortlink/client/boolean-options.gen.ts';
+import { mapPublicAttributes, publicAttributes } from '@shortlink/client/link-attributes.gen.ts';
+import type {
+  ExportedAttributeName,
+  PublicAttributeName,
+  PublicAttributeValues,
+} from '@shortlink/client/link-attributes.gen.ts';
+import { variantRules } from '../fields/ab-variants.ts';
+import { withCampaign, withPath } from '../fields/campaigns.ts';
+import { parseDate, precisionOf } from '../fields/dates.ts';
+import { destinationOf, relativeProblem } from '../fields/destinations.ts';
+import type { DestinationContext } from '../fields/destinations.ts';
+import { namesOf, pathCode } from '../fields/link-names.ts';
+import { stateOf } from '../fields/link-state.ts';
+import { keptStatus } from '../fields/source-status.ts';
+import type { StatusPolicy } from '../fields/source-status.ts';
+import type { TimeZone } from '../fields/time-zone.ts';
+import { countOf, isNull, isOff, isSet, jsonListOf, startsWithHost, tagsOf } from '../model/cells.ts';
+import { excerpt, isObject } from '../model/source.ts';
+import type { Fields, Notices, ReadOptions, SourceRow } from '../model/source.ts';
+
+export type LinkRow =
+  | {
+      readonly line: number;
+      /** Its `url` is a path if the destination is relative to an unknown site. */
+      readonly link: ImportedLink;
+      /** The host of the short URL in the source. */
+      readonly host: string | undefined;
+      /** Whether the first segment of the code could be a host instead. */
+      readonly mayStartWithHost?: boolean;
+      /** Whether the owner is a creator ID from this product's export, and not a name. */
+      readonly hasExactOwner?: boolean;
+      readonly hasOwnerId?: SourceRow['hasOwnerId'];
+      /** Whether the code is the whole path of a short URL. */
+      readonly isRequestPath?: boolean;
+      readonly warnings: readonly string[];
+      readonly guesses?: SourceRow['guesses'];
+      readonly raw?: SourceRow['raw'];
+      readonly isOwnExport?: boolean | undefined;
+      /** Other creator IDs that an earlier import may have chosen for the owner in the file. */
+      readonly formerCreatorIds?: readonly string[];
+      /** Set if a reference to another link became an alias. This row replaces it if the cluster rejects the alias. */
+      readonly copy?: LinkRow;
+      readonly fallback?: SourceRow['fallback'];
+    }
+  | {
+      readonly line: number;
+      readonly link?: undefined;
+      readonly status: 'invalid' | 'skipped';
+      readonly message: string;
+    };
+
+export interface RowContext extends StatusPolicy, Pick<ReadOptions, 'dateOrder' | 'baseUrl' | 'forwardQuery'> {
+  /** Whether the source forwards the query of links that do not say otherwise. */
+  readonly forwardsQuery?: boolean | undefined;
+  readonly isOwnExport?: boolean | undefined;
+  readonly notices?: Notices;
+  /** Returns the time zone of start and end dates that have none. */
+  readonly zoneOf: (precision: 'day' | 'clock') => TimeZone | undefined;
+}
+
+/** Collects what is wrong with a row. `warn` and `reject` return undefined, which stands in for the value. */
+interface Reading extends DestinationContext, Pick<RowContext, 'dateOrder' | 'zoneOf'> {}
+
+type LinkFields = { -readonly [Name in keyof ImportedLink]?: ImportedLink[Name] | undefined };
+
+/** As in the console's form, an end date lasts until 23:59. */
+const endOfDayMs = (23 * 60 + 59) * 60_000;
+export const fixedQueryWarning =
+  "a visitor cannot override the destination's query parameters, although the source may have allowed it";
+const dateOrderHint = 'could be day/month or month/day; pass --date-order dmy or mdy';
+
+export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[] {
+  const { line, fields = {}, problem, skipped, warning, isExact = false } = row;
+  if (problem !== undefined) return [{ line, status: 'invalid', message: problem }];
+  if (skipped !== undefined) return [{ line, status: 'skipped', message: skipped }];
+  const state = stateOf(removalOf(fields) === undefined ? fields : {});
+  if (state.status !== undefined)
+    return [{ line, status: state.status, message: [state.message, ...(row.guesses?.messages ?? [])].join('; ') }];
+  const [warnings, problems]: [string[], string[]] = [warning === undefined ? [] : [warning], []];
+  const warn = (message: string): undefined => void warnings.push(message);
+  // Only this product's export restores a block, because only an administrator can remove one.
+  const isBlocked = state.isBanned && isExact;
+  if (state.isBanned && !isBlocked) warn('imported as disabled because it is banned; enabling it makes it public');
+  const names = namesOf(fields, warn);
+  const { dateOrder, baseUrl, zoneOf } = context;
+  const reject = (message: string): undefined => void problems.push(message);
+  const link = linkOf(fields, { name: names[0], dateOrder, zoneOf, baseUrl, isExact, warn, reject });
+  if (problems.length > 0) return [{ line, status: 'invalid', message: [...new Set(problems)].join('; ') }];
+  addCampaign(link, row, warn);
+  link.disabled = state.isDisabled || undefined;
+  link.blocked = isBlocked || undefined;
+  link.hasPassword = state.hasPassword || undefined;
+  link.forwardQuery = forwardsQuery(fields, context) || undefined;
+  link.redirectStatus ??= keptStatus(row, link, context, warn);
+  const isInherited =
+    context.forwardQuery === undefined && context.isOwnExport !== true && link.urlTemplate === undefined;
+  if (isInherited && link.forwardQuery === true && /^[^?#]*\?[^#]/.test(link.url ?? '')) warn(fixedQueryWarning);
+  noteSharedTotal(link, names.length, context);
+  return names.map(({ code, host, path = '' }, i): LinkRow => {
+    if (code === '') return { line, status: 'skipped', message: 'the short URL is the root of its domain' };
+    if (code?.includes('@') === true)
+      return { line, status: 'invalid', message: `the code ${excerpt(code)} cannot contain "@"` };
+    const mayStartWithHost =
+      !isExact && host === undefined && path.includes('/') && (startsWithHost(path) || path.startsWith('go/'));
+    // The total belongs to the row, so it is counted once.
+    const clicks = i === 0 ? link.clicks : undefined;
+    return {
+      line,
+      host,
+      mayStartWithHost,
+      hasExactOwner: isExact,
+      hasOwnerId: row.hasOwnerId,
+      isRequestPath: path.startsWith('/') && pathCode(path) === code,
+      warnings,
+      guesses: row.guesses,
+      raw: row.raw,
+      isOwnExport: context.isOwnExport,
+      link: withoutUndefined({ ...link, code, clicks }),
+    };
+  });
+}
+
+function noteSharedTotal({ clicks = 0 }: LinkFields, nameCount: number, { notices }: RowContext): void {
+  if (nameCount > 1 && clicks > 0)
+    notices?.add(
+      'the click total of a row with a custom link went to its first short URL, such as the one on bit.ly, so the custom link starts with 0 clicks',
+    );
+}
+
+function addCampaign(link: LinkFields, row: SourceRow, warn: Reading['warn']): void {
+  const tagged = (url: string): string => withCampaign(url, row, warn);
+  link.url &&= tagged(link.url);
+  link.expiredUrl &&= tagged(link.expiredUrl);
+  link.urlTemplate &&= tagged(link.urlTemplate);
+  // The cluster reports a malformed rule.
+  link.rules &&= link.rules.map((rule) =>
+    isObject(rule) && typeof rule.url === 'string' ? { ...rule, url: tagged(rule.url) } : rule,
+  );
+}
+
+function forwardsQuery({ forwardQuery, dropQuery }: Fields, context: RowContext): boolean {
+  const byDefault = context.forwardsQuery === true && !isSet(dropQuery);
+  return context.forwardQuery ?? (forwardQuery === undefined ? byDefault : isSet(forwardQuery));
+}
+
+/** Only this product's export says how a link was removed, and that imports its tombstone. */
+function removalOf({ removedAt, removalReason: reason }: Fields): ImportedLink['removalReason'] {
+  return removedAt !== undefined && (reason === 'deleted' || reason === 'expired') ? reason : undefined;
+}
+
+/** The result's type requires every attribute, so that a new one cannot be dropped silently. */
+function linkOf(fields: Fields, reading: Reading): LinkFields & Record<ExportedAttributeName, unknown> {
+  const removalReason = removalOf(fields);
+  const clicks = countIn(fields.clicks, (problem) => reading.warn(`the click total ${problem}, and was ignored`));
+  const maxVisits = countIn(isOff(fields.maxVisits) ? undefined : fields.maxVisits, (problem) =>
+    reading.reject(`the visit limit ${problem}`),
+  );
+  const usedVisits = countIn(fields.usedVisits, (problem) => reading.reject(`the number of used visits ${problem}`));
+  const restriction = (text: string | undefined, name: string, timeOfDayMs?: number): string | undefined =>
+    timeIn(isOff(text) ? undefined : text, reading, (problem) => reading.reject(`the ${name} ${problem}`), timeOfDayMs);
+  const information = (text: string | undefined, name: string): string | undefined =>
+    timeIn(text, reading, (problem) => reading.warn(`the ${name} was ignored: ${problem}`));
+  return {
+    url:
+      removalReason === undefined
+        ? destinationOf(fields.url && withPath(fields.url, fields.appendedPath), reading)
+        : undefined,
+    ...descriptionsOf(fields),
+    creatorId: fields.creatorId,
+    createdAt: information(fields.createdAt, 'creation date'),
+    updatedAt: information(fields.updatedAt, 'modification date'),
+    clicks,
+    expiresAt: restriction(fields.expiresAt, 'expiry', endOfDayMs),
+    validFrom: restriction(fields.validFrom, 'start date', 0),
+    expiredUrl: furtherUrlIn(fields.expiredUrl, reading),
+    // Hashes of other products cannot be verified here. Without one, the cluster disables the link.
+    passwordHash: fields.passwordHash?.startsWith('scrypt$14$') === true ? fields.passwordHash : undefined,
+    maxVisits,
+    // Other products count every click towards the limit.
+    usedVisits: usedVisits ?? (maxVisits === undefined ? undefined : clicks),
+    urlTemplate: templateIn(fields.urlTemplate, reading),
+    rules: withVariants(rulesOf(fields, reading), fields, reading),
+    redirectStatus: redirectStatusIn(fields.redirectStatus, reading),
+    removalReason,
+    removedAt: removalReason && restriction(fields.removedAt, 'removal date'),
+    history: listIn(fields.history, () => reading.warn('the field history was ignored: it is not a JSON array')),
+    ...mapBooleanOptions((name) => isSet(fields[name]) || undefined),
+  };
+}
+
+type Descriptions = { readonly [Name in PublicAttributeName]: PublicAttributeValues[Name] };
+
+const descriptionReaders = {
+  line: (cell: string | undefined) => cell?.replaceAll(/[^\P{Cc}\t]+/gu, ' '),
+  text: (cell: string | undefined) => cell,
+  labels: tagsOf,
+};
+
+function descriptionsOf(fields: Fields): Descriptions {
+  return mapPublicAttributes((name) => descriptionReaders[publicAttributes[name].kind](fields[name])) as Descriptions;
+}
+
+function withoutUndefined(fields: LinkFields): ImportedLink {
+  const link: Record<string, unknown> = {};
+  for (const name in fields) {
+    const value = fields[name as keyof LinkFields];
+    if (value !== undefined) link[name] = value;
+  }
+  return link;
+}
+
+function furtherUrlIn(text: string | undefined, reading: Reading): string | undefined {
+  const url = isSet(text) ? destinationOf(text, reading) : undefined;
+  return url?.startsWith('/') === true ? reading.reject(relativeProblem(url)) : url;
+}
+
+/** The number may be followed by its name, as in "301 Moved Permanently". */
+function redirectStatusIn(text: string | undefined, { reject }: Reading): number | undefined {
+  if (text === undefined || isNull(text)) return undefined;
+  const [, status] = /^(30[12378])(?:\.0)?\D*$/.exec(text.normalize('NFKC').trim()) ?? [];
+  const problem = `the redirect status ${excerpt(text)} is not 301, 302, 303, 307 or 308`;
+  return status ? Number(status) : reject(`${problem}; pass --columns redirectStatus= to ignore the column`);
+}
+
+function templateIn(text: string | undefined, reading: Reading): string | undefined {
+  if (text === undefined || !isSet(text)) return undefined;
+  if (URL.canParse(text)) return text;
+  // Resolving a relative URL encodes its braces. Any warning would repeat that of the destination.
+  return furtherUrlIn(text, { ...reading, warn: () => undefined })?.replaceAll(/%7B(path|[1-9])%7D/g, '{$1}');
+}
+
+function withVariants(rules: ImportedLink['rules'], fields: Fields, reading: Reading): ImportedLink['rules'] {
+  if (fields.variants === undefined && fields.splitUrl === undefined) return rules;
+  const variants = variantRules(fields, {
+    ...reading,
+    urlOf: (text) => furtherUrlIn(text, reading),
+    timeOf: (text) => timeIn(text, reading, (problem) => reading.reject(`the end of the A/B test ${problem}`)),
+  });
+  return variants.length === 0 ? rules : [...(rules ?? []), ...variants];
+}
+
+function rulesOf({ rules, iosUrl, androidUrl, countryUrls }: Fields, reading: Reading): ImportedLink['rules'] {
+  const listed = listIn(rules, () =>
+    reading.reject('the rules are not a JSON array; pass --columns rules= to ignore the column'),
+  )?.map((rule: unknown) => {
+    const isRelative = isObject(rule) && typeof rule['url'] === 'string' && !URL.canParse(rule['url']);
+    return (isRelative ? { ...rule, url: furtherUrlIn(String(rule['url']), reading) } : rule) as never;
+  });
+  if (iosUrl === undefined && androidUrl === undefined && countryUrls === undefined) return listed;
+  const [byCountry] = isSet(countryUrls) ? (jsonListOf(`[${countryUrls}]`) ?? []) : [{}];
+  if (!isObject(byCountry) || !Object.values(byCountry).every((url) => typeof url === 'string'))
+    return reading.reject('the column "geo" may restrict the link; pass --ignore "geo" to import the link without it');
+  const variants = [
+    ...Object.entries({ ios: iosUrl, android: androidUrl }).map(
+      ([device, text]) => [{ devices: [device] }, text] as const,
+    ),
+    ...Object.entries(byCountry).map(([country, text]) => [{ countries: [country] }, String(text)] as const),
+  ].flatMap(([condition, text]) => {
+    // A report of visits has the same headings for its counts.
+    const url = countOf(text ?? '') === undefined ? furtherUrlIn(text, reading) : undefined;
+    return url === undefined ? [] : [{ ...condition, url }];
+  });
+  return variants.length === 0 ? listed : [...(listed ?? []), ...variants];
+}
+
+/** With `timeOfDayMs`, the text is in the user's time zone unless it has its own, and a bare date gets that time. */
+function timeIn(
+  text: string | undefined,
+  { dateOrder, zoneOf }: Reading,
+  fail: Reading['warn'],
+  timeOfDayMs?: number,
+): string | undefined {
+  if (text === undefined || isNull(text)) return undefined;
+  const date = text.normalize('NFKC').trim();
+  const ms = parseDate(date, dateOrder);
+  if (typeof ms !== 'number' || ms < 0)
+    return fail(`${excerpt(text)} ${ms === 'ambiguous' ? dateOrderHint : 'is not a date from 1970 on'}`);
+  const precision = precisionOf(date);
+  if (timeOfDayMs === undefined || precision === 'instant') return new Date(ms).toISOString();
+  const clockMs = precision === 'day' ? ms + timeOfDayMs : ms;
+  const instantMs = zoneOf(precision)?.instantOf(clockMs) ?? clockMs;
+  // Exports write 1970-01-01 and 9999-12-31 for "always" and "never", which must stay within the valid range.
+  return new Date(Math.min(Math.max(instantMs, 0), Date.UTC(10_000, 0) - 1)).toISOString();
+}
+
+function countIn(text: string | undefined, fail: Reading['warn']): number | undefined {
+  if (text === undefined || isNull(text)) return undefined;
+  return countOf(text) ?? fail(`${excerpt(text)} is not a whole number`);
+}
+
+/** The cluster validates the items. */
+function listIn(text: string | undefined, fail: () => undefined): readonly never[] | undefined {
+  return isSet(text) ? ((jsonListOf(text) as never[] | undefined) ?? fail()) : undefined;
+}

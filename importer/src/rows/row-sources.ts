@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+// Adds `source` to the links that need it. The cluster sees one batch at a time, and only the fields that have a value,
+// so it cannot know about earlier rows, ignored columns or empty cells.
+import type { ImportedLink, RowSource } from '@shortlink/client/api.gen.ts';
+import { booleanRestrictionNames, settableOptionNames } from '@shortlink/client/boolean-options.gen.ts';
+import { hostNameOf } from '@shortlink/client/codes.ts';
+import { publicAttributeNames } from '@shortlink/client/link-attributes.gen.ts';
+import { isHttpStatus } from '../model/cells.ts';
+import { ImportError } from '../model/source.ts';
+import type { RawRow, ReadOptions } from '../model/source.ts';
+import type { LinkRow } from './link-rows.ts';
+
+type Row = Extract<LinkRow, { readonly link: ImportedLink }>;
+
+interface SourceOptions extends Pick<ReadOptions, 'columns' | 'forwardQuery'> {
+  readonly onConflict: string;
+  readonly reuse?: boolean | undefined;
+  /** Set if the user chose the domain for hosts that are not configured. */
+  readonly domain?: string | undefined;
+  readonly retiredHosts?: ReadonlySet<string>;
+}
+
+const options = [...settableOptionNames.filter((name) => name !== 'password'), 'expiresAt'] as const;
+const removable = [...publicAttributeNames, ...options] as const;
+const rememberedMax = 5_000_000;
+
+export class RowSources {
+  readonly #options: SourceOptions;
+  /** For each group of rows that would get the same link, the digest of the first. */
+  readonly #firstRows = new Map<bigint, bigint>();
+
+  constructor(given: SourceOptions) {
+    this.#options = given;
+  }
+
+  /** Receives the rows in the order in which they are sent. @throws ImportError */
+  add(row: LinkRow): LinkRow {
+    // An alias can be sent twice, and does not repeat itself.
+    if (row.link === undefined || row.link.source !== undefined) return row;
+    const { link, raw, formerCreatorIds } = row;
+    const { onConflict } = this.#options;
+    const isUpdate = onConflict === 'update';
+    if (link.code !== undefined && !isUpdate && onConflict !== 'rename') return row;
+    const key = link.code === undefined && isExclusive(link) && raw !== undefined ? keyOf(raw) : undefined;
+    const emptyFields = isUpdate ? this.#emptyFields(row) : [];
+    const source: RowSource = {
+      ...(key && { key }),
+      ...(this.#isRepeat(link, key) && { isRepeat: true }),
+      ...(formerCreatorIds && { formerCreatorIds }),
+      ...(emptyFields.length > 0 && { emptyFields }),
+      ...(isUpdate && this.#identity(row)),
+    };
+    return Object.keys(source).length === 0 && !isUpdate ? row : { ...row, link: { ...link, source } };
+  }
+
+  #identity({ isOwnExport = false, hasExactOwner = false, host, guesses }: Row): RowSource {
+    const { columns, domain, retiredHosts } = this.#options;
+    const isExport = isOwnExport || hasExactOwner;
+    // The unknown host of another shortener is meant to use the default domain.
+    const isMissing = host !== undefined && (isExport || retiredHosts?.has(hostNameOf(host)) === true);
+    const uncertainFields = guesses?.isCodeUncertain === true ? (['code'] as const) : [];
+    return {
+      ...(isExport && { isExport }),
+      ...((isExport || uncertainFields.length > 0) && { uncertainFields }),
+      ...(isOwnExport && !columns?.clicks && { keepsCounts: true }),
+      ...(isMissing && domain === undefined && { missingDomain: host }),
+    };
+  }
+
+  #isRepeat(link: ImportedLink, key: string | undefined): boolean {
+    const group = this.#groupOf(link);
+    if (group === undefined) return false;
+    const id = digestOf([link.domain, group]);
+    const own = digestOf(link.code === undefined ? [descriptionsOf(link), key] : link);
+    const first = this.#firstRows.get(id);
+    if (first !== undefined) return first !== own;
+    if (this.#firstRows.set(id, own).size > rememberedMax)
+      throw new ImportError(`this import can compare at most ${rememberedMax} rows with each other; split the file`);
+    return false;
+  }
+
+  #groupOf(link: ImportedLink): unknown {
+    const { onConflict, reuse } = this.#options;
+    if (link.code !== undefined) return onConflict === 'update' ? link.code.normalize() : undefined;
+    if (isExclusive(link)) return [behaviorOf(link), link.creatorId, descriptionsOf(link)];
+    return reuse === true ? [behaviorOf(link), link.creatorId] : undefined;
+  }
+
+  #emptyFields({ link, raw }: Row): NonNullable<RowSource['emptyFields']> {
+    const cellOf = (field: keyof RawRow['mapping']): string | undefined => raw?.cells[raw.mapping[field] ?? -1];
+    const isStated = (field: (typeof removable)[number]): boolean =>
+      cellOf(field) !== undefined || (field === 'forwardQuery' && this.#options.forwardQuery === false);
+    const empty = removable.filter((field) => link[field] === undefined && isStated(field));
+    // An empty cell is not enough to enable a link.
+    const hasState = [cellOf('status'), cellOf('enabled'), cellOf('disabled')].some(
+      (cell) => cell && !isHttpStatus(cell),
+    );
+    return hasState && link.disabled === undefined ? [...empty, 'disabled'] : empty;
+  }
+}
+
+function descriptionsOf(link: ImportedLink): readonly unknown[] {
+  return publicAttributeNames.map((name) => link[name]);
+}
+
+function isExclusive({ hasPassword, passwordHash, maxVisits }: ImportedLink): boolean {
+  return hasPassword === true || (passwordHash ?? maxVisits) !== undefined;
+}
+
+const restrictions = [
+  'disabled',
+  'blocked',
+  'passwordHash',
+  'maxVisits',
+  'expiresAt',
+  'validFrom',
+  ...booleanRestrictionNames,
+] as const;
+
+export function restrictionsOf(link: ImportedLink): readonly string[] {
+  return restrictions.filter((name) => link[name] !== undefined);
+}
+
+/** Returns a text that is equal for rows whose visitors would get the same responses. */
+export function behaviorOf(link: ImportedLink): string {
+  const { url = '', disabled, blocked, hasPassword, passwordHash } = link;
+  const state = [URL.canParse(url) ? new URL(url).href : url, disabled, blocked, hasPassword, passwordHash];
+  return JSON.stringify([...state, ...options.map((name) => link[name])].map((value) => value ?? 0));
+}
+
+/** Identifies the cells that the link does not store. Derived codes depend on it, so it must never change. */
+function keyOf({ cells, mapping }: RawRow): string | undefined {
+  const { password: _password, passwordHash: _passwordHash, ...stored } = mapping;
+  const used = new Set(Object.values(stored));
+  const others = cells.map((cell, i) => (used.has(i) ? '' : cell.trim().normalize())).filter(Boolean);
+  return others.length === 0 ? undefined : digestOf(others).toString(36);
+}
+
+/** 64-bit FNV-1a over code points. Browsers offer SHA-256 only to pages that are served over HTTPS. */
+function digestOf(value: unknown): bigint {
+  let hash = 0xcb_f2_9c_e4_84_22_23_25n;
+  for (const character of JSON.stringify(value))
+    hash = BigInt.asUintN(64, (hash ^ BigInt(character.codePointAt(0) ?? 0)) * 0x1_00_00_00_01_b3n);
+  return hash;
+}
