@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Every way in which this release deliberately differs from the last one. See "Deliberate differences" in README.md.
-import type { KnownDifference } from './testing/histories/compare-releases.ts';
+
+/** One cause of differences in generated histories. */
+export interface KnownDifference {
+  /** Matches lines such as `blockLink: getLink(root) disabled: false → true`, which start with the step. */
+  readonly pattern: RegExp;
+  /** Must match the history so far, if the same difference could have another cause. */
+  readonly after?: RegExp;
+  /** Set if the two clusters have different data afterwards, so that later results cannot be compared. */
+  readonly diverges?: true;
+}
 
 interface DeliberateDifference {
   /** Words that identify one row of the upgrade table in this release's section of CHANGELOG.md. */
@@ -16,6 +25,10 @@ interface DeliberateDifference {
 }
 
 export const deliberateDifferences: readonly DeliberateDifference[] = [
+  {
+    step: 'A cluster below feature level 11 is raised to it automatically',
+    interfaces: ['http > read schemas > AuditStatus > state > no longer has the value "belowLevel"'],
+  },
   {
     step: 'The operator no longer adapts to old images and feature levels',
     interfaces: [

@@ -4,6 +4,7 @@
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
 import type { Operation } from '../../../api/src/operation.ts';
+import type { KnownDifference } from '../../deliberate-differences.ts';
 import type { Result } from './connection.ts';
 import { differencesOf } from './differences.ts';
 import { startIdentityProvider } from './drivers/identity-provider.ts';
@@ -15,15 +16,6 @@ import type { World } from './model/world.ts';
 import { readEverything } from './reads.ts';
 import { steps } from './steps/all.ts';
 import { isOffered } from './turn.ts';
-
-export interface KnownDifference {
-  /** Matches lines such as `blockLink: getLink(root) disabled: false → true`, which start with the step. */
-  readonly pattern: RegExp;
-  /** Must match the history so far, if the same difference could have another cause. */
-  readonly after?: RegExp;
-  /** Set if the two clusters have different data afterwards, so that later results cannot be compared. */
-  readonly diverges?: true;
-}
 
 export interface Comparison {
   /** The steps that were compared. */

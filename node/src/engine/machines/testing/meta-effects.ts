@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Defines the recorded effects of the meta group's log entries, which compat/tools/make-meta-effects.ts writes.
+// Defines the recorded effects of the meta group's log entries, which compat/testing/make-meta-effects.ts writes.
 import { fromUtf8 } from '@shortlink/common/bytes.ts';
 import { encodeJson } from '../../../core/cluster/map-codec.ts';
 import type { MetaResult } from '../../../core/cluster/meta-commands.ts';

@@ -11,10 +11,10 @@ import type { MetaState } from '../../node/src/core/cluster/meta-state.ts';
 import { mapOf, nodeInfo } from '../../node/src/core/cluster/testing/maps.ts';
 import { effectsOf, jsonText } from '../../node/src/engine/machines/testing/meta-effects.ts';
 import type { MetaHistory } from '../../node/src/engine/machines/testing/meta-effects.ts';
+import { releasedTree } from '../tools/released-tree.ts';
+import { commitOf, isReleased, levelOf } from '../tools/releases.ts';
 import { commandRound, raiseCommands } from './meta-commands.ts';
 import type { Choose } from './meta-commands.ts';
-import { releasedTree } from './released-tree.ts';
-import { commitOf, isReleased, levelOf } from './releases.ts';
 
 const histories = 8;
 /** The rounds of commands at each level, and at the release's own level. */
