@@ -2785,6 +2785,8 @@ export interface LinkCheck {
 
 export interface LinkChecks {
   readonly links: ReadonlyArray<LinkCheck>;
+  /** A destination counts as dead once consecutive reports of its link have named it for an hour or more. Takes effect at feature level 12. */
+  readonly unreachable?: ReadonlyArray<UnreachableLink>;
 }
 
 export interface LinkClicks {
@@ -4061,6 +4063,12 @@ export interface TurnedAway {
   readonly date: string;
   readonly reason: "expired" | "usedUp" | "disabled" | "deleted" | "scheduled";
   readonly visitors: number;
+}
+
+export interface UnreachableLink {
+  readonly code: string;
+  /** Its unreachable destinations, exactly as the link has them. Empty if it has none. */
+  readonly urls: ReadonlyArray<string>;
 }
 
 export interface UpkeepJob {

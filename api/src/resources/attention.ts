@@ -50,6 +50,15 @@ const linkCheck = z
   })
   .meta({ id: 'LinkCheck' });
 
+const unreachableLink = z
+  .strictObject({
+    code: linkCode,
+    urls: boundedArray(z.string().max(limits.urlMaxBytes), 100).describe(
+      'Its unreachable destinations, exactly as the link has them. Empty if it has none.',
+    ),
+  })
+  .meta({ id: 'UnreachableLink' });
+
 const turnedAway = z
   .object({
     date: z.string().describe('A UTC day, as YYYY-MM-DD.'),
@@ -128,7 +137,16 @@ export const attentionOperations = {
     path: '/api/v1/attention:report',
     summary: 'Report the results of a link check',
     description: 'Replaces the earlier results of these links, and keeps them for 30 days. The links do not change.',
-    body: z.strictObject({ links: boundedArray(linkCheck, checksPerReport) }).meta({ id: 'LinkChecks' }),
+    body: z
+      .strictObject({
+        links: boundedArray(linkCheck, checksPerReport),
+        unreachable: boundedArray(unreachableLink, checksPerReport)
+          .optional()
+          .describe(
+            'A destination counts as dead once consecutive reports of its link have named it for an hour or more. Takes effect at feature level 12.',
+          ),
+      })
+      .meta({ id: 'LinkChecks' }),
     response: {
       status: 200,
       description: 'The results are stored.',

@@ -15,29 +15,30 @@ export async function confirmedLookup(hostname: string): Promise<readonly Lookup
     return await dns.lookup(hostname, { all: true });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOTFOUND') throw error;
+    const [topLevel, secondLevel] = hostname.replace(/\.$/, '').split('.').toReversed();
+    if (secondLevel === undefined) throw new Error('only its own network knows a name without a dot', { cause: error });
     const resolver = new dns.Resolver(queryLimits);
     const addresses = await Promise.all(
-      [resolver.resolve4(hostname), resolver.resolve6(hostname)].map(async (query) => query.catch(noAddresses)),
+      [resolver.resolve4(hostname), resolver.resolve6(hostname)].map(async (query) => query.catch(noRecords)),
     );
     if (addresses.flat().length > 0)
       throw new Error('the lookup failed, although the name has an address', { cause: error });
-    if (await deniesRoot(resolver)) throw new Error('the name server denies that any name exists', { cause: error });
+    if (!(await knowsZone(resolver, `${topLevel}.`)))
+      throw new Error(`the name server does not know the top-level domain ${topLevel}`, { cause: error });
     throw error;
   }
 }
 
 /**
- * The root of the DNS always exists, but a DNS firewall can give the same negative response to every query. The result
- * is not cached, because the network can change during a long check, and later hosts would then count as missing.
+ * A negative response proves nothing if the name is in a private zone, such as `internal`, or if a DNS firewall gives it
+ * to every query. In both cases, the name server cannot name the servers of the top-level domain either. The result is
+ * not cached, because the network can change during a long check, and later hosts would then count as missing.
  */
-async function deniesRoot(resolver: dns.Resolver): Promise<boolean> {
-  return resolver.resolveNs('.').then(
-    () => false,
-    (error: NodeJS.ErrnoException) => error.code === dns.NOTFOUND,
-  );
+async function knowsZone(resolver: dns.Resolver, zone: string): Promise<boolean> {
+  return (await resolver.resolveNs(zone).catch(noRecords)).length > 0;
 }
 
-function noAddresses(error: NodeJS.ErrnoException): readonly string[] {
+function noRecords(error: NodeJS.ErrnoException): readonly string[] {
   if (negativeCodes.has(error.code)) return [];
   throw error;
 }

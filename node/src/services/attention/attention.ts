@@ -35,6 +35,8 @@ import type { Responsibility, TaskContext } from './tasks.ts';
 import { readTurnedAway } from './turned-away.ts';
 import type { TurnedAway } from './turned-away.ts';
 import { requestedCodes, stillUnknown, suggestionFor, withSuggestions } from './unknown-entries.ts';
+import { recordUnreachable } from './unreachable.ts';
+import type { UnreachableLink } from './unreachable.ts';
 import { unusedLinks } from './unused-links.ts';
 import type { UnusedPage, UnusedQuery } from './unused-links.ts';
 
@@ -142,6 +144,11 @@ export class AttentionService {
       );
     await changeRecords(this.#context, 'linkFlag', changes, options);
     return changed.filter(({ code, urlIds }) => urlIds.length > 0 && !links.has(code)).length;
+  }
+
+  async reportUnreachable(links: readonly UnreachableLink[], options: ChangeOptions): Promise<void> {
+    checkWriter(this.#context, options.actor);
+    await recordUnreachable(this.#context, links, options);
   }
 
   async activity(code: string, period: Pick<PeriodQuery, 'from' | 'to'>, options: SearchOptions): Promise<Activity> {

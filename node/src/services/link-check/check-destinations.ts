@@ -13,8 +13,8 @@ export interface Verdict {
   /** `skipped` is for URLs that are neither blocked nor HTTP. */
   readonly status: 'ok' | 'dead' | 'blocked' | 'unknown' | 'skipped';
   readonly detail: string;
-  /** Whether the resolver failed for the URL's own host, before any redirect. */
-  readonly isUnresolved?: boolean;
+  /** Set for an `unknown` destination that a visitor could not have opened either, if this machine's network works. */
+  readonly isUnreachable?: boolean;
 }
 
 export interface CheckSettings {
@@ -60,10 +60,10 @@ export async function checkDestinations(
   return verdicts;
 }
 
-/** Returns whether nothing could be checked, because the resolver failed for every URL that was requested. */
-export function isResolverDown(verdicts: readonly Verdict[]): boolean {
+/** Returns whether destinations were requested, and none was found to work or to be dead. */
+export function isInconclusive(verdicts: readonly Verdict[]): boolean {
   const requested = verdicts.filter(({ status }) => status !== 'skipped' && status !== 'blocked');
-  return requested.length > 0 && requested.every(({ isUnresolved }) => isUnresolved === true);
+  return requested.length > 0 && requested.every(({ status }) => status === 'unknown');
 }
 
 /** Returns a verdict if the host lists reject the URL. */
@@ -84,19 +84,20 @@ async function follow(first: string, sender: PoliteSender, settings: CheckSettin
     const headers = { 'user-agent': settings.userAgent, accept: 'text/html, */*', ...jar.headersFor(hostname) };
     const result = await sender.send(hostname, { method: 'GET', url: href, headers, timeoutMs: settings.timeoutMs });
     const where = hop === 0 ? '' : `redirects to ${href}: `;
-    if (result.kind === 'resolverFailed') {
-      const detail = `${where}cannot resolve the host name: ${result.message}`;
-      return { status: 'unknown', detail, isUnresolved: hop === 0 };
+    if (result.kind === 'resolverFailed')
+      return { status: 'unknown', detail: `${where}cannot resolve the host name: ${result.message}` };
+    if (result.kind === 'unknownHost') return { status: 'dead', detail: where + result.message };
+    if (result.kind !== 'response') {
+      const isUnreachable = result.kind === 'connectionFailed' || result.kind === 'timeout';
+      return { status: 'unknown', detail: where + result.message, isUnreachable };
     }
-    if (result.kind !== 'response')
-      return { status: result.kind === 'unknownHost' ? 'dead' : 'unknown', detail: where + result.message };
     const { status, setCookies = [] } = result;
     jar.store(hostname, setCookies);
     const next = nextHop(result, href);
     if (next === undefined) return { status: statusOf(status), detail: `${where}HTTP ${status}` };
     url = next;
   }
-  return { status: 'unknown', detail: `more than ${maxRedirects} redirects` };
+  return { status: 'unknown', detail: `more than ${maxRedirects} redirects`, isUnreachable: true };
 }
 
 function statusOf(httpStatus: number): Verdict['status'] {

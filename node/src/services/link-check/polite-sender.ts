@@ -8,10 +8,15 @@ const maxStrikes = 5;
 /** A host that asks for a longer delay gets no further requests. */
 const maxRetryAfterMs = 60_000;
 
+/** `limited` means that the request was not sent, because the host has asked for fewer. */
+type PoliteResult = SendResult | { readonly kind: 'limited'; readonly message: string };
+
 interface Host {
   /** Resolves when the host's latest request has finished. */
   latest: Promise<unknown>;
   strikes: number;
+  /** Whether the latest request timed out. */
+  isSilent: boolean;
   /** The delay before the next request. Undefined for the first. */
   delayMs: number | undefined;
 }
@@ -32,12 +37,20 @@ export class PoliteSender {
     this.#delayMs = delayMs;
   }
 
-  async send(hostname: string, request: OutboundRequest): Promise<SendResult> {
-    const host = this.#hosts.get(hostname) ?? { latest: Promise.resolve(), strikes: 0, delayMs: undefined };
+  async send(hostname: string, request: OutboundRequest): Promise<PoliteResult> {
+    const host = this.#hosts.get(hostname) ?? {
+      latest: Promise.resolve(),
+      strikes: 0,
+      isSilent: false,
+      delayMs: undefined,
+    };
     this.#hosts.set(hostname, host);
-    const result = host.latest.then(async (): Promise<SendResult> => {
+    const result = host.latest.then(async (): Promise<PoliteResult> => {
       if (host.strikes >= maxStrikes)
-        return { kind: 'timeout', message: `not checked, because ${hostname} keeps timing out or limits requests` };
+        return {
+          kind: host.isSilent ? 'timeout' : 'limited',
+          message: `not checked, because ${hostname} keeps timing out or limits requests`,
+        };
       const sent = await this.#sendAfterDelay(host, request);
       return requestedDelayMs(sent) === undefined || host.strikes >= maxStrikes
         ? sent
@@ -54,6 +67,7 @@ export class PoliteSender {
     const requestedMs = requestedDelayMs(sent);
     const isLimited =
       sent.kind === 'response' ? sent.status === 429 || requestedMs !== undefined : sent.kind === 'timeout';
+    host.isSilent = sent.kind === 'timeout';
     host.strikes = isLimited ? host.strikes + 1 : 0;
     if ((requestedMs ?? 0) > maxRetryAfterMs) host.strikes = maxStrikes;
     host.delayMs = Math.max(requestedMs ?? 0, this.#delayMs * 2 ** host.strikes);

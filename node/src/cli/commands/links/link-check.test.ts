@@ -3,13 +3,16 @@
 import dns from 'node:dns/promises';
 import { connect } from '@shortlink/client';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { startLoopback } from '../../../adapters/outbound/testing/loopback.ts';
 import { startNameServer } from '../../../adapters/outbound/testing/name-server.ts';
 import type { NameServerMode } from '../../../adapters/outbound/testing/name-server.ts';
 import { adminToken, startApi } from '../../../servers/testing/api-fixture.ts';
 import type { ApiFixture } from '../../../servers/testing/api-fixture.ts';
+import { outagesId } from '../../../services/attention/storage/attention-records.ts';
 import { HostLists } from '../../../services/links/fields/host-lists.ts';
+import { getRecords } from '../../../services/records/record-batches.ts';
 import { runCli } from '../../testing/fake-io.ts';
 import type { CliResult } from '../../testing/fake-io.ts';
 
@@ -18,6 +21,7 @@ beforeEach(async () => void (api = await startApi()));
 afterEach(async () => api.server.close());
 
 const options = { deadlineMs: Infinity, consistency: 'linearizable' } as const;
+const dayMs = 86_400_000;
 const local = '--allow-network 127.0.0.1 --host-delay 0';
 
 async function check(flags: string, token = adminToken): Promise<CliResult> {
@@ -52,10 +56,15 @@ test('reports each dead destination as JSON, and exits with 1', async () => {
   expect(ofAnn).toMatchObject({ exitCode: 0, out: expect.stringMatching(/shut +unknown +url/) });
 });
 
-test('contacts no private address without --allow-network', async () => {
+test('contacts no private address without --allow-network, and fails if that leaves nothing to judge', async () => {
   const server = await startLoopback();
   await api.links.create({ url: server.origin }, options);
-  expect((await check('--host-delay 0')).out).toContain('add it to --allow-network');
+  for (const flags of ['--host-delay 0', '--host-delay 0 --scheduled'])
+    expect(await check(flags)).toMatchObject({
+      exitCode: 1,
+      out: expect.stringContaining('add it to --allow-network'),
+      err: expect.stringContaining('no destination could be judged'),
+    });
   expect(server.connections()).toBe(0);
 });
 
@@ -163,19 +172,21 @@ test('a protected link that was not opened keeps its tag and its entry, until it
   expect(await stateAfter('--scheduled')).toEqual([['no-check'], 0]);
 });
 
-test('a scheduled check stores dead links and succeeds, and omits those that are exempt or have not started', async () => {
+test('no check opens a link that is exempt or has not started, and a scheduled one succeeds despite dead links', async () => {
   const { origin, requests } = await startLoopback(() => 404);
   const validFromMs = Math.max(Date.now(), api.shards.nowMs) + 86_400_000;
   await api.links.create({ code: 'dead', url: `${origin}/dead` }, options);
   await api.links.create({ code: 'soon', url: `${origin}/soon`, validFromMs }, options);
   await api.links.create({ code: 'private', url: `${origin}/private`, tags: ['No-Check'] }, options);
   const listed = async () => (await api.attention.list(10, options)).entries.map(({ code }) => code).toSorted();
-  expect((await check(local)).exitCode).toBe(1);
-  expect(await listed()).toEqual(expect.arrayContaining(['dead', 'private']));
-  requests.length = 0;
-  expect((await check(`${local} --scheduled`)).exitCode).toBe(0);
-  expect(requests.map(({ path }) => path)).toEqual(['/dead', '/dead']);
-  expect(await listed()).toEqual(['dead']);
+  for (const [flags, exitCode] of [
+    [local, 1],
+    [`${local} --scheduled`, 0],
+  ] as const) {
+    expect((await check(flags)).exitCode).toBe(exitCode);
+    expect(requests.splice(0).map(({ path }) => path)).toEqual(['/dead', '/dead']);
+    expect(await listed()).toEqual(['dead']);
+  }
 });
 
 test.each(['viewer', 'contributor'] as const)(
@@ -219,16 +230,17 @@ test.each([
   ['ENOTFOUND', 'silent', 'ETIMEOUT'],
   ['ENOTFOUND', 'stopped', 'ECONNREFUSED'],
   ['ENOTFOUND', 'address', 'although the name has an address'],
-  ['ENOTFOUND', 'deniesAll', 'denies that any name exists'],
+  ['ENOTFOUND', 'deniesAll', 'does not know the top-level domain'],
+  ['ENOTFOUND', 'emptyAll', 'does not know the top-level domain'],
   ['EAI_AGAIN', 'nameError', 'EAI_AGAIN'],
 ] as const)('no link is dead if lookups fail with %s and the name server is in mode %s', async (code, mode, cause) => {
   await failLookups(code, mode);
   for (const path of ['a', 'b']) await api.links.create({ url: `http://shop.test/${path}` }, options);
   const { exitCode, out } = await check('--host-delay 0 --output json');
-  expect([exitCode, JSON.parse(out)]).toMatchObject([0, { dead: 0, unknown: 2 }]);
+  expect([exitCode, JSON.parse(out)]).toMatchObject([1, { dead: 0, unknown: 2 }]);
   expect(out).toContain(cause);
   const scheduled = await check('--host-delay 0 --scheduled');
-  expect(scheduled).toMatchObject({ exitCode: 1, err: expect.stringContaining('no host name could be resolved') });
+  expect(scheduled).toMatchObject({ exitCode: 1, err: expect.stringContaining('no destination could be judged') });
   expect((await api.attention.list(10, options)).entries).toEqual([]);
 });
 
@@ -245,4 +257,86 @@ test('a scheduled check succeeds if only some destinations cannot be resolved', 
   for (const url of ['http://shop.test/', (await startLoopback()).origin]) await api.links.create({ url }, options);
   const { exitCode, out } = await check(`${local} --scheduled --output json`);
   expect([exitCode, JSON.parse(out)]).toMatchObject([0, { ok: 1, dead: 0, unknown: 1 }]);
+});
+
+test('a name that only an intranet can know is never dead', async () => {
+  await failLookups('ENOTFOUND', 'nameError');
+  const urls = ['http://wiki/start', 'https://jira.corp.internal/browse', (await startLoopback()).origin];
+  for (const url of urls) await api.links.create({ url }, options);
+  for (let day = 0; day < 2; day++, api.shards.nowMs += dayMs) {
+    const { exitCode, out } = await check(`${local} --output json`);
+    expect([exitCode, JSON.parse(out)]).toMatchObject([0, { ok: 1, dead: 0, unknown: 2 }]);
+  }
+  expect((await api.attention.list(10, options)).entries).toEqual([]);
+});
+
+/** Creates a link to a site that can fail, and one to another site. Returns a function that checks them later. */
+async function startFlaky() {
+  const modes = { flaky: '200', other: '200' };
+  const { origin } = await startLoopback(({ path }, response) => {
+    const mode = path === '/flaky' ? modes.flaky : modes.other;
+    if (mode === 'reset') return response.destroy();
+    return mode === 'loop' ? response.writeHead(302, { location: path }).end() : Number(mode);
+  });
+  for (const code of Object.keys(modes)) await api.links.create({ code, url: `${origin}/${code}` }, options);
+  return async (flaky: string, { other = '200', afterMs = dayMs } = {}): Promise<readonly string[]> => {
+    Object.assign(modes, { flaky, other });
+    api.shards.nowMs += afterMs;
+    await check(`${local} --scheduled`);
+    return (await api.attention.list(10, options)).entries.map(({ code }) => code);
+  };
+}
+
+test.each(['reset', 'loop'])('a destination that is unreachable (%s) in consecutive checks is listed', async (mode) => {
+  const listedAfter = await startFlaky();
+  expect(await listedAfter(mode)).toEqual([]);
+  expect(await listedAfter(mode, { afterMs: 60_000 })).toEqual([]);
+  expect(await listedAfter(mode)).toEqual(['flaky']);
+  expect(await listedAfter('200')).toEqual([]);
+  expect(await listedAfter(mode)).toEqual([]);
+});
+
+test('failures are not consecutive if the destination responded between them', async () => {
+  const listedAfter = await startFlaky();
+  for (const mode of ['reset', '403', 'reset', '200', 'reset']) expect(await listedAfter(mode)).toEqual([]);
+});
+
+test('a purge erases the failures of a link', async () => {
+  const listedAfter = await startFlaky();
+  await listedAfter('reset');
+  const flags = async () => getRecords(api.shards, 'linkFlag', [outagesId('flaky')], options);
+  expect((await flags()).size).toBe(1);
+  await connect({ nodes: [api.origin], token: adminToken }).api.purgeLink({ body: { code: 'flaky' } });
+  expect((await flags()).size).toBe(0);
+});
+
+test('a host that limits requests is not unreachable', async () => {
+  const { origin } = await startLoopback(() => 429);
+  for (let i = 0; i < 7; i++) await api.links.create({ url: `${origin}/${i}` }, options);
+  vi.spyOn(dns, 'lookup').mockResolvedValue([{ address: '127.0.0.1', family: 4 }] as never);
+  onTestFinished(() => void vi.restoreAllMocks());
+  await api.links.create({ url: `http://other.test:${(await startLoopback()).port}/` }, options);
+  for (let day = 0; day < 2; day++, api.shards.nowMs += dayMs)
+    expect(await check(local)).toMatchObject({ exitCode: 0, out: expect.stringContaining('not checked') });
+  expect((await api.attention.list(10, options)).entries).toEqual([]);
+});
+
+test('a failure does not count if no other destination works', async () => {
+  const listedAfter = await startFlaky();
+  for (const other of ['reset', 'reset', '200']) expect(await listedAfter('reset', { other })).toEqual([]);
+});
+
+test('failures are not stored while nodes of the previous release may be running', async () => {
+  const listedAfter = await startFlaky();
+  api.shards.level = minimumLevel;
+  for (let day = 0; day < 2; day++) expect(await listedAfter('reset')).toEqual([]);
+});
+
+test('a scheduled check stores its other results on a node that does not know failures', async () => {
+  const { origin } = await startLoopback(({ path }) => Number(path.slice(1)));
+  for (const code of ['200', '403', '404']) await api.links.create({ code, url: `${origin}/${code}` }, options);
+  const details = { field: 'unreachable', reason: 'unknownField' } as const;
+  vi.spyOn(api.attention, 'reportUnreachable').mockRejectedValue(new ServiceError('invalid', 'unknown', details));
+  expect((await check(`${local} --scheduled`)).exitCode).toBe(0);
+  expect((await api.attention.list(10, options)).entries).toMatchObject([{ code: '404' }]);
 });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `shortlink link check`: finds links whose destinations are dead or blocked.
 import type { ExportedLink, Methods } from '@shortlink/client/api.gen.ts';
+import { responseErrorOf } from '@shortlink/client/errors.ts';
 import { checksPerReport } from '@shortlink/common/attention.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
@@ -14,7 +15,7 @@ import type { Destination } from '@shortlink/common/link-destinations.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { checkAddressRange } from '../../../config/addresses.ts';
 import { checkFromHere } from '../../../offline/check-from-here.ts';
-import { blockedVerdict, isResolverDown } from '../../../services/link-check/check-destinations.ts';
+import { blockedVerdict, isInconclusive } from '../../../services/link-check/check-destinations.ts';
 import type { Verdict } from '../../../services/link-check/check-destinations.ts';
 import { HostLists } from '../../../services/links/fields/host-lists.ts';
 import { version } from '../../../telemetry/version.ts';
@@ -40,22 +41,28 @@ interface Checked extends Candidate {
   readonly problems: readonly (Destination & Verdict & { readonly code: string })[];
 }
 
+interface Findings {
+  readonly checked: readonly Checked[];
+  readonly verdicts: ReadonlyMap<string, Verdict>;
+}
+
 interface Selection {
   readonly 'creator-id': string | undefined;
-  readonly scheduled: boolean;
   readonly 'open-protected': boolean;
 }
 
 const exemptTag = 'no-check';
+const inconclusiveText =
+  'no destination could be judged, so check the network and DNS settings of this machine; for an intranet, pass --allow-network';
 
 export const linkCheck = command({
   path: ['link', 'check'],
   summary: 'Find links whose destinations are dead or blocked',
   details: [
     'Requests every destination from this machine, one request at a time for each host. Disabled, blocked and deleted links are skipped.',
-    'The destinations of a link with a visit limit, a confirmation or a password are only compared with the host lists, because they may work only once.',
-    'A destination is dead if it returns 404 or 410, or its host name does not exist, twice. Other failures are reported as unknown.',
-    'Exits with 1 if a destination is dead or blocked, unless you pass --scheduled. A scheduled check exits with 1 if the resolver fails for every destination.',
+    `The destinations of a link with a visit limit, a confirmation or a password are only compared with the host lists, because they may work only once. So are those of a link that has not started or has the tag ${exemptTag}.`,
+    'A destination is dead if it returns 404 or 410, or its host name does not exist, twice. Other failures are reported as unknown. One that is unreachable in consecutive checks, while others work, appears under Needs attention too.',
+    'Exits with 1 if a destination is dead or blocked, unless you pass --scheduled. Always exits with 1 if every requested destination is unknown.',
   ],
   args: [],
   flags: {
@@ -68,7 +75,7 @@ export const linkCheck = command({
     scheduled: {
       kind: 'bool',
       default: false,
-      help: `For a recurring job: open no link that has not started or has the tag ${exemptTag}, and exit with 0 if the results were stored under Needs attention.`,
+      help: 'For a recurring job: exit with 0 despite dead links, if the results were stored under Needs attention.',
     },
     'open-protected': {
       kind: 'bool',
@@ -136,15 +143,11 @@ export const linkCheck = command({
         `note: the destinations of ${counted(notOpened, 'protected or exempt link')} were only compared with the host lists`,
       );
     const decided = checked.filter(({ status, isUnverified }) => status !== 'ok' || !isUnverified);
-    const isStored = !flags['no-report'] && (await report(client, io, decided, flags.scheduled));
+    const isStored = !flags['no-report'] && (await report(client, io, { checked: decided, verdicts }, flags.scheduled));
     if (tag !== undefined) await updateTags(client, io, decided, tag);
     const counts = Object.entries(totals).map(([status, total]) => `${total} ${status}`);
     const summary = `checked ${links.length} ${links.length === 1 ? 'link' : 'links'}: ${counts.join(', ')}`;
-    if (flags.scheduled && isResolverDown([...verdicts.values()]))
-      throw new CliError(
-        'failed',
-        `${summary}; no host name could be resolved, so check the DNS settings of this machine`,
-      );
+    if (isInconclusive([...verdicts.values()])) throw new CliError('failed', `${summary}; ${inconclusiveText}`);
     if (flags.scheduled && !isStored) throw new CliError('failed', `${summary}; not all results were stored`);
     if (!flags.scheduled && totals.dead + totals.blocked > 0) throw new CliError('failed', summary);
     io.err(summary);
@@ -175,7 +178,7 @@ async function readCandidates(
       if (!redirects || (creatorId !== undefined && creatorId !== link.creatorId)) continue;
       const state = link.url === undefined ? link.history?.[0] : link;
       const tags = state && (state.tags ?? []);
-      const isExempt = selection.scheduled && (!hasStarted(link) || tags?.includes(exemptTag) === true);
+      const isExempt = !hasStarted(link) || tags?.includes(exemptTag) === true;
       const opened = isExempt ? [] : destinations.filter(({ field }) => mayOpen(link, field, selection));
       const isUnverified = !isExempt && isWithheld({ destinations, opened });
       candidates.push({ code: link.code, destinations, opened, isUnverified, tags });
@@ -221,7 +224,7 @@ function isForbidden({ cause }: CliError): boolean {
 }
 
 /** Returns whether all results were stored. Unless `isRequired`, a read-only key is no cause for a warning. */
-async function report(client: Methods, io: Io, checked: readonly Checked[], isRequired: boolean): Promise<boolean> {
+async function report(client: Methods, io: Io, { checked, verdicts }: Findings, isRequired: boolean): Promise<boolean> {
   const results = checked.flatMap(({ code, status, problems }) => {
     const deadUrls = problems.filter((problem) => problem.status === 'dead').map(({ url }) => url);
     return status === 'ok' || deadUrls.length > 0 ? [{ code, deadUrls }] : [];
@@ -231,6 +234,9 @@ async function report(client: Methods, io: Io, checked: readonly Checked[], isRe
     // Even an empty report shows whether the key may store results.
     do skipped += (await client.reportLinkChecks({ body: { links: results.splice(0, checksPerReport) } })).skipped;
     while (results.length > 0);
+    // If nothing works, the cause may be this machine's network.
+    if ([...verdicts.values()].some(({ status }) => status === 'ok'))
+      await reportUnreachable(client, { checked, verdicts });
     if (skipped > 0) io.err(`warning: Needs attention omits ${counted(skipped, 'dead link')} that you may not change`);
     return skipped === 0;
   } catch (error) {
@@ -238,6 +244,20 @@ async function report(client: Methods, io: Io, checked: readonly Checked[], isRe
     if (isRequired || !isForbidden(error))
       io.err(`warning: cannot update Needs attention${isRequired ? '' : ' (--no-report skips it)'}: ${error.message}`);
     return false;
+  }
+}
+
+async function reportUnreachable(client: Methods, { checked, verdicts }: Findings): Promise<void> {
+  const links = checked.map(({ code, opened }) => ({
+    code,
+    urls: opened.map(({ url }) => url).filter((url) => verdicts.get(url)?.isUnreachable === true),
+  }));
+  try {
+    while (links.length > 0)
+      await client.reportLinkChecks({ body: { links: [], unreachable: links.splice(0, checksPerReport) } });
+  } catch (error) {
+    // During a rolling upgrade, a node may lack the field, and no node would store it yet.
+    if (responseErrorOf(error)?.reason !== 'unknownField') throw error;
   }
 }
 

@@ -43,7 +43,11 @@ export function attentionHandlers(
       return { ...list, entries, view: input.view };
     },
     dismissAttention: async ({ body }, { options }) => attention.dismiss(body, options),
-    reportLinkChecks: async ({ body }, { options }) => ({ skipped: await attention.reportChecks(body.links, options) }),
+    reportLinkChecks: async ({ body }, { options }) => {
+      const skipped = await attention.reportChecks(body.links, options);
+      if (body.unreachable !== undefined) await attention.reportUnreachable(body.unreachable, options);
+      return { skipped };
+    },
     getLinkActivity: async ({ code, from, to }, { options }) => {
       const { lastClickMs, turnedAway } = await attention.activity(code, { from, to }, options);
       return {

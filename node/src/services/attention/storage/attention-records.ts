@@ -22,6 +22,23 @@ export function codeOfEntryId(id: string): string {
 /** The value of a `deadDestination` flag: the `ruleIdOf` each dead URL. A `turnedAway` flag is empty. */
 export const deadUrlIds: RecordType<readonly number[]> = jsonRecords('linkFlag', isListOf(isCount));
 
+export interface Outage {
+  /** The `ruleIdOf` the URL. */
+  readonly urlId: number;
+  /** When the first of the consecutive checks found it unreachable. */
+  readonly sinceMs: number;
+}
+
+/** The ID of the flag that has the destinations of a link that its last check could not reach. */
+export function outagesId(code: string): string {
+  return `${code}\0unreachable`;
+}
+
+export const outageRecords: RecordType<readonly Outage[]> = jsonRecords(
+  'linkFlag',
+  isListOf(hasFields<Outage>({ urlId: isCount, sinceMs: isCount })),
+);
+
 export interface UnknownCode {
   readonly path: string;
   readonly requests: number;
@@ -59,7 +76,7 @@ export async function eraseEntries(
   code: string,
   options: CallOptions,
 ): Promise<void> {
-  const ids = attentionKinds.map((kind) => entryId(code, kind));
+  const ids = [...attentionKinds.map((kind) => entryId(code, kind)), outagesId(code)];
   for (const kind of ['linkFlag', 'dismissal'] as const) {
     const found = await getRecords(dependencies.shards, kind, ids, options);
     const deletions = Array.from(found.keys(), (id) => ({ id, value: undefined }));
