@@ -11,7 +11,6 @@ export async function dismiss({ kind, code }: Api.AttentionEntry): Promise<void>
   await api.dismissAttention({ body }).finally(refreshQueries);
   showToast({
     text: `Dismissed ${linkName(code)} ${body.permanent ? 'permanently' : 'for 30 days'}`,
-    undo: async () =>
-      void (await api.dismissAttention({ body: { ...body, dismissed: false } }).finally(refreshQueries)),
+    undo: async () => api.dismissAttention({ body: { ...body, dismissed: false } }).finally(refreshQueries),
   });
 }

@@ -45,5 +45,5 @@ export function ringStatusOf(cluster: ClusterView): RingStatus {
     };
   });
   const { epoch, operatorEpoch, brake, chunks, lastChange, events } = ring;
-  return { epoch, operatorEpoch, brake, nodes, chunks, level: ring.level ?? null, lastChange, events };
+  return { epoch, operatorEpoch, brake, nodes, chunks, level: ring.level, lastChange, events };
 }
