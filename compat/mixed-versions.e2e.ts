@@ -1,22 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { connect } from '@shortlink/client';
-import { eventLevel, newestLevel, recordLevel, streamLevel } from '@shortlink/common/levels.ts';
-import { describe, expect, it } from 'vitest';
+import { defined } from '@shortlink/common/assert.ts';
+import { minimumLevel, newestLevel } from '@shortlink/common/levels.ts';
+import { expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
 import { cli } from '../e2e/harness/command-line.ts';
 import type { LinksTarget } from '../e2e/harness/links-api.ts';
 import { shortlink } from '../e2e/harness/program.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../e2e/harness/test-node.ts';
-import { eventually } from '../e2e/harness/wait.ts';
+import { eventually, staysTrueFor } from '../e2e/harness/wait.ts';
 import { Workload } from '../e2e/harness/workload.ts';
 import { releasedBuild } from './testing/histories/drivers/real-node.ts';
+import { lastRelease } from './testing/last-release.ts';
 import { CountedVisits } from './tools/counted-visits.ts';
 import { clusterOf, makeLeader } from './tools/leaders.ts';
-import { waitForNewestLevel, raiseLevel } from './tools/levels.ts';
+import { waitForLevel } from './tools/levels.ts';
 import type { QueryResult } from './tools/questions.ts';
 import { Records } from './tools/records.ts';
 import { levelOf } from './tools/releases.ts';
@@ -40,226 +39,164 @@ const set = [
   'chunks.maxCandidates=2',
   'raft.compactEntries=25',
   'shutdown.lameDuckMs=500',
+  'events.keepDays=30',
 ];
 
-const levelTooHigh = new RegExp(`level ${newestLevel}`);
-const releases = [
-  { version: '0.9.0', tags: [], rejection: levelTooHigh },
-  { version: '0.8.0', tags: ['slow'], rejection: levelTooHigh },
-  { version: '0.7.0', tags: ['slow'], rejection: levelTooHigh },
-  { version: '0.6.0', tags: ['slow'], rejection: levelTooHigh },
-  { version: '0.5.0', tags: ['slow'], rejection: levelTooHigh },
-  { version: '0.4.0', tags: ['slow'], rejection: levelTooHigh },
-  { version: '0.3.0', tags: ['slow'], rejection: levelTooHigh },
-  { version: '0.2.0', tags: ['slow'], rejection: levelTooHigh },
-  { version: '0.1.0', tags: ['slow'], rejection: /has version \d+; this program reads version 2/ },
-] as const;
+/** The last release that does not support the minimum feature level. */
+const outdatedRelease = '0.9.0';
+const upgradePaths =
+  'either upgrade all nodes to release 0.10 first, or stop all nodes and start them with this release';
 
 interface Scene {
   readonly cluster: TestCluster;
   readonly workload: Workload;
 }
 
-describe.for(releases)('compatibility with release $version', ({ version, tags, rejection }) => {
-  const level = levelOf(version);
-
-  it(
-    'a cluster under load can be upgraded node by node, and can be rolled back until the feature level is raised',
-    { timeout, tags: [...tags] },
-    async (context) => {
-      await using cluster = await startReleased(context, version, 1);
-      const released = cluster.node(0).program;
-      if (level >= streamLevel) await streamsReady(cluster.nodes.map(({ live }) => live));
-      await using workload = new Workload(
-        [0, 1, 2].map((first) => roundRobin(cluster, first)),
-        pace,
-      );
-      const scene = { cluster, workload };
-      await workload.awaitWrites(50);
-
-      const records = new Records(cluster.nodes);
-      let answers: readonly QueryResult[] | undefined;
-      const expectSameAnswers = async (): Promise<void> => {
-        const now = await records.readAll();
-        answers ??= now;
-        // Responses may contain fields that the release did not return.
-        expect(now).toMatchObject([...answers]);
-      };
-      const visits = level >= recordLevel ? new CountedVisits(cluster.nodes) : undefined;
-      const writeAndKill = async (leader: TestNode): Promise<void> => {
-        await records.write(level);
-        await visits?.visitEveryNode();
-        // Replicas of both versions must produce identical chunks.
-        expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0, err: '' });
-        await killAsLeader(leader, scene);
-      };
-      const endMs = performance.now() + minutes * 60_000;
-      do {
-        await rollTo(shortlink, scene, writeAndKill);
-        await rollTo(released, scene, writeAndKill);
-      } while (performance.now() < endMs);
-      await rollTo(shortlink, scene, expectSameAnswers);
-
-      expect(await cli(cluster, 'level', '--raise', String(newestLevel))).toMatchObject({ exitCode: 0 });
-      await visits?.visitEveryNode();
-      await waitForNewestLevel(cluster.nodes);
-      await visits?.visitEveryNode();
-      if (level < newestLevel) {
-        expect(await failedStart(cluster.node(0), released)).toMatch(rejection);
-        await start(cluster, cluster.node(0), shortlink);
-      }
-      await workload.awaitWrites(50);
-      await expectNoLoss(scene);
-      await expectSameAnswers();
-    },
-  );
-
-  it(
-    'nodes of either version can join a mixed cluster and replace its original nodes',
-    { timeout, tags: ['slow'] },
-    async (context) => {
-      await using cluster = await startReleased(context, version, 2);
-      await using workload = new Workload(
-        [0, 1].map((first) => roundRobin(cluster, first)),
-        pace,
-      );
-      await workload.awaitWrites(50);
-      for (const program of [shortlink, cluster.node(0).program]) {
-        await start(cluster, await cluster.addNode(program));
-        await cluster.removeNode(cluster.node(0), program);
-        await workload.awaitWrites(20);
-      }
-      await expectNoLoss({ cluster, workload });
-    },
-  );
-});
+it(
+  `a cluster of release ${lastRelease} can be upgraded under load, and rolled back until its feature level is raised`,
+  { timeout },
+  async (context) => {
+    await using cluster = await startReleased(context, lastRelease, 1);
+    await upgradeAndRollBack(cluster);
+  },
+);
 
 it(
-  'a node without a replica does not forward a read that would crash a release 0.1 node',
+  `a rolling upgrade and a rollback also work if release ${lastRelease} has not raised the cluster to the minimum level`,
   { timeout, tags: ['slow'] },
   async (context) => {
-    await using cluster = await startReleased(context, '0.1.0', 1);
-    const gateway = await cluster.addNode();
-    await start(cluster, gateway);
-    const responds = async (status: number, path: string, words = ''): Promise<void> => {
-      const matches = async (): Promise<boolean> => {
-        const response = await fetch(`${gateway.api}/api/v1/${path}`);
-        return (await response.text()).includes(words) && response.status === status;
-      };
-      await eventually(`status ${status} from ${path}`, matches, retryMs);
+    await using cluster = await startReleased(context, outdatedRelease, 1);
+    const { program } = await releasedBuild(lastRelease, context.skip);
+    for (const node of cluster.nodes) {
+      await node.terminate();
+      await start(cluster, node, program);
+    }
+    await waitForLevel(cluster.nodes, levelOf(outdatedRelease));
+    await upgradeAndRollBack(cluster);
+  },
+);
+
+it(
+  'nodes of either version can join a mixed cluster and replace its original nodes',
+  { timeout, tags: ['slow'] },
+  async (context) => {
+    await using cluster = await startReleased(context, lastRelease, 2);
+    await using workload = new Workload(
+      [0, 1].map((first) => roundRobin(cluster.nodes, first)),
+      pace,
+    );
+    await workload.awaitWrites(50);
+    for (const program of [shortlink, cluster.node(0).program]) {
+      await start(cluster, await cluster.addNode(program));
+      await cluster.removeNode(cluster.node(0), program);
+      await workload.awaitWrites(20);
+    }
+    await expectNoLoss({ cluster, workload });
+  },
+);
+
+it(
+  `a node beside release ${outdatedRelease} names the ways to upgrade, changes nothing, and can be rolled back`,
+  { timeout, tags: ['slow'] },
+  async (context) => {
+    await using cluster = await startReleased(context, outdatedRelease, 2);
+    const [upgraded, serving] = [cluster.node(0), cluster.nodes.slice(1)];
+    const released = upgraded.program;
+    await using workload = new Workload([roundRobin(serving, 0)], pace);
+    await workload.awaitWrites(50);
+    const { api } = connect({ nodes: [cluster.node(1).api], timeoutMs: retryMs });
+    const layout = async (): Promise<object> => {
+      const { nodes, meta, shards } = await api.getCluster();
+      return { nodes: nodes.map(({ id, state }) => ({ id, state })), meta, shards: shards.map((one) => one.replicas) };
     };
-    await responds(503, 'streams/orders', '0.2');
-    await responds(404, 'links/absent');
-    expect(cluster.pids()).toHaveLength(4);
+    const before = await layout();
 
-    // The read succeeds as soon as one replica has been upgraded, although the feature level is unchanged.
-    await cluster.node(0).terminate();
-    await start(cluster, cluster.node(0), shortlink);
-    await responds(404, 'streams/orders');
-  },
-);
-
-it(
-  'while the cluster has release 0.3 nodes, changes succeed without audit events and the audit state is belowLevel',
-  { timeout, tags: ['slow'] },
-  async (context) => {
-    await using cluster = await startReleased(context, '0.3.0', 1);
-    for (const node of cluster.nodes.slice(0, 2)) {
-      await node.terminate();
+    await upgraded.terminate();
+    const joining = await cluster.addNode(released);
+    for (const node of [upgraded, joining]) {
       node.program = shortlink;
-      node.start({ SHORTLINK_EVENTS_KEEP_DAYS: '30' });
-      await cluster.ready();
+      node.start();
     }
-    const { api } = connect({ nodes: [cluster.node(0).api], timeoutMs: retryMs });
-    const toNodeId = (await api.getCluster()).self.nodeId ?? '';
-    await api.transferLeadership({ id: 1, body: { toNodeId } });
-    await api.createLink({ body: { url: 'https://example.com/', code: 'a', title: 'Waits for level 4' } });
-    await api.purgeLink({ body: { code: 'a' } });
-    expect((await api.getCluster()).audit.state).toBe('belowLevel');
-    await expect(api.listEvents()).rejects.toThrow('require feature level 5');
-    await expectEqualStateHashes(cluster);
+    for (const node of [upgraded, joining]) {
+      const waitingFor = async (): Promise<string | null | undefined> => (await node.health())?.waitingFor;
+      await expect.poll(waitingFor, { timeout: retryMs }).toContain(upgradePaths);
+    }
+    const isBlocked = async (): Promise<boolean> => !(await upgraded.isReady()) && !(await joining.isReady());
+    await staysTrueFor(15_000, 'the new nodes are not ready', isBlocked);
+    expect(upgraded.log).toContain(upgradePaths);
+    await workload.awaitWrites(50);
+
+    await joining.terminate();
+    cluster.nodes.pop();
+    await upgraded.terminate();
+    await start(cluster, upgraded, released);
+    await waitForLevel(cluster.nodes, levelOf(outdatedRelease));
+    expect(await layout()).toEqual(before);
+    await workload.awaitWrites(50);
+    await expectNoLoss({ cluster, workload });
+
+    // Stopping all nodes is one of the ways that the message names.
+    await Promise.all(cluster.nodes.map(async (node) => node.terminate()));
+    for (const node of cluster.nodes) {
+      node.program = shortlink;
+      node.start();
+    }
+    await cluster.ready();
+    await waitForLevel(cluster.nodes, minimumLevel);
+    await expectNoLoss({ cluster, workload });
   },
 );
 
-it(
-  'the confirmVisit field is never sent to a release 0.3 node, which cannot decode it',
-  { timeout, tags: ['slow'] },
-  async (context) => {
-    await using cluster = await startReleased(context, '0.3.0', 1);
-    await cluster.node(0).terminate();
-    await start(cluster, cluster.node(0), shortlink);
-    const { api } = connect({ nodes: [cluster.node(0).api], timeoutMs: retryMs });
-    const link = { url: 'https://example.com/', code: 'a' };
-    await api.createLink({ body: { ...link, title: 'Waits for level 4' } });
-    const body = { ...link, code: 'b', confirmVisit: true };
-    const problem = 'require feature level 5';
-    await expect(api.createLink({ body })).rejects.toThrow(problem);
-    await expect(api.updateLink({ code: 'a', body: { confirmVisit: false } })).rejects.toThrow(problem);
-    for (const option of [{ forwardPath: true }, { urlTemplate: `${link.url}{1}` }]) {
-      await expect(api.createLink({ body: { url: link.url, ...option } })).rejects.toThrow(problem);
-      await expect(api.updateLink({ code: 'a', body: option })).rejects.toThrow(problem);
-    }
-    expect(JSON.stringify(await api.importLinks({ body: { links: [body] } }))).toContain(problem);
-    await expect(api.createWebhook({ body: { url: 'https://receiver.invalid/' } })).rejects.toThrow(problem);
-    const released = connect({ nodes: [cluster.node(1).api] }).api;
-    await expect(released.createLink({ body })).rejects.toThrow('confirmVisit');
-    await released.deleteLink({ code: 'a' });
-    await expectEqualStateHashes(cluster);
+/** Upgrades a cluster of the last release node by node, rolls it back, upgrades it again and raises its feature level. */
+async function upgradeAndRollBack(cluster: TestCluster): Promise<void> {
+  const released = cluster.node(0).program;
+  await streamsReady(cluster.nodes.map(({ live }) => live));
+  await using workload = new Workload(
+    [0, 1, 2].map((first) => roundRobin(cluster.nodes, first)),
+    pace,
+  );
+  const scene = { cluster, workload };
+  await workload.awaitWrites(50);
 
-    for (const node of cluster.nodes.slice(1)) {
-      await node.terminate();
-      await start(cluster, node, shortlink);
-    }
-    await raiseLevel(cluster.nodes);
-    expect(await api.createLink({ body })).toMatchObject({ confirmVisit: true });
-  },
-);
+  const records = new Records(cluster.nodes);
+  let answers: readonly QueryResult[] | undefined;
+  const expectSameAnswers = async (): Promise<void> => {
+    const now = await records.readAll();
+    answers ??= now;
+    // Responses may contain fields that the release did not return.
+    expect(now).toMatchObject([...answers]);
+  };
+  const visits = new CountedVisits(cluster.nodes);
+  const writeAndKill = async (leader: TestNode): Promise<void> => {
+    await waitForLevel(cluster.nodes, minimumLevel);
+    await records.write();
+    await visits.visitEveryNode();
+    // Replicas of both versions must produce identical chunks.
+    expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0, err: '' });
+    await killAsLeader(leader, scene);
+  };
+  const endMs = performance.now() + minutes * 60_000;
+  do {
+    await rollTo(shortlink, scene, writeAndKill);
+    await rollTo(released, scene, writeAndKill);
+  } while (performance.now() < endMs);
+  await rollTo(shortlink, scene, expectSameAnswers);
 
-it(
-  'teams, the contributor role, link transfers and link blocking require feature level 5',
-  { timeout, tags: ['slow'] },
-  async (context) => {
-    using folder = mkdtempDisposableSync(join(tmpdir(), 'shortlink-mixed-'));
-    const [file, token] = [join(folder.path, 'token'), 'admin-token-of-the-mixed-cluster'];
-    writeFileSync(file, token);
-    await using cluster = await startReleased(context, '0.3.0', 1, [`auth.adminTokenFile=${file}`]);
-    await cluster.node(0).terminate();
-    await start(cluster, cluster.node(0), shortlink);
-    const { api } = connect({ nodes: [cluster.node(0).api], token, timeoutMs: retryMs });
-    const [url, code, problem] = ['https://example.com/', 'a', 'require feature level 5'];
-    await api.createLink({ body: { url, code, title: 'Waits for level 4' } });
-    await expect(api.setTeam({ name: 'ops', body: {} })).rejects.toThrow(problem);
-    await expect(api.deleteTeam({ name: 'ops' })).rejects.toThrow(problem);
-    await expect(api.createApiKey({ body: { name: 'ann', role: 'contributor' } })).rejects.toThrow(problem);
-    await expect(api.transferLink({ body: { code, creatorId: 'ann' } })).rejects.toThrow(problem);
-    await expect(api.blockLink({ body: { code } })).rejects.toThrow(problem);
-    await expect(api.unblockLink({ body: { code } })).rejects.toThrow(problem);
-    const links = [{ url, code: 'b', blocked: true }];
-    expect(JSON.stringify(await api.importLinks({ body: { links } }))).toContain(problem);
-    expect((await api.listTeams()).teams).toEqual([]);
-    for (const node of cluster.nodes.slice(1)) {
-      const released = connect({ nodes: [node.api], token }).api;
-      expect(await released.updateLink({ code, body: { url } })).toMatchObject({ creatorId: 'anonymous' });
-      expect((await released.listApiKeys()).apiKeys).toEqual([]);
-    }
-  },
-);
+  expect(await cli(cluster, 'level', '--raise', String(newestLevel))).toMatchObject({ exitCode: 0 });
+  await visits.visitEveryNode();
+  await waitForLevel(cluster.nodes, newestLevel);
+  await visits.visitEveryNode();
+  expect(await failedStart(cluster.node(0), released)).toContain(`level ${newestLevel}`);
+  await start(cluster, cluster.node(0), shortlink);
+  await workload.awaitWrites(50);
+  await expectNoLoss(scene);
+  await expectSameAnswers();
+}
 
 /** Starts three nodes of a release. Skips the test if the Git clone lacks the commit of that release. */
-async function startReleased(
-  context: TestContext,
-  version: ReleasedVersion,
-  shards: number,
-  more: readonly string[] = [],
-): Promise<TestCluster> {
+async function startReleased(context: TestContext, version: ReleasedVersion, shards: number): Promise<TestCluster> {
   const { program } = await releasedBuild(version, context.skip);
-  return TestCluster.start({
-    nodes: 3,
-    shards,
-    set: [...set, ...(levelOf(version) < eventLevel ? [] : ['events.keepDays=30']), ...more],
-    program,
-    lacksAuditLog: levelOf(version) < eventLevel,
-  });
+  return TestCluster.start({ nodes: 3, shards, set, program });
 }
 
 /** Starts a stopped node, and waits until every node accepts writes and can reach the leader of the meta group. */
@@ -323,13 +260,13 @@ async function expectEqualStateHashes(cluster: TestCluster): Promise<void> {
 }
 
 /** Returns a target that sends each request to the next node, as a load balancer does. */
-function roundRobin(cluster: TestCluster, first: number): LinksTarget {
+function roundRobin(nodes: readonly TestNode[], first: number): LinksTarget {
   let next = first;
-  let node = cluster.node(next);
+  let node = defined(nodes[next], 'a node');
   // Each request reads `api` and then `redirect`, so only the `api` getter advances to the next node.
   return {
     get api() {
-      node = cluster.node(next++ % cluster.nodes.length);
+      node = defined(nodes[next++ % nodes.length], 'a node');
       return node.api;
     },
     get redirect() {

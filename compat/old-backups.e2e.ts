@@ -4,7 +4,6 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { connect } from '@shortlink/client';
-import { backupLevel } from '@shortlink/common/levels.ts';
 import { expect, it, onTestFinished } from 'vitest';
 import { visitWithRetry } from '../e2e/harness/links-api.ts';
 import { metric } from '../e2e/harness/metric.ts';
@@ -17,7 +16,7 @@ import { backupEnv, backupName, backupSource, restore } from './tools/backup.ts'
 import { raiseLevel } from './tools/levels.ts';
 import { openVolumes } from './tools/open-volumes.ts';
 import { unpackVolumes } from './tools/recorded-volumes.ts';
-import { levelOf, releasedVersions } from './tools/releases.ts';
+import { releasedVersions } from './tools/releases.ts';
 
 const options = { timeout: 10 * 60_000 };
 const centuryMs = 36_525 * 86_400_000;
@@ -70,10 +69,10 @@ it.each(releasedVersions)(
   'the data of release %s can be restored after centuries, and folds clicks',
   options,
   async (version) => {
-    const { data, clockMs } = unpackVolumes(version);
+    const { data, clockMs, restored } = unpackVolumes(version);
     onTestFinished(() => rmSync(data, { recursive: true }));
     const objectStore = ['--from', pathToFileURL(join(data, 'objects')).href];
-    await expectRepeatedRestores(levelOf(version) >= backupLevel ? backupSource(data) : objectStore, clockMs);
+    await expectRepeatedRestores(restored === undefined ? objectStore : backupSource(data), clockMs);
   },
 );
 

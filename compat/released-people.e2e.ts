@@ -3,15 +3,14 @@
 import { connect } from '@shortlink/client';
 import type { Api } from '@shortlink/client';
 import { defined } from '@shortlink/common/assert.ts';
-import { invitationLevel } from '@shortlink/common/levels.ts';
 import { expect, it } from 'vitest';
 import { freeBasePort } from '../e2e/harness/ports.ts';
 import { SignInClient } from '../e2e/harness/sign-in-client.ts';
 import { adminToken } from './tools/admin-token.ts';
-import { raiseLevel, waitForNewestLevel } from './tools/levels.ts';
+import { raiseLevel } from './tools/levels.ts';
 import { openVolumes } from './tools/open-volumes.ts';
 import { unpackVolumes } from './tools/recorded-volumes.ts';
-import { levelOf } from './tools/releases.ts';
+import { isSince } from './tools/releases.ts';
 
 it.each(['0.5.0', '0.6.0', '0.7.0'] as const)(
   'the people of release %s stay as they are through an upgrade, and can then be invited, merged and offboarded',
@@ -28,9 +27,7 @@ it.each(['0.5.0', '0.6.0', '0.7.0'] as const)(
         name,
       );
     const [ann, leo] = [named('Ann'), named('Leo')];
-    await expect(api.mergeUser({ id: ann.id, body: { from: leo.id } })).rejects.toThrow('feature level 9');
     await raiseLevel(cluster.nodes);
-    await waitForNewestLevel(cluster.nodes);
     expect((await api.listUsers({ addressKeys: true })).users).toEqual(users);
 
     const browser = new SignInClient(origin);
@@ -38,7 +35,7 @@ it.each(['0.5.0', '0.6.0', '0.7.0'] as const)(
     expect(await browser.session()).toMatchObject({ userId: ann.id });
     expect(await (await browser.get(`${origin}/api/v1/personal-keys`)).text()).toContain('laptop of ann');
     await expect(api.createInvitation({ id: leo.id, body: { role: 'member' } })).rejects.toThrow('disabled');
-    if (levelOf(version) < invitationLevel) return;
+    if (!isSince(version, '0.7.0')) return;
 
     /** Reads a link with each key and session with which the release read it. */
     const statusesOf = async (code: string): Promise<number[]> =>

@@ -10,7 +10,7 @@ import { openVolumes } from './tools/open-volumes.ts';
 import { runQueries } from './tools/questions.ts';
 import type { QueryResult } from './tools/questions.ts';
 import { defaultChunkRate, unpackVolumes } from './tools/recorded-volumes.ts';
-import { levelOf, releasedVersions } from './tools/releases.ts';
+import { releasedVersions } from './tools/releases.ts';
 
 /** A page of a ban's scan ends with its shard, so the cursor depends on the shards. */
 function withoutScanCursor({ question, answer }: QueryResult): QueryResult {
@@ -48,7 +48,6 @@ it.each(releasedVersions)(
       const questions = answers.map(({ question }) => question);
       expect(await runQueries({ nodes: cluster.nodes, program: shortlink }, questions)).toMatchObject(answers);
     };
-    if (levelOf(version) < 4) expect((await shard('split', '1')).err).toContain('require feature level 4');
     await raiseLevel(cluster.nodes);
     const ids = await shardIds();
     // The volumes were recorded during a membership change, so retry the merge until that change has finished.

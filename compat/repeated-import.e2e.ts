@@ -4,13 +4,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { connect } from '@shortlink/client';
-import { newestLevel } from '@shortlink/common/levels.ts';
 import { expect, it } from 'vitest';
 import { cli } from '../e2e/harness/command-line.ts';
 import { shortlink } from '../e2e/harness/program.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
 import { releasedBuild } from './testing/histories/drivers/real-node.ts';
-import { waitForNewestLevel } from './tools/levels.ts';
+import { raiseLevel } from './tools/levels.ts';
 
 const sheet = `url,owner,max_visits,guest
 https://example.com/menu,sales,,
@@ -19,12 +18,8 @@ https://example.com/ticket,,1,bob@example.com
 `;
 
 /** Before 0.7, an import gave both guests the same one-time link. */
-const shared = {
-  first: '2 created, 1 exists',
-  repeated: '0 created, 2 exists, 1 invalid',
-  upgraded: '1 created, 2 exists',
-};
-const separate = { first: '3 created', repeated: '0 created, 3 exists', upgraded: '0 created, 3 exists' };
+const shared = { first: '2 created, 1 exists', upgraded: '1 created, 2 exists' };
+const separate = { first: '3 created', upgraded: '0 created, 3 exists' };
 
 it.for([
   ['0.5.0', shared],
@@ -32,6 +27,7 @@ it.for([
   ['0.7.0', separate],
   ['0.8.0', separate],
   ['0.9.0', separate],
+  ['0.10.0', separate],
 ] as const)(
   'a repeated import finds the links of release %s, and gives each guest a one-time link',
   { timeout: 20 * 60_000, tags: ['slow'] },
@@ -44,14 +40,13 @@ it.for([
     writeFileSync(file, sheet);
     const { stdout } = await promisify(execFile)(program, ['import', file, '--api', node.api]);
     expect(stdout).toContain(summaries.first);
-    expect((await cli(cluster, 'import', file)).out).toContain(summaries.repeated);
 
     await node.terminate();
     node.program = shortlink;
     node.start();
     await cluster.ready();
-    expect(await cli(cluster, 'level', '--raise', String(newestLevel))).toMatchObject({ exitCode: 0 });
-    await waitForNewestLevel(cluster.nodes);
     expect((await cli(cluster, 'import', file)).out).toContain(summaries.upgraded);
+    await raiseLevel(cluster.nodes);
+    expect((await cli(cluster, 'import', file)).out).toContain('0 created, 3 exists');
   },
 );

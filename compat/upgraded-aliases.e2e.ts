@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
 import { connect } from '@shortlink/client';
 import { expect, it } from 'vitest';
 import { cli } from '../e2e/harness/command-line.ts';
@@ -7,7 +9,6 @@ import { shortlink } from '../e2e/harness/program.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
 import { eventually } from '../e2e/harness/wait.ts';
 import { releasedBuild } from './testing/histories/drivers/real-node.ts';
-import { raiseLevel } from './tools/levels.ts';
 
 const url = 'https://example.com/';
 
@@ -25,7 +26,7 @@ it(
     for (let i = 0; i < 20; i++) await api.createLinks({ body: { links } });
     for (const code of ['menu', 'busy', 'lonely']) await api.createLink({ body: { code, url } });
     await api.createLink({ body: { code: '0-cold', url: 'alias-of:menu' } });
-    expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
+    await promisify(execFile)(program, ['shard', 'upload', '--all', '--wait', '--api', node.api]);
     await api.createLink({ body: { code: 'z-hot', url: 'alias-of:menu' } });
     const warningsOf = async (code: string) => (await api.updateLink({ code, body: { maxVisits: 9 } })).warnings ?? [];
     const restart = async (): Promise<void> => {
@@ -36,8 +37,6 @@ it(
 
     node.program = shortlink;
     await restart();
-    expect(await warningsOf('menu')).toEqual([expect.stringContaining('search is disabled')]);
-    await raiseLevel(cluster.nodes);
     await eventually('the scan', async () => (await warningsOf('lonely')).length === 0, 120_000);
     expect(await warningsOf('menu')).toEqual(['this also affects the aliases of menu: 0-cold, z-hot']);
 

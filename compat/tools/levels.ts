@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
 import { newestLevel } from '@shortlink/common/levels.ts';
+import { metric } from '../../e2e/harness/metric.ts';
 import type { TestNode } from '../../e2e/harness/test-node.ts';
 import { eventually } from '../../e2e/harness/wait.ts';
-import { clusterOf, post } from './leaders.ts';
+import { post } from './leaders.ts';
 
 /** Raises the cluster to the newest feature level, and waits until every node reports it. */
 export async function raiseLevel(nodes: readonly TestNode[]): Promise<void> {
-  const [node] = nodes;
-  if (node === undefined) throw new Error('the list of nodes is empty');
+  const node = defined(nodes[0], 'a node');
   const raise = async (): Promise<boolean> => {
     const raised = post(node, 'level:raise', { level: newestLevel });
     return raised.then(
@@ -17,13 +18,13 @@ export async function raiseLevel(nodes: readonly TestNode[]): Promise<void> {
   };
   // The command is rejected until all nodes have reported their supported levels to the meta group leader.
   await eventually('the level:raise command to be accepted', raise);
-  await waitForNewestLevel(nodes);
+  await waitForLevel(nodes, newestLevel);
 }
 
-/** Waits until each node reports that the cluster is at the newest feature level. */
-export async function waitForNewestLevel(nodes: readonly TestNode[]): Promise<void> {
-  await eventually('all nodes to report the newest feature level', async () => {
-    const views = await Promise.all(nodes.map(clusterOf));
-    return views.every(({ ring }) => ring?.level?.current === newestLevel);
-  });
+/** Waits until each node reports that the cluster is at exactly this feature level. The nodes need not be ready. */
+export async function waitForLevel(nodes: readonly TestNode[], level: number): Promise<void> {
+  const isAtLevel = async (node: TestNode): Promise<boolean> =>
+    (await metric(node, 'shortlink_node_level ').catch(() => undefined)) === level;
+  for (const node of nodes)
+    await eventually(`${node.name} to report level ${level}`, async () => isAtLevel(node), 120_000);
 }

@@ -8,11 +8,16 @@ import { adminToken } from './admin-token.ts';
 const clock = new URL('shift-clock.ts', import.meta.url).href;
 const portPattern = /(?<=127\.0\.0\.1:)\d+/g;
 
-/** Starts nodes on recorded volumes. The nodes use new ports, and their clocks are set to `clockMs`. */
+/** Starts nodes on recorded volumes, and waits until all of them accept writes. */
 export async function openVolumes(cluster: ExistingCluster, clockMs: number): Promise<TestCluster> {
+  return TestCluster.open(prepareVolumes(cluster, clockMs));
+}
+
+/** Configures the nodes on recorded volumes. They use new ports, and their clocks are set to `clockMs`. */
+export function prepareVolumes(cluster: ExistingCluster, clockMs: number): ExistingCluster {
   for (let i = 0; i < cluster.nodes; i++)
     movePorts(join(cluster.data, `node${i}`, 'config.yaml'), cluster.basePort + i);
-  return TestCluster.open({ ...cluster, env: { ...cluster.env, ...authEnv(cluster.data), ...clockEnv(clockMs) } });
+  return { ...cluster, env: { ...cluster.env, ...authEnv(cluster.data), ...clockEnv(clockMs) } };
 }
 
 /** Writes the admin token to a file in `data`. Returns the environment variables that make nodes require the token. */

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { recordLevel, streamLevel, teamLevel } from '@shortlink/common/levels.ts';
 import { shortlink } from '../../e2e/harness/program.ts';
 import type { TestNode } from '../../e2e/harness/test-node.ts';
 import { runQueries } from './questions.ts';
@@ -25,12 +24,12 @@ export class Records {
   /**
    * Writes new links in each round. Keys are written only in the first round, because each write starts a CLI process.
    */
-  async write(level: number): Promise<void> {
+  async write(): Promise<void> {
     this.#round++;
     await this.#writer.writeLinks(this.#round, 0);
-    if (level >= streamLevel) await this.#writer.writeStreams(this.#round);
-    if (level >= recordLevel) await this.#writer.writeFeatures(this.#round);
-    if (level >= teamLevel) await this.#writer.writeOwnership(this.#round);
+    await this.#writer.writeStreams(this.#round);
+    await this.#writer.writeFeatures(this.#round);
+    await this.#writer.writeOwnership(this.#round);
     if (this.#round === 1) await this.#writer.writeKeys(this.#round);
   }
 

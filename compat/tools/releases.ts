@@ -19,3 +19,8 @@ export function commitOf(version: ReleasedVersion): string {
 export function levelOf(version: ReleasedVersion): number {
   return releases[version].level;
 }
+
+/** Returns whether `version` is `first` or a later release. */
+export function isSince(version: ReleasedVersion, first: ReleasedVersion): boolean {
+  return releasedVersions.indexOf(version) >= releasedVersions.indexOf(first);
+}

@@ -13,10 +13,9 @@ import { shortlink } from '../e2e/harness/program.ts';
 import { SignInClient } from '../e2e/harness/sign-in-client.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../e2e/harness/test-node.ts';
-import { eventually } from '../e2e/harness/wait.ts';
 import { releasedBuild } from './testing/histories/drivers/real-node.ts';
 
-const adminToken = 'admin-token-of-the-mixed-cluster';
+const adminToken = 'admin-token-of-the-upgraded-cluster';
 const email = 'ann@example.com';
 
 /** Returns the keys that the console of release 0.6 creates for Ann and Bob. */
@@ -44,7 +43,7 @@ it(
   { timeout: 20 * 60_000, tags: ['slow'] },
   async ({ skip }) => {
     const { program } = await releasedBuild('0.6.0', skip);
-    const data = mkdtempSync(join(tmpdir(), 'shortlink-mixed-'));
+    const data = mkdtempSync(join(tmpdir(), 'shortlink-upgraded-'));
     writeFileSync(join(data, 'token'), adminToken);
     writeFileSync(join(data, 'secret'), testClient.secret);
     await using cluster = await TestCluster.start({
@@ -70,11 +69,9 @@ it(
         SHORTLINK_OIDC_DEFAULT_ROLE: 'member',
       });
     };
-    const restart = async (nodes: readonly TestNode[], invitations?: string): Promise<void> => {
-      for (const node of nodes) {
-        await node.kill();
-        start(node, invitations);
-      }
+    const restart = async (invitations?: string): Promise<void> => {
+      await Promise.all(cluster.nodes.map(async (node) => node.kill()));
+      for (const node of cluster.nodes) start(node, invitations);
       await cluster.ready();
     };
     const as = (token: string, team?: string): Api.Methods =>
@@ -95,16 +92,12 @@ it(
     const keys = await addPeople(browser, publicUrl);
     await as(keys.ann, 'sales').createLink({ body: { url: 'https://example.com/', code: 'spring' } });
     const { token } = await as(keys.ann, 'sales').createSharedReport({ body: { code: 'spring' } });
-    expect(await run('user list')).toMatchObject({ exitCode: 0 });
 
-    await restart([cluster.node(0)]);
-    expect((await run(`user invite ${email}`)).err).toContain('require feature level 8');
+    await restart();
+    expect(await as(keys.bob).getSession()).toMatchObject({ name: 'Bob' });
     expect((await run('user disable bob@example.com')).out).toContain('revoked API key Bob');
     await expectRevoked(keys.bob);
-    expect((await as(adminToken).listUsers()).users).toEqual([]);
 
-    await restart(cluster.nodes.slice(1));
-    await eventually('feature level 8', async () => (await run('level --raise 8')).exitCode === 0, 60_000);
     expect(await run(`user update ${email} --role contributor`)).toMatchObject({ exitCode: 0 });
     const invitation = (await run(`user invite ${email}`)).out;
     const clients = [...cluster.nodes, ...cluster.nodes, ...cluster.nodes].map((node) => new SignInClient(node.api));
@@ -114,7 +107,7 @@ it(
     const session = await invited?.session();
     expect(session).toMatchObject({ role: 'contributor', creatorId: email });
 
-    await restart(cluster.nodes, 'false');
+    await restart('false');
     expect(await invited?.session()).toMatchObject({ status: 401 });
     expect(await as(keys.ann).getSession()).toMatchObject({ role: 'contributor' });
     const ann = new SignInClient(publicUrl);
