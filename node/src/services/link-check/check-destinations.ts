@@ -81,7 +81,7 @@ async function follow(first: string, sender: PoliteSender, settings: CheckSettin
     const blocked = blockedVerdict(href, settings.hosts, hop === 0 ? 'points' : 'redirects');
     if (blocked !== undefined) return blocked;
     if (protocol !== 'http:' && protocol !== 'https:') return { status: 'skipped', detail: 'not an HTTP URL' };
-    const headers = { 'user-agent': settings.userAgent, accept: 'text/html, */*', ...jar.headersFor(hostname) };
+    const headers = { 'user-agent': settings.userAgent, accept: 'text/html, */*', ...jar.headersFor(href) };
     const result = await sender.send(hostname, { method: 'GET', url: href, headers, timeoutMs: settings.timeoutMs });
     const where = hop === 0 ? '' : `redirects to ${href}: `;
     if (result.kind === 'resolverFailed')
@@ -92,7 +92,7 @@ async function follow(first: string, sender: PoliteSender, settings: CheckSettin
       return { status: 'unknown', detail: where + result.message, isUnreachable };
     }
     const { status, setCookies = [] } = result;
-    jar.store(hostname, setCookies);
+    jar.store(href, setCookies);
     const next = nextHop(result, href);
     if (next === undefined) return { status: statusOf(status), detail: `${where}HTTP ${status}` };
     url = next;

@@ -59,19 +59,19 @@ export class Titles {
     const jar = new CookieJar();
     let url: URL | null | undefined = first;
     for (let hop = 0; url && hop <= maxRedirects; hop++) {
-      const { href, hostname, protocol } = url;
+      const { href, protocol } = url;
       const timeoutMs = Math.floor(deadlineMs - clock.monotonicMs());
       if (timeoutMs <= 0 || !/^https?:$/.test(protocol) || !parseDestination(href, destinations).ok) return undefined;
       const headers = {
         'user-agent': userAgent,
         accept: 'text/html',
         'accept-encoding': 'identity',
-        ...jar.headersFor(hostname),
+        ...jar.headersFor(href),
       };
       const result = await sender.send({ method: 'GET', url: href, headers, timeoutMs, read });
       if (result.kind !== 'response') return undefined;
       if (result.content !== undefined) return result.content;
-      jar.store(hostname, result.setCookies ?? []);
+      jar.store(href, result.setCookies ?? []);
       url = nextHop(result, href);
     }
     return undefined;
