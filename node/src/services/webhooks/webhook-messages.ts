@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns events into signed requests, as specified by Standard Webhooks (https://www.standardwebhooks.com).
+import { toBase64 } from '@exodus/bytes/base64.js';
 import { fromHex, utf8 } from '@shortlink/common/bytes.ts';
 import type { AuditEvent } from '../../core/statemachine/rows/event-row.ts';
 import type { HttpSender } from '../../ports/http-sender.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { newId } from '../access/secrets.ts';
 import type { EventPage, EventQuery, EventService } from '../events/events.ts';
-import { toBase64Url } from '../shared/base64url.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { overlapOf } from './webhook-records.ts';
 import type { Attempt, Progress, Webhook } from './webhook-records.ts';
@@ -92,9 +92,4 @@ export async function sendMessage(
 
 export function secretOf({ key }: Webhook): string {
   return `whsec_${toBase64(fromHex(key))}`;
-}
-
-function toBase64(bytes: Uint8Array): string {
-  const text = toBase64Url(bytes).replaceAll('-', '+').replaceAll('_', '/');
-  return text.padEnd(Math.ceil(text.length / 4) * 4, '=');
 }

@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // Evaluates the Accept header (RFC 9110, section 12.5.1).
+import Negotiator from 'negotiator';
+
+/** The most specific range decides the weight of JSON. */
+const jsonRanges = ['application/json', 'application/*', '*/*'];
+const plainText = /text\/plain/i;
 
 /** JSON wins a tie, because libraries such as Axios list `text/plain` beside it by default. */
 export function prefersPlainText(accept: string | undefined): boolean {
-  if (accept === undefined || !/text\/plain/i.test(accept)) return false;
-  const weights = new Map(
-    accept
-      .toLowerCase()
-      .split(',')
-      .map((range) => [range.split(';')[0]?.trim(), Number(/;\s*q=([\d.]+)/.exec(range)?.[1] ?? 1)]),
-  );
-  const json = weights.get('application/json') ?? weights.get('application/*') ?? weights.get('*/*') ?? 0;
-  return (weights.get('text/plain') ?? 0) > json;
+  if (accept === undefined || !plainText.test(accept)) return false;
+  // The library ranks ranges of equal weight by their position.
+  const ranges = accept.split(',').toSorted((a, b) => Number(plainText.test(a)) - Number(plainText.test(b)));
+  const ranked = new Negotiator({ headers: { accept: ranges.join().toLowerCase() } }).mediaTypes();
+  const json = jsonRanges.find((range) => ranked.includes(range));
+  return ranked.find((range) => range === json || range === 'text/plain') === 'text/plain';
 }
 
 /** Whether the client asks for a charset on JSON, as in `Accept: application/json; charset=utf-8`. */
