@@ -58,8 +58,8 @@ const outputs: readonly Generated[] = [
   ...apiClientFiles(),
   booleanOptionsFile(),
   linkAttributesFile(),
-  ...['ab-tests', 'control-characters', 'domains', 'link-aliases', 'short-urls', 'url-template', 'user-ids'].map(
-    (name) => clientCopy(root, name),
+  ...['ab-tests', 'domains', 'link-aliases', 'short-urls', 'url-template', 'user-ids'].map((name) =>
+    clientCopy(root, name),
   ),
   nodeOptionsFile(),
   crdSchemaFile(crd),
